@@ -35,6 +35,8 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
     # Workers of pytest-xdist report to the main process, which writes the total.
     if not (path := os.environ.get("QUORATE_TEST_RESULTS")) or hasattr(config, "workerinput"):
         return
-    counts = {outcome: len(terminalreporter.getreports(outcome)) for outcome in ("passed", "failed", "error", "skipped")}
+    counts = {
+        outcome: len(terminalreporter.getreports(outcome)) for outcome in ("passed", "failed", "error", "skipped")
+    }
     with Path(path).open("a", encoding="utf-8") as file:
         file.write(json.dumps({"tests": " ".join(config.args), **counts}) + "\n")

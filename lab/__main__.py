@@ -20,9 +20,13 @@ from .versions import ADDONS, NEWEST, ON_REQUEST, ONLY_FOR_TESTS, PACKAGES, PREV
 
 
 def parser() -> argparse.ArgumentParser:
-    top = argparse.ArgumentParser(prog="python3 -m lab", description="Create hosts and build programs to test a cluster on one machine.")
+    top = argparse.ArgumentParser(
+        prog="python3 -m lab", description="Create hosts and build programs to test a cluster on one machine."
+    )
     commands = top.add_subparsers(dest="command", required=True)
-    install = commands.add_parser("setup", help="install the Debian packages that the lab needs, and load kernel modules")
+    install = commands.add_parser(
+        "setup", help="install the Debian packages that the lab needs, and load kernel modules"
+    )
     install.add_argument("--tests", action="store_true", help="also the packages that only tests need")
     for verb, text in {
         "binaries": "download or build missing programs",
@@ -31,14 +35,24 @@ def parser() -> argparse.ArgumentParser:
         build = commands.add_parser(verb, help=text)
         for package in PACKAGES:
             build.add_argument(
-                f"--{package.replace('_', '-')}", nargs="+", action="extend", metavar="VERSION", help="versions of this package"
+                f"--{package.replace('_', '-')}",
+                nargs="+",
+                action="extend",
+                metavar="VERSION",
+                help="versions of this package",
             )
-        build.add_argument("--only", nargs="+", action="extend", metavar="PACKAGE", choices=PACKAGES, help="only these packages")
-        build.add_argument("--architecture", nargs="+", action="extend", choices=sorted(platform.ARCHITECTURES.values()))
+        build.add_argument(
+            "--only", nargs="+", action="extend", metavar="PACKAGE", choices=PACKAGES, help="only these packages"
+        )
+        build.add_argument(
+            "--architecture", nargs="+", action="extend", choices=sorted(platform.ARCHITECTURES.values())
+        )
     commands.choices["binaries"].add_argument(
         "--build", action="store_true", help="build from Go modules, even if there are official releases"
     )
-    commands.choices["binaries"].add_argument("--tests", action="store_true", help="also the packages that only tests need")
+    commands.choices["binaries"].add_argument(
+        "--tests", action="store_true", help="also the packages that only tests need"
+    )
     commands.choices["binaries"].add_argument(
         "--addons", action="store_true", help="also the images and definitions of the optional add-ons"
     )
@@ -50,9 +64,13 @@ def parser() -> argparse.ArgumentParser:
     destroy = commands.add_parser("destroy", help="remove the hosts with their networks and volumes")
     destroy.add_argument("--inventory", type=Path, help="only the hosts of this inventory")
     destroy.add_argument("--cache", action="store_true", help="also remove the images, the keys and the programs")
-    conformance.add_arguments(commands.add_parser("conformance", help="run Kubernetes' end-to-end tests on a cluster of the lab"))
+    conformance.add_arguments(
+        commands.add_parser("conformance", help="run Kubernetes' end-to-end tests on a cluster of the lab")
+    )
     kubeadm = commands.add_parser("kubeadm", help="build a cluster with kubeadm on empty hosts of the lab")
-    kubeadm.add_argument("--inventory", type=Path, required=True, help="inventory with the groups masters, workers and balancer")
+    kubeadm.add_argument(
+        "--inventory", type=Path, required=True, help="inventory with the groups masters, workers and balancer"
+    )
     kubeadm.add_argument("--upgrade", action="store_true", help="upgrade that cluster to the newest version")
     verbs = {
         "restart": "reboot a host",

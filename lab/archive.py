@@ -78,4 +78,9 @@ def docker_archive(image: Image, program: bytes, *, base: Sequence[bytes] = ()) 
     config_name = f"{hashlib.sha256(config_text).hexdigest()}.json"
     files = {f"{digest}/layer.tar": content for digest, content in layers.items()}
     manifest = json.dumps([{"Config": config_name, "Layers": list(files), "RepoTags": [image.name]}]).encode()
-    return _tar([(name, 0o644, content) for name, content in {config_name: config_text, **files, "manifest.json": manifest}.items()])
+    return _tar(
+        [
+            (name, 0o644, content)
+            for name, content in {config_name: config_text, **files, "manifest.json": manifest}.items()
+        ]
+    )

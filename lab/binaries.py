@@ -19,7 +19,19 @@ from . import golang, layers, platform, setup
 from .archive import docker_archive
 from .paths import Cache
 from .process import LabError, as_root, locked, print_status, run, run_long
-from .programs import COREDNS, GO_PACKAGES, IMAGES, Recipe, coredns_main, files, go_mod, imports_of_types, lock, recipe, staging_modules
+from .programs import (
+    COREDNS,
+    GO_PACKAGES,
+    IMAGES,
+    Recipe,
+    coredns_main,
+    files,
+    go_mod,
+    imports_of_types,
+    lock,
+    recipe,
+    staging_modules,
+)
 from .versions import LOCKS, OVERRIDES
 
 PAUSE = Path(__file__).parent / "pause.c"
@@ -38,7 +50,9 @@ def official_downloads(missing: Sequence[Item]) -> Mapping[Item, Download]:
     if not missing:
         return {}
     if importlib.util.find_spec("ansible") is None:
-        print_status("official releases: not used, because this Python has no Ansible: building from Go modules, about 15 minutes")
+        print_status(
+            "official releases: not used, because this Python has no Ansible: building from Go modules, about 15 minutes"
+        )
         return {}
     from .releases import downloads  # only now, because it needs Ansible
 
@@ -48,7 +62,9 @@ def official_downloads(missing: Sequence[Item]) -> Mapping[Item, Download]:
 class Builder:
     """Puts programs into a cache. It builds those that it does not download."""
 
-    def __init__(self, cache: Cache, *, find_downloads: Callable[[Sequence[Item]], Mapping[Item, Download]] = official_downloads) -> None:
+    def __init__(
+        self, cache: Cache, *, find_downloads: Callable[[Sequence[Item]], Mapping[Item, Download]] = official_downloads
+    ) -> None:
         self.cache = cache
         self._find_downloads = find_downloads
 
@@ -62,13 +78,17 @@ class Builder:
         for number, item in enumerate(missing, start=1):
             package, version, architecture = item
             # One lock for each package, so that another process waits only for the packages that it needs.
-            with locked(self.cache.build / f"{package}-{version}-{architecture}.lock", purpose=f"adding {package} {version}"):
+            with locked(
+                self.cache.build / f"{package}-{version}-{architecture}.lock", purpose=f"adding {package} {version}"
+            ):
                 if not self._is_complete(*item):
                     print_status(f"[{number}/{len(missing)}] {package} {version} ({architecture})")
                     self._add(*item, download=downloads.get(item))
                     added += 1
         seconds = time.monotonic() - started
-        print_status(f"Programs: {added} of {len(wanted)} packages added in {seconds:.0f} s; all are in {self.cache.artifacts}")
+        print_status(
+            f"Programs: {added} of {len(wanted)} packages added in {seconds:.0f} s; all are in {self.cache.artifacts}"
+        )
 
     def write_locks(self, packages: Sequence[tuple[str, str]]) -> None:
         """Resolve the Go modules of the programs, and store go.mod and go.sum in the repository."""
@@ -90,7 +110,9 @@ class Builder:
         self.cache.build.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=self.cache.build, prefix=f"{package}-") as name:
             folder = Path(name)
-            programs = download(folder) if download else self._build(package, version, folder, architecture=architecture)
+            programs = (
+                download(folder) if download else self._build(package, version, folder, architecture=architecture)
+            )
             if package in IMAGES:
                 programs = [self._create_image(package, version, folder, architecture=architecture, programs=programs)]
             target = self.cache.artifact(package=package, version=version, architecture=architecture)
@@ -116,11 +138,17 @@ class Builder:
             return [self._generate(build, folder)]
         return self._build_with_go(build, folder, architecture=architecture)
 
-    def _create_image(self, package: str, version: str, folder: Path, *, architecture: str, programs: Sequence[Path]) -> Path:
-        image = dataclasses.replace(IMAGES[package], name=IMAGES[package].name.format(version=version), architecture=architecture)
+    def _create_image(
+        self, package: str, version: str, folder: Path, *, architecture: str, programs: Sequence[Path]
+    ) -> Path:
+        image = dataclasses.replace(
+            IMAGES[package], name=IMAGES[package].name.format(version=version), architecture=architecture
+        )
         base = []
         if image.has_shell:
-            layers.write_debian(folder / "shell.tar", packages=(), links={}, log=self.cache.build / f"{package}-{version}-shell.log")
+            layers.write_debian(
+                folder / "shell.tar", packages=(), links={}, log=self.cache.build / f"{package}-{version}-shell.log"
+            )
             base.append((folder / "shell.tar").read_bytes())
         archive = folder / f"{package}.tar"
         archive.write_bytes(docker_archive(image, programs[0].read_bytes() if programs else b"", base=base))
@@ -141,7 +169,11 @@ class Builder:
             "--override-channels",
             "--channel=conda-forge",
         ]
-        run_long([*command, f"traefik=={version}"], label=f"traefik {version}", log=self.cache.build / f"traefik-{version}.log")
+        run_long(
+            [*command, f"traefik=={version}"],
+            label=f"traefik {version}",
+            log=self.cache.build / f"traefik-{version}.log",
+        )
         return folder / "conda/bin/traefik"
 
     def _generate(self, build: Recipe, folder: Path) -> Path:
@@ -149,11 +181,16 @@ class Builder:
         from .definitions import as_released  # only now, because it needs PyYAML
 
         (generator,) = self._build_with_go(build, folder, architecture=platform.architecture())
-        env = dict(golang.environment(self.cache, architecture=platform.architecture(), cgo=False, go_mods=[folder / "go.mod"]))
+        env = dict(
+            golang.environment(self.cache, architecture=platform.architecture(), cgo=False, go_mods=[folder / "go.mod"])
+        )
         # The generator runs the go command.
         env["PATH"] = f"{Path(golang.toolchain(self.cache)).parent}:{env['PATH']}"
         generated = run(
-            [str(generator), "crd", *(f"paths={path}" for path in build.types), "output:stdout"], env=env, cwd=folder, timeout=900
+            [str(generator), "crd", *(f"paths={path}" for path in build.types), "output:stdout"],
+            env=env,
+            cwd=folder,
+            timeout=900,
         )
         target = folder / files(build.package, build.version)[0]
         target.write_text(as_released(generated.stdout, version=build.version), encoding="utf-8")
@@ -171,13 +208,24 @@ class Builder:
         out = folder / "bin"
         cgo = architecture in build.cgo
         linker = build.linker + (" -linkmode external -extldflags -static" if cgo else "")
-        command = [golang.toolchain(self.cache), "build", "-mod=readonly", "-buildvcs=false", "-trimpath", "-ldflags", linker]
+        command = [
+            golang.toolchain(self.cache),
+            "build",
+            "-mod=readonly",
+            "-buildvcs=false",
+            "-trimpath",
+            "-ldflags",
+            linker,
+        ]
         # The linker drops debug information anyway. Without it, the compiler has a quarter less work.
         command += ["-gcflags", "all=-dwarf=false"]
         command += ["-tags", ",".join([*build.tags, "netgo", "osusergo"] if cgo else build.tags)]
         env = dict(golang.environment(self.cache, architecture=architecture, cgo=cgo, go_mods=[folder / "go.mod"]))
         if cgo:
-            env |= {"CC": self._compiler(architecture), **self._libraries(build.libraries, folder, architecture=architecture)}
+            env |= {
+                "CC": self._compiler(architecture),
+                **self._libraries(build.libraries, folder, architecture=architecture),
+            }
         run_long(
             [*command, "-o", f"{out}/", *build.tools.values()],
             label=f"{build.package} {build.version}",
@@ -190,7 +238,10 @@ class Builder:
     def _resolve(self, build: Recipe, folder: Path) -> None:
         """Write a go.mod and let Go resolve all dependencies. The checksum database verifies them."""
         go = golang.toolchain(self.cache)
-        go_mods = {module: golang.go_mod_of(self.cache, module, version.removeprefix("v")) for module, version in build.modules.items()}
+        go_mods = {
+            module: golang.go_mod_of(self.cache, module, version.removeprefix("v"))
+            for module, version in build.modules.items()
+        }
         env = golang.environment(self.cache, architecture=platform.architecture(), cgo=False, go_mods=go_mods.values())
         staging: tuple[str, ...] = ()
         if "k8s.io/kubernetes" in build.modules:
@@ -205,12 +256,19 @@ class Builder:
         (folder / "go.mod").write_text(go_mod(build, staging=staging), encoding="utf-8")
         label = f"modules of {build.package} {build.version}"
         run_long(
-            [go, "mod", "tidy"], label=label, log=self.cache.build / f"{build.package}-{build.version}-modules.log", env=env, cwd=folder
+            [go, "mod", "tidy"],
+            label=label,
+            log=self.cache.build / f"{build.package}-{build.version}-modules.log",
+            env=env,
+            cwd=folder,
         )
 
     def _build_pause(self, folder: Path, *, architecture: str) -> Path:
         program = folder / "pause"
-        run([self._compiler(architecture), "-Os", "-Wall", "-Werror", "-static", "-s", "-o", str(program), str(PAUSE)], timeout=120)
+        run(
+            [self._compiler(architecture), "-Os", "-Wall", "-Werror", "-static", "-s", "-o", str(program), str(PAUSE)],
+            timeout=120,
+        )
         return program
 
     def _compiler(self, architecture: str) -> str:
@@ -234,7 +292,10 @@ class Builder:
         options = ["--variant=extract", f"--architectures={architecture}", f"--include={','.join(packages)}"]
         run(as_root(["mmdebstrap", *options, "bookworm", str(root)]), timeout=900)
         run(as_root(["chown", "--recursive", str(os.getuid()), str(root)]))
-        return {"PKG_CONFIG_SYSROOT_DIR": str(root), "PKG_CONFIG_LIBDIR": ":".join(map(str, root.glob("usr/lib/*/pkgconfig")))}
+        return {
+            "PKG_CONFIG_SYSROOT_DIR": str(root),
+            "PKG_CONFIG_LIBDIR": ":".join(map(str, root.glob("usr/lib/*/pkgconfig"))),
+        }
 
 
 def _own_sources(build: Recipe) -> list[Path]:

@@ -117,7 +117,9 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self._answer(*self._result())
 
     def _result(self) -> tuple[int, Any]:
-        if not secrets.compare_digest(self.headers.get("Authorization", "").encode(), f"Bearer {self._cloud.token}".encode()):
+        if not secrets.compare_digest(
+            self.headers.get("Authorization", "").encode(), f"Bearer {self._cloud.token}".encode()
+        ):
             return 401, "the token is missing or wrong"
         folder, _slash, name = self.path.rpartition("/")
         try:

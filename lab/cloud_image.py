@@ -34,4 +34,6 @@ def ensure(*, cache: Cache, architecture: str) -> str:
     files = {**image.files(image.ensure_key(cache)), "etc/cloud/cloud.cfg.d/99_lab.cfg": (0o644, settings)}
     recipe = repr((PACKAGES, sorted(files.items()), image.hooks(Path("tree")), architecture))
     name = f"{REPOSITORY}:{hashlib.sha256(recipe.encode()).hexdigest()[:16]}"
-    return image.ensure_image(name, cache=cache, build=lambda folder: image.build(folder, name=name, content=files, installed=PACKAGES))
+    return image.ensure_image(
+        name, cache=cache, build=lambda folder: image.build(folder, name=name, content=files, installed=PACKAGES)
+    )

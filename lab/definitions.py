@@ -36,4 +36,6 @@ def _standard(value: Any) -> Any:
 
 
 def _is_experimental(value: Any) -> bool:
-    return isinstance(value, dict) and isinstance(value.get("description"), str) and EXPERIMENTAL in value["description"]
+    return (
+        isinstance(value, dict) and isinstance(value.get("description"), str) and EXPERIMENTAL in value["description"]
+    )

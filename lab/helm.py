@@ -32,10 +32,26 @@ def install(cache: paths.Cache) -> Path:
             return binary
         shutil.rmtree(prefix, ignore_errors=True)
         if shutil.which("micromamba"):
-            run_long(["micromamba", "create", "--yes", f"--prefix={prefix}", "--channel=conda-forge", PACKAGE], label="helm", log=log)
+            run_long(
+                ["micromamba", "create", "--yes", f"--prefix={prefix}", "--channel=conda-forge", PACKAGE],
+                label="helm",
+                log=log,
+            )
         else:
-            environment = {**golang.environment(cache, architecture=platform.architecture(), cgo=False), "GOBIN": str(prefix / "bin")}
-            command = [golang.toolchain(cache), "install", "-trimpath", "-gcflags", "all=-dwarf=false", "-ldflags", "-s -w", MODULE]
+            environment = {
+                **golang.environment(cache, architecture=platform.architecture(), cgo=False),
+                "GOBIN": str(prefix / "bin"),
+            }
+            command = [
+                golang.toolchain(cache),
+                "install",
+                "-trimpath",
+                "-gcflags",
+                "all=-dwarf=false",
+                "-ldflags",
+                "-s -w",
+                MODULE,
+            ]
             run_long(command, label="helm", log=log, env=environment)
         return (prefix / "bin/helm").replace(binary)
 

@@ -91,14 +91,29 @@ def arguments(host: Host, *, inventory: PurePath, image: str) -> list[str]:
         "--mac-address",
         mac(host.address),
     ]
-    flags += ["--privileged", "--cgroupns=private", "--systemd=false", "--env", "container=podman", "--pids-limit", "-1"]
+    flags += [
+        "--privileged",
+        "--cgroupns=private",
+        "--systemd=false",
+        "--env",
+        "container=podman",
+        "--pids-limit",
+        "-1",
+    ]
     flags += ["--ulimit", "nofile=20000:20000", "--ulimit", "nproc=20000:20000", "--log-opt", "max-size=1mb"]
     if host.is_machine:
         # A shutdown is slow if QEMU has to emulate the processor.
         flags += ["--stop-signal", "SIGTERM", "--stop-timeout", "120", "--volume", f"{volume(host)}:/disks"]
         command = machine.command(host)
     else:
-        flags += ["--stop-signal", "SIGRTMIN+3", "--stop-timeout", "60", "--volume", f"{volume(host)}:/var/lib/containerd"]
+        flags += [
+            "--stop-signal",
+            "SIGRTMIN+3",
+            "--stop-timeout",
+            "60",
+            "--volume",
+            f"{volume(host)}:/var/lib/containerd",
+        ]
         flags += ["--tmpfs", "/run", "--tmpfs", "/tmp"]
         command = ["/sbin/init", f"systemd.setenv=GOMAXPROCS={go_threads(os.cpu_count())}"]
     digest = hashlib.sha256(repr((flags, image, command)).encode()).hexdigest()[:16]
@@ -110,7 +125,9 @@ def arguments(host: Host, *, inventory: PurePath, image: str) -> list[str]:
 def specification(host: Host, *, inventory: PurePath, image: str) -> str:
     """A digest of the arguments. If it differs from that of a container, the container is outdated."""
     prefix = f"{SPECIFICATION}="
-    return next(word for word in arguments(host, inventory=inventory, image=image) if word.startswith(prefix))[len(prefix) :]
+    return next(word for word in arguments(host, inventory=inventory, image=image) if word.startswith(prefix))[
+        len(prefix) :
+    ]
 
 
 def containers(listing: Sequence[Mapping[str, Any]], *, processes: Collection[int]) -> list[Container]:
@@ -135,7 +152,12 @@ def containers(listing: Sequence[Mapping[str, Any]], *, processes: Collection[in
 
 
 def plan(
-    wanted: Sequence[Host], existing: Sequence[Container], *, inventory: PurePath, images: Mapping[str, str], fresh: bool = False
+    wanted: Sequence[Host],
+    existing: Sequence[Container],
+    *,
+    inventory: PurePath,
+    images: Mapping[str, str],
+    fresh: bool = False,
 ) -> Plan:
     """Compare the hosts of an inventory with the existing containers. `images` has the image for each kind of host."""
     changes = Plan()
@@ -151,7 +173,9 @@ def plan(
     addresses = {host.address for host in wanted}
     for old in existing:
         if old.managed and (
-            reason := _reason_to_remove(old, names=names, addresses=addresses, inventory=inventory, images=images, fresh=fresh)
+            reason := _reason_to_remove(
+                old, names=names, addresses=addresses, inventory=inventory, images=images, fresh=fresh
+            )
         ):
             changes.remove.append((old, reason))
     removed = {old.name for old, _why in changes.remove}
@@ -166,14 +190,24 @@ def plan(
 
 
 def _reason_to_remove(
-    old: Container, *, names: Mapping[str, Host], addresses: set[str], inventory: PurePath, images: Mapping[str, str], fresh: bool
+    old: Container,
+    *,
+    names: Mapping[str, Host],
+    addresses: set[str],
+    inventory: PurePath,
+    images: Mapping[str, str],
+    fresh: bool,
 ) -> str | None:
     """Why a container of the lab has to be removed, or None."""
     host = names.get(old.name)
     if old.inventory != str(inventory):
         if host is not None:
             return f"the inventory {old.inventory} has a host of the same name"
-        return f"the inventory {old.inventory} has a host with the address {old.address}" if old.address in addresses else None
+        return (
+            f"the inventory {old.inventory} has a host with the address {old.address}"
+            if old.address in addresses
+            else None
+        )
     if host is None:
         return "it is no longer in the inventory"
     if fresh:

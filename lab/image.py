@@ -146,7 +146,11 @@ def sources(root: Path = Path("/etc/apt")) -> list[Path]:
         *sorted((root / "sources.list.d").glob("*.list")),
         *sorted((root / "sources.list.d").glob("*.sources")),
     ]
-    return [path for path in candidates if path.is_file() and is_debian_source(_without_comments(path.read_text(encoding="utf-8")))]
+    return [
+        path
+        for path in candidates
+        if path.is_file() and is_debian_source(_without_comments(path.read_text(encoding="utf-8")))
+    ]
 
 
 def _without_comments(text: str) -> str:
@@ -175,7 +179,11 @@ def ensure(*, cache: Cache, architecture: str, suite: str = SUITE) -> str:
     public_key = ensure_key(cache)
     name = tag(public_key=public_key, architecture=architecture, suite=suite)
     content, installed = files(public_key), packages(suite)
-    return ensure_image(name, cache=cache, build=lambda folder: build(folder, name=name, content=content, installed=installed, suite=suite))
+    return ensure_image(
+        name,
+        cache=cache,
+        build=lambda folder: build(folder, name=name, content=content, installed=installed, suite=suite),
+    )
 
 
 def ensure_image(name: str, *, cache: Cache, build: Callable[[Path], None]) -> str:
@@ -194,11 +202,21 @@ def ensure_image(name: str, *, cache: Cache, build: Callable[[Path], None]) -> s
 
 def images(repository: str) -> list[str]:
     """The images of a repository in podman's storage."""
-    done = run(as_root(["podman", "images", "--filter", f"reference={repository}", "--format", "{{.Repository}}:{{.Tag}}"]))
+    done = run(
+        as_root(["podman", "images", "--filter", f"reference={repository}", "--format", "{{.Repository}}:{{.Tag}}"])
+    )
     return done.stdout.split()
 
 
-def build(folder: Path, *, name: str, content: Files, installed: Sequence[str], suite: str = SUITE, last_hooks: Sequence[str] = ()) -> None:
+def build(
+    folder: Path,
+    *,
+    name: str,
+    content: Files,
+    installed: Sequence[str],
+    suite: str = SUITE,
+    last_hooks: Sequence[str] = (),
+) -> None:
     """Make the image of a container with these files and packages. `last_hooks` run after those of every image."""
     tree = folder / "tree"
     write_tree(tree, content)
@@ -237,9 +255,16 @@ def bootstrap(
         architecture: by default that of this machine.
     """
     if shutil.which("mmdebstrap") is None:
-        raise LabError("cannot create an image for hosts: mmdebstrap is not installed; run 'python3 -m lab setup' first")
+        raise LabError(
+            "cannot create an image for hosts: mmdebstrap is not installed; run 'python3 -m lab setup' first"
+        )
     log = archive.parents[1] / f"{archive.stem}-image.log"
-    command = ["mmdebstrap", "--variant=minbase", f"--include={','.join(packages)}", '--aptopt=Acquire::Languages "none"']
+    command = [
+        "mmdebstrap",
+        "--variant=minbase",
+        f"--include={','.join(packages)}",
+        '--aptopt=Acquire::Languages "none"',
+    ]
     command += [f"--aptopt={line}" for line in proxies(run(["apt-config", "dump"]).stdout)]
     command += [
         "--dpkgopt=force-unsafe-io",
@@ -263,11 +288,18 @@ def _install_ubuntu_keys(folder: Path) -> None:
     """Install the keys of Ubuntu from Debian 13, because Debian 12 has no package with them. apt trusts no key only because it is in this folder."""
     if not UBUNTU_KEYS.exists():
         root = folder / "keyring"
-        run(as_root(["mmdebstrap", "--variant=extract", "--include=ubuntu-archive-keyring", "trixie", str(root)]), timeout=600)
+        run(
+            as_root(["mmdebstrap", "--variant=extract", "--include=ubuntu-archive-keyring", "trixie", str(root)]),
+            timeout=600,
+        )
         run(as_root(["install", "-D", "--mode=0644", str(root / UBUNTU_KEYS.relative_to("/")), str(UBUNTU_KEYS)]))
 
 
 def import_image(archive: Path, *, name: str, changes: Sequence[str]) -> None:
     """Make an image of podman from a tar archive."""
-    run(as_root(["podman", "import", *(word for change in changes for word in ("--change", change)), str(archive), name]))
+    run(
+        as_root(
+            ["podman", "import", *(word for change in changes for word in ("--change", change)), str(archive), name]
+        )
+    )
     print_status(f"{name}: created")

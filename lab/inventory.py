@@ -89,7 +89,9 @@ def parse(listing: Mapping[str, Any]) -> list[Host]:
 def without_ssh_key(listing: Mapping[str, Any]) -> list[str]:
     """Hosts without an SSH key in the inventory. The lab accepts only logins with its own key."""
     variables: Mapping[str, Any] = listing.get("_meta", {}).get("hostvars", {})
-    return sorted(name for name, own in variables.items() if not {"ansible_ssh_private_key_file", "ansible_connection"} & set(own))
+    return sorted(
+        name for name, own in variables.items() if not {"ansible_ssh_private_key_file", "ansible_connection"} & set(own)
+    )
 
 
 def _problem(host: Host) -> str | None:
@@ -113,7 +115,11 @@ def _duplicates(hosts: list[Host]) -> list[str]:
     by_address: dict[str, list[str]] = {}
     for host in hosts:
         by_address.setdefault(host.address, []).append(host.name)
-    return [f"{' and '.join(names)} have the same address {address}" for address, names in by_address.items() if len(names) > 1]
+    return [
+        f"{' and '.join(names)} have the same address {address}"
+        for address, names in by_address.items()
+        if len(names) > 1
+    ]
 
 
 def command() -> str:
@@ -123,7 +129,9 @@ def command() -> str:
             return str(folder / "ansible-inventory")
     if found := shutil.which("ansible-inventory"):
         return found
-    raise LabError("cannot read the inventory: ansible-inventory is not installed; create the virtual environment (.venv) first")
+    raise LabError(
+        "cannot read the inventory: ansible-inventory is not installed; create the virtual environment (.venv) first"
+    )
 
 
 def listing_of(path: Path) -> dict[str, Any]:

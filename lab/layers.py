@@ -15,7 +15,15 @@ from . import image
 from .process import LabError, as_root, run, run_long
 
 PROGRAM_FOLDERS = ("bin", "sbin", "usr/bin", "usr/sbin")
-UNUSED = ("./dev/", "./etc/apt/", "./usr/share/doc/", "./usr/share/locale/", "./usr/share/man/", "./var/cache/", "./var/lib/apt/")
+UNUSED = (
+    "./dev/",
+    "./etc/apt/",
+    "./usr/share/doc/",
+    "./usr/share/locale/",
+    "./usr/share/man/",
+    "./var/cache/",
+    "./var/lib/apt/",
+)
 
 
 def write_debian(target: Path, *, packages: Sequence[str], links: Mapping[str, str], log: Path) -> None:
@@ -45,7 +53,12 @@ def write_debian(target: Path, *, packages: Sequence[str], links: Mapping[str, s
 def applet_links(applets: Sequence[str], *, existing: Sequence[str]) -> dict[str, str]:
     """Symbolic links for the commands of BusyBox that no package provides. Tests look for them in /bin and in /usr/bin."""
     provided = {path.name for path in map(PurePosixPath, existing) if str(path.parent) in PROGRAM_FOLDERS}
-    return {f"{folder}/{applet}": "/bin/busybox" for applet in applets if applet not in provided for folder in ("bin", "usr/bin")}
+    return {
+        f"{folder}/{applet}": "/bin/busybox"
+        for applet in applets
+        if applet not in provided
+        for folder in ("bin", "usr/bin")
+    }
 
 
 def write_files(target: Path, files: Mapping[str, Path | str], *, program_mode: int = 0o755) -> None:

@@ -37,10 +37,20 @@ class Processor:
 
 
 # Page tables with five levels would make the emulation slower. With erms, programs would copy memory byte by byte.
-AMD64 = Processor("amd64", "qemu-system-x86", "qemu-system-x86_64", ("-machine", "q35", "-cpu", "max,la57=off,erms=off"), console="ttyS0")
+AMD64 = Processor(
+    "amd64",
+    "qemu-system-x86",
+    "qemu-system-x86_64",
+    ("-machine", "q35", "-cpu", "max,la57=off,erms=off"),
+    console="ttyS0",
+)
 # Emulating the real algorithm that signs pointers would take most of the time.
 ARM64 = Processor(
-    "arm64", "qemu-system-arm", "qemu-system-aarch64", ("-machine", "virt,gic-version=3", "-cpu", "max,pauth-impdef=on"), console="ttyAMA0"
+    "arm64",
+    "qemu-system-arm",
+    "qemu-system-aarch64",
+    ("-machine", "virt,gic-version=3", "-cpu", "max,pauth-impdef=on"),
+    console="ttyAMA0",
 )
 
 
@@ -73,7 +83,16 @@ MODELS: Mapping[str, Model] = {
         AMD64,
         suite="trixie",
         # An emulated processor would need minutes to install those of a node.
-        further=("auditd", "policycoreutils", "selinux-policy-default", "conntrack", "haproxy", "ipset", "iptables", "nftables"),
+        further=(
+            "auditd",
+            "policycoreutils",
+            "selinux-policy-default",
+            "conntrack",
+            "haproxy",
+            "ipset",
+            "iptables",
+            "nftables",
+        ),
         hooks=(
             'systemctl --root "$1" mask haproxy.service',
             'sed -i s/^SELINUX=.*/SELINUX=enforcing/ "$1/etc/selinux/config"',
@@ -158,7 +177,17 @@ wait $! || wait $!
 def command(host: Host) -> list[str]:
     """The command of the container."""
     processor = MODELS[host.kind].processor
-    return ["sh", "-c", START, "start-machine", host.address, host.gateway, processor.console, processor.emulator, *processor.options]
+    return [
+        "sh",
+        "-c",
+        START,
+        "start-machine",
+        host.address,
+        host.gateway,
+        processor.console,
+        processor.emulator,
+        *processor.options,
+    ]
 
 
 def files(public_key: str) -> image.Files:
@@ -199,7 +228,9 @@ def ensure(*, cache: Cache, architecture: str, kind: str = MACHINE) -> str:
         architecture: that of this machine.
     """
     if architecture != "amd64":
-        raise LabError(f"virtual machines need an amd64 machine, and this one is {architecture}; remove lab_kind from the inventory")
+        raise LabError(
+            f"virtual machines need an amd64 machine, and this one is {architecture}; remove lab_kind from the inventory"
+        )
     public_key = image.ensure_key(cache)
     name = tag(public_key=public_key, kind=kind)
 
@@ -225,6 +256,9 @@ def _build(folder: Path, *, name: str, public_key: str, model: Model) -> None:
         architecture=processor.architecture,
     )
     image.bootstrap(
-        folder / "qemu.tar", packages=processor.qemu_packages, hooks=qemu_hooks(folder), program=f"usr/bin/{processor.emulator}"
+        folder / "qemu.tar",
+        packages=processor.qemu_packages,
+        hooks=qemu_hooks(folder),
+        program=f"usr/bin/{processor.emulator}",
     )
     image.import_image(folder / "qemu.tar", name=name, changes=["LABEL quorate.lab=host"])

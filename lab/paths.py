@@ -39,7 +39,12 @@ class Cache:
         return self.lab / "ssh"
 
     def artifact(self, *, package: str, version: str, architecture: str) -> Path:
-        return self.artifacts / package / version / ("any" if package in _component_table.on_control_node() else architecture)
+        return (
+            self.artifacts
+            / package
+            / version
+            / ("any" if package in _component_table.on_control_node() else architecture)
+        )
 
 
 def cache() -> Cache:

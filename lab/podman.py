@@ -24,7 +24,11 @@ from .paths import Cache
 from .process import LabError, as_root, last_lines, print_status, run
 
 # Seconds until SSH has to work. A virtual machine takes longer if QEMU has to emulate the processor.
-BOOT_TIMEOUTS = {**dict.fromkeys((CONTAINER, CLOUD, RED_HAT, *SUITES), 90.0), **dict.fromkeys(MACHINES, 900.0), ARM64_MACHINE: 1200.0}
+BOOT_TIMEOUTS = {
+    **dict.fromkeys((CONTAINER, CLOUD, RED_HAT, *SUITES), 90.0),
+    **dict.fromkeys(MACHINES, 900.0),
+    ARM64_MACHINE: 1200.0,
+}
 # Seconds between two checks whether a host that boots is still running.
 CHECK_INTERVAL = 5.0
 # A host that is already running has to answer in a third of the time.
@@ -174,9 +178,13 @@ class Lab:
         for container in existing():
             if container.name == name and container.managed:
                 return container
-        raise LabError(f"there is no host {name!r} in the lab; 'python3 -m lab hosts --inventory ...' creates the hosts of an inventory")
+        raise LabError(
+            f"there is no host {name!r} in the lab; 'python3 -m lab hosts --inventory ...' creates the hosts of an inventory"
+        )
 
-    def _create(self, host: Host, *, inventory: Path, image_name: str, verb: Sequence[str] = ("run", "--detach")) -> None:
+    def _create(
+        self, host: Host, *, inventory: Path, image_name: str, verb: Sequence[str] = ("run", "--detach")
+    ) -> None:
         # If a user removed the container with podman, its volume still exists.
         podman("volume", "rm", "--force", volume(host), check=False)
         podman("volume", "create", "--label", f"{LABEL}=volume", volume(host))
@@ -218,9 +226,25 @@ class Lab:
         parallel(start_or_replace, [*todo.start, *todo.unchanged])
 
     def _ssh(self, host: Host) -> list[str]:
-        options = ("BatchMode=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR", "ConnectTimeout=5")
+        options = (
+            "BatchMode=yes",
+            "StrictHostKeyChecking=no",
+            "UserKnownHostsFile=/dev/null",
+            "LogLevel=ERROR",
+            "ConnectTimeout=5",
+        )
         words = [word for option in options for word in ("-o", option)]
-        return ["ssh", "-F", "none", *words, "-o", "ControlPath=none", "-i", str(self.cache.key), f"root@{host.address}"]
+        return [
+            "ssh",
+            "-F",
+            "none",
+            *words,
+            "-o",
+            "ControlPath=none",
+            "-i",
+            str(self.cache.key),
+            f"root@{host.address}",
+        ]
 
     def _wait_for_ssh(self, host: Host, *, share: float = 1) -> None:
         """Wait until a login over SSH succeeds and finds Python. `share` is the part of the boot timeout to wait for."""
@@ -234,7 +258,9 @@ class Lab:
                     return
             if time.monotonic() > next_check:
                 if not any(container.name == host.name and container.running for container in existing()):
-                    raise LabError(f"{host.name} has stopped\n{last_lines(podman('logs', '--tail', '10', host.name, check=False))}")
+                    raise LabError(
+                        f"{host.name} has stopped\n{last_lines(podman('logs', '--tail', '10', host.name, check=False))}"
+                    )
                 next_check = time.monotonic() + CHECK_INTERVAL
             time.sleep(0.1)
         log = last_lines(podman("logs", "--tail", "10", host.name, check=False))
@@ -243,7 +269,11 @@ class Lab:
     def _disconnect(self, host: Host) -> None:
         """Close the shared SSH connections to a host, so that its successor at the same address does not get a dead one."""
         for control in self.cache.sockets.glob(f"*@{host.address}"):
-            run(["ssh", "-F", "none", "-o", f"ControlPath={control}", "-O", "exit", host.address], check=False, timeout=10)
+            run(
+                ["ssh", "-F", "none", "-o", f"ControlPath={control}", "-O", "exit", host.address],
+                check=False,
+                timeout=10,
+            )
             control.unlink(missing_ok=True)
 
 

@@ -46,27 +46,42 @@ def run(
     """Run a short command and return its output."""
     try:
         done = subprocess.run(
-            command, check=False, capture_output=True, text=True, timeout=timeout, env=env, cwd=cwd, stdin=subprocess.DEVNULL
+            command,
+            check=False,
+            capture_output=True,
+            text=True,
+            timeout=timeout,
+            env=env,
+            cwd=cwd,
+            stdin=subprocess.DEVNULL,
         )
     except FileNotFoundError as error:
         raise LabError(f"cannot run {command[0]}: it is not installed; run 'python3 -m lab setup' first") from error
     except subprocess.TimeoutExpired as error:
         raise LabError(f"{shlex.join(command)} did not end within {timeout:.0f} s") from error
     if check and done.returncode != 0:
-        raise LabError(f"{shlex.join(command)} failed with code {done.returncode}:\n{last_lines(done.stderr or done.stdout)}")
+        raise LabError(
+            f"{shlex.join(command)} failed with code {done.returncode}:\n{last_lines(done.stderr or done.stdout)}"
+        )
     return done
 
 
-def run_long(command: Sequence[str], *, label: str, log: Path, env: Mapping[str, str] | None = None, cwd: Path | None = None) -> None:
+def run_long(
+    command: Sequence[str], *, label: str, log: Path, env: Mapping[str, str] | None = None, cwd: Path | None = None
+) -> None:
     """Run a command that takes minutes. Write its output to a log, and print a line every 20 s."""
     log.parent.mkdir(parents=True, exist_ok=True)
     started = time.monotonic()
     print_status(f"{label}: started (log: {log})")
     with log.open("w", encoding="utf-8") as output:
         try:
-            child = subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL, env=env, cwd=cwd)
+            child = subprocess.Popen(
+                command, stdout=output, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL, env=env, cwd=cwd
+            )
         except FileNotFoundError as error:
-            raise LabError(f"{label}: cannot run {command[0]}: it is not installed; run 'python3 -m lab setup' first") from error
+            raise LabError(
+                f"{label}: cannot run {command[0]}: it is not installed; run 'python3 -m lab setup' first"
+            ) from error
         try:
             code = _wait(child, label=label, started=started)
         except BaseException:
@@ -75,7 +90,9 @@ def run_long(command: Sequence[str], *, label: str, log: Path, env: Mapping[str,
             raise
     if code != 0:
         text = log.read_text(encoding="utf-8", errors="replace")
-        raise LabError(f"{label}: {shlex.join(command)} failed with code {code}:\n{last_lines(text)}\nThe whole log is {log}.")
+        raise LabError(
+            f"{label}: {shlex.join(command)} failed with code {code}:\n{last_lines(text)}\nThe whole log is {log}."
+        )
     print_status(f"{label}: done in {time.monotonic() - started:.0f} s")
 
 

@@ -70,8 +70,14 @@ def _agnhost(version: str) -> Recipe:
 
 
 def _etcd(version: str) -> Recipe:
-    modules = {"etcd": "go.etcd.io/etcd/server/v3", "etcdctl": "go.etcd.io/etcd/etcdctl/v3", "etcdutl": "go.etcd.io/etcd/etcdutl/v3"}
-    return Recipe(package="etcd", version=version, tools=modules, modules=dict.fromkeys(modules.values(), f"v{version}"))
+    modules = {
+        "etcd": "go.etcd.io/etcd/server/v3",
+        "etcdctl": "go.etcd.io/etcd/etcdctl/v3",
+        "etcdutl": "go.etcd.io/etcd/etcdutl/v3",
+    }
+    return Recipe(
+        package="etcd", version=version, tools=modules, modules=dict.fromkeys(modules.values(), f"v{version}")
+    )
 
 
 def _containerd(version: str) -> Recipe:
@@ -139,11 +145,15 @@ def _runc(version: str) -> Recipe:
 
 COREDNS = "github.com/coredns/coredns"
 # These plugins need the SDKs of cloud providers and tracers, which are a third of the code to compile.
-COREDNS_EXCLUDED_PLUGINS = frozenset({"azure", "clouddns", "dnssec", "etcd", "geoip", "nomad", "route53", "sign", "trace"})
+COREDNS_EXCLUDED_PLUGINS = frozenset(
+    {"azure", "clouddns", "dnssec", "etcd", "geoip", "nomad", "route53", "sign", "trace"}
+)
 
 
 def _coredns(version: str) -> Recipe:
-    return Recipe(package="coredns", version=version, tools={"coredns": f"{OWN_MODULE}/coredns"}, modules={COREDNS: f"v{version}"})
+    return Recipe(
+        package="coredns", version=version, tools={"coredns": f"{OWN_MODULE}/coredns"}, modules={COREDNS: f"v{version}"}
+    )
 
 
 def coredns_main(plugins: str) -> str:
@@ -151,7 +161,9 @@ def coredns_main(plugins: str) -> str:
     paths = re.findall(r'^\s*_ "(\S+)"$', plugins, re.MULTILINE)
     kept = [path for path in paths if path.removeprefix(f"{COREDNS}/plugin/") not in COREDNS_EXCLUDED_PLUGINS]
     if len(kept) == len(paths):
-        raise LabError("CoreDNS has none of the plugins that the lab excludes: check core/plugin/zplugin.go of this version")
+        raise LabError(
+            "CoreDNS has none of the plugins that the lab excludes: check core/plugin/zplugin.go of this version"
+        )
     imports = "".join(f'\t_ "{path}"\n' for path in sorted(kept))
     return (
         "// CoreDNS without the plugins that need SDKs of cloud providers.\npackage main\n\n"
@@ -199,7 +211,9 @@ def _cloud_controller(version: str) -> Recipe:
 
 def _kwok(version: str) -> Recipe:
     module = "sigs.k8s.io/kwok"
-    return Recipe(package="kwok", version=version, tools={"kwok": f"{module}/cmd/kwok"}, modules={module: f"v{version}"})
+    return Recipe(
+        package="kwok", version=version, tools={"kwok": f"{module}/cmd/kwok"}, modules={module: f"v{version}"}
+    )
 
 
 def _kube_network_policies(version: str) -> Recipe:
@@ -223,7 +237,12 @@ METALLB = "go.universe.tf/metallb"
 
 
 def _metallb(program: str, version: str) -> Recipe:
-    return Recipe(package=f"metallb_{program}", version=version, tools={program: f"{METALLB}/{program}"}, modules={METALLB: f"v{version}"})
+    return Recipe(
+        package=f"metallb_{program}",
+        version=version,
+        tools={program: f"{METALLB}/{program}"},
+        modules={METALLB: f"v{version}"},
+    )
 
 
 def _definitions(package: str, module: str, folders: Iterable[str], version: str) -> Recipe:
@@ -241,7 +260,12 @@ def _default_recipe(package: str, version: str) -> Recipe:
     """Build instructions for all other packages. Their GitHub repository is a Go module with one program in its root directory."""
     artifact = _component_table.artifacts()[package]
     module = re.sub(r"^https://(github\.com/[^/]+/[^/]+)/.*", r"\1", artifact["url"])
-    return Recipe(package=package, version=version, tools=dict.fromkeys(artifact["files"], module), modules={module: f"v{version}"})
+    return Recipe(
+        package=package,
+        version=version,
+        tools=dict.fromkeys(artifact["files"], module),
+        modules={module: f"v{version}"},
+    )
 
 
 _RECIPES: Mapping[str, Callable[[str], Recipe]] = {
@@ -324,7 +348,15 @@ IMAGES: Mapping[str, Image] = {
     ),
     "metallb_controller": Image("quay.io/metallb/controller:v{version}", "controller", user=ROOT, path=USUAL_PATH),
     "metallb_speaker": Image("quay.io/metallb/speaker:v{version}", "speaker", user=ROOT, path=USUAL_PATH),
-    "busybox": Image("docker.io/library/busybox:{version}", "", entrypoint=(), command=("sh",), user=ROOT, path=USUAL_PATH, has_shell=True),
+    "busybox": Image(
+        "docker.io/library/busybox:{version}",
+        "",
+        entrypoint=(),
+        command=("sh",),
+        user=ROOT,
+        path=USUAL_PATH,
+        has_shell=True,
+    ),
     "traefik": Image(
         "docker.io/library/traefik:v{version}",
         "usr/local/bin/traefik",
@@ -350,7 +382,9 @@ def files(package: str, version: str) -> tuple[str, ...]:
 def is_newer_go(reported: str) -> bool:
     """Whether a Go toolchain can build the programs. `reported` is the output of go env GOVERSION."""
     version = re.match(r"go(\d+)\.(\d+)", reported)
-    return version is not None and (int(version[1]), int(version[2])) >= tuple(int(part) for part in minor(GO).split("."))
+    return version is not None and (int(version[1]), int(version[2])) >= tuple(
+        int(part) for part in minor(GO).split(".")
+    )
 
 
 def go_for(go_mods: Iterable[str], *, installed: str) -> str:
@@ -358,14 +392,20 @@ def go_for(go_mods: Iterable[str], *, installed: str) -> str:
 
     The installed toolchain is preferred, because another one cannot use its build cache.
     """
-    needed = max((version for text in go_mods for version in re.findall(r"^go (\S+)", text, re.MULTILINE)), key=_numbers, default=GO)
+    needed = max(
+        (version for text in go_mods for version in re.findall(r"^go (\S+)", text, re.MULTILINE)),
+        key=_numbers,
+        default=GO,
+    )
     if _numbers(needed) <= _numbers(installed):
         return "local"
     # A later minor version can change a program: with Go 1.27, metrics-server 0.9.1 serves an invalid OpenAPI document.
     if _numbers(needed)[:2] == _numbers(installed)[:2]:
         return f"go{needed}"
     if _numbers(needed) > _numbers(NEWER_GO):
-        raise LabError(f"a module needs Go {needed}, but the newest Go of the lab is {NEWER_GO}; raise NEWER_GO in lab/programs.py")
+        raise LabError(
+            f"a module needs Go {needed}, but the newest Go of the lab is {NEWER_GO}; raise NEWER_GO in lab/programs.py"
+        )
     return f"go{NEWER_GO}"
 
 

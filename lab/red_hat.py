@@ -62,8 +62,21 @@ class Rpm:
         return f"{WORK}/{self.name}-{self.version}.spec"
 
     def spec(self) -> str:
-        lines = [f"Name: {self.name}", f"Version: {self.version}", "Release: 1.el9", "Summary: A package of the lab", "License: various"]
-        lines += ["AutoReqProv: no", *self.header, "%description", "It has files of Debian.", "%install", "mkdir -p %{buildroot}"]
+        lines = [
+            f"Name: {self.name}",
+            f"Version: {self.version}",
+            "Release: 1.el9",
+            "Summary: A package of the lab",
+            "License: various",
+        ]
+        lines += [
+            "AutoReqProv: no",
+            *self.header,
+            "%description",
+            "It has files of Debian.",
+            "%install",
+            "mkdir -p %{buildroot}",
+        ]
         if self.files:
             lines.append(f"tar --create {self.files} | tar --extract --directory=%{{buildroot}} && rm {self.files}")
         if self.before:
@@ -72,7 +85,12 @@ class Rpm:
 
 
 RPMS = (
-    Rpm("redhat-release", header=("Provides: system-release, system-release(releasever) = 9",), installed=True, version="9.0"),
+    Rpm(
+        "redhat-release",
+        header=("Provides: system-release, system-release(releasever) = 9",),
+        installed=True,
+        version="9.0",
+    ),
     Rpm("bash", header=("Provides: /bin/sh",), installed=True),
     Rpm("iproute", installed=True),
     Rpm("util-linux", installed=True),
@@ -81,7 +99,11 @@ RPMS = (
     Rpm("linux-firmware", version="2", repository="updates"),
     Rpm("conntrack-tools", "/usr/sbin/conntrack", ("Requires: libnetfilter_conntrack",)),
     Rpm("libnetfilter_conntrack", "/usr/lib/*/libnetfilter_conntrack.so.*"),
-    Rpm("haproxy", "/usr/sbin/haproxy", before="getent passwd haproxy || useradd --system --user-group --shell /sbin/nologin haproxy"),
+    Rpm(
+        "haproxy",
+        "/usr/sbin/haproxy",
+        before="getent passwd haproxy || useradd --system --user-group --shell /sbin/nologin haproxy",
+    ),
     Rpm("ipset", "/usr/sbin/ipset", ("Requires: ipset-libs",)),
     Rpm("ipset-libs", "/usr/lib/*/libipset.so.*"),
     Rpm("iptables-nft", "/usr/sbin/ip*tables* /usr/sbin/xtables-nft-multi", ("Requires: libnetfilter_conntrack",)),
@@ -108,7 +130,8 @@ def _repository(name: str, *, enabled: bool) -> str:
 def script() -> str:
     """What turns Debian into this kind of host. It runs in the image."""
     built = [
-        f"rpmbuild --quiet -bb --define '_topdir {WORK}' --define '_rpmdir {REPOSITORIES}/{one.repository}' {one.spec_path}" for one in RPMS
+        f"rpmbuild --quiet -bb --define '_topdir {WORK}' --define '_rpmdir {REPOSITORIES}/{one.repository}' {one.spec_path}"
+        for one in RPMS
     ]
     return f"""set -eu
 export GNUPGHOME={WORK}/gnupg
@@ -151,8 +174,17 @@ def files(public_key: str) -> image.Files:
 
 def _install_python(prefix: Path, *, cache: Cache) -> None:
     if not shutil.which("micromamba"):
-        raise LabError(f"cannot create the image for lab_kind red_hat: install micromamba, which gets Python {PYTHON} from conda-forge")
-    command = ["micromamba", "create", "--yes", "--always-copy", f"--prefix={prefix}", f"--relocate-prefix={PYTHON_PREFIX}"]
+        raise LabError(
+            f"cannot create the image for lab_kind red_hat: install micromamba, which gets Python {PYTHON} from conda-forge"
+        )
+    command = [
+        "micromamba",
+        "create",
+        "--yes",
+        "--always-copy",
+        f"--prefix={prefix}",
+        f"--relocate-prefix={PYTHON_PREFIX}",
+    ]
     command += ["--override-channels", "--channel=conda-forge", f"python={PYTHON}"]
     run_long(command, label=f"Python {PYTHON}", log=cache.build / "red-hat-python.log")
 

@@ -35,12 +35,16 @@ CATALOGUE: Mapping[str, Any] = {
 TRAEFIK = "https://github.com/traefik/traefik/releases/download/v{version}/traefik_v{version}"
 
 
-def downloads(missing: Sequence[Item], *, catalogue: Mapping[str, Any] = CATALOGUE, digests: Path = DIGESTS) -> dict[Item, Download]:
+def downloads(
+    missing: Sequence[Item], *, catalogue: Mapping[str, Any] = CATALOGUE, digests: Path = DIGESTS
+) -> dict[Item, Download]:
     """How to download each missing package. Leaves out those without a known digest, and those whose server cannot be reached."""
     known = _pins.parse_official(digests.read_text(encoding="utf-8"))
     files = {item: _files(*item, catalogue=catalogue) for item in missing}
     pinned = {
-        item: artifacts for item, artifacts in files.items() if artifacts and all(_pins.official_name(one) in known for one in artifacts)
+        item: artifacts
+        for item, artifacts in files.items()
+        if artifacts and all(_pins.official_name(one) in known for one in artifacts)
     }
     if not pinned:
         return {}
@@ -53,7 +57,9 @@ def downloads(missing: Sequence[Item], *, catalogue: Mapping[str, Any] = CATALOG
     if not found:
         print_status("official releases: not reachable: building from Go modules, about 15 minutes")
     elif unreachable:
-        print_status(f"official releases: {', '.join(sorted(unreachable))} not reachable: building its programs from Go modules")
+        print_status(
+            f"official releases: {', '.join(sorted(unreachable))} not reachable: building its programs from Go modules"
+        )
     else:
         print_status("official releases: reachable")
     return found
@@ -68,13 +74,20 @@ def download_traefik(version: str, folder: Path, *, architecture: str) -> Path:
         "files": {"traefik": {}},
     }
     files = _files("traefik", version, architecture, catalogue={"traefik": package})
-    return _download(files, DIGESTS, folder, accepted=["traefik"], remedy="To take it from conda-forge instead, install micromamba.")[0]
+    return _download(
+        files, DIGESTS, folder, accepted=["traefik"], remedy="To take it from conda-forge instead, install micromamba."
+    )[0]
 
 
 def _files(package: str, version: str, architecture: str, *, catalogue: Mapping[str, Any]) -> tuple[Artifact, ...]:
     packages = {name: entry for name, entry in catalogue.items() if name == package}
     target = _plan.Target(
-        kinds=None, versions={package: version}, architecture=architecture, destination="/", images=False, control_node=True
+        kinds=None,
+        versions={package: version},
+        architecture=architecture,
+        destination="/",
+        images=False,
+        control_node=True,
     )
     try:
         return tuple(one for one in _plan.expand(packages, target) if not one.build)
@@ -98,7 +111,12 @@ def _unreachable_servers(artifacts: Iterable[Artifact]) -> set[str]:
 
 
 def _download(
-    artifacts: Sequence[Artifact], digests: Path, folder: Path, *, accepted: Sequence[str] = (), remedy: str = BUILD_INSTEAD
+    artifacts: Sequence[Artifact],
+    digests: Path,
+    folder: Path,
+    *,
+    accepted: Sequence[str] = (),
+    remedy: str = BUILD_INSTEAD,
 ) -> list[Path]:
     """Download the files of a package into a folder. A file with a wrong digest is deleted, and is an error."""
     settings = {

@@ -31,7 +31,11 @@ TEST_PACKAGES = (
 EMULATION_PACKAGES = ("qemu-user-static", "binfmt-support", "arch-test")
 
 # Services of these packages that the lab does not use. They are masked before their package starts them.
-UNUSED = {"prometheus": "prometheus.service", "docker-registry": "docker-registry.service", "glewlwyd": "glewlwyd.service"}
+UNUSED = {
+    "prometheus": "prometheus.service",
+    "docker-registry": "docker-registry.service",
+    "glewlwyd": "glewlwyd.service",
+}
 
 # Needed by pods and their network. The containers share the kernel of the machine, and cannot load modules themselves.
 MODULES = ("overlay", "br_netfilter", "vxlan")
@@ -51,7 +55,9 @@ def setup(cache: Cache, *, tests: bool = False) -> None:
     """
     packages = (*PACKAGES, *TEST_PACKAGES) if tests else PACKAGES
     if not Path("/etc/debian_version").exists():
-        raise LabError(f"the lab needs Debian: install the equivalents of {' '.join(packages)} yourself, and skip 'setup'")
+        raise LabError(
+            f"the lab needs Debian: install the equivalents of {' '.join(packages)} yourself, and skip 'setup'"
+        )
     has_modules = Path("/proc/modules").exists()  # otherwise all features are built into the kernel
     packages = (*packages, "kmod") if has_modules else packages
     if not install_missing(packages, cache=cache):
@@ -92,5 +98,13 @@ def _install(packages: Sequence[str], *, cache: Cache) -> None:
     run_long(as_root(["apt-get", "update"]), label="apt-get update", log=log / "apt-update.log", env=environment)
     if unused := [service for package, service in UNUSED.items() if package in packages]:
         run(as_root(["systemctl", "mask", *unused]))
-    install = ["env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "--yes", "--no-install-recommends", *packages]
+    install = [
+        "env",
+        "DEBIAN_FRONTEND=noninteractive",
+        "apt-get",
+        "install",
+        "--yes",
+        "--no-install-recommends",
+        *packages,
+    ]
     run_long(as_root(install), label="apt-get install", log=log / "apt-install.log")

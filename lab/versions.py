@@ -23,7 +23,9 @@ OVERRIDES: Mapping[str, str] = {"busybox": "1.35.0", "flannel_cni": "0.9.1", "tr
 LEFT_OUT = ("cri_dockerd", "cri_tools", "crio", "docker")
 
 RELEASES = {
-    minor_version: {name: version for name, version in _component_table.versions(minor_version).items() if name not in LEFT_OUT}
+    minor_version: {
+        name: version for name, version in _component_table.versions(minor_version).items() if name not in LEFT_OUT
+    }
     for minor_version in _component_table.KUBERNETES
 }
 OLDEST = RELEASES[_component_table.KUBERNETES[0]]
@@ -82,7 +84,9 @@ def packages_to_build(requested: Mapping[str, Sequence[str]]) -> list[tuple[str,
     """All packages with the requested versions, or with the default version."""
     kubernetes = list(requested.get("kubernetes") or [DEFAULT["kubernetes"]])
     packages = {name: list(requested.get(name) or _versions_for(name, kubernetes)) for name in PER_MINOR_VERSION}
-    packages |= {name: list(requested.get(name) or [version]) for name, version in DEFAULT.items() if name != "kubernetes"}
+    packages |= {
+        name: list(requested.get(name) or [version]) for name, version in DEFAULT.items() if name != "kubernetes"
+    }
     packages = {"kubernetes": kubernetes, **packages}
     return [(name, version) for name, versions in packages.items() for version in dict.fromkeys(versions)]
 

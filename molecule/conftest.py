@@ -31,9 +31,13 @@ MEASUREMENTS = pytest.StashKey[list[str]]()
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     """Run each test with the fixture `rebooted_host` once for every host. `make test` takes one worker, because another test powers a master off."""
     if "rebooted_host" in metafunc.fixturenames:
-        groups = yaml.safe_load(Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory/hosts.yml").read_text(encoding="utf-8"))
+        groups = yaml.safe_load(
+            Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory/hosts.yml").read_text(encoding="utf-8")
+        )
         hosts = sorted(groups["masters"]["hosts"] | groups["workers"]["hosts"])
-        metafunc.parametrize("rebooted_host", sorted(groups["workers"]["hosts"])[:1] if os.environ.get("QUORATE_TEST_SHORT") else hosts)
+        metafunc.parametrize(
+            "rebooted_host", sorted(groups["workers"]["hosts"])[:1] if os.environ.get("QUORATE_TEST_SHORT") else hosts
+        )
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -51,7 +55,9 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
 @pytest.fixture(scope="session")
 def inventory() -> Path:
     """The inventory folder of the current scenario. If its tests write another one, QUORATE_TEST_INVENTORY names that."""
-    return Path(os.environ.get("QUORATE_TEST_INVENTORY") or Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory"))
+    return Path(
+        os.environ.get("QUORATE_TEST_INVENTORY") or Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory")
+    )
 
 
 @pytest.fixture(scope="session")
@@ -76,7 +82,10 @@ def report(pytestconfig: pytest.Config) -> Callable[[str], None]:
 def inventory_data(inventory: Path) -> Mapping[str, Any]:
     """The output of `ansible-inventory --list`."""
     done = subprocess.run(
-        ["ansible-inventory", "-i", str(inventory_source(inventory)), "--list"], capture_output=True, text=True, check=True
+        ["ansible-inventory", "-i", str(inventory_source(inventory)), "--list"],
+        capture_output=True,
+        text=True,
+        check=True,
     )
     return dict(json.loads(done.stdout))
 

@@ -37,7 +37,9 @@ def build_certificate(
     return builder.sign(signing_key, hashes.SHA256())
 
 
-def key_identifiers(key: ec.EllipticCurvePrivateKey, *, signing_key: ec.EllipticCurvePrivateKey) -> list[x509.ExtensionType]:
+def key_identifiers(
+    key: ec.EllipticCurvePrivateKey, *, signing_key: ec.EllipticCurvePrivateKey
+) -> list[x509.ExtensionType]:
     """The identifiers of subject and issuer. Since Python 3.13, the default TLS context refuses a chain without them."""
     return [
         x509.SubjectKeyIdentifier.from_public_key(key.public_key()),
@@ -69,5 +71,7 @@ def certificate_pem(certificate: x509.Certificate) -> bytes:
     return certificate.public_bytes(serialization.Encoding.PEM)
 
 
-def key_pem(key: ec.EllipticCurvePrivateKey, key_format: serialization.PrivateFormat = serialization.PrivateFormat.PKCS8) -> bytes:
+def key_pem(
+    key: ec.EllipticCurvePrivateKey, key_format: serialization.PrivateFormat = serialization.PrivateFormat.PKCS8
+) -> bytes:
     return key.private_bytes(serialization.Encoding.PEM, key_format, serialization.NoEncryption())

@@ -22,7 +22,9 @@ FIXTURE = Path(__file__).parent / "unit/plugins/plugin_utils/_adoption/_survey/f
 MASTERS = ("m1", "m2", "m3")
 API, CONTROLLERS, SCHEDULER, ETCD = "kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"
 ENCRYPTION = "encryption-provider-config"
-BOX_KEYS = [{"name": name, "secret": base64.b64encode(name.encode().ljust(32, b"!")).decode()} for name in ("new", "old")]
+BOX_KEYS = [
+    {"name": name, "secret": base64.b64encode(name.encode().ljust(32, b"!")).decode()} for name in ("new", "old")
+]
 
 
 @functools.cache
@@ -47,7 +49,9 @@ def certificate(name, *addresses, issuer=""):
 
 def private_files(hosts):
     names = ("ca", "etcd/ca", "front-proxy-ca", "sa")
-    files = {f"{name}.key": certificates.key_pem(key(name), PrivateFormat.TraditionalOpenSSL).decode() for name in names}
+    files = {
+        f"{name}.key": certificates.key_pem(key(name), PrivateFormat.TraditionalOpenSSL).decode() for name in names
+    }
     return {**files, ENCRYPTION: hosts["m1"]["processes"][API]["files"].get(ENCRYPTION, "")}
 
 

@@ -17,7 +17,16 @@ def prepare_job(folder, playbook, *, inventory, options, variables):
     }.items():
         (folder / name).parent.mkdir(exist_ok=True)
         (folder / name).write_text(text)
-    command = [sys.executable, "-m", "ansible_runner", "run", folder, "--playbook=job.yml", f"--inventory={inventory}", "--ident=job"]
+    command = [
+        sys.executable,
+        "-m",
+        "ansible_runner",
+        "run",
+        folder,
+        "--playbook=job.yml",
+        f"--inventory={inventory}",
+        "--ident=job",
+    ]
     return command, {"ANSIBLE_CONFIG": str(folder / "empty.cfg")}
 
 
@@ -31,7 +40,11 @@ def sync_inventory(source, folder, *, disabled=()):
         "hostvars": {
             name: {
                 **variables,
-                **{f"remote_{kind}_{key}": value for kind in ("host", "tower") for key, value in (("enabled", "true"), ("id", number))},
+                **{
+                    f"remote_{kind}_{key}": value
+                    for kind in ("host", "tower")
+                    for key, value in (("enabled", "true"), ("id", number))
+                },
             }
             for number, (name, variables) in enumerate(data["_meta"]["hostvars"].items())
             if name not in disabled

@@ -20,7 +20,15 @@ def s3_server(folder):
     if not program.exists():
         assert shutil.which("micromamba"), "This test needs minio, or micromamba to install it."
         subprocess.run(
-            ["micromamba", "create", "--yes", f"--prefix={program.parents[1]}", "--channel=conda-forge", "minio-server"], check=True
+            [
+                "micromamba",
+                "create",
+                "--yes",
+                f"--prefix={program.parents[1]}",
+                "--channel=conda-forge",
+                "minio-server",
+            ],
+            check=True,
         )
     port, keys = free_port(), {"MINIO_ROOT_USER": "team", "MINIO_ROOT_PASSWORD": "key-of-the-bucket"}
     (folder / "s3/backups").mkdir(parents=True)

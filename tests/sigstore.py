@@ -32,7 +32,10 @@ def cosign() -> Path:
     program = Path(shutil.which("cosign") or paths.cache().lab / "cosign/bin/cosign")
     if not program.exists():
         assert shutil.which("micromamba"), "This test needs cosign, or micromamba to install it."
-        subprocess.run(["micromamba", "create", "--yes", f"--prefix={program.parents[1]}", "--channel=conda-forge", "cosign"], check=True)
+        subprocess.run(
+            ["micromamba", "create", "--yes", f"--prefix={program.parents[1]}", "--channel=conda-forge", "cosign"],
+            check=True,
+        )
     return program
 
 
@@ -48,7 +51,8 @@ class Key:
     def __init__(self):
         self.private = ec.generate_private_key(ec.SECP256R1())
         self.der, self.pem = (
-            self.private.public_key().public_bytes(form, serialization.PublicFormat.SubjectPublicKeyInfo) for form in (DER, PEM)
+            self.private.public_key().public_bytes(form, serialization.PublicFormat.SubjectPublicKeyInfo)
+            for form in (DER, PEM)
         )
         self.id = hashlib.sha256(self.der).digest()
 
@@ -61,7 +65,10 @@ class SearchableLog(Tunnel):
 
     def do_POST(self):  # noqa: N802 - the name that http.server looks for
         query = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        found = [self.server.files.get(f"{REKOR}/{entry['spec'].get('signature', {}).get('content')}") for entry in query["entries"]]
+        found = [
+            self.server.files.get(f"{REKOR}/{entry['spec'].get('signature', {}).get('content')}")
+            for entry in query["entries"]
+        ]
         self.command = "GET"
         self.answer(200, {"Content-Type": "application/json"}, b"[%b]" % b",".join(filter(None, found)))
 
@@ -79,7 +86,9 @@ class Sigstore:
         self.files, self.now = files, datetime.datetime.now(datetime.UTC)
         self.ca, self._ct, self._log = Key(), Key(), Key()
         self._name = x509.Name.from_rfc4514_string("CN=sigstore,O=test")
-        ca = self._builder(self.ca, self._name, signs_certificates=True).add_extension(x509.BasicConstraints(ca=True, path_length=1), True)
+        ca = self._builder(self.ca, self._name, signs_certificates=True).add_extension(
+            x509.BasicConstraints(ca=True, path_length=1), True
+        )
         self._certificate = ca.sign(self.ca.private, hashes.SHA256())
         self.root = self._publish_trust()
 
@@ -89,11 +98,18 @@ class Sigstore:
         certificate, signature = self._issue(key, identity, issuer), key.sign(content)
         pem = b64(certificate.public_bytes(PEM))
         spec = {"data": {"hash": {"algorithm": "sha256", "value": sha256(content)}}}
-        logged = self._enter("hashedrekord", {**spec, "signature": {"content": b64(signature), "publicKey": {"content": pem}}})
-        self.files[f"{REKOR}/{b64(signature)}"] = compact({logged["verification"]["inclusionProof"]["rootHash"]: logged})
+        logged = self._enter(
+            "hashedrekord", {**spec, "signature": {"content": b64(signature), "publicKey": {"content": pem}}}
+        )
+        self.files[f"{REKOR}/{b64(signature)}"] = compact(
+            {logged["verification"]["inclusionProof"]["rootHash"]: logged}
+        )
         promise = {"SignedEntryTimestamp": logged["verification"]["signedEntryTimestamp"], "Payload": {**logged}}
         del promise["Payload"]["verification"]
-        message = {"messageDigest": {"algorithm": "SHA2_256", "digest": b64(hashlib.sha256(content).digest())}, "signature": b64(signature)}
+        message = {
+            "messageDigest": {"algorithm": "SHA2_256", "digest": b64(hashlib.sha256(content).digest())},
+            "signature": b64(signature),
+        }
         return {
             ".sig": b64(signature).encode(),
             ".cert": pem.encode(),
@@ -105,7 +121,11 @@ class Sigstore:
         """The provenance of some files, as GitHub Actions writes it."""
         key, kind = Key(), "application/vnd.in-toto+json"
         subjects = [{"name": name, "digest": {"sha256": sha256(content)}} for name, content in files.items()]
-        about = {"_type": "https://in-toto.io/Statement/v1", "predicateType": "https://slsa.dev/provenance/v1", "predicate": {}}
+        about = {
+            "_type": "https://in-toto.io/Statement/v1",
+            "predicateType": "https://slsa.dev/provenance/v1",
+            "predicate": {},
+        }
         payload = compact({**about, "subject": subjects})
         certificate = self._issue(key, identity, issuer)
         signature = b64(key.sign(b"DSSEv1 %d %b %d %b" % (len(kind), kind.encode(), len(payload), payload)))
@@ -114,12 +134,17 @@ class Sigstore:
             name: {"algorithm": "sha256", "value": sha256(data)}
             for name, data in (("envelopeHash", compact(envelope)), ("payloadHash", payload))
         }
-        logged = self._enter("dsse", {**spec, "signatures": [{"signature": signature, "verifier": b64(certificate.public_bytes(PEM))}]})
+        logged = self._enter(
+            "dsse", {**spec, "signatures": [{"signature": signature, "verifier": b64(certificate.public_bytes(PEM))}]}
+        )
         return self._bundle(certificate, logged, "dsse", dsseEnvelope=envelope) + b"\n"
 
     def sign_image(self, repository, digest, identity, issuer):
         """Put the signature beside an image. The repository is given as HOST/v2/NAME."""
-        about = {"identity": {"docker-reference": repository.replace("/v2", "")}, "image": {"docker-manifest-digest": f"sha256:{digest}"}}
+        about = {
+            "identity": {"docker-reference": repository.replace("/v2", "")},
+            "image": {"docker-manifest-digest": f"sha256:{digest}"},
+        }
         payload = compact({"critical": {**about, "type": "cosign container image signature"}, "optional": None})
         signed = json.loads(self.sign(payload, identity, issuer)[".bundle"])
         notes = {
@@ -130,11 +155,17 @@ class Sigstore:
 
         def blob(kind, content):
             self.files[f"{repository}/blobs/sha256:{sha256(content)}"] = content
-            return {"mediaType": f"application/vnd.{kind}.v1+json", "digest": f"sha256:{sha256(content)}", "size": len(content)}
+            return {
+                "mediaType": f"application/vnd.{kind}.v1+json",
+                "digest": f"sha256:{sha256(content)}",
+                "size": len(content),
+            }
 
         layer = {**blob("dev.cosign.simplesigning", payload), "annotations": notes}
         manifest = {"schemaVersion": 2, "mediaType": "application/vnd.oci.image.manifest.v1+json", "layers": [layer]}
-        self.files[f"{repository}/manifests/sha256-{digest}.sig"] = compact({**manifest, "config": blob("oci.image.config", b"{}")})
+        self.files[f"{repository}/manifests/sha256-{digest}.sig"] = compact(
+            {**manifest, "config": blob("oci.image.config", b"{}")}
+        )
 
     def _builder(self, key, subject, *, signs_certificates):
         usage = x509.KeyUsage(not signs_certificates, *[False] * 4, signs_certificates, *[False] * 3)
@@ -151,7 +182,9 @@ class Sigstore:
             .add_extension(x509.UnrecognizedExtension(x509.ObjectIdentifier(ISSUER), issuer.encode()), False)
         )
         first, moment = builder.sign(self.ca.private, hashes.SHA256()).tbs_certificate_bytes, int(time.time() * 1000)
-        signature = self._ct.sign(struct.pack(">BBQH", 0, 0, moment, 1) + self.ca.id + len(first).to_bytes(3) + first + b"\0\0")
+        signature = self._ct.sign(
+            struct.pack(">BBQH", 0, 0, moment, 1) + self.ca.id + len(first).to_bytes(3) + first + b"\0\0"
+        )
         promise = b"\0" + self._ct.id + struct.pack(">QHBBH", moment, 0, 4, 3, len(signature)) + signature
         value = struct.pack(">BBHH", 4, len(promise) + 4, len(promise) + 2, len(promise)) + promise
         return builder.add_extension(x509.UnrecognizedExtension(x509.ObjectIdentifier(SCTS), value), False).sign(
@@ -166,7 +199,10 @@ class Sigstore:
         note = f"{REKOR} - 1\n1\n{b64(root)}\n"
         checkpoint = f"{note}\n\N{EM DASH} {REKOR} {b64(self._log.id[:4] + self._log.sign(note.encode()))}\n"
         proof = {"checkpoint": checkpoint, "hashes": [], "logIndex": 0, "rootHash": root.hex(), "treeSize": 1}
-        return {**entry, "verification": {"inclusionProof": proof, "signedEntryTimestamp": b64(self._log.sign(compact(entry)))}}
+        return {
+            **entry,
+            "verification": {"inclusionProof": proof, "signedEntryTimestamp": b64(self._log.sign(compact(entry)))},
+        }
 
     def _bundle(self, certificate, logged, kind, **content):
         proof = logged["verification"]["inclusionProof"]
@@ -176,18 +212,31 @@ class Sigstore:
             "kindVersion": {"kind": kind, "version": "0.0.1"},
             "integratedTime": logged["integratedTime"],
             "inclusionPromise": {"signedEntryTimestamp": logged["verification"]["signedEntryTimestamp"]},
-            "inclusionProof": {**proof, "rootHash": b64(bytes.fromhex(proof["rootHash"])), "checkpoint": {"envelope": proof["checkpoint"]}},
+            "inclusionProof": {
+                **proof,
+                "rootHash": b64(bytes.fromhex(proof["rootHash"])),
+                "checkpoint": {"envelope": proof["checkpoint"]},
+            },
             "canonicalizedBody": logged["body"],
         }
         material = {"certificate": {"rawBytes": b64(certificate.public_bytes(DER))}, "tlogEntries": [entry]}
-        return compact({"mediaType": "application/vnd.dev.sigstore.bundle.v0.3+json", "verificationMaterial": material, **content})
+        return compact(
+            {"mediaType": "application/vnd.dev.sigstore.bundle.v0.3+json", "verificationMaterial": material, **content}
+        )
 
     def _publish_trust(self):
         valid = {"validFor": {"start": f"{self.now - DAY:%Y-%m-%dT%H:%M:%SZ}"}}
 
         def log(key):
             public = {"rawBytes": b64(key.der), "keyDetails": "PKIX_ECDSA_P256_SHA_256", **valid}
-            return [{"baseUrl": f"https://{REKOR}", "hashAlgorithm": "SHA2_256", "publicKey": public, "logId": {"keyId": b64(key.id)}}]
+            return [
+                {
+                    "baseUrl": f"https://{REKOR}",
+                    "hashAlgorithm": "SHA2_256",
+                    "publicKey": public,
+                    "logId": {"keyId": b64(key.id)},
+                }
+            ]
 
         authority = {"certChain": {"certificates": [{"rawBytes": b64(self._certificate.public_bytes(DER))}]}, **valid}
         trusted = {"tlogs": log(self._log), "ctlogs": log(self._ct), "certificateAuthorities": [authority]}
@@ -200,11 +249,21 @@ class Sigstore:
         roles = {role: {"keyids": [name], "threshold": 1} for role in ("root", "targets", "snapshot", "timestamp")}
         for role, content in {
             "root": {"consistent_snapshot": False, "keys": {name: public}, "roles": roles},
-            "targets": {"targets": {"trusted_root.json": {"length": len(target), "hashes": {"sha256": sha256(target)}}}},
+            "targets": {
+                "targets": {"trusted_root.json": {"length": len(target), "hashes": {"sha256": sha256(target)}}}
+            },
             "snapshot": {"meta": {"targets.json": {"version": 1}}},
             "timestamp": {"meta": {"snapshot.json": {"version": 1}}},
         }.items():
-            signed = {"_type": role, "spec_version": "1.0.31", "version": 1, "expires": f"{self.now + DAY:%Y-%m-%dT%H:%M:%SZ}", **content}
+            signed = {
+                "_type": role,
+                "spec_version": "1.0.31",
+                "version": 1,
+                "expires": f"{self.now + DAY:%Y-%m-%dT%H:%M:%SZ}",
+                **content,
+            }
             signature = key.sign(compact(signed).replace(b"\\n", b"\n")).hex()
-            self.files[f"{TUF}/{role}.json"] = compact({"signed": signed, "signatures": [{"keyid": name, "sig": signature}]})
+            self.files[f"{TUF}/{role}.json"] = compact(
+                {"signed": signed, "signatures": [{"keyid": name, "sig": signature}]}
+            )
         return self.files[f"{TUF}/root.json"]

@@ -6,9 +6,24 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects, _protobuf, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+    _encryption,
+    _objects,
+    _protobuf,
+    _snapshot,
+)
 
-EMPTY_BUCKETS = (b"alarm", b"auth", b"authRoles", b"authUsers", b"cluster", b"lease", b"members", b"members_removed", b"meta")
+EMPTY_BUCKETS = (
+    b"alarm",
+    b"auth",
+    b"authRoles",
+    b"authUsers",
+    b"cluster",
+    b"lease",
+    b"members",
+    b"members_removed",
+    b"meta",
+)
 
 
 def encrypted(plain: bytes, key: Mapping[str, Any]) -> bytes:
@@ -38,6 +53,8 @@ def write(path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | 
         if content is None:
             records.append((key + _snapshot.TOMBSTONE, _protobuf.message_of([(1, name.encode())])))
         else:
-            records.append((key, _protobuf.message_of([(1, name.encode()), (2, revision), (3, revision), (4, 1), (5, content)])))
+            records.append(
+                (key, _protobuf.message_of([(1, name.encode()), (2, revision), (3, revision), (4, 1), (5, content)]))
+            )
     _snapshot.write(path, [(_snapshot.RECORDS, records), *((name, []) for name in EMPTY_BUCKETS)])
     return path

@@ -8,7 +8,13 @@ from typing import Any
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.quorate.kubernetes.plugins.filter import as_declared, as_list, as_mapping, merge_settings, standalone_certificates
+from ansible_collections.quorate.kubernetes.plugins.filter import (
+    as_declared,
+    as_list,
+    as_mapping,
+    merge_settings,
+    standalone_certificates,
+)
 
 
 def templar_with(variables: Mapping[str, Any]) -> Templar:

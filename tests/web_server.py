@@ -63,7 +63,13 @@ class Web(http.server.ThreadingHTTPServer):
         logins: the header Authorization of each request.
     """
 
-    def __init__(self, certificate: tuple[str, str] | None = None, *, address: str = "127.0.0.1", handler: type[Handler] = Handler) -> None:
+    def __init__(
+        self,
+        certificate: tuple[str, str] | None = None,
+        *,
+        address: str = "127.0.0.1",
+        handler: type[Handler] = Handler,
+    ) -> None:
         super().__init__((address, 0), handler)
         self.files: dict[str, bytes] = {}
         self.redirects: dict[str, str] = {}

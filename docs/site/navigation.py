@@ -12,10 +12,12 @@ from sphinx.config import Config
 from tests.gate import moved
 
 # Pages that only the site has, or that the package lacks, by the page above them.
-CHILDREN = {"docs/reference/roles": "/roles/*/README", "docs/reference/modules": "/modules/*", "CONTRIBUTING": "/lab/README"}
-REDIRECT = (
-    '<!DOCTYPE html>\n<meta http-equiv="refresh" content="0; url={0}">\n<title>Moved</title>\n<a href="{0}">This page has moved.</a>\n'
-)
+CHILDREN = {
+    "docs/reference/roles": "/roles/*/README",
+    "docs/reference/modules": "/modules/*",
+    "CONTRIBUTING": "/lab/README",
+}
+REDIRECT = '<!DOCTYPE html>\n<meta http-equiv="refresh" content="0; url={0}">\n<title>Moved</title>\n<a href="{0}">This page has moved.</a>\n'
 
 
 def toctree(entries: list[str], option: str) -> str:
@@ -39,7 +41,10 @@ def write_redirects(app: Sphinx, _error: Exception | None) -> None:
     for old, new in {"index.md": f"{app.config.root_doc}.md", **{move.old: move.new for move in moved.moves()}}.items():
         path = Path(app.outdir, old).with_suffix(".html")
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(REDIRECT.format(posixpath.relpath(new.replace(".md", ".html"), posixpath.dirname(old) or ".")), encoding="utf-8")
+        path.write_text(
+            REDIRECT.format(posixpath.relpath(new.replace(".md", ".html"), posixpath.dirname(old) or ".")),
+            encoding="utf-8",
+        )
 
 
 def setup(app: Sphinx) -> None:

@@ -37,7 +37,9 @@ class Build:
             # Go cannot add a file to a package of another module. These few files only import the tests and start them.
             for source in (*self.sources().glob("test/e2e/*.go"), RECORDER):
                 shutil.copyfile(source, target.parent / source.name)
-            self._go(["test", "-c", "-vet=off"], package=".", target=target, linker=recipe("kubernetes", self.version).linker)
+            self._go(
+                ["test", "-c", "-vet=off"], package=".", target=target, linker=recipe("kubernetes", self.version).linker
+            )
 
         return self.cached("e2e.test", inputs=RECORDER.read_text(encoding="utf-8"), make=make)
 
@@ -64,7 +66,9 @@ class Build:
         """The program in the root directory of any module."""
 
         def make(target: Path) -> None:
-            target.with_name("go.mod").write_text(f"module {OWN_MODULE}/e2e\ngo {GO}\nrequire {module} v{version}\n", encoding="utf-8")
+            target.with_name("go.mod").write_text(
+                f"module {OWN_MODULE}/e2e\ngo {GO}\nrequire {module} v{version}\n", encoding="utf-8"
+            )
             self._go(["build"], package=module, target=target)
 
         return self.cached(Path(module).name, inputs=f"{module}@{version}", make=make)
@@ -96,6 +100,8 @@ class Build:
             [golang.toolchain(self.cache), *verb, *flags, "-o", str(target), package],
             label=target.name,
             log=self.cache.build / f"e2e-{self.version}-{target.name}.log",
-            env=golang.environment(self.cache, architecture=platform.architecture(), cgo=False, go_mods=[target.with_name("go.mod")]),
+            env=golang.environment(
+                self.cache, architecture=platform.architecture(), cgo=False, go_mods=[target.with_name("go.mod")]
+            ),
             cwd=target.parent,
         )

@@ -31,7 +31,9 @@ class Cluster:
 
     def version(self) -> str:
         try:
-            return str(json.loads(self._run("get", "--raw=/version", "--request-timeout=30s"))["gitVersion"]).removeprefix("v")
+            return str(
+                json.loads(self._run("get", "--raw=/version", "--request-timeout=30s"))["gitVersion"]
+            ).removeprefix("v")
         except LabError as error:
             raise LabError(f"the cluster does not answer; 'make cluster' builds it.\n{error}") from error
 
@@ -61,7 +63,9 @@ class Cluster:
         self._run("wait", namespace, "--for=create", "serviceaccount/default", "--timeout=2m")
         for name in names:
             overrides = json.dumps({"spec": {"nodeName": name}})
-            self._run("run", namespace, name, f"--image={image}", "--image-pull-policy=Always", f"--overrides={overrides}")
+            self._run(
+                "run", namespace, name, f"--image={image}", "--image-pull-policy=Always", f"--overrides={overrides}"
+            )
         try:
             self._run("wait", namespace, "--for=condition=Ready", "pods", "--all", "--timeout=10m")
         except LabError as error:

@@ -28,13 +28,21 @@ POLL_SECONDS = 5
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--inventory", type=Path, required=True, help="inventory of a running cluster of the lab")
-    parser.add_argument("--focus", default="conformance", help=f"{', '.join(focus.NAMED)}, or a regular expression for names of tests")
+    parser.add_argument(
+        "--focus", default="conformance", help=f"{', '.join(focus.NAMED)}, or a regular expression for names of tests"
+    )
     parser.add_argument("--postpone", metavar="REGEX", help="leave these tests for a later run")
     parser.add_argument("--processes", type=int, default=8, help="how many tests run at once")
     parser.add_argument(
-        "--repeat", nargs="+", default=[], choices=(results.FAILED, results.SKIPPED, results.PASSED), help="also run tests with this result"
+        "--repeat",
+        nargs="+",
+        default=[],
+        choices=(results.FAILED, results.SKIPPED, results.PASSED),
+        help="also run tests with this result",
     )
-    parser.add_argument("--results", type=Path, metavar="FOLDER", help="by default, each inventory has its own folder in the cache")
+    parser.add_argument(
+        "--results", type=Path, metavar="FOLDER", help="by default, each inventory has its own folder in the cache"
+    )
     parser.add_argument("--list", action="store_true", help="only print the tests with their saved results")
 
 
@@ -53,13 +61,17 @@ def run(options: argparse.Namespace, cache: Cache) -> None:
     print_status(f"{len(names)} tests of Kubernetes {build.version}; results: {folder}")
     if options.list:
         saved = results.read(folder, names) | unsupported
-        print_status("\n".join([*(f"{result.state:8} {name}" for name, result in saved.items()), "", results.summary(saved)]))
+        print_status(
+            "\n".join([*(f"{result.state:8} {name}" for name, result in saved.items()), "", results.summary(saved)])
+        )
         return
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
     with locked(cache.lab / "conformance.lock", purpose="running end-to-end tests"):
         remaining = results.remaining(results.read(folder, names), repeat=options.repeat)
-        tests = [name for name in remaining if name not in unsupported and not (postponed and re.search(postponed, name))]
+        tests = [
+            name for name in remaining if name not in unsupported and not (postponed and re.search(postponed, name))
+        ]
         try:
             if tests:
                 with _prepared(cluster, lab_hosts=lab_hosts, build=build, chosen=chosen):
@@ -68,15 +80,21 @@ def run(options: argparse.Namespace, cache: Cache) -> None:
             saved = results.read(folder, names) | unsupported
             print_status(results.summary(saved))
     if not results.is_success(saved):
-        raise LabError("not all tests have passed. Another run resumes; with --repeat failed, it also repeats the failed tests")
+        raise LabError(
+            "not all tests have passed. Another run resumes; with --repeat failed, it also repeats the failed tests"
+        )
 
 
 def _running_hosts(path: Path) -> list[Host]:
     """The hosts of an inventory. They have to belong to the lab, because the tests evict pods and change the whole cluster."""
     wanted = inventory.read(path)
-    running = {container.host for container in podman.existing() if container.running and container.inventory == str(path)}
+    running = {
+        container.host for container in podman.existing() if container.running and container.inventory == str(path)
+    }
     if missing := [host.name for host in wanted if host not in running]:
-        raise LabError(f"cannot run the tests: the lab does not run {', '.join(missing)}; run 'make cluster INVENTORY={path}' first")
+        raise LabError(
+            f"cannot run the tests: the lab does not run {', '.join(missing)}; run 'make cluster INVENTORY={path}' first"
+        )
     return wanted
 
 
@@ -97,9 +115,15 @@ def _connect(path: Path, cache: Cache) -> tuple[Build, Cluster]:
 def _prepared(cluster: Cluster, *, lab_hosts: Sequence[Host], build: Build, chosen: focus.Focus) -> Iterator[None]:
     nodes, architecture = cluster.nodes(), platform.architecture()
     if foreign := [node.name for node in nodes if node.architecture != architecture]:
-        raise LabError(f"cannot run the tests on {', '.join(foreign)}: the lab builds their images only for {architecture}")
-    if unknown := [node.name for node in nodes if not node.pod_networks or node.name not in {host.name for host in lab_hosts}]:
-        raise LabError(f"cannot run the tests on {', '.join(unknown)}: each node needs a pod CIDR, and a host of its name in the inventory")
+        raise LabError(
+            f"cannot run the tests on {', '.join(foreign)}: the lab builds their images only for {architecture}"
+        )
+    if unknown := [
+        node.name for node in nodes if not node.pod_networks or node.name not in {host.name for host in lab_hosts}
+    ]:
+        raise LabError(
+            f"cannot run the tests on {', '.join(unknown)}: each node needs a pod CIDR, and a host of its name in the inventory"
+        )
     pod_networks = [network for node in nodes for network in node.pod_networks]
     built = images.ensure(build, [reference for reference in suite.images(build) if chosen.needs(reference)])
     with contextlib.ExitStack() as stack:
@@ -128,8 +152,12 @@ def _run_tests(tests: Sequence[str], *, build: Build, cluster: Cluster, processe
             for name, result in results.read(folder, list(waiting)).items():
                 if result != waiting[name]:
                     del waiting[name]
-                    print_status(f"[{len(tests) - len(waiting)}/{len(tests)}] {result.state} in {result.seconds:.0f} s: {name}")
+                    print_status(
+                        f"[{len(tests) - len(waiting)}/{len(tests)}] {result.state} in {result.seconds:.0f} s: {name}"
+                    )
     has_failures = any(result.state == results.FAILED for result in results.read(folder, tests).values())
     if waiting or (child.returncode != 0 and not has_failures):
         end = last_lines(log.read_text(encoding="utf-8", errors="replace"))
-        raise LabError(f"Ginkgo ended with code {child.returncode}, and did not run {len(waiting)} tests:\n{end}\nThe whole log is {log}.")
+        raise LabError(
+            f"Ginkgo ended with code {child.returncode}, and did not run {len(waiting)} tests:\n{end}\nThe whole log is {log}."
+        )

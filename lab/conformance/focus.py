@@ -47,7 +47,9 @@ def parse(text: str) -> Focus:
 def select(names: Iterable[str], focus: Focus) -> list[str]:
     selected = sorted({name for name in names if re.search(focus.pattern, name)})
     if not selected:
-        raise LabError(f"no test matches {focus.pattern!r}; use one of {', '.join(NAMED)}, or a regular expression for names of tests")
+        raise LabError(
+            f"no test matches {focus.pattern!r}; use one of {', '.join(NAMED)}, or a regular expression for names of tests"
+        )
     return selected
 
 

@@ -24,8 +24,22 @@ LOCAL_NETWORKS = ("127.0.0.0/8", "224.0.0.0/24", "::1/128", "fe80::/10", "ff02::
 
 
 def ssh_command(host: Host, key: Path, *options: str) -> list[str]:
-    common = ("BatchMode=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR", "ConnectTimeout=60")
-    return ["ssh", "-F", "none", *(f"-o{option}" for option in (*common, *options)), "-i", str(key), f"root@{host.address}"]
+    common = (
+        "BatchMode=yes",
+        "StrictHostKeyChecking=no",
+        "UserKnownHostsFile=/dev/null",
+        "LogLevel=ERROR",
+        "ConnectTimeout=60",
+    )
+    return [
+        "ssh",
+        "-F",
+        "none",
+        *(f"-o{option}" for option in (*common, *options)),
+        "-i",
+        str(key),
+        f"root@{host.address}",
+    ]
 
 
 @contextlib.contextmanager
@@ -61,10 +75,17 @@ def isolated(host: Host, *, key: Path, pod_networks: Sequence[str]) -> Iterator[
     """Let the host and its pods reach only its own networks and other pods. Some tests use public addresses and names as examples."""
     ssh = ssh_command(host, key)
     links = json.loads(run([*ssh, "ip -json address"], timeout=120).stdout)
-    own = [f"{address['local']}/{address['prefixlen']}" for link in links for address in link["addr_info"] if address["scope"] == "global"]
+    own = [
+        f"{address['local']}/{address['prefixlen']}"
+        for link in links
+        for address in link["addr_info"]
+        if address["scope"] == "global"
+    ]
     run([*ssh, f"echo {shlex.quote(firewall_rules([*own, *pod_networks]))} | nft -f -"], timeout=120)
     try:
         yield
     finally:
         if run([*ssh, f"nft delete table {TABLE}"], check=False, timeout=120).returncode != 0:
-            print_status(f"{host.name} may still reject traffic that leaves the lab: run 'nft delete table {TABLE}' there")
+            print_status(
+                f"{host.name} may still reject traffic that leaves the lab: run 'nft delete table {TABLE}' there"
+            )

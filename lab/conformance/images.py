@@ -21,16 +21,21 @@ USERS = {
 }
 AGNHOST_USERS = {
     "etc/passwd": USERS["etc/passwd"] + "user-defined-in-image:x:1000:1000::/:/bin/sh\n",
-    "etc/group": USERS["etc/group"] + "user-defined-in-image:x:1000:\ngroup-defined-in-image:x:50000:user-defined-in-image\n",
+    "etc/group": USERS["etc/group"]
+    + "user-defined-in-image:x:1000:\ngroup-defined-in-image:x:50000:user-defined-in-image\n",
 }
 AGNHOST_PACKAGES = ("bash", "bind9-dnsutils", "curl", "iperf", "iproute2", "libc-bin", "netcat-openbsd", "socat")
 AGNHOST_LINKS = {"agnhost-2": "agnhost", "usr/bin/nc": "/bin/nc.openbsd"}
 NGINX = "daemon off;\nevents {}\nhttp { access_log /dev/stdout; server { listen 80; listen [::]:80; root /usr/share/nginx/html; } }\n"
 
 
-def debian(build: Build, name: str, *, packages: Sequence[str] = (), links: Mapping[str, str] | None = None) -> tuple[Path, ...]:
+def debian(
+    build: Build, name: str, *, packages: Sequence[str] = (), links: Mapping[str, str] | None = None
+) -> tuple[Path, ...]:
     def make(target: Path) -> None:
-        layers.write_debian(target, packages=packages, links=links or {}, log=build.cache.build / f"e2e-{name}-image.log")
+        layers.write_debian(
+            target, packages=packages, links=links or {}, log=build.cache.build / f"e2e-{name}-image.log"
+        )
 
     return build.cached(f"{name}.tar", inputs=repr((packages, links)), make=make), _files(build, USERS)
 
@@ -50,7 +55,9 @@ def artifact(build: Build, package: str) -> Path:
 
 def _lab_image(build: Build, package: str) -> Path:
     archive = artifact(build, package) / f"{package}.tar"
-    return build.cached(archive.name, inputs=str(archive), make=lambda target: layers.copy_from_archive(target, archive))
+    return build.cached(
+        archive.name, inputs=str(archive), make=lambda target: layers.copy_from_archive(target, archive)
+    )
 
 
 def _agnhost(build: Build, _tag: str) -> Image:
@@ -63,18 +70,25 @@ def _agnhost(build: Build, _tag: str) -> Image:
         **AGNHOST_USERS,
     }
     root = debian(build, "agnhost", packages=AGNHOST_PACKAGES, links=AGNHOST_LINKS)
-    return Image((*root, _lab_image(build, "coredns"), _files(build, files)), entrypoint=("/agnhost",), command=("pause",))
+    return Image(
+        (*root, _lab_image(build, "coredns"), _files(build, files)), entrypoint=("/agnhost",), command=("pause",)
+    )
 
 
 def _busybox(build: Build, _tag: str) -> Image:
     # Tests expect that sh passes on environment variables such as data-1. Bash does, but the shell of Debian's BusyBox drops them.
     # Another test expects an error message of BusyBox from /bin/sh. So Bash is only the first sh in PATH.
-    return Image(debian(build, "busybox", packages=("bash",), links={"bin/sh": "busybox", "usr/bin/sh": "/bin/bash"}), command=("sh",))
+    return Image(
+        debian(build, "busybox", packages=("bash",), links={"bin/sh": "busybox", "usr/bin/sh": "/bin/bash"}),
+        command=("sh",),
+    )
 
 
 def _web_page(build: Build, name: str) -> Image:
     page = {path.name: path for path in sorted(build.sources().glob(f"test/images/{name}/html/*"))}
-    return Image((*_agnhost(build, "").layers, _files(build, page)), entrypoint=("/agnhost",), command=("test-webserver",))
+    return Image(
+        (*_agnhost(build, "").layers, _files(build, page)), entrypoint=("/agnhost",), command=("test-webserver",)
+    )
 
 
 def _nginx(build: Build, _tag: str) -> Image:
@@ -84,7 +98,9 @@ def _nginx(build: Build, _tag: str) -> Image:
 
 def _nonewprivs(build: Build, _tag: str) -> Image:
     files = {"usr/local/bin/nnp": build.program("k8s.io/kubernetes/test/images/nonewprivs")}
-    layer = build.cached("setuid.tar", inputs=repr(files), make=lambda target: layers.write_files(target, files, program_mode=0o6755))
+    layer = build.cached(
+        "setuid.tar", inputs=repr(files), make=lambda target: layers.write_files(target, files, program_mode=0o6755)
+    )
     return Image((layer,), command=("nnp",))
 
 
@@ -98,7 +114,9 @@ def _sample_apiserver(build: Build, tag: str) -> Image:
 RECIPES: Mapping[str, Callable[[Build, str], Image]] = {
     "agnhost": _agnhost,
     "busybox": _busybox,
-    "etcd": lambda build, _tag: Image((_files(build, {"usr/local/bin/etcd": artifact(build, "etcd") / "etcd"}),), command=("etcd",)),
+    "etcd": lambda build, _tag: Image(
+        (_files(build, {"usr/local/bin/etcd": artifact(build, "etcd") / "etcd"}),), command=("etcd",)
+    ),
     "glibc-dns-testing": lambda build, tag: Image(_agnhost(build, tag).layers, command=("bash",)),
     "kitten": lambda build, _tag: _web_page(build, "kitten"),
     "nautilus": lambda build, _tag: _web_page(build, "nautilus"),

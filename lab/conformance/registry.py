@@ -49,14 +49,25 @@ class Blob:
 def catalog(images: Mapping[str, Image], *, architecture: str) -> dict[str, Blob]:
     """The response for each URL path. The keys of `images` are NAME:TAG."""
     responses = {"/v2/": Blob("application/json", b"{}")}
-    blobs = {path: Blob(LAYER, path.read_bytes()) for path in {path for image in images.values() for path in image.layers}}
+    blobs = {
+        path: Blob(LAYER, path.read_bytes()) for path in {path for image in images.values() for path in image.layers}
+    }
     for reference, image in images.items():
         name, tag = reference.split(":")
         layers = [blobs[path] for path in image.layers]
         # The label gives each tag its own image ID. Otherwise the status of a pod could name another tag.
-        process = {"Entrypoint": image.entrypoint, "Cmd": image.command, "User": image.user, "Env": [PATH], "Labels": {"name": reference}}
+        process = {
+            "Entrypoint": image.entrypoint,
+            "Cmd": image.command,
+            "User": image.user,
+            "Env": [PATH],
+            "Labels": {"name": reference},
+        }
         root = {"type": "layers", "diff_ids": [layer.digest for layer in layers]}
-        config = Blob(CONFIG, json.dumps({"architecture": architecture, "os": "linux", "config": process, "rootfs": root}).encode())
+        config = Blob(
+            CONFIG,
+            json.dumps({"architecture": architecture, "os": "linux", "config": process, "rootfs": root}).encode(),
+        )
         parts = {"config": config.descriptor, "layers": [layer.descriptor for layer in layers]}
         manifest = Blob(MANIFEST, json.dumps({"schemaVersion": 2, "mediaType": MANIFEST, **parts}).encode())
         responses |= {f"/v2/{name}/manifests/{version}": manifest for version in (tag, manifest.digest)}

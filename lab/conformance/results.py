@@ -44,7 +44,9 @@ def read(folder: Path, names: Sequence[str]) -> dict[str, Result]:
                     earlier_failures=earlier.earlier_failures + (earlier.state == FAILED),
                 )
         except (ValueError, KeyError, TypeError) as error:
-            raise LabError(f"cannot read the result {path}: {error!r}; delete the file to run its test again") from error
+            raise LabError(
+                f"cannot read the result {path}: {error!r}; delete the file to run its test again"
+            ) from error
     return results
 
 

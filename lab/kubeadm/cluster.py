@@ -26,7 +26,11 @@ ADMIN = "/etc/kubernetes/admin.conf"
 # Seconds for one command, and for a wait of kubectl.
 TIMEOUT = 900
 WAIT = "--timeout=300s"
-WORKLOADS = (("kube-system", "daemonset/kube-proxy"), ("kube-flannel", "daemonset/kube-flannel-ds"), ("kube-system", "deployment/coredns"))
+WORKLOADS = (
+    ("kube-system", "daemonset/kube-proxy"),
+    ("kube-flannel", "daemonset/kube-flannel-ds"),
+    ("kube-system", "deployment/coredns"),
+)
 
 
 def of_inventory(path: Path, cache: Cache) -> Cluster:
@@ -34,7 +38,9 @@ def of_inventory(path: Path, cache: Cache) -> Cluster:
     hosts = settings.layout(inventory.listing_of(path))
     running = {container.host for container in podman.existing() if container.managed and container.running}
     if missing := [host.name for host in (*hosts.nodes, hosts.balancer) if host not in running]:
-        raise LabError(f"the lab does not run {', '.join(missing)}; run 'python3 -m lab hosts --inventory {path}' first")
+        raise LabError(
+            f"the lab does not run {', '.join(missing)}; run 'python3 -m lab hosts --inventory {path}' first"
+        )
     return Cluster(hosts, cache)
 
 
@@ -48,8 +54,12 @@ class Cluster:
 
     def build(self, release: Release) -> None:
         """Build the cluster on empty hosts, and wait until its nodes and DNS are ready."""
-        if used := [host.name for host in self.hosts.nodes if self._run(host, "find /etc -maxdepth 1 -name kubernetes")]:
-            raise LabError(f"cannot run kubeadm on {', '.join(used)}: /etc/kubernetes exists; replace the hosts with 'make hosts'")
+        if used := [
+            host.name for host in self.hosts.nodes if self._run(host, "find /etc -maxdepth 1 -name kubernetes")
+        ]:
+            raise LabError(
+                f"cannot run kubeadm on {', '.join(used)}: /etc/kubernetes exists; replace the hosts with 'make hosts'"
+            )
         self._start_balancer()
         self._prepare(self._first, release)
         printed: list[str] = []
@@ -85,7 +95,11 @@ class Cluster:
         self._kubectl("patch", *stored, f"--patch={json.dumps(patch)}")
         upgraded = f"--for=jsonpath={{.status.nodeInfo.kubeletVersion}}=v{release.versions['kubernetes']}"
         for host in self.hosts.nodes:
-            self._kubeadm(host, "upgrade apply --yes" if host == self._first else "upgrade node", settings.upgrade(release.versions))
+            self._kubeadm(
+                host,
+                "upgrade apply --yes" if host == self._first else "upgrade node",
+                settings.upgrade(release.versions),
+            )
             self._kubectl("drain", host.name, "--ignore-daemonsets", WAIT)
             self._install(host, [release.packages["kubelet"], release.packages["kubectl"]])
             self._run(host, "systemctl restart kubelet")
@@ -115,11 +129,20 @@ class Cluster:
     def _install(self, host: Host, packages: Iterable[Path]) -> None:
         for package in packages:
             self._run(host, f"mkdir -p /tmp/packages; cat >/tmp/packages/{package.name}", stdin=package)
-        self._run(host, "dpkg --install --force-hold /tmp/packages/*; rm -r /tmp/packages; apt-mark hold kubelet kubeadm kubectl")
+        self._run(
+            host,
+            "dpkg --install --force-hold /tmp/packages/*; rm -r /tmp/packages; apt-mark hold kubelet kubeadm kubectl",
+        )
 
     def _import_images(self, host: Host, release: Release) -> None:
-        present, names = self._run(host, "ctr --namespace=k8s.io images list --quiet").split(), settings.image_names(release.versions)
-        for name, archive in {**release.node_images, **(release.master_images if host in self.hosts.masters else {})}.items():
+        present, names = (
+            self._run(host, "ctr --namespace=k8s.io images list --quiet").split(),
+            settings.image_names(release.versions),
+        )
+        for name, archive in {
+            **release.node_images,
+            **(release.master_images if host in self.hosts.masters else {}),
+        }.items():
             if names[name] not in present:
                 self._run(host, "ctr --namespace=k8s.io images import --local -", stdin=archive)
 
@@ -130,7 +153,9 @@ class Cluster:
 
     def _kubeadm(self, host: Host, verb: str, config: str) -> str:
         started = time.monotonic()
-        output = self._run(host, f'file=$(mktemp); cat >"$file"; kubeadm {verb} --config="$file"; rm "$file"', stdin=config)
+        output = self._run(
+            host, f'file=$(mktemp); cat >"$file"; kubeadm {verb} --config="$file"; rm "$file"', stdin=config
+        )
         print_status(f"{host.name}: kubeadm {verb}: done in {time.monotonic() - started:.0f} s")
         return output
 
@@ -143,11 +168,17 @@ class Cluster:
         try:
             if isinstance(stdin, Path):
                 with stdin.open("rb") as file:
-                    done = subprocess.run(command, stdin=file, capture_output=True, text=True, check=False, timeout=TIMEOUT)
+                    done = subprocess.run(
+                        command, stdin=file, capture_output=True, text=True, check=False, timeout=TIMEOUT
+                    )
             else:
-                done = subprocess.run(command, input=stdin, capture_output=True, text=True, check=False, timeout=TIMEOUT)
+                done = subprocess.run(
+                    command, input=stdin, capture_output=True, text=True, check=False, timeout=TIMEOUT
+                )
         except subprocess.TimeoutExpired as error:
             raise LabError(f"{host.name}: {script} did not end within {TIMEOUT} s") from error
         if done.returncode != 0:
-            raise LabError(f"{host.name}: {script} failed with code {done.returncode}:\n{last_lines(done.stderr or done.stdout)}")
+            raise LabError(
+                f"{host.name}: {script} failed with code {done.returncode}:\n{last_lines(done.stderr or done.stdout)}"
+            )
         return done.stdout

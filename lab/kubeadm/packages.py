@@ -86,10 +86,23 @@ def describe(versions: Mapping[str, str], *, folder_of: Callable[[str], Path], k
     containerd |= {f"{UNITS}/containerd.service": CONTAINERD_UNIT, "etc/containerd/config.toml": "version = 3\n"}
     return [
         Package("runc", f"{versions['runc']}-1", programs("runc", "usr/sbin")),
-        Package("containerd", f"{versions['containerd']}-1", containerd, depends=("runc",), unit="containerd.service", starts=True),
+        Package(
+            "containerd",
+            f"{versions['containerd']}-1",
+            containerd,
+            depends=("runc",),
+            unit="containerd.service",
+            starts=True,
+        ),
         Package("kubernetes-cni", f"{versions['cni_plugins']}-1.1", programs("cni_plugins", "opt/cni/bin")),
-        Package("kubelet", kubernetes, kubelet, depends=("iptables", "kubernetes-cni", "mount"), unit="kubelet.service"),
-        Package("kubeadm", kubernetes, {"usr/bin/kubeadm": kubeadm, f"{UNITS}/kubelet.service.d/10-kubeadm.conf": KUBELET_DROP_IN}),
+        Package(
+            "kubelet", kubernetes, kubelet, depends=("iptables", "kubernetes-cni", "mount"), unit="kubelet.service"
+        ),
+        Package(
+            "kubeadm",
+            kubernetes,
+            {"usr/bin/kubeadm": kubeadm, f"{UNITS}/kubelet.service.d/10-kubeadm.conf": KUBELET_DROP_IN},
+        ),
         Package("kubectl", kubernetes, {"usr/bin/kubectl": folder_of("kubernetes") / "kubectl"}),
     ]
 
@@ -106,7 +119,8 @@ def maintainer_scripts(package: Package) -> dict[str, str]:
         "postrm": {"remove": [reload], "purge": [f"deb-systemd-helper purge {unit}"]},
     }
     return {
-        name: "#!/bin/sh\nset -e\n" + "".join(f'if [ "$1" = {verb} ]; then {"; ".join(lines)}; fi\n' for verb, lines in verbs.items())
+        name: "#!/bin/sh\nset -e\n"
+        + "".join(f'if [ "$1" = {verb} ]; then {"; ".join(lines)}; fi\n' for verb, lines in verbs.items())
         for name, verbs in actions.items()
     }
 

@@ -22,7 +22,11 @@ from . import packages, settings
 
 CONTROL_PLANE = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
 # Unpacked packages have no alternatives. The hosts use the same backend.
-IPTABLES = {f"usr/sbin/{family}{verb}": "xtables-nft-multi" for family in ("iptables", "ip6tables") for verb in ("", "-save", "-restore")}
+IPTABLES = {
+    f"usr/sbin/{family}{verb}": "xtables-nft-multi"
+    for family in ("iptables", "ip6tables")
+    for verb in ("", "-save", "-restore")
+}
 
 
 @dataclass(frozen=True)
@@ -40,9 +44,13 @@ def ensure(cache: Cache, kubernetes: str) -> Release:
     build, architecture = Build(cache, kubernetes), platform.architecture()
     versions = dict(packages_to_build({"kubernetes": [kubernetes]}))
     # kubeadm has no setting for the version of this image.
-    listed = run([str(build.kubeadm()), "config", "images", "list", f"--kubernetes-version=v{kubernetes}"], timeout=120).stdout
+    listed = run(
+        [str(build.kubeadm()), "config", "images", "list", f"--kubernetes-version=v{kubernetes}"], timeout=120
+    ).stdout
     versions["pause"] = next(name.partition(":")[2] for name in listed.split() if "/pause:" in name)
-    Builder(cache, find_downloads=lambda _missing: {}).ensure([("pause", versions["pause"])], architectures=[architecture])
+    Builder(cache, find_downloads=lambda _missing: {}).ensure(
+        [("pause", versions["pause"])], architectures=[architecture]
+    )
 
     folder_of, names = functools.partial(artifact, build), settings.image_names(versions)
     tools = debian(build, "netfilter", packages=("iptables", "nftables"), links=IPTABLES)
@@ -55,9 +63,13 @@ def ensure(cache: Cache, kubernetes: str) -> Release:
 
     return Release(
         versions=versions,
-        packages={one.name: _package(build, one) for one in packages.describe(versions, folder_of=folder_of, kubeadm=build.kubeadm())},
+        packages={
+            one.name: _package(build, one)
+            for one in packages.describe(versions, folder_of=folder_of, kubeadm=build.kubeadm())
+        },
         node_images={
-            "pause": cache.artifact(package="pause", version=versions["pause"], architecture=architecture) / "pause.tar",
+            "pause": cache.artifact(package="pause", version=versions["pause"], architecture=architecture)
+            / "pause.tar",
             "coredns": folder_of("coredns") / "coredns.tar",
             "kube-proxy": image("kube-proxy", "kubernetes", "usr/local/bin/kube-proxy", tools),
             "flannel": image("flannel", "flannel", "opt/bin/flanneld", tools),
@@ -72,7 +84,9 @@ def ensure(cache: Cache, kubernetes: str) -> Release:
 
 def _package(build: Build, package: packages.Package) -> Path:
     members = packages.content(package, architecture=platform.architecture())
-    return build.cached(f"{package.name}.deb", inputs=repr(members), make=lambda target: packages.write(target, members))
+    return build.cached(
+        f"{package.name}.deb", inputs=repr(members), make=lambda target: packages.write(target, members)
+    )
 
 
 def _image(build: Build, image: Image, *, program: Path, base: Sequence[Path]) -> Path:

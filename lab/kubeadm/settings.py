@@ -93,12 +93,18 @@ def haproxy(hosts: Layout) -> str:
 
 def containerd(default: str, versions: Mapping[str, str]) -> str:
     """Edit the output of `containerd config default`."""
-    edits = {"SystemdCgroup": "true", "restrict_oom_score_adj": "true", "sandbox": f"'{image_names(versions)['pause']}'"}
+    edits = {
+        "SystemdCgroup": "true",
+        "restrict_oom_score_adj": "true",
+        "sandbox": f"'{image_names(versions)['pause']}'",
+    }
     text = default
     for key, value in edits.items():
         text, found = re.subn(rf"^( *{key} = ).*$", rf"\g<1>{value}", text, flags=re.MULTILINE)
         if not found:
-            raise LabError(f"cannot configure containerd: its default configuration has no {key}; update lab/kubeadm/settings.py")
+            raise LabError(
+                f"cannot configure containerd: its default configuration has no {key}; update lab/kubeadm/settings.py"
+            )
     return text
 
 
@@ -110,7 +116,11 @@ def flannel(versions: Mapping[str, str]) -> str:
 def with_image_tags(cluster: Mapping[str, Any], versions: Mapping[str, str]) -> dict[str, Any]:
     """A ClusterConfiguration with the lab's versions of etcd and CoreDNS."""
     tags = {name: {"imageTag": image.partition(":")[2]} for name, image in image_names(versions).items()}
-    return {**cluster, "etcd": {"local": cluster.get("etcd", {}).get("local", {}) | tags["etcd"]}, "dns": tags["coredns"]}
+    return {
+        **cluster,
+        "etcd": {"local": cluster.get("etcd", {}).get("local", {}) | tags["etcd"]},
+        "dns": tags["coredns"],
+    }
 
 
 def _offline(*ignored: str) -> dict[str, Any]:
@@ -130,8 +140,16 @@ def init(hosts: Layout, versions: Mapping[str, str]) -> str:
         [
             {"apiVersion": API, "kind": "InitConfiguration", **first},
             {"apiVersion": API, "kind": "ClusterConfiguration", **with_image_tags(cluster, versions)},
-            {"apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration", **of_lab["workers_kubelet_config"]},
-            {"apiVersion": "kubeproxy.config.k8s.io/v1alpha1", "kind": "KubeProxyConfiguration", **of_lab["workers_kube_proxy_config"]},
+            {
+                "apiVersion": "kubelet.config.k8s.io/v1beta1",
+                "kind": "KubeletConfiguration",
+                **of_lab["workers_kubelet_config"],
+            },
+            {
+                "apiVersion": "kubeproxy.config.k8s.io/v1alpha1",
+                "kind": "KubeProxyConfiguration",
+                **of_lab["workers_kube_proxy_config"],
+            },
         ]
     )
 
@@ -144,10 +162,22 @@ def join(hosts: Layout, host: Host, *, init_output: str) -> str:
             return found[1]
         raise LabError(f"cannot join {host.name}: kubeadm init has printed no --{flag}; update lab/kubeadm/settings.py")
 
-    token = {"apiServerEndpoint": hosts.endpoint, "token": printed("token"), "caCertHashes": [printed("discovery-token-ca-cert-hash")]}
-    config = {"apiVersion": API, "kind": "JoinConfiguration", "discovery": {"bootstrapToken": token}, "nodeRegistration": _offline()}
+    token = {
+        "apiServerEndpoint": hosts.endpoint,
+        "token": printed("token"),
+        "caCertHashes": [printed("discovery-token-ca-cert-hash")],
+    }
+    config = {
+        "apiVersion": API,
+        "kind": "JoinConfiguration",
+        "discovery": {"bootstrapToken": token},
+        "nodeRegistration": _offline(),
+    }
     if host in hosts.masters:
-        config["controlPlane"] = {"localAPIEndpoint": {"advertiseAddress": host.address}, "certificateKey": printed("certificate-key")}
+        config["controlPlane"] = {
+            "localAPIEndpoint": {"advertiseAddress": host.address},
+            "certificateKey": printed("certificate-key"),
+        }
     return yaml.safe_dump(config)
 
 

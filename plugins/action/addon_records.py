@@ -20,7 +20,10 @@ class ActionModule(_api.ApiAction):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = {**self.public_arguments(), "identity": self.identity(task_vars)}
         result = self.poll(
-            arguments, task_vars=task_vars, timeout=float(arguments.get("wait_timeout", 300)), merge=_api.merge_wait_status
+            arguments,
+            task_vars=task_vars,
+            timeout=float(arguments.get("wait_timeout", 300)),
+            merge=_api.merge_wait_status,
         )
         for one in arguments.get("delete") or ():
             if {**one, "action": "deleted"} in (result.get("objects") or ()):

@@ -85,14 +85,20 @@ class ActionModule(_base.Action):
         may_have_records = bool(topology["addons"]) or not _new_hosts.is_new_cluster(topology["masters"])
         return not seen and not topology["is_new"] and may_have_records
 
-    def _decide(self, wanted: _wanted.Wanted, seen: Addons, *, variables: _wanted.Variables, task_vars: Mapping[str, Any]) -> _Decision:
+    def _decide(
+        self, wanted: _wanted.Wanted, seen: Addons, *, variables: _wanted.Variables, task_vars: Mapping[str, Any]
+    ) -> _Decision:
         origin = f"{socket.gethostname()}:{os.path.realpath(variables.directory)}"
         records = {
-            row.name: _plan.record_of(row, map(identity, wanted.objects[row.name]), origin=origin) for row in wanted.rows if row.is_recorded
+            row.name: _plan.record_of(row, map(identity, wanted.objects[row.name]), origin=origin)
+            for row in wanted.rows
+            if row.is_recorded
         }
         applied = [identity(one) for things in (*wanted.objects.values(), wanted.others) for one in things]
         recorded = _parsed(seen["records"])
-        unknown = set(seen["deployments"]).difference(recorded, (one.name for one in applied if one.kind == "Deployment"))
+        unknown = set(seen["deployments"]).difference(
+            recorded, (one.name for one in applied if one.kind == "Deployment")
+        )
         for row in (row for row in BUILT_IN.values() if row.predates_records and row.name in unknown):
             recorded[row.name] = _plan.record_of(row, map(identity, variables.objects(row)), origin="")
         if recorded != records:
@@ -101,10 +107,16 @@ class ActionModule(_base.Action):
         # Another master may have turned it on.
         recorded = {name: one for name, one in recorded.items() if name in records or name not in topology["addons"]}
         if not _run_plan.load_data()["cluster"]["playbook"]["manages_addons"]:
-            return _Decision(_plan.of_built_in(records, recorded, applied=applied), [row for row in wanted.rows if row.template], applied)
+            return _Decision(
+                _plan.of_built_in(records, recorded, applied=applied),
+                [row for row in wanted.rows if row.template],
+                applied,
+            )
         plan = functools.partial(_plan.plan, records, recorded, applied=applied)
         allowed = {*_plan.own(recorded, origin=origin), *_text_values.as_list(variables["addons_remove"])}
-        allowed |= self._confirmed(plan(allowed=allowed).withheld, has_approved_plan=bool(topology["pipeline"]["approved"]))
+        allowed |= self._confirmed(
+            plan(allowed=allowed).withheld, has_approved_plan=bool(topology["pipeline"]["approved"])
+        )
         return _Decision(plan(allowed=allowed), wanted.rows, applied)
 
     def _confirmed(self, withheld: Sequence[_plan.Removal], *, has_approved_plan: bool) -> set[str]:
@@ -118,7 +130,9 @@ class ActionModule(_base.Action):
             self._display.warning(" ".join(_plan.explanation(withheld).split()))
         return names
 
-    def _apply(self, cluster: _apply.Cluster, wanted: _wanted.Wanted, decision: _Decision, *, seen: Addons, wait: bool) -> None:
+    def _apply(
+        self, cluster: _apply.Cluster, wanted: _wanted.Wanted, decision: _Decision, *, seen: Addons, wait: bool
+    ) -> None:
         plan = decision.plan
         if plan.left_alone:
             self._display.warning(
@@ -131,7 +145,9 @@ class ActionModule(_base.Action):
         cluster.define(wanted.definitions, shared=wanted.of_upstream)
         for row in decision.rows:
             is_healthy = row.name not in {*seen["unhealthy"], *plan.records}
-            cluster.install(dataclasses.replace(row, wait=wait and row.wait), wanted.objects[row.name], is_healthy=is_healthy)
+            cluster.install(
+                dataclasses.replace(row, wait=wait and row.wait), wanted.objects[row.name], is_healthy=is_healthy
+            )
         cluster.apply(wanted.others, record="objects")
         for removal in (one for one in plan.removals if not one.is_early):
             cluster.remove(removal, applied=decision.applied)

@@ -16,7 +16,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError, Link, Pinned
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File as ObservedFile
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _arguments,
+    _groups,
+    _host_action,
+    _journal,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver, Unresolved
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _binaries
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
@@ -69,7 +74,9 @@ class ActionModule(_host_action.HostAction):
             result["diff"] = _diff.of_plan(result["plan"])
             result["changed"] = True
             if not check:
-                self._install(settings, resolver, pinned=pinned, files=files, links=links, task_vars=task_vars, result=result)
+                self._install(
+                    settings, resolver, pinned=pinned, files=files, links=links, task_vars=task_vars, result=result
+                )
         if result["changed"] or self.notes.only_compares:
             _note(self.notes, files, new_links)
 
@@ -83,7 +90,9 @@ class ActionModule(_host_action.HostAction):
     ) -> dict[str, Any]:
         """Read the state of the artifacts from the host, because the fact is missing."""
         files = [{"path": artifact.path, "sha256": "", "mode": artifact.mode} for artifact in wanted]
-        answer = self._execute(settings, {"files": files, "symlinks": _plain(links), "state": "observed"}, task_vars, result)
+        answer = self._execute(
+            settings, {"files": files, "symlinks": _plain(links), "state": "observed"}, task_vars, result
+        )
         return dict(answer["observation"]["artifacts"])
 
     def _install(
@@ -148,13 +157,19 @@ class ActionModule(_host_action.HostAction):
 def _note(notes: _journal.Notes, files: Sequence[Pinned], links: Sequence[Link]) -> None:
     packages: dict[str, dict[str, str]] = {}
     for entry in files:
-        packages.setdefault(f"{entry.artifact.package} {entry.artifact.version}", {})[entry.artifact.path] = entry.digest
+        packages.setdefault(f"{entry.artifact.package} {entry.artifact.version}", {})[entry.artifact.path] = (
+            entry.digest
+        )
     for name, digests in packages.items():
-        unknown = [f"the digest of {path} is not known before the download" for path, digest in digests.items() if not digest]
+        unknown = [
+            f"the digest of {path} is not known before the download" for path, digest in digests.items() if not digest
+        ]
         notes.add(kind="program", name=name, action="install", content=digests, details=unknown)
         _preview.predict(notes.task, digests)
     if links:
-        notes.add(kind="program", name="links", action="set", content=_plain(links), details=[link.path for link in links])
+        notes.add(
+            kind="program", name="links", action="set", content=_plain(links), details=[link.path for link in links]
+        )
 
 
 def _space_problems(destination: str, space: Mapping[str, Any], files: Sequence[Pinned]) -> list[str]:
@@ -162,7 +177,9 @@ def _space_problems(destination: str, space: Mapping[str, Any], files: Sequence[
     above = [path for path in space if os.path.commonpath([path, destination]) == path]
     if not above or not files:
         return []
-    short = _plan.shortage(path=destination, free=int(space[max(above, key=len)]), needed=sum(entry.size for entry in files))
+    short = _plan.shortage(
+        path=destination, free=int(space[max(above, key=len)]), needed=sum(entry.size for entry in files)
+    )
     return [short] if short else []
 
 

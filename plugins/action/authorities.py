@@ -53,7 +53,9 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
-        settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
+        settings = _authority_apply.Settings(
+            passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"]
+        )
         observed = _observation.of_hosts(arguments["hosts"], task_vars["hostvars"], run=_observation.run_of(task_vars))
         topology, known = _cluster_topology.find(task_vars), _cluster_topology.hosts_of(task_vars)
         pools = topology.get("pools", {}) if topology else {}
@@ -66,7 +68,9 @@ class ActionModule(_base.LocalAction):
         denials.refuse([host["name"] for host in known.values()] if denials.unrecorded else ())
         warnings = maker.check()
         if not arguments["restores"]:
-            warnings += _folder_owners.check_authorities(store, task_vars, observed, kubeconfig=arguments["kubeconfig"] or "")
+            warnings += _folder_owners.check_authorities(
+                store, task_vars, observed, kubeconfig=arguments["kubeconfig"] or ""
+            )
         steps = maker.steps()
         if steps:
             _authority_apply.refuse_lost(maker, store, hosts)
@@ -87,7 +91,9 @@ class ActionModule(_base.LocalAction):
             self.notes.add(kind="folder", name=store.directory, action="write", details=own, host=_journal.CONTROL_NODE)
         # It shows in no change of a host, but it is drift.
         for name in repair.steps:
-            self.notes.add(kind="authority", name=name, action="cross_sign", content=store.trusted(name), host=_journal.CLUSTER)
+            self.notes.add(
+                kind="authority", name=name, action="cross_sign", content=store.trusted(name), host=_journal.CLUSTER
+            )
         warnings += filter(None, [*repair.warnings, repair.downtime])
         words = [*own, *(step.words for step in repair.steps.values())]
         return {

@@ -37,9 +37,7 @@ LOCKED = (
 )
 FOREIGN = "The snapshot has values that the provider {provider} encrypts. Its key {name} is not in pki, so keep that safe yourself."
 NO_VOLUMES = "The backup does not contain the data of {number} PersistentVolume{s}. Back that up separately."
-NOT_LATEST = (
-    "The snapshot {later} has a later time than the new one, so it counts as the latest. Correct the clock, or move that file away."
-)
+NOT_LATEST = "The snapshot {later} has a later time than the new one, so it counts as the latest. Correct the clock, or move that file away."
 
 
 class ActionModule(_base.LocalAction):
@@ -75,10 +73,22 @@ class ActionModule(_base.LocalAction):
                 return {"backup": "snapshot", "problem": "", "warnings": warnings}
             needs = _snapshot.needs(_snapshot.values(Path(arguments["snapshot"])))
             files = _saved_keys(arguments, topology)
-        except (_archive.ArchiveError, _client.StorageError, _local.LocalError, _snapshot.SnapshotError, OSError) as error:
+        except (
+            _archive.ArchiveError,
+            _client.StorageError,
+            _local.LocalError,
+            _snapshot.SnapshotError,
+            OSError,
+        ) as error:
             raise _base.Refused(f"The backup was not recorded, because it could not be checked. {error}") from error
-        search = _keys.find(needs, [_keys.Place(arguments["archive"], lambda: files)], passphrases=[arguments["pki_passphrase"]])
-        if lost := [need for need in search.missing if need.provider == _encryption.SECRETBOX and not arguments["own_encryption"]]:
+        search = _keys.find(
+            needs, [_keys.Place(arguments["archive"], lambda: files)], passphrases=[arguments["pki_passphrase"]]
+        )
+        if lost := [
+            need
+            for need in search.missing
+            if need.provider == _encryption.SECRETBOX and not arguments["own_encryption"]
+        ]:
             details = {
                 "name": lost[0].name,
                 "resources": ", ".join(lost[0].resources),
@@ -101,11 +111,15 @@ def _saved_keys(arguments: Mapping[str, Any], topology: Topology) -> dict[str, b
     """The files of the archive. Raises an error unless the remote has the same."""
     files = _archive.open_archive(_local.read(arguments["archive"]) or b"", arguments["passphrase"])
     if topology.get("remote") and (state := _remote_state.build_state(topology, arguments)).read_newest_keys() != files:
-        raise _client.StorageError(f"{state.storage.path} has other CAs or keys than {arguments['archive']}. Run backup again.")
+        raise _client.StorageError(
+            f"{state.storage.path} has other CAs or keys than {arguments['archive']}. Run backup again."
+        )
     return files
 
 
 def _later_snapshot(snapshot: Path, *, remote: Mapping[str, Any]) -> Iterator[str]:
-    later = max([snapshot.name, remote.get("snapshot", ""), *filter(_snapshot_plan.NAME.fullmatch, os.listdir(snapshot.parent))])
+    later = max(
+        [snapshot.name, remote.get("snapshot", ""), *filter(_snapshot_plan.NAME.fullmatch, os.listdir(snapshot.parent))]
+    )
     if later != snapshot.name:
         yield NOT_LATEST.format(later=later)

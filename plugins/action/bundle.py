@@ -25,7 +25,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import 
     _standalone,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import File
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _binaries, _bundle_charts, _bundle_needs
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
+    _binaries,
+    _bundle_charts,
+    _bundle_needs,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions._bundle_needs import Need
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _warning
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
@@ -54,14 +58,20 @@ class ActionModule(_base.LocalAction):
                 return self._fill_directory(path, arguments, task_vars)
             return self._write_archive(path, arguments, task_vars)
         except OSError as error:
-            raise _base.Refused(f"{path} was not written: {error}. Check the permissions and the free space, and run again.") from error
+            raise _base.Refused(
+                f"{path} was not written: {error}. Check the permissions and the free space, and run again."
+            ) from error
 
     def _progress(self, text: str) -> None:
         self._display.display(f"bundle: {text}")
 
     def _needs(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], **replaced: Any) -> list[Need]:
         found = _bundle_needs.collect_needs(
-            self._templar, task_vars, architectures=arguments["architectures"], versions=arguments["versions"], replaced=replaced
+            self._templar,
+            task_vars,
+            architectures=arguments["architectures"],
+            versions=arguments["versions"],
+            replaced=replaced,
         )
         if any(need.archives or need.images for need in found):
             _skopeo.require()
@@ -127,7 +137,9 @@ class ActionModule(_base.LocalAction):
             except ArtifactError as error:
                 problems += str(error).splitlines()
                 continue
-            files |= {one.artifact.key: File(one.source, one.digest, is_program=one.artifact.mode == "0755") for one in found}
+            files |= {
+                one.artifact.key: File(one.source, one.digest, is_program=one.artifact.mode == "0755") for one in found
+            }
         if problems:
             raise ArtifactError("\n".join(dict.fromkeys(problems)))
         for need in needs:
@@ -137,7 +149,9 @@ class ActionModule(_base.LocalAction):
                 if self._task.check_mode:
                     files[artifact.key] = File(b"", lock_file.read().get(artifact.key, ""))
                     continue
-                made = _skopeo.archive(artifact, **vars(image), lock_file=lock_file, cache=cache, progress=self._progress)
+                made = _skopeo.archive(
+                    artifact, **vars(image), lock_file=lock_file, cache=cache, progress=self._progress
+                )
                 files[artifact.key] = File(made.source, made.digest)
         return files
 
@@ -145,7 +159,11 @@ class ActionModule(_base.LocalAction):
         _warning.deprecated("docs/examples/download.yml", instead="Use the playbook quorate.kubernetes.bundle")
         needs = self._needs(arguments, task_vars, artifacts_source="official", artifacts_images="archives")
         files = {Path(path, key): file for key, file in self._artifacts(needs, digests=arguments["digests"]).items()}
-        differing = {target: file for target, file in files.items() if not target.is_file() or File.at(target).digest != file.digest}
+        differing = {
+            target: file
+            for target, file in files.items()
+            if not target.is_file() or File.at(target).digest != file.digest
+        }
         for target, file in {} if self._task.check_mode else differing.items():
             # Other users read the files, such as a web server.
             for folder in reversed([folder for folder in target.parents if not folder.exists()]):
@@ -154,7 +172,9 @@ class ActionModule(_base.LocalAction):
             with _cache.temporary(str(target)) as copy, file.open() as content:
                 shutil.copyfileobj(content, copy)
                 os.fchmod(copy.fileno(), 0o755 if file.is_program else 0o644)
-        return _result([f"write {target}" for target in differing], report=[f"{path} has {len(files)} files for this inventory."])
+        return _result(
+            [f"write {target}" for target in differing], report=[f"{path} has {len(files)} files for this inventory."]
+        )
 
 
 def _prediction(path: str, files: Mapping[str, File], about: Mapping[str, str]) -> dict[str, Any]:
@@ -162,10 +182,16 @@ def _prediction(path: str, files: Mapping[str, File], about: Mapping[str, str]) 
     before = _archive.existing(path)
     had: dict[str, str] = before.get("files", {})
     compared = (_standalone.ARTIFACTS, _standalone.COLLECTION, _standalone.PROGRAMS)
-    after = {name: digest for name, digest in had.items() if not name.startswith(compared) and not _packages.is_dropped(name, files)}
+    after = {
+        name: digest
+        for name, digest in had.items()
+        if not name.startswith(compared) and not _packages.is_dropped(name, files)
+    }
     after |= {name: after.get(name, "") if file is UNKNOWN else file.digest for name, file in files.items()}
     if after == had and about.items() <= before.items():
-        return _result([], report=[f"{path} is up to date, unless there are newer packages of Python or of the distributions."])
+        return _result(
+            [], report=[f"{path} is up to date, unless there are newer packages of Python or of the distributions."]
+        )
     plan = _plan(path, had, after)
     return _result(plan, report=[f"{path} would be written.", *plan[1:]])
 

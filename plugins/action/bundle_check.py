@@ -39,12 +39,17 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         path = os.path.abspath(arguments["path"])
         if not os.path.exists(path):
-            raise _base.Refused(f"{path} does not exist. Write it with the playbook bundle, or name another one with -e bundle_file=PATH.")
+            raise _base.Refused(
+                f"{path} does not exist. Write it with the playbook bundle, or name another one with -e bundle_file=PATH."
+            )
         self._display.display(f"bundle: read {path}")
         manifest, contents = _standalone.verified(path)
         repositories = _packages.repositories(manifest["files"], contents.documents.__getitem__)
         charts = _bundle_charts.Charts(self._templar, task_vars, progress=self._display.display)
-        found = [*self._problems(manifest, repositories, arguments, task_vars), *_chart_problems(manifest["files"], charts)]
+        found = [
+            *self._problems(manifest, repositories, arguments, task_vars),
+            *_chart_problems(manifest["files"], charts),
+        ]
         if problems := list(dict.fromkeys(found)):
             raise _base.Refused(
                 f"The bundle {path} is intact, but does not fit this inventory:{_standalone.listed(problems)}"
@@ -66,7 +71,11 @@ class ActionModule(_base.LocalAction):
         task_vars: Mapping[str, Any],
     ) -> Iterator[str]:
         needs = _bundle_needs.collect_needs(
-            self._templar, task_vars, architectures=arguments["architectures"], versions=arguments["versions"], replaced={}
+            self._templar,
+            task_vars,
+            architectures=arguments["architectures"],
+            versions=arguments["versions"],
+            replaced={},
         )
         yield from _control_problems(manifest, arguments, needs_rclone=_bundle_needs.needs_rclone(task_vars))
         yield from _artifact_problems(manifest["files"], needs)
@@ -97,7 +106,9 @@ def _chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts) -> 
             yield f"{name} has another checksum than in the checksum file"
 
 
-def _control_problems(manifest: Mapping[str, Any], arguments: Mapping[str, Any], *, needs_rclone: bool) -> Iterator[str]:
+def _control_problems(
+    manifest: Mapping[str, Any], arguments: Mapping[str, Any], *, needs_rclone: bool
+) -> Iterator[str]:
     files = manifest["files"]
     for key, option in (("python", "python"), ("architecture", "control_architecture")):
         if arguments[option] not in ("", manifest[key]):
@@ -105,7 +116,13 @@ def _control_problems(manifest: Mapping[str, Any], arguments: Mapping[str, Any],
     if not any(name.startswith(f"{_standalone.WHEELS}ansible_core-") for name in files):
         yield "it lacks ansible-core"
     programs = [*map(os.path.basename, arguments["programs"]), *(["rclone"] if needs_rclone else [])]
-    yield from (f"it lacks {name} for the control node" for name in programs if _standalone.PROGRAMS + name not in files)
+    yield from (
+        f"it lacks {name} for the control node" for name in programs if _standalone.PROGRAMS + name not in files
+    )
     # Another collection may need other files.
-    if any(files.get(name) != file.digest for name, file in _control.collection(private=[]).items() if name.startswith(_control.CODE)):
+    if any(
+        files.get(name) != file.digest
+        for name, file in _control.collection(private=[]).items()
+        if name.startswith(_control.CODE)
+    ):
         yield f"its collection ({manifest['collection']}) differs from the one that runs this check"

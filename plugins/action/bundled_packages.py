@@ -27,12 +27,19 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 
 MODULE = "quorate.kubernetes.bundled_packages"
 
-OTHERWISE = "Or install them yourself, or set node_packages_from_bundle to false if this host has a mirror of its distribution."
+OTHERWISE = (
+    "Or install them yourself, or set node_packages_from_bundle to false if this host has a mirror of its distribution."
+)
 
 
-def choose(found: Sequence[_packages.Repository], observation: Observation, *, names: Sequence[str]) -> _packages.Repository:
+def choose(
+    found: Sequence[_packages.Repository], observation: Observation, *, names: Sequence[str]
+) -> _packages.Repository:
     """The repository for a host."""
-    platform, manager = observation["platform"], _model.DNF if observation["probes"]["/etc/redhat-release"] == "filled" else _model.APT
+    platform, manager = (
+        observation["platform"],
+        _model.DNF if observation["probes"]["/etc/redhat-release"] == "filled" else _model.APT,
+    )
     own = f"{_model.distribution(platform['system'], manager=manager)}/{platform['architecture']}"
     if repository := next((one for one in found if str(one) == own), None):
         return repository

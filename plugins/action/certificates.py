@@ -19,7 +19,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans, _certificate_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _foreign_certificates, _plan, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _foreign_certificates,
+    _plan,
+    _x509,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 
 MODULE = "quorate.kubernetes.certificates"
@@ -58,8 +63,14 @@ class ActionModule(_host_action.HostAction):
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         observation, contacted = self._observation([*certificates, *trust], task_vars)
         _foreign_certificates.refuse(store, {task_vars.get("inventory_hostname", ""): observation["certificates"]})
-        plan = _certificate_plan.Planner(store, observation, renew_before_days=arguments["renew_before_days"], renew=arguments["renew"])
-        retired = [] if arguments["renew_only"] else _certificate_plan.select_retired(arguments["retired"], in_use=[*certificates, *trust])
+        plan = _certificate_plan.Planner(
+            store, observation, renew_before_days=arguments["renew_before_days"], renew=arguments["renew"]
+        )
+        retired = (
+            []
+            if arguments["renew_only"]
+            else _certificate_plan.select_retired(arguments["retired"], in_use=[*certificates, *trust])
+        )
         retiring = [f"retire {path}: it is no longer in use" for path in retired if path in observation["certificates"]]
         if arguments["renew_only"]:
             renewals = [renewal for renewal in map(plan.plan_renewal, certificates) if renewal]
@@ -102,14 +113,21 @@ class ActionModule(_host_action.HostAction):
         if signing:
             asked = [{**_sent(certificate), "rekey": step.rekey} for certificate, step in signing]
             requests = self._remote({"state": "requested", "certificates": asked}, task_vars)["requests"]
-            signed = {certificate.path: _sign(store, certificate, requests[certificate.path]) for certificate, _step in signing}
+            signed = {
+                certificate.path: _sign(store, certificate, requests[certificate.path])
+                for certificate, _step in signing
+            }
         installed = self._remote(
             {
                 "state": "present",
                 "certificates": [
-                    {**_sent(certificate), **signed.get(certificate.path, {})} for certificate, _step in wanted.certificates_with_steps()
+                    {**_sent(certificate), **signed.get(certificate.path, {})}
+                    for certificate, _step in wanted.certificates_with_steps()
                 ],
-                "trust": [{**_sent(bundle), "content": _certificate_plan.build_trust_bundle(store, bundle)} for bundle in wanted.trust_with_steps()],
+                "trust": [
+                    {**_sent(bundle), "content": _certificate_plan.build_trust_bundle(store, bundle)}
+                    for bundle in wanted.trust_with_steps()
+                ],
                 "retired": list(wanted.retired),
             },
             task_vars,
@@ -138,7 +156,9 @@ class Wanted:
 
     def certificates_with_steps(self) -> list[tuple[_model.Certificate, _plan.CertificateStep]]:
         steps = {step.path: step for step in self.steps}
-        return [(certificate, steps[certificate.path]) for certificate in self.certificates if certificate.path in steps]
+        return [
+            (certificate, steps[certificate.path]) for certificate in self.certificates if certificate.path in steps
+        ]
 
     def trust_with_steps(self) -> list[_model.Trust]:
         paths = {step.path for step in self.steps}
@@ -154,11 +174,16 @@ def _refuse_expelled(store: _authority.AuthorityStore, task_vars: Mapping[str, A
 def _note(notes: _journal.Notes, wanted: Wanted, store: _authority.AuthorityStore, *, retired: Sequence[str]) -> None:
     bundles = {bundle.path: _certificate_plan.build_trust_bundle(store, bundle) for bundle in wanted.trust_with_steps()}
     contents = {
-        **{one.path: [_sent(one), store.trusted(one.authority), step.rekey] for one, step in wanted.certificates_with_steps()},
+        **{
+            one.path: [_sent(one), store.trusted(one.authority), step.rekey]
+            for one, step in wanted.certificates_with_steps()
+        },
         **{one.path: [_sent(one), bundles[one.path]] for one in wanted.trust_with_steps()},
     }
     for step in wanted.steps:
-        notes.add(kind="certificate", name=step.path, action=step.verb, content=contents[step.path], details=step.reasons)
+        notes.add(
+            kind="certificate", name=step.path, action=step.verb, content=contents[step.path], details=step.reasons
+        )
     for path in retired:
         notes.add(kind="certificate", name=path, action="retire")
     _preview.predict(notes.task, {path: hashlib.sha256(text.encode()).hexdigest() for path, text in bundles.items()})
@@ -166,7 +191,11 @@ def _note(notes: _journal.Notes, wanted: Wanted, store: _authority.AuthorityStor
 
 def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, File | None]:
     """The expected state of changed bundles in check mode, so that restarts are predicted. Skips authorities that do not exist yet."""
-    bundles = [bundle for bundle in wanted.trust_with_steps() if all(store.exists(authority) for authority in bundle.authorities)]
+    bundles = [
+        bundle
+        for bundle in wanted.trust_with_steps()
+        if all(store.exists(authority) for authority in bundle.authorities)
+    ]
     return {
         bundle.path: {
             "digest": hashlib.sha256(_certificate_plan.build_trust_bundle(store, bundle).encode()).hexdigest(),
@@ -179,7 +208,9 @@ def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, Fi
     }
 
 
-def _sign(store: _authority.AuthorityStore, certificate: _model.Certificate, request: Mapping[str, Any]) -> dict[str, Any]:
+def _sign(
+    store: _authority.AuthorityStore, certificate: _model.Certificate, request: Mapping[str, Any]
+) -> dict[str, Any]:
     """Sign a certificate and return what the host has to install. Only the public key is taken from the request, never the names."""
     try:
         public_key = _x509.read_request(request["pem"]).public_key()
@@ -197,7 +228,9 @@ def _sign(store: _authority.AuthorityStore, certificate: _model.Certificate, req
         addresses=certificate.addresses,
         usages=certificate.usages,
     )
-    content = store.sign(certificate.authority, subject, public_key=public_key, life=datetime.timedelta(days=certificate.days))
+    content = store.sign(
+        certificate.authority, subject, public_key=public_key, life=datetime.timedelta(days=certificate.days)
+    )
     return {"content": content, "public_key": _x509.public_digest(public_key), "rekey": request["new_key"]}
 
 
@@ -209,4 +242,6 @@ def _signed_summary(pem: str) -> dict[str, str]:
 
 def _sent(entry: Any) -> dict[str, Any]:
     """A certificate or bundle as plain data for the module."""
-    return {name: list(value) if isinstance(value, tuple) else value for name, value in dataclasses.asdict(entry).items()}
+    return {
+        name: list(value) if isinstance(value, tuple) else value for name, value in dataclasses.asdict(entry).items()
+    }

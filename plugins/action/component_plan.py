@@ -21,15 +21,21 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _pr
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
-def _note(notes: _journal.Notes, plans: Mapping[_model.Component, list[_plan.ComponentStep]], actions: Mapping[str, str]) -> None:
+def _note(
+    notes: _journal.Notes, plans: Mapping[_model.Component, list[_plan.ComponentStep]], actions: Mapping[str, str]
+) -> None:
     for component, steps in plans.items():
         if steps:
             content = [dataclasses.asdict(component), [[step.verb, step.target] for step in steps]]
             details = [str(step) for step in steps if step.verb != "inputs"]
-            notes.add(kind="component", name=component.name, action=actions[component.name], content=content, details=details)
+            notes.add(
+                kind="component", name=component.name, action=actions[component.name], content=content, details=details
+            )
 
 
-def _refuse_overrides(plans: Mapping[_model.Component, list[_plan.ComponentStep]], overrides: Mapping[str, Overrides]) -> None:
+def _refuse_overrides(
+    plans: Mapping[_model.Component, list[_plan.ComponentStep]], overrides: Mapping[str, Overrides]
+) -> None:
     changed = [one for one, steps in plans.items() if one.name in overrides and _override_plan.writes(steps)]
     if refusals := [printable(line) for one in changed for line in _override_plan.refusals(one, overrides[one.name])]:
         raise _base.Refused("\n".join(["No component of this host was changed.", *refusals]))
@@ -50,7 +56,9 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         observation = _observation.current(task_vars)
         if not observation:
-            raise _base.Refused("This host was not observed in this run, so nothing can be planned for it. Run host_facts first.")
+            raise _base.Refused(
+                "This host was not observed in this run, so nothing can be planned for it. Run host_facts first."
+            )
         templates = _templates.Templates(self, task_vars)
         try:
             _entries, components = _component_definitions.parse(arguments["components"], templates)

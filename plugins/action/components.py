@@ -10,7 +10,12 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _implied_changes, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _groups,
+    _host_action,
+    _implied_changes,
+    _journal,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan
@@ -34,7 +39,10 @@ def _note(
         if action := _plan.RESTART if one.name in reasons else actions.get(one.name):
             # The host plans each component after it has changed the one before. Ending the pods has stopped some.
             writers = [other.name for other in components if any(file.path in one.watch for file in other.files)]
-            serves = [*((host, "component", name) for name in writers), *[(host, *_implied_changes.PODS)] * (action == _plan.START)]
+            serves = [
+                *((host, "component", name) for name in writers),
+                *[(host, *_implied_changes.PODS)] * (action == _plan.START),
+            ]
             notes.add(
                 kind="component",
                 name=one.name,
@@ -63,7 +71,11 @@ class ActionModule(_host_action.HostAction):
         if deprecated.refusals:
             return {"failed": True, "msg": "\n".join(deprecated.refusals)}
         result = deprecated.result(self._run(task_vars, apply=deprecated.apply))
-        return result if result.get("failed") else {**result, **_groups.add_to_groups(self, task_vars, deprecated.group_names(result))}
+        return (
+            result
+            if result.get("failed")
+            else {**result, **_groups.add_to_groups(self, task_vars, deprecated.group_names(result))}
+        )
 
     def _run(self, task_vars: dict[str, Any], *, apply: bool) -> dict[str, Any]:
         try:
@@ -84,7 +96,12 @@ class ActionModule(_host_action.HostAction):
         return _observation.with_updated_facts(self._apply(components, plans, task_vars, apply=apply), task_vars)
 
     def _apply(
-        self, components: list[_model.Component], plans: list[list[_plan.ComponentStep]], task_vars: dict[str, Any], *, apply: bool
+        self,
+        components: list[_model.Component],
+        plans: list[list[_plan.ComponentStep]],
+        task_vars: dict[str, Any],
+        *,
+        apply: bool,
     ) -> dict[str, Any]:
         """Run the module. Print what is restarted, and how long it took."""
         host = str(task_vars.get("inventory_hostname", ""))
@@ -93,18 +110,34 @@ class ActionModule(_host_action.HostAction):
             # These reasons quote the observation of the host.
             planned = {one.name: _plan.restart_reason(steps) for one, steps in zip(components, plans)}
             # They count if the host never answers.
-            _note(self.notes, components, actions={}, reasons=_progress.parse_reasons(planned, components), repairs={}, downtimes={})
+            _note(
+                self.notes,
+                components,
+                actions={},
+                reasons=_progress.parse_reasons(planned, components),
+                repairs={},
+                downtimes={},
+            )
             self.notes.save()
         arguments = _options.Components.for_module(self._task.args)
-        result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
+        result: dict[str, Any] = self._execute_module(
+            "quorate.kubernetes.components", module_args=arguments, task_vars=task_vars
+        )
         failure = result.get("failure")
         if isinstance(failure, Mapping) and (advice := _advise(failure, host, task_vars)):
             result.update(msg=f"{result.get('msg')}\n{advice}", failure={**failure, "advice": advice})
-        actions, reasons = _progress.parse_actions(result.get("actions"), components), _progress.parse_reasons(result.get("reasons"), components)
+        actions, reasons = (
+            _progress.parse_actions(result.get("actions"), components),
+            _progress.parse_reasons(result.get("reasons"), components),
+        )
         before, returned = _observation.current(task_vars), _observation.returned(result)
         if result.get("changed") and returned:
             # A first start is no restart.
-            first = [name for name, action in actions.items() if action == _plan.START and before and name not in before["components"]]
+            first = [
+                name
+                for name, action in actions.items()
+                if action == _plan.START and before and name not in before["components"]
+            ]
             restarts = {name: one for name, one in (returned.get("restarts") or {}).items() if name not in first}
             # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.
             returned = {**returned, "restarts": restarts, "node": None, "objects": None}
@@ -113,7 +146,12 @@ class ActionModule(_host_action.HostAction):
             self.notes.changes.clear()
             repairs = _progress.parse_reasons(result.get("repairs"), components)
             _note(
-                self.notes, components, actions=actions, reasons=reasons, repairs=repairs, downtimes=_restarts.collect_downtimes(returned, before)
+                self.notes,
+                components,
+                actions=actions,
+                reasons=reasons,
+                repairs=repairs,
+                downtimes=_restarts.collect_downtimes(returned, before),
             )
         # The summary of a check has the reasons.
         if not result.get("failed") and not self._task.check_mode:

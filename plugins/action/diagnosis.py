@@ -44,7 +44,13 @@ class Diagnosis:
     """Each public method is a state of the module."""
 
     def __init__(
-        self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, templar: Any, loader: Any, display: Callable[[str], None]
+        self,
+        arguments: Mapping[str, Any],
+        task_vars: Mapping[str, Any],
+        *,
+        templar: Any,
+        loader: Any,
+        display: Callable[[str], None],
     ) -> None:
         self._arguments, self._task_vars, self._templar, self._display = arguments, task_vars, templar, display
         self._loader = loader
@@ -53,24 +59,42 @@ class Diagnosis:
 
     def begun(self) -> dict[str, Any]:
         if unknown := set(self._arguments["hosts"]).difference(self._plan.cluster.inventory):
-            raise _base.Refused(f"diagnose_hosts has {show_hosts(unknown)}, but the inventory has no such master, worker or etcd member.")
+            raise _base.Refused(
+                f"diagnose_hosts has {show_hosts(unknown)}, but the inventory has no such master, worker or etcd member."
+            )
         _local.make_private_directory(self._directory())
         return {}
 
     def chosen(self) -> dict[str, Any]:
         status, names = self._task_vars.get("status_found") or {}, self._task_vars["ansible_play_hosts_all"]
-        report, observed = plain(status.get("report") or {}), _observation.of_cluster(self._topology, self._task_vars["hostvars"])
+        report, observed = (
+            plain(status.get("report") or {}),
+            _observation.of_cluster(self._topology, self._task_vars["hostvars"]),
+        )
         silent = {name: self._variables(name).get("status_host") or {} for name in names if name not in observed}
         # A host that has failed to observe itself may still tell why.
         reachable = set(names).difference(name for name, result in silent.items() if result.get("unreachable"))
-        troubled = [name for name in _content.in_trouble(report, control_plane=self._plan.cluster.lock) if name in reachable]
-        read = [name for name in dict.fromkeys([*self._arguments["hosts"], *troubled[: _content.MOST_HOSTS]]) if name in reachable]
+        troubled = [
+            name for name in _content.in_trouble(report, control_plane=self._plan.cluster.lock) if name in reachable
+        ]
+        read = [
+            name
+            for name in dict.fromkeys([*self._arguments["hosts"], *troubled[: _content.MOST_HOSTS]])
+            if name in reachable
+        ]
         refusal = _why_no_plan(_memory.read())
         gaps = [
             *([] if report else [("status", str(status.get("msg")), [])]),
             *([("plan", refusal, [])] if refusal else []),
-            *([] if refusal or report.get("versions") else [("objects", "no API server has answered, so the plan may list all", [])]),
-            *(("all" if name not in reachable else "versions and plan", _reason(result), [name]) for name, result in silent.items()),
+            *(
+                []
+                if refusal or report.get("versions")
+                else [("objects", "no API server has answered, so the plan may list all", [])]
+            ),
+            *(
+                ("all" if name not in reachable else "versions and plan", _reason(result), [name])
+                for name, result in silent.items()
+            ),
             *(("all", "outside of the limit", [name]) for name in set(self._topology["in_use"]).difference(names)),
             *(
                 ("journals", "too many hosts are in trouble. Name those that you need in diagnose_hosts", [name])
@@ -81,7 +105,9 @@ class Diagnosis:
         gaps += [("all", "it is an unused spare or a replaced member", [name]) for name in unused]
         _run_folder.write(STATE, {"report": report, "gaps": gaps})
         answered = [name for name in names if name in observed]
-        part = _model.Diagnosis(read, [name for name in self._plan.cluster.lock if name in observed], [] if refusal else answered)
+        part = _model.Diagnosis(
+            read, [name for name in self._plan.cluster.lock if name in observed], [] if refusal else answered
+        )
         _run_plan.save(dataclasses.replace(self._plan, diagnosis=part, preview=_model.Preview(self._plan.cluster)))
         return {}
 
@@ -95,7 +121,11 @@ class Diagnosis:
         self._add_plan(archive)
         self._add_history(archive)
         observed = _observation.of_cluster(self._topology, self._task_vars["hostvars"])
-        versions = {"control_node": _own_versions(), "inventory": self._topology["versions"], "hosts": _content.versions(observed)}
+        versions = {
+            "control_node": _own_versions(),
+            "inventory": self._topology["versions"],
+            "hosts": _content.versions(observed),
+        }
         archive.add_data("versions.json", versions)
         archive.add_data("units.json", _content.unit_states(observed))
         for host in self._plan.diagnosis.read:
@@ -129,21 +159,34 @@ class Diagnosis:
             absent = set(self._plan.cluster.hosts).difference(compared)
             # Without a key it has no digests, so nobody can guess a setting from them, or approve it.
             plan = _plan_file.build_document(
-                _plan_file.list_previewed_changes(self._plan), key=b"", cluster=self._topology["name"], playbook="site", hooks={}, not_compared=absent
+                _plan_file.list_previewed_changes(self._plan),
+                key=b"",
+                cluster=self._topology["name"],
+                playbook="site",
+                hooks={},
+                not_compared=absent,
             )
             archive.add_data("plan.json", plan)
             archive.add_text("plan.md", _plan_markdown.render(archive.redacted(plan)))
         elif compared:
-            results = (self._variables(host).get(name) or {} for name in PLAN_RESULTS for host in [*self._plan.cluster.lock, min(compared)])
+            results = (
+                self._variables(host).get(name) or {}
+                for name in PLAN_RESULTS
+                for host in [*self._plan.cluster.lock, min(compared)]
+            )
             archive.lacks("plan", _reason(next((one for one in results if one.get("failed")), {})))
 
     def _add_history(self, archive: _content.Archive) -> None:
-        results = {host: plain(self._variables(host).get("__diagnose_history") or {}) for host in self._plan.diagnosis.history}
+        results = {
+            host: plain(self._variables(host).get("__diagnose_history") or {}) for host in self._plan.diagnosis.history
+        }
         runs = {host: result["runs"] for host, result in results.items() if isinstance(result.get("runs"), list)}
         for host in results.keys() - runs.keys():
             archive.lacks("history", _reason(results[host]), [host])
         if runs:
-            records = _history.merge_records((run for own in runs.values() for run in own), limit=self._arguments["history_length"])
+            records = _history.merge_records(
+                (run for own in runs.values() for run in own), limit=self._arguments["history_length"]
+            )
             archive.add_text("history.txt", "\n".join([*_history.format_report(archive.redacted(records)), ""]))
         elif not results:
             archive.lacks("history", "no master and no etcd member has answered")
@@ -152,7 +195,9 @@ class Diagnosis:
         """Those of the environment, of pki, and of the variables of all hosts. Expressions are evaluated only for hosts whose text is in the archive."""
         yield from _secrets.of_value(os.environ, is_secret=False)
         with contextlib.suppress(_authority.AuthorityError):
-            for key in _authority.AuthorityStore(self._arguments["pki_directory"], self._arguments["pki_passphrase"]).encryption_keys():
+            for key in _authority.AuthorityStore(
+                self._arguments["pki_directory"], self._arguments["pki_passphrase"]
+            ).encryption_keys():
                 yield from (key["secret"], base64.b64decode(key["secret"]).hex())
         specs, seen = _expressions.known().specs, {}
         finder = _secrets.Variables(directory=self._topology["inventory_directory"], loader=self._loader)
@@ -163,7 +208,9 @@ class Diagnosis:
             for name, value in variables.items():
                 is_secret = bool(specs[name].get("no_log")) if name in specs else _redaction.is_secret_name(name)
                 # Hosts share the values of their groups. Each is kept, so that its ID is not used again.
-                if (is_secret or name in specs or name.lower().endswith(("_proxy", "_env"))) and (host in quoted or id(value) not in seen):
+                if (is_secret or name in specs or name.lower().endswith(("_proxy", "_env"))) and (
+                    host in quoted or id(value) not in seen
+                ):
                     seen[id(value)] = value
                     with contextlib.suppress(_expressions.ExpressionError):
                         found = plain(value) if _expressions.is_plain(value) else evaluator.evaluate(value).value

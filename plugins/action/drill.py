@@ -15,7 +15,12 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _drill_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _keys, _snapshot, _snapshot_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+    _backups,
+    _keys,
+    _snapshot,
+    _snapshot_files,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill import _proof
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill._proof import DrillError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
@@ -47,14 +52,22 @@ class ActionModule(_host_action.HostAction):
             with tempfile.TemporaryDirectory(dir=_run_folder.path("drill").parent) as scratch:
                 path, source = find_snapshot(backups, arguments["snapshot"], scratch=Path(scratch))
                 result.update(snapshot=path.name, source=source)
-                result.update(self._drill(path, source=source, backups=backups, arguments=arguments, task_vars=task_vars))
+                result.update(
+                    self._drill(path, source=source, backups=backups, arguments=arguments, task_vars=task_vars)
+                )
         except (DrillError, _snapshot.SnapshotError, _authority.AuthorityError, _client.StorageError, OSError) as error:
             which = f" of {result['snapshot']} from {result['source']}" if "snapshot" in result else ""
             return {**result, "failed": True, "msg": f"The drill{which} has failed. {error}"}
         return result
 
     def _drill(
-        self, path: Path, *, source: str, backups: _backups.Backups, arguments: Mapping[str, Any], task_vars: dict[str, Any]
+        self,
+        path: Path,
+        *,
+        source: str,
+        backups: _backups.Backups,
+        arguments: Mapping[str, Any],
+        task_vars: dict[str, Any],
     ) -> dict[str, Any]:
         file, host = _snapshot_files.facts(path), str(self._task.delegate_to or task_vars["inventory_hostname"])
         if file["problem"]:
@@ -62,22 +75,36 @@ class ActionModule(_host_action.HostAction):
             raise DrillError(file["problem"].replace(str(path), path.name))
         content, current = _proof.content_of(path), _authority.AuthorityStore(backups.pki_directory)
         keys = _proof.keys_for(
-            content, archives(backups), current=current, passphrase=backups.pki_passphrase, own_encryption=arguments["own_encryption"]
+            content,
+            archives(backups),
+            current=current,
+            passphrase=backups.pki_passphrase,
+            own_encryption=arguments["own_encryption"],
         )
         options = arguments["etcd"]
         prepared = self._call(options, task_vars, state="prepared", size=file["size"])
         age = _proof.age(time.time() - (newest_snapshot([path.name]) or path.stat().st_mtime))
         snapshot = f"The snapshot {path.name} from {source} is {age} old."
         if self._task.check_mode:
-            lines = ["Check mode has restored nothing, so no drill has passed.", snapshot, f"{host} has room to restore it."]
+            lines = [
+                "Check mode has restored nothing, so no drill has passed.",
+                snapshot,
+                f"{host} has room to restore it.",
+            ]
         else:
-            if problem := self._send(path, directory=options.get("directory", _drill_plan.DIRECTORY), size=file["size"], host=host):
+            if problem := self._send(
+                path, directory=options.get("directory", _drill_plan.DIRECTORY), size=file["size"], host=host
+            ):
                 self._call(options, task_vars, state="absent")
                 raise DrillError(f"Sending the snapshot to {host} failed: {problem}")
             self._display.display(f"Restoring it into a throwaway etcd on {host}")
             answer = self._call(options, task_vars, state="drilled", sha256=file["sha256"], names=list(content.digests))
             _proof.check_answer(content, answer, host=host)
-            lines = ["The drill has passed.", snapshot, f"A throwaway etcd on {host} has served its {count(content.objects, 'object')}."]
+            lines = [
+                "The drill has passed.",
+                snapshot,
+                f"A throwaway etcd on {host} has served its {count(content.objects, 'object')}.",
+            ]
         return {
             **{name: prepared[name] for name in ("changed", "diff") if name in prepared},
             **({"warnings": warnings} if (warnings := _proof.unproved(keys)) else {}),
@@ -114,7 +141,9 @@ def find_snapshot(backups: _backups.Backups, name: str, *, scratch: Path) -> tup
         return (path := backups.snapshot(name)), str(path.parent)
     if backups.remote is None:
         if not backups.snapshot_directory:
-            raise DrillError("The control node has no snapshots, because etcd_snapshot_destination is empty. Remove it, and run backup.")
+            raise DrillError(
+                "The control node has no snapshots, because etcd_snapshot_destination is empty. Remove it, and run backup."
+            )
         if not (newest := backups.newest_local()):
             raise DrillError(f"There is no snapshot in {backups.snapshot_directory}. Run backup.")
         return newest, str(newest.parent)

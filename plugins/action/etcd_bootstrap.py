@@ -15,7 +15,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan, _damage_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import BOOTSTRAP, EVENTS_BOOTSTRAP
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import (
+    BOOTSTRAP,
+    EVENTS_BOOTSTRAP,
+)
 
 KUBERNETES_COMPONENTS = frozenset(["kube-apiserver", "kubelet"])
 """Components that are installed only after etcd was bootstrapped. They are a sign of an existing cluster."""
@@ -33,7 +36,9 @@ def decisions(
         initial_cluster=cluster,
         token=token,
         other_hosts={name: one for name, one in seen.items() if name not in hosts},
-        kubernetes_hosts=[name for name, one in observed.items() if one and not KUBERNETES_COMPONENTS.isdisjoint(one["components"])],
+        kubernetes_hosts=[
+            name for name, one in observed.items() if one and not KUBERNETES_COMPONENTS.isdisjoint(one["components"])
+        ],
         unobserved_masters=[name for name in topology["masters"] if not observed.get(name)],
     )
     return _bootstrap_plan.with_damage(found, hosts, component=_damage_plan.OBJECTS)
@@ -49,7 +54,9 @@ def decisions_for_events(
 
 
 def _seen(observed: Observation, data: str) -> _bootstrap_plan.Observation:
-    return _of_member(observed, observed.get("etcd"), has_data=_has_log(observed["probes"], data), component="etcd", path=BOOTSTRAP)
+    return _of_member(
+        observed, observed.get("etcd"), has_data=_has_log(observed["probes"], data), component="etcd", path=BOOTSTRAP
+    )
 
 
 def _seen_for_events(observed: Observation) -> _bootstrap_plan.Observation:
@@ -101,8 +108,14 @@ class ActionModule(_base.LocalAction):
         if arguments["events"]:
             found = decisions_for_events(topology, hostvars, cluster=arguments["cluster"], token=arguments["token"])
         else:
-            found = decisions(topology, hostvars, data=arguments["data"], cluster=arguments["cluster"], token=arguments["token"])
-        problems = {name: found[name].problem for name in task_vars["ansible_play_hosts"] if name in found and found[name].problem}
+            found = decisions(
+                topology, hostvars, data=arguments["data"], cluster=arguments["cluster"], token=arguments["token"]
+            )
+        problems = {
+            name: found[name].problem
+            for name in task_vars["ansible_play_hosts"]
+            if name in found and found[name].problem
+        }
         if problems:
             hosts_of: dict[str, list[str]] = {}
             for name, problem in problems.items():

@@ -108,14 +108,23 @@ class ActionModule(_base.LocalAction):
         return {"changed": bool(plan), "diff": _diff.of_plan(plan), **found}
 
     def _decide(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        limits = _healing_plan.Limits(after=arguments["after"], cooldown=arguments["cooldown"], per_day=arguments["per_day"])
+        limits = _healing_plan.Limits(
+            after=arguments["after"], cooldown=arguments["cooldown"], per_day=arguments["per_day"]
+        )
         memory, triages = watch.memory(), []
-        for component, answers in ((_damage_plan.OBJECTS, arguments["views"]), (_damage_plan.EVENTS, arguments["events_views"])):
+        for component, answers in (
+            (_damage_plan.OBJECTS, arguments["views"]),
+            (_damage_plan.EVENTS, arguments["events_views"]),
+        ):
             views = {str(name): _healing_plan.view_of(answer) for name, answer in answers.items()}
             state = _healing_plan.state(views)
-            triages.append(_rejoin_plan.triage(component, state, views, memory=memory, members=arguments["members"], now=watch.now))
+            triages.append(
+                _rejoin_plan.triage(component, state, views, memory=memory, members=arguments["members"], now=watch.now)
+            )
         seen, damaged = triages[0].seen, [key for one in triages for key in one.keys]
-        memory = _healing_plan.remember(memory, seen, now=watch.now, gap=max(limits.after, SHORTEST_GAP), damaged=damaged)
+        memory = _healing_plan.remember(
+            memory, seen, now=watch.now, gap=max(limits.after, SHORTEST_GAP), damaged=damaged
+        )
         decision = _healing_plan.decide(
             seen,
             memory=memory,
@@ -174,7 +183,11 @@ class ActionModule(_base.LocalAction):
         keys = [_rejoin_plan.key(component, name) for component, names in arguments["rejoin"].items() for name in names]
         begins = arguments["state"] == "rejoining"
         if keys and not self._task.check_mode:
-            watch.keep(_rejoin_plan.begin(watch.memory(), keys, now=watch.now) if begins else _rejoin_plan.finish(watch.memory(), keys))
+            watch.keep(
+                _rejoin_plan.begin(watch.memory(), keys, now=watch.now)
+                if begins
+                else _rejoin_plan.finish(watch.memory(), keys)
+            )
         return {"plan": [f"record that {key} {'joins' if begins else 'has joined'} again" for key in keys]}
 
     def _begin(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -186,18 +199,27 @@ class ActionModule(_base.LocalAction):
             if (member, spare) not in recorded
         ]
         if not self._task.check_mode:
-            replaced = [_rejoin_plan.key(one, name) for one in (_damage_plan.OBJECTS, _damage_plan.EVENTS) for name in arguments["pairs"]]
+            replaced = [
+                _rejoin_plan.key(one, name)
+                for one in (_damage_plan.OBJECTS, _damage_plan.EVENTS)
+                for name in arguments["pairs"]
+            ]
             memory = _rejoin_plan.finish(watch.memory(), replaced)
             unfinished = tuple(sorted({*memory.unfinished, *arguments["spares"]}))
             watch.keep(dataclasses.replace(memory, attempts=(*memory.attempts, watch.now), unfinished=unfinished))
             if new:
                 watch.write_record([*record, *new])
         known = _replacement.Effective(members=tuple(arguments["members"]), spares=(), replaced=arguments["replaced"])
-        return {"plan": [f"record: {one}" for one in new], "advice": _replacement.advice(known, own_group=arguments["own_group"])}
+        return {
+            "plan": [f"record: {one}" for one in new],
+            "advice": _replacement.advice(known, own_group=arguments["own_group"]),
+        }
 
     def _finish(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
         memory = watch.memory()
         done = [name for name in memory.unfinished if name in arguments["spares"]]
         if done and not self._task.check_mode:
-            watch.keep(dataclasses.replace(memory, unfinished=tuple(name for name in memory.unfinished if name not in done)))
+            watch.keep(
+                dataclasses.replace(memory, unfinished=tuple(name for name in memory.unfinished if name not in done))
+            )
         return {"plan": [f"record that the replacement by {name} is finished" for name in done]}

@@ -35,7 +35,9 @@ class ActionModule(_host_action.HostAction):
         if fetches and not result.get("failed"):
             result.update(self._fetch(arguments, result, task_vars, folder=folder, keep=keep))
         if result.get("changed") and not result.get("failed") and arguments.get("state", "present") == "present":
-            path = (result.get("fetched") or {}).get("path") or f"{arguments['path']} on {self._task.delegate_to or self.notes.task.host}"
+            path = (result.get("fetched") or {}).get(
+                "path"
+            ) or f"{arguments['path']} on {self._task.delegate_to or self.notes.task.host}"
             self.notes.add(kind="snapshot", name=path, action="save", host=_journal.CONTROL_NODE)
         return result
 
@@ -47,10 +49,17 @@ class ActionModule(_host_action.HostAction):
         try:
             shared = _folder_owners.claim_backups(folder, task_vars, apply=True)
             path, removed = _snapshot_files.receive(
-                folder, name, fetch=lambda target: self._connection.fetch_file(source, target), sha256=sha256, keep=0 if shared else keep
+                folder,
+                name,
+                fetch=lambda target: self._connection.fetch_file(source, target),
+                sha256=sha256,
+                keep=0 if shared else keep,
             )
         except (_snapshot_files.SnapshotError, _local.LocalError, AnsibleError, OSError) as error:
-            return {"failed": True, "msg": f"Copying the snapshot {shlex.quote(source)} to {folder} on the control node failed: {error}"}
+            return {
+                "failed": True,
+                "msg": f"Copying the snapshot {shlex.quote(source)} to {folder} on the control node failed: {error}",
+            }
         return {"fetched": {"path": path, "removed": removed}, **({"warnings": shared} if shared else {})}
 
 

@@ -19,10 +19,15 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
 
 def pair(topology: Topology, hostvars: Mapping[str, Any], *, dead: Sequence[str], data: str) -> dict[str, str]:
     """The spare for each dead member. Raises L(Refused) if there are not enough spares."""
-    fixed = {str(member): str(spare) for member, spare in topology["etcd_replaced"].items() if spare in topology["etcd"]}
+    fixed = {
+        str(member): str(spare) for member, spare in topology["etcd_replaced"].items() if spare in topology["etcd"]
+    }
     chosen = [spare for member, spare in fixed.items() if member in dead]
     observed = _observation.of_hosts([*topology["etcd_spares"], *chosen], hostvars, run=topology["run"])
-    candidates = {name: _problem(one, host=topology["hosts"][name], data=data, fresh=name not in chosen) for name, one in observed.items()}
+    candidates = {
+        name: _problem(one, host=topology["hosts"][name], data=data, fresh=name not in chosen)
+        for name, one in observed.items()
+    }
     zones = {name: host["zone"] for name, host in topology["hosts"].items()}
     pairs, problem = _healing_plan.pair(list(dead), candidates=candidates, zones=zones, fixed=fixed)
     if problem:

@@ -23,7 +23,10 @@ REMEDY = "Find the task of the hook that brings this fact: if a module returned 
 
 def digest(variables: Mapping[str, Any], *, run: str) -> str:
     """Changes if a host has replaced a fact of the collection. A forged observation lacks the ID of the run. Modules of a hook may update the rest."""
-    own = [bool(_observation.of_host(variables, run=run)), (variables.get("ansible_facts") or {}).get("pki_authorities")]
+    own = [
+        bool(_observation.of_host(variables, run=run)),
+        (variables.get("ansible_facts") or {}).get("pki_authorities"),
+    ]
     return hashlib.sha256(json.dumps(plain(own), sort_keys=True).encode()).hexdigest()
 
 
@@ -35,7 +38,9 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         hostvars, run = task_vars["hostvars"], _observation.run_of(task_vars)
         hosts = sorted(task_vars["groups"]["all"])
-        digests = {host: digest(_ansible.raw_variables(hostvars, host), run=run) for host in task_vars["ansible_play_batch"]}
+        digests = {
+            host: digest(_ansible.raw_variables(hostvars, host), run=run) for host in task_vars["ansible_play_batch"]
+        }
         found = _shadowing_facts.problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
         replaced = [host for host, now in digests.items() if arguments["digests"].get(host, now) != now]
         found += [Problem(what=REPLACED, remedy=REMEDY, hosts=(host,)) for host in replaced]

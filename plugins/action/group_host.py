@@ -23,5 +23,7 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
-        added = _ansible.add_to_groups(self, arguments["name"], groups=arguments["groups"], variables=arguments["variables"])
+        added = _ansible.add_to_groups(
+            self, arguments["name"], groups=arguments["groups"], variables=arguments["variables"]
+        )
         return {"groups": arguments["groups"], **added}

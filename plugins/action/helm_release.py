@@ -48,7 +48,14 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "wait": {"type": "bool", "default": True},
     "wait_timeout": {"type": "float", "default": 300},
 }
-OWN_ERRORS = (ChartError, ArtifactError, OSError, _authority.AuthorityError, _expressions.ExpressionError, _local.LocalError)
+OWN_ERRORS = (
+    ChartError,
+    ArtifactError,
+    OSError,
+    _authority.AuthorityError,
+    _expressions.ExpressionError,
+    _local.LocalError,
+)
 """Their messages quote no value."""
 
 
@@ -79,7 +86,9 @@ class ActionModule(_base.LocalAction):
 class _Release:
     """One call of the action."""
 
-    def __init__(self, action: ActionModule, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], helm: _helm.Helm) -> None:
+    def __init__(
+        self, action: ActionModule, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], helm: _helm.Helm
+    ) -> None:
         self._action, self._arguments, self._variables, self._helm = action, arguments, task_vars, helm
         self._topology = _cluster_topology.of(task_vars)
         self._store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"] or "")
@@ -100,13 +109,17 @@ class _Release:
         cluster = self._observe()
         before = self._history.deployed.objects if self._history.deployed else []
         missing = cluster.missing(before) if cluster else []
-        if not (reason := self._history.reason(source.digest, self._values) or ("objects are missing" if missing else "")):
+        if not (
+            reason := self._history.reason(source.digest, self._values) or ("objects are missing" if missing else "")
+        ):
             return
         wanted = _render.Wanted(self.chart, source.content, self._values, _values.marks(self._values, self._clear_text))
         rendering = self._rendering(wanted, cluster)
         if self._arguments["state"] == "fetched":
             return
-        self._note_deployment(wanted, rendering, before=[thing for thing in before if thing not in missing], reason=reason)
+        self._note_deployment(
+            wanted, rendering, before=[thing for thing in before if thing not in missing], reason=reason
+        )
         if cluster and self._applies:
             self._operator().deploy(wanted, rendering, cluster=cluster, history=self._history)
 
@@ -119,10 +132,14 @@ class _Release:
         if self._arguments["state"] == "removable":
             return
         owned = [*cluster.owned(self._history.in_effect)]
-        changes = _objects.changes([live for _thing, live in owned], [], namespace=self.chart.namespace, mask=self.mask())
+        changes = _objects.changes(
+            [live for _thing, live in owned], [], namespace=self.chart.namespace, mask=self.mask()
+        )
         self._note("uninstall", f"chart {last.chart}", changes, content=None)
         if self._applies:
-            self._operator().uninstall(last, [thing for thing, live in owned if not _objects.is_kept(live)], cluster=cluster)
+            self._operator().uninstall(
+                last, [thing for thing, live in owned if not _objects.is_kept(live)], cluster=cluster
+            )
 
     def mask(self) -> Mask:
         """It also hides the secrets of former revisions."""
@@ -131,7 +148,9 @@ class _Release:
         for one in former:
             hidden, shown = _values.split(one.record["config"], self._clear_text | self._history.clear_values(one))
             secret, public = secret | hidden, public | shown
-        return Mask(secret - names, "\n".join([*names, *public, self._chart_text, *(one.chart_text for one in former[:1])]))
+        return Mask(
+            secret - names, "\n".join([*names, *public, self._chart_text, *(one.chart_text for one in former[:1])])
+        )
 
     @functools.cached_property
     def _clear_text(self) -> set[_values.Leaf]:
@@ -144,7 +163,9 @@ class _Release:
             self._topology["masters"], self._variables["hostvars"], run=_observation.run_of(self._variables)
         ).values()
         is_down = any(masters) and all(one.get("node") is None and one.get("objects") is None for one in masters)
-        is_new = not self._store.exists(_access.AUTHORITY) or (is_down and not any(one.get("components") for one in masters))
+        is_new = not self._store.exists(_access.AUTHORITY) or (
+            is_down and not any(one.get("components") for one in masters)
+        )
         if is_new and not self._applies:
             return None
         try:
@@ -162,8 +183,13 @@ class _Release:
         return cluster
 
     def _connect(self) -> Cluster:
-        minutes = _api.IDENTITY_MINUTES + math.ceil(_apply.longest(self._arguments["wait_timeout"]) / 60) * self._applies
-        return Cluster(_access.connect(_access.servers(self._topology), store=self._store, helm=self._helm, minutes=minutes), self.chart)
+        minutes = (
+            _api.IDENTITY_MINUTES + math.ceil(_apply.longest(self._arguments["wait_timeout"]) / 60) * self._applies
+        )
+        return Cluster(
+            _access.connect(_access.servers(self._topology), store=self._store, helm=self._helm, minutes=minutes),
+            self.chart,
+        )
 
     def _rendering(self, wanted: _render.Wanted, cluster: Cluster | None) -> _render.Rendering:
         self._chart_text = wanted.content.text
@@ -180,7 +206,9 @@ class _Release:
                 replaces=self._arguments["after_removals"] and not self._applies,
             )
         except _helm.HelmError as error:
-            raise ChartError(f"Helm refuses the chart: {self.mask().message(str(error))}. Correct the chart or its values.") from None
+            raise ChartError(
+                f"Helm refuses the chart: {self.mask().message(str(error))}. Correct the chart or its values."
+            ) from None
         if rendering.postponed:
             reason = self.mask().message(rendering.postponed)
             self._action._display.warning(
@@ -191,7 +219,9 @@ class _Release:
         return rendering
 
     def _refuse_data_loss(self, hooks: Sequence[_objects.Thing], cluster: Cluster) -> None:
-        if endangered := [_objects.title(hook) for hook in hooks if _objects.is_replaced_with_data(hook) and cluster.live(hook)]:
+        if endangered := [
+            _objects.title(hook) for hook in hooks if _objects.is_replaced_with_data(hook) and cluster.live(hook)
+        ]:
             raise ChartError(
                 f"Helm would delete {self.mask().message(', '.join(endangered))} with its data, because the chart has it as a hook. "
                 "Turn this hook off. Or save the data, and delete the object yourself."
@@ -201,13 +231,21 @@ class _Release:
         self, wanted: _render.Wanted, rendering: _render.Rendering, *, before: Sequence[_objects.Thing], reason: str
     ) -> None:
         mask, deployed = self.mask(), self._history.deployed
-        charts = [*([deployed.chart] if deployed else []), f"{wanted.content.about('name')} {wanted.content.about('version')}"]
+        charts = [
+            *([deployed.chart] if deployed else []),
+            f"{wanted.content.about('name')} {wanted.content.about('version')}",
+        ]
         changes = _objects.changes(before, rendering.objects, namespace=self.chart.namespace, mask=mask)
         changes += [(f"run the hook {one_line(mask.name(_objects.title(hook)))}", []) for hook in rendering.hooks]
         head = f"chart {' -> '.join(dict.fromkeys(charts))}" + (f" ({reason})" if self._history.last else "")
         # The inputs, because templates may generate random values. A plan file has only a keyed digest of them.
         content = [wanted.content.digest, wanted.values]
-        self._note(self._history.action, head, [("its objects are not known yet", [])] if rendering.postponed else changes, content=content)
+        self._note(
+            self._history.action,
+            head,
+            [("its objects are not known yet", [])] if rendering.postponed else changes,
+            content=content,
+        )
 
     def _note(self, action: str, head: str, changes: Sequence[tuple[str, Sequence[str]]], *, content: Any) -> None:
         notes, head = self._action.notes, one_line(head)
@@ -221,7 +259,11 @@ class _Release:
             host=_journal.CLUSTER,
         )
         lines = [line for what, own in changes for line in (what, *own)]
-        self.result = {"changed": True, "plan": details, "diff": [_diff.of_plan([f"{action} release {self.chart.title}: {head}", *lines])]}
+        self.result = {
+            "changed": True,
+            "plan": details,
+            "diff": [_diff.of_plan([f"{action} release {self.chart.title}: {head}", *lines])],
+        }
         if self._applies:
             # The history shows it even if the run is killed.
             notes.save(has_changed=True)
@@ -229,7 +271,9 @@ class _Release:
 
     def _operator(self) -> _apply.Operator:
         wait, timeout = self._arguments["wait"], self._arguments["wait_timeout"]
-        return _apply.Operator(self.chart, self._helm, self._connect, self.mask(), wait=wait, timeout=timeout, progress=self._progress)
+        return _apply.Operator(
+            self.chart, self._helm, self._connect, self.mask(), wait=wait, timeout=timeout, progress=self._progress
+        )
 
     def _progress(self, text: str) -> None:
         self._action._display.display(f"release {self.chart.title}: {text}")

@@ -65,9 +65,13 @@ class ActionModule(_host_action.HostAction):
             if purpose:
                 _new_hosts.record_observation(self.notes.task.host, is_empty=not observation.get("components"))
             observation["clock_skew"] = round(min(0.0, clock - sent_at) or max(0.0, clock - received_at), 3)
-            result["warnings"] = [f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.warnings(observation)]
+            result["warnings"] = [
+                f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.warnings(observation)
+            ]
             if join_groups:
-                result.update(_groups.add_to_groups(self, task_vars, groups(observation, versions=versions, kinds=kinds)))
+                result.update(
+                    _groups.add_to_groups(self, task_vars, groups(observation, versions=versions, kinds=kinds))
+                )
         return _results.with_former_names("host_facts", result)
 
     def _options_for(self, purpose: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -77,5 +81,9 @@ class ActionModule(_host_action.HostAction):
             return self._templar.template(_ansible.trusted(expression)) if name in task_vars else None
 
         return dict(
-            plain(_observation_options.PURPOSES[purpose](_cluster_topology.of(task_vars), task_vars["inventory_hostname"], setting))
+            plain(
+                _observation_options.PURPOSES[purpose](
+                    _cluster_topology.of(task_vars), task_vars["inventory_hostname"], setting
+                )
+            )
         )

@@ -20,7 +20,14 @@ class ActionModule(_host_action.HostAction):
         if result.get("changed") and not result.get("failed"):
             if module in ("etcd_access", "flannel_network"):
                 details = result.get("plan") or ()
-                self.notes.add(kind="etcd", name=module, action="set", content=self._task.args, details=details, host=_journal.CLUSTER)
+                self.notes.add(
+                    kind="etcd",
+                    name=module,
+                    action="set",
+                    content=self._task.args,
+                    details=details,
+                    host=_journal.CLUSTER,
+                )
             elif module == "host_reset" and self._task.args.get("pods_only"):
                 self.notes.add(kind="node", name="pods", action="end_pods")
                 if self._task.args.get("rebuild_runtime"):

@@ -75,7 +75,9 @@ class ActionModule(_base.LocalAction):
         }
 
 
-def _plan(arguments: Mapping[str, Any], store: _authority.AuthorityStore, path: str) -> tuple[_kubeconfig.Kubeconfig, list[str]]:
+def _plan(
+    arguments: Mapping[str, Any], store: _authority.AuthorityStore, path: str
+) -> tuple[_kubeconfig.Kubeconfig, list[str]]:
     """The wanted content, and why the file has to be written. Without a reason it is up to date."""
     wanted, text = _wanted(arguments, store), _local.read(path)
     if arguments["keep_server"]:
@@ -95,7 +97,9 @@ def _plan(arguments: Mapping[str, Any], store: _authority.AuthorityStore, path: 
 
 
 def _write(wanted: _kubeconfig.Kubeconfig, store: _authority.AuthorityStore, path: str, *, days: int) -> None:
-    pair = store.issue(authority=AUTHORITY, common_name=wanted.common_name, organizations=wanted.organizations, minutes=days * 24 * 60)
+    pair = store.issue(
+        authority=AUTHORITY, common_name=wanted.common_name, organizations=wanted.organizations, minutes=days * 24 * 60
+    )
     _local.write_private(path, _kubeconfig.render(wanted, certificate=pair.certificate, key=pair.key).encode())
 
 

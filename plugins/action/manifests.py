@@ -32,10 +32,16 @@ def objects_of(
     arguments: Mapping[str, Any], rendered: Sequence[Source] = (), *, directory: str = ".", loader: Any = None
 ) -> list[Manifest]:
     """All objects of a task. One error has all problems. C(directory) is the default of the option relative_to."""
-    objects, text, files = arguments.get("objects") or [], arguments.get("text") or "", _text_values.as_list(arguments.get("files"))
+    objects, text, files = (
+        arguments.get("objects") or [],
+        arguments.get("text") or "",
+        _text_values.as_list(arguments.get("files")),
+    )
     for option, value, kind in (("objects", objects, list), ("text", text, str), ("files", files, list)):
         if not isinstance(value, kind):
-            raise _base.Refused(f"{option} must be {'a list' if kind is list else 'text'}, but it is {type(value).__name__}.")
+            raise _base.Refused(
+                f"{option} must be {'a list' if kind is list else 'text'}, but it is {type(value).__name__}."
+            )
     # The action addons has read them.
     if objects and all(isinstance(one, Manifest) for one in objects):
         return objects
@@ -49,7 +55,9 @@ def objects_of(
     return reading.objects
 
 
-def is_applied(arguments: Mapping[str, Any], objects: Iterable[Mapping[str, Any]], observed: Iterable[Observation]) -> bool:
+def is_applied(
+    arguments: Mapping[str, Any], objects: Iterable[Mapping[str, Any]], observed: Iterable[Observation]
+) -> bool:
     """Whether the facts of any master show that all objects already match. The objects belong to the cluster, so one master is enough."""
     if arguments.get("state", "present") != "present":
         return False
@@ -57,7 +65,9 @@ def is_applied(arguments: Mapping[str, Any], objects: Iterable[Mapping[str, Any]
     return any((one.get("objects") or {}).get(arguments.get("record", "")) == wanted for one in observed)
 
 
-def _note(notes: _journal.Notes, objects: list[Manifest], *, reported: Iterable[Mapping[str, Any]], action: str) -> None:
+def _note(
+    notes: _journal.Notes, objects: list[Manifest], *, reported: Iterable[Mapping[str, Any]], action: str
+) -> None:
     """Names come from the task. The master only says which objects differ, and may have added the default namespace."""
     actions = {(entry["kind"], entry["name"], entry["namespace"]): entry["action"] for entry in reported}
     differing = {key for key in actions if actions[key] != _manifests_plan.UNCHANGED}
@@ -65,7 +75,8 @@ def _note(notes: _journal.Notes, objects: list[Manifest], *, reported: Iterable[
     chosen = [
         (name, thing)
         for name, thing in named
-        if differing & {(name.kind, name.name, namespace) for namespace in (name.namespace, "", name.namespace or "default")}
+        if differing
+        & {(name.kind, name.name, namespace) for namespace in (name.namespace, "", name.namespace or "default")}
     ]
     for name, thing in chosen or named:
         is_replaced = actions.get((name.kind, name.name, name.namespace)) == _manifests_plan.REPLACE
@@ -86,7 +97,9 @@ class ActionModule(_api.ApiAction):
         arguments = dict(self._task.args)
         present = arguments.get("state", "present") == "present"
         templates = _templates.Templates(self, task_vars)
-        rendered = [Source.of_text(f"the result of {name}", templates.text(name)) for name in arguments.get("templates") or []]
+        rendered = [
+            Source.of_text(f"the result of {name}", templates.text(name)) for name in arguments.get("templates") or []
+        ]
         try:
             directory = str(task_vars.get("role_path") or task_vars.get("playbook_dir") or ".")
             objects = objects_of(arguments, rendered, directory=directory, loader=self._loader)
@@ -114,7 +127,12 @@ class ActionModule(_api.ApiAction):
             if not self._task.check_mode:
                 return {"failed": True, "msg": str(error), "executions": 0}
             steps = _manifests_plan.plan_without_server(objects, present=present)
-            return {**_manifests_plan.report(steps), "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
+            return {
+                **_manifests_plan.report(steps),
+                "msg": f"There is no cluster yet: {error}",
+                "waiting": [],
+                "executions": 0,
+            }
         hidden = {"identity": identity, "documents": json.dumps(objects)}
         given = {key: value for key, value in self.public_arguments().items() if key not in SOURCES}
         if given.get("replace"):

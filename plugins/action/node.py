@@ -61,7 +61,9 @@ def is_satisfied(arguments: Mapping[str, Any], observed: Mapping[str, Observatio
         return False
     if state == "initialized":
         return not _cloud_plan.uninitialized([want.name for want in wants], nodes)
-    return not _node_plan.not_ready(arguments.get("wait_ready") or [], nodes, version=arguments.get("wait_version") or "")
+    return not _node_plan.not_ready(
+        arguments.get("wait_ready") or [], nodes, version=arguments.get("wait_version") or ""
+    )
 
 
 class ActionModule(_api.ApiAction):
@@ -93,7 +95,9 @@ class ActionModule(_api.ApiAction):
         return _results.with_former_names("node", done)
 
 
-def _note(notes: _journal.Notes, arguments: Mapping[str, Any], *, reported: Iterable[str], topology: Topology | None) -> None:
+def _note(
+    notes: _journal.Notes, arguments: Mapping[str, Any], *, reported: Iterable[str], topology: Topology | None
+) -> None:
     """Names come from the task. The master only says which nodes differ."""
     wants, state = {want.name: want for want in _node_plan.all_wanted(arguments)}, arguments.get("state", "present")
     parts = (topology.get("hosts"), topology.get("leaving")) if topology else ()
@@ -110,7 +114,14 @@ def _note(notes: _journal.Notes, arguments: Mapping[str, Any], *, reported: Iter
     # Machines come and go, so their names are no part of a plan.
     if (of_pools := [name for name in names if name not in host_of]) and topology and topology.get("pools"):
         name = subject if state == "present" else "nodes"
-        notes.add(kind="pools", name=name, action=action, details=of_pools, host=_journal.CLUSTER, serves=_implied_changes.find_served_by_pool_nodes(topology))
+        notes.add(
+            kind="pools",
+            name=name,
+            action=action,
+            details=of_pools,
+            host=_journal.CLUSTER,
+            serves=_implied_changes.find_served_by_pool_nodes(topology),
+        )
 
 
 def _observed(task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Observation]:

@@ -31,4 +31,8 @@ class ActionModule(_api.InfoAction):
                 result = super().perform(task_vars)
         except (AnsibleError, _host_action.NoAnswer) as error:
             result = {"msg": str(error) or "The master does not answer."}
-        return result if "nodes" in result else {"changed": False, "problem": result.get("msg"), "executions": result.get("executions", 0)}
+        return (
+            result
+            if "nodes" in result
+            else {"changed": False, "problem": result.get("msg"), "executions": result.get("executions", 0)}
+        )

@@ -17,7 +17,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
 from ansible_collections.quorate.kubernetes.plugins.modules.package_repository import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _host_action, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _arguments,
+    _base,
+    _host_action,
+    _journal,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _packages
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bundle_needs
 
@@ -43,11 +48,18 @@ class ActionModule(_host_action.HostAction):
         try:
             if given["state"] == "observed":
                 return {"changed": False, **self._observe(machine, task_vars)}
-            found = next((one for one in given["machines"] if one["machine"] == machine), None) or self._observe(machine, task_vars)
+            found = next((one for one in given["machines"] if one["machine"] == machine), None) or self._observe(
+                machine, task_vars
+            )
             architectures = _packages.share(machine, given["machines"] or [found], architectures=given["architectures"])
-            plan = [self._download(Path(given["dest"], found["distribution"], one), names, task_vars) for one in architectures]
+            plan = [
+                self._download(Path(given["dest"], found["distribution"], one), names, task_vars)
+                for one in architectures
+            ]
         except (AnsibleError, ArtifactError, OSError, tarfile.TarError) as error:
-            raise _base.Refused(f"{machine} cannot download the packages of the distribution. {error}\n{REMEDY}") from None
+            raise _base.Refused(
+                f"{machine} cannot download the packages of the distribution. {error}\n{REMEDY}"
+            ) from None
         described = {key: found[key] for key in ("machine", "distribution", "architecture")}
         return {**described, "changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan)}
 

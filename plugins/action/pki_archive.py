@@ -14,7 +14,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _folder_owners, _generations, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _archive,
+    _folder_owners,
+    _generations,
+    _x509,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -30,9 +35,7 @@ NO_PASSPHRASE = (
     "There is no backup of the CAs and keys in {pki_directory}, because keys are never saved without a passphrase. Set pki_archive_passphrase, or copy "
     "the directory yourself. Without its encryption keys, nobody can read the Secrets in a snapshot."
 )
-INCOMPLETE = (
-    "{path} is not a usable backup, because pki lacks {missing}. No archive was deleted. Bring the files back, and run the playbook backup."
-)
+INCOMPLETE = "{path} is not a usable backup, because pki lacks {missing}. No archive was deleted. Bring the files back, and run the playbook backup."
 NOT_OPENED = (
     "{folder} has old archives that this passphrase does not open: {names}. They are kept, because they may have the only keys of a snapshot. "
     "Delete them when you no longer keep a snapshot of their time."
@@ -47,7 +50,9 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         folder, name = os.path.split(os.path.abspath(arguments["path"]))
         # The archive stays beside the snapshot.
-        path = os.path.join(_snapshot_files.safe_folder(folder, sources=task_vars.get("ansible_inventory_sources") or []), name)
+        path = os.path.join(
+            _snapshot_files.safe_folder(folder, sources=task_vars.get("ansible_inventory_sources") or []), name
+        )
         if not arguments["passphrase"]:
             return {"changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
         try:
@@ -61,7 +66,12 @@ class ActionModule(_base.LocalAction):
                 "msg": f"Saving {arguments['pki_directory']} in {path} failed: {error} No archive was deleted.",
             }
         warnings = [*shared, *found.pop("warnings", ())]
-        return {**found, "path": path, "diff": _diff.of_plan(found["plan"]), **({"warnings": warnings} if warnings else {})}
+        return {
+            **found,
+            "path": path,
+            "diff": _diff.of_plan(found["plan"]),
+            **({"warnings": warnings} if warnings else {}),
+        }
 
     def _save(self, path: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
         if not _x509.HAS_LIBRARY:
@@ -83,7 +93,9 @@ class ActionModule(_base.LocalAction):
             warnings = [NOT_OPENED.format(folder=folder, names=closed)] if closed else []
         # Only masters can show that the cluster has returned to older keys.
         if archives and not _memory.read().checked:
-            _refuse_older(files, archives[max(archives)], name=max(archives), pki_passphrase=arguments["pki_passphrase"])
+            _refuse_older(
+                files, archives[max(archives)], name=max(archives), pki_passphrase=arguments["pki_passphrase"]
+            )
         old = _archive.replaceable({**archives, new: files}, among=expired, pki_passphrase=arguments["pki_passphrase"])
         if not self._task.check_mode:
             self._write(path, files, arguments["passphrase"])

@@ -28,4 +28,8 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
         change = {name: arguments[name] for name in ("kind", "name", "action", "content", "details")}
         self.notes.add(**change, host=_journal.CLUSTER if arguments["of_cluster"] else None)
-        return {"changed": True, "change": _plan_file.describe_change(change), "diff": _diff.of_plan(arguments["details"])}
+        return {
+            "changed": True,
+            "change": _plan_file.describe_change(change),
+            "diff": _diff.of_plan(arguments["details"]),
+        }

@@ -13,7 +13,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions, _pool_definitions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
+    _component_definitions,
+    _pool_definitions,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _program
@@ -31,7 +34,12 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "server": {"type": "str", "default": "https://127.0.0.1:6443"},
 }
 MANIFESTS = "quorate.kubernetes.manifests"
-ERRORS = (ArtifactError, _authority.AuthorityError, _component_definitions.DefinitionError, _expressions.ExpressionError)
+ERRORS = (
+    ArtifactError,
+    _authority.AuthorityError,
+    _component_definitions.DefinitionError,
+    _expressions.ExpressionError,
+)
 
 
 class ActionModule(_base.Action):
@@ -42,7 +50,11 @@ class ActionModule(_base.Action):
         given = {name: arguments[name] for name in ("server", "pki_directory", "pki_passphrase")}
         revisions: dict[str, str] = {}
         if arguments["former"]:
-            objects = [one for pool in arguments["former"] for one in _objects.of_pool(pool, token="", definition={}, agent=b"")]
+            objects = [
+                one
+                for pool in arguments["former"]
+                for one in _objects.of_pool(pool, token="", definition={}, agent=b"")
+            ]
             given.update(objects=objects, state="absent")
         else:
             try:
@@ -54,11 +66,17 @@ class ActionModule(_base.Action):
             _record_tokens(_cluster_topology.of(task_vars), former=arguments["former"])
         return {**self.perform_other(MANIFESTS, given, task_vars), "revisions": revisions}
 
-    def _objects(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> tuple[list[dict[str, Any]], dict[str, str]]:
+    def _objects(
+        self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]
+    ) -> tuple[list[dict[str, Any]], dict[str, str]]:
         topology, agent = _cluster_topology.copy_of(task_vars), _program.archive("agent")
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
         topology = {**topology, "leaving": {}} if arguments["hosts_have_left"] else topology
-        objects = [_objects.of_approver(topology, forget_after=arguments["forget_after"], flannel_prefix=arguments["flannel_prefix"])]
+        objects = [
+            _objects.of_approver(
+                topology, forget_after=arguments["forget_after"], flannel_prefix=arguments["flannel_prefix"]
+            )
+        ]
         revisions = {}
         for pool, settings in _pool_settings.of_pools(self._templar, task_vars).items():
             renderer = _pool_definitions.PoolRenderer(self, task_vars, store=store, pool=pool)
@@ -74,7 +92,11 @@ class ActionModule(_base.Action):
 def _record_tokens(topology: Topology, *, former: Sequence[str]) -> None:
     """Note which tokens end, before they do. The next version of a deleted pool is one after that which the witnesses have."""
     folder = topology.get("directory", "")
-    heard = [report.pools.get("token_versions", {}) for report in _memory.read().reports if report.host in topology["masters"]]
+    heard = [
+        report.pools.get("token_versions", {})
+        for report in _memory.read().reports
+        if report.host in topology["masters"]
+    ]
     deleted = {pool: 1 + max([1, *(one.get(pool, 1) for one in heard)]) for pool in former}
     versions = deleted or {name: pool["token_version"] for name, pool in topology["pools"].items()}
     # A read-only folder has to keep working. The masters still know the versions of their pools.

@@ -26,11 +26,20 @@ class ActionModule(_api.ApiAction):
             arguments = {**self.public_arguments(), "identity": self.identity(task_vars)}
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
-        result = self.poll(arguments, task_vars=task_vars, timeout=float(arguments.get("wait_timeout", 600)), merge=_together)
+        result = self.poll(
+            arguments, task_vars=task_vars, timeout=float(arguments.get("wait_timeout", 600)), merge=_together
+        )
         if result.get("changed"):
             action, serves = (
                 "reset" if arguments.get("state") == "absent" else "update",
                 _implied_changes.find_served_by_pool_nodes(_cluster_topology.find(task_vars)),
             )
-            self.notes.add(kind="pools", name="nodes", action=action, details=arguments["names"], host=_journal.CLUSTER, serves=serves)
+            self.notes.add(
+                kind="pools",
+                name="nodes",
+                action=action,
+                details=arguments["names"],
+                host=_journal.CLUSTER,
+                serves=serves,
+            )
         return result

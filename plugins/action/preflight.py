@@ -15,7 +15,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import (
     _checks,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, WARNING, Facts, VersionChange
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    NOTE,
+    WARNING,
+    Facts,
+    VersionChange,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
@@ -44,7 +50,9 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
         observed = _observation.of_hosts(task_vars["ansible_play_hosts"], hostvars, run=topology["run"])
-        other_version = _run_plan.load_data()["survey"]["other_version"] or task_vars["groups"].get(_groups.OTHER_VERSION)
+        other_version = _run_plan.load_data()["survey"]["other_version"] or task_vars["groups"].get(
+            _groups.OTHER_VERSION
+        )
         memory = _memory.read()
         found = _checks.findings(
             Facts(

@@ -37,7 +37,9 @@ class ActionModule(_base.LocalAction):
             raise _base.Refused(
                 "It is unknown whether this host has to reboot, because it was not observed. Run host_facts with reboot: true first."
             )
-        interrupted = _run_plan.load_data()["survey"]["reboot_interrupted"] or task_vars["groups"].get(_groups.REBOOT_INTERRUPTED)
+        interrupted = _run_plan.load_data()["survey"]["reboot_interrupted"] or task_vars["groups"].get(
+            _groups.REBOOT_INTERRUPTED
+        )
         further = {
             "packages will be upgraded": arguments["upgrade"],
             "an interrupted run has left it": state["planned"],
@@ -54,4 +56,7 @@ class ActionModule(_base.LocalAction):
             groups = [RESTARTED.get(kind, "") for kind in _cluster_topology.of(task_vars)["hosts"][host]["kinds"]]
         else:
             groups = [UNFINISHED] if state["rebooted"] else []
-        return {"reasons": reasons, **_groups.add_to_groups(self, task_vars, groups if arguments["join_groups"] else [])}
+        return {
+            "reasons": reasons,
+            **_groups.add_to_groups(self, task_vars, groups if arguments["join_groups"] else []),
+        }

@@ -64,14 +64,18 @@ class ActionModule(_base.LocalAction):
         try:
             found = self._fit(path, backups, arguments, topology=_cluster_topology.of(task_vars))
         except (_snapshot.SnapshotError, _authority.AuthorityError, _x509.X509Error) as error:
-            raise _base.Refused(f"Nothing was {'changed' if arguments['state'] == 'checked' else 'stopped'}. {error}") from None
+            raise _base.Refused(
+                f"Nothing was {'changed' if arguments['state'] == 'checked' else 'stopped'}. {error}"
+            ) from None
         newest = backups.newest_local() if arguments["snapshot"] == _backups.LATEST else None
         if newest and newest.name > path.name:
             found["notes"].append(f"The control node has a newer snapshot than the backup storage: {newest}")
         del facts["problem"]
         return {**facts, **found, "snapshot": str(path), "minimum_revision": _snapshot_plan.revision_at(time.time())}
 
-    def _fit(self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], *, topology: Topology) -> dict[str, Any]:
+    def _fit(
+        self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], *, topology: Topology
+    ) -> dict[str, Any]:
         pools, network = topology["pools"], topology["network"]
         store = _authority.AuthorityStore(backups.pki_directory, backups.pki_passphrase)
         is_own = _value_checks.ENCRYPTION_FLAG in _go_flags.normalize(arguments["api_server_flags"])
@@ -92,13 +96,20 @@ class ActionModule(_base.LocalAction):
             raise _snapshot.SnapshotError(problem)
         if problem := _restore_report.missing_keys(plan.unreadable, search, lost=arguments["lost_keys"]):
             raise _snapshot.SnapshotError(problem)
-        older = [*_older_keys(backups.pki_directory, search, own_keys), *_older_authority(store, plan), *_older_tokens(pools, plan)]
+        older = [
+            *_older_keys(backups.pki_directory, search, own_keys),
+            *_older_authority(store, plan),
+            *_older_tokens(pools, plan),
+        ]
         if older and not arguments["older_keys"]:
             raise _snapshot.SnapshotError(
                 f"This checkout is older than the snapshot, so CAs, keys or tokens that were dropped could return. {' '.join(older)} Get the newest "
                 "pki directory and inventory first. To use the older ones on purpose, add -e restore_older_keys=true"
             )
-        notes = [*(f"This checkout is older than the snapshot. {reason}" for reason in older), *_restore_report.steps(plan, search)]
+        notes = [
+            *(f"This checkout is older than the snapshot. {reason}" for reason in older),
+            *_restore_report.steps(plan, search),
+        ]
         if is_own and needs:
             notes.append(OWN_ENCRYPTION.format(names=", ".join(f"{need.name} ({need.provider})" for need in needs)))
         if arguments["state"] == "checked" or not plan.changes or self._task.check_mode:
@@ -111,11 +122,19 @@ class ActionModule(_base.LocalAction):
 
 def _keys_of(store: _authority.AuthorityStore) -> list[_encryption.Key]:
     """The keys that the masters get. The first one encrypts."""
-    return [_encryption.Key.of(entry) for entry in store.encryption_entries()] if store.read(_authority.ENCRYPTION_KEYS) else []
+    return (
+        [_encryption.Key.of(entry) for entry in store.encryption_entries()]
+        if store.read(_authority.ENCRYPTION_KEYS)
+        else []
+    )
 
 
 def _current(
-    store: _authority.AuthorityStore, arguments: Mapping[str, Any], *, key: _encryption.Key | None, pools: Mapping[str, Pool]
+    store: _authority.AuthorityStore,
+    arguments: Mapping[str, Any],
+    *,
+    key: _encryption.Key | None,
+    pools: Mapping[str, Pool],
 ) -> _restore_plan.Current:
     has_own_signing_keys = any(flag in _go_flags.normalize(arguments["api_server_flags"]) for flag in TOKEN_KEY_FLAGS)
     has_tokens = store.read(_authority.TOKEN_KEY) is not None
@@ -124,7 +143,9 @@ def _current(
         resources=arguments["encrypted_resources"],
         certificates=frozenset(_objects.certificates("".join(map(store.chain, _model.ALL_AUTHORITIES)).encode())),
         signing_keys=None if has_own_signing_keys else _tokens.key_ids(store.service_account_trusted()),
-        pool_tokens={name: _pool_secrets.token(store, name, pool["token_version"]) for name, pool in pools.items() if has_tokens},
+        pool_tokens={
+            name: _pool_secrets.token(store, name, pool["token_version"]) for name, pool in pools.items() if has_tokens
+        },
     )
 
 

@@ -21,13 +21,19 @@ RETURNING = "etcd_returning"
 """Group of the etcd hosts that have data of this cluster but are down."""
 
 
-def steps(topology: Topology, hostvars: Mapping[str, Any], *, returning: Collection[str], drain: bool) -> list[_rollout_plan.RolloutStep]:
+def steps(
+    topology: Topology, hostvars: Mapping[str, Any], *, returning: Collection[str], drain: bool
+) -> list[_rollout_plan.RolloutStep]:
     """The order, from the plans and query results that earlier tasks registered. C(drain) says whether the playbook drains nodes."""
     plans = {
-        name: _host_plans.build_plan({key: hostvars[name].get(key) or {} for key in RESULTS}, one, kinds=topology["hosts"][name]["kinds"])
+        name: _host_plans.build_plan(
+            {key: hostvars[name].get(key) or {} for key in RESULTS}, one, kinds=topology["hosts"][name]["kinds"]
+        )
         for name, one in _observation.of_cluster(topology, hostvars).items()
     }
-    return _host_plans.order_steps(topology, hostvars, _host_plans.with_drains(topology, hostvars, plans, drain=drain), returning=returning)
+    return _host_plans.order_steps(
+        topology, hostvars, _host_plans.with_drains(topology, hostvars, plans, drain=drain), returning=returning
+    )
 
 
 class ActionModule(_base.LocalAction):
@@ -38,8 +44,14 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         returning = task_vars["groups"].get(RETURNING, ())
-        found = steps(_cluster_topology.of(task_vars), task_vars["hostvars"], returning=returning, drain=arguments["drain"])
+        found = steps(
+            _cluster_topology.of(task_vars), task_vars["hostvars"], returning=returning, drain=arguments["drain"]
+        )
         order = _decide.plan_order(found, nodes=(), starts_masters=False)
         for step in order.steps:
             self._display.display(step["text"])
-        return {"steps": order.steps, "node_batches": order.restart_nodes.batches, "reboot_batches": order.reboot_hosts.batches}
+        return {
+            "steps": order.steps,
+            "node_batches": order.restart_nodes.batches,
+            "reboot_batches": order.reboot_hosts.batches,
+        }

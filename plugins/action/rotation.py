@@ -67,7 +67,9 @@ class ActionModule(_base.LocalAction):
         topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
         observed = _observation.of_hosts(topology["in_use"], hostvars, run=topology["run"])
         # A host that was lost later still has the observation of an earlier stage.
-        if missing := [host for host, one in observed.items() if not one or host not in task_vars["ansible_play_hosts"]]:
+        if missing := [
+            host for host, one in observed.items() if not one or host not in task_vars["ansible_play_hosts"]
+        ]:
             raise _authority.AuthorityError(
                 f"The rotation stops here, because {show_hosts(missing)} could not be observed. A host that misses a stage of the rotation is cut off from "
                 "the cluster. Start it, or remove it with the playbook remove, and leave out --limit."
@@ -77,23 +79,33 @@ class ActionModule(_base.LocalAction):
         _foreign_certificates.refuse(store, {host: one.get("certificates") or {} for host, one in observed.items()})
         _folder_owners.check_authorities(store, task_vars, observed)
         _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
-        settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
+        settings = _authority_apply.Settings(
+            passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"]
+        )
         rotation = _rotation.Rotation(store, settings, expired=_without_renewal(store, observed.values()))
         # New pools get their CA later in this run.
         has_pools = bool(topology.get("pools")) and store.exists(_model.POOLS)
         stage, names = arguments["stage"], [name for name in arguments["names"] if name != _model.POOLS or has_pools]
         cut_off = _rotation_repair.find(store, topology, observed) if stage == _rotation.ADD else []
         repair = self._repair(_rotation_repair.plan(rotation, cut_off), accept_downtime=arguments["accept_downtime"])
-        due = rotation.ending(names) if stage == END else rotation.due([name for name in names if name not in repair.steps], stage)
+        due = (
+            rotation.ending(names)
+            if stage == END
+            else rotation.due([name for name in names if name not in repair.steps], stage)
+        )
         postponed = ""
         # The stage add takes nothing away from a host.
         checked = [] if stage == _rotation.ADD else due
-        behind = _rotation_progress.behind(store, topology, observed, names=checked, certificates=stage != _rotation.USE)
+        behind = _rotation_progress.behind(
+            store, topology, observed, names=checked, certificates=stage != _rotation.USE
+        )
         # In check mode the tasks before this one have not applied the stage before, although a real run would.
         if behind and not self._task.check_mode:
             return {"failed": True, "msg": _not_applied(stage, due, behind), "behind": behind}
         warnings = (
-            [f"A real run stops here, unless its earlier tasks update these hosts. {_not_applied(stage, due, behind)}"] if behind else []
+            [f"A real run stops here, unless its earlier tasks update these hosts. {_not_applied(stage, due, behind)}"]
+            if behind
+            else []
         )
         if stage == END:
             if not self._task.check_mode:
@@ -102,18 +114,29 @@ class ActionModule(_base.LocalAction):
             nothing = {"changed": False, "rotated": [], "expired": [], "plan": [], "postponed": "", "next": {}}
             return {**nothing, "ended": [] if self._task.check_mode else due, **_notes(behind, warnings)}
         expired = [name for name in names if rotation.has_expired(name)]
-        if stage == _rotation.USE and "kubernetes" in due and not rotation.links("kubernetes") and not arguments["ignore_outdated_clients"]:
+        if (
+            stage == _rotation.USE
+            and "kubernetes" in due
+            and not rotation.links("kubernetes")
+            and not arguments["ignore_outdated_clients"]
+        ):
             raise _authority.AuthorityError(UNLINKED)
         if stage == _rotation.DROP and _rotation.ENCRYPTION in due:
-            _refuse_keys_in_use(rotation, _observation.registered(hostvars, topology["hosts"], "rotate_encryption", key="keys"))
+            _refuse_keys_in_use(
+                rotation, _observation.registered(hostvars, topology["hosts"], "rotate_encryption", key="keys")
+            )
         if stage == _rotation.DROP and _rotation.SERVICE_ACCOUNT in due:
             tokens = _observation.registered(hostvars, topology["hosts"], "rotate_tokens", key="secrets")
-            postponed, lost_tokens = _old_tokens(tokens, seconds=arguments["token_seconds"], age=_signing_key_age(observed.values()))
+            postponed, lost_tokens = _old_tokens(
+                tokens, seconds=arguments["token_seconds"], age=_signing_key_age(observed.values())
+            )
             due = [name for name in due if name != _rotation.SERVICE_ACCOUNT or not postponed]
             warnings += lost_tokens
         if self._task.check_mode:
             words = [step.words for name in due for step in rotation.steps(name)]
-            words += _later_words(rotation, [name for name in names if name not in expired or stage == _rotation.DROP], stage)
+            words += _later_words(
+                rotation, [name for name in names if name not in expired or stage == _rotation.DROP], stage
+            )
         else:
             words = [step.words for step in rotation.carry_out(due, stage)]
         words = [*(step.words for step in repair.steps.values()), *words]
@@ -165,7 +188,9 @@ def _without_renewal(store: _authority.AuthorityStore, observations: Iterable[Ob
     found = [entry for one in observations for entry in (one.get("certificates") or {}).values()]
 
     def has_expired(authority: str) -> bool:
-        contents = [_x509.read_content(entry["pem"] or "", ()) for entry in found if entry.get("authority") == authority]
+        contents = [
+            _x509.read_content(entry["pem"] or "", ()) for entry in found if entry.get("authority") == authority
+        ]
         return any(content.not_after <= time.time() for content in contents if content)
 
     return [name for name in _model.AUTHORITIES if store.is_without_key(name) and has_expired(name)]
@@ -190,7 +215,9 @@ def _old_tokens(tokens: Mapping[str, Any], *, seconds: float, age: float) -> tup
         warning = f"The old service account signing key is refused now. These Secrets have tokens that it signed: {', '.join(secrets)}. {RENEW_TOKENS}"
         return "", [warning] if secrets else []
     if not tokens:
-        raise _authority.AuthorityError(_not_read("which tokens it signed", "service_account_tokens_info", "rotate_tokens"))
+        raise _authority.AuthorityError(
+            _not_read("which tokens it signed", "service_account_tokens_info", "rotate_tokens")
+        )
     return _postponed(max(seconds, tokens.get("seconds", 0)) - age, secrets), []
 
 
@@ -228,7 +255,9 @@ def _later_words(rotation: _rotation.Rotation, names: Iterable[str], stage: str)
 def _refuse_keys_in_use(rotation: _rotation.Rotation, values: Mapping[str, Any]) -> None:
     """Fail if an old key may still encrypt values in etcd. C(values) is the result of the module etcd_encryption_info."""
     if not values:
-        raise _authority.AuthorityError(_not_read("which keys encrypt values in etcd", "etcd_encryption_info", "rotate_encryption"))
+        raise _authority.AuthorityError(
+            _not_read("which keys encrypt values in etcd", "etcd_encryption_info", "rotate_encryption")
+        )
     if used := sorted(set(rotation.old_encryption_keys()) & set(values["keys"])):
         raise _authority.AuthorityError(
             f"The old key was not dropped, because {', '.join(used)} still encrypts values in etcd. Run the playbook again, which encrypts them with the "

@@ -74,7 +74,9 @@ class Planner:
             survey,
             renew_pods=renewing,
             rebuild_runtime=rebuilding,
-            maybe_unchanged=[name for name in survey.maybe_unchanged if name not in renewing and name not in rebuilding],
+            maybe_unchanged=[
+                name for name in survey.maybe_unchanged if name not in renewing and name not in rebuilding
+            ],
             number=plan.survey.number + 1,
             absent=sorted(_run_plan.get_lost_hosts(self._task_vars).intersection(plan.cluster.hosts)),
             members_to_check=[] if playbook.keeps_etcd or playbook.replaces_etcd else survey.members_to_compare,
@@ -95,7 +97,9 @@ class Planner:
     def _read_nodes_to_rebuild(self, playbook: _model.Playbook, observations: Mapping[str, Observation]) -> list[str]:
         named = _runtime_rebuild.read_names(self._task_vars)
         if named and playbook.name != "site":
-            raise _base.Refused(f"Nothing was changed. Only the playbook site takes {_runtime_rebuild.VARIABLE}. Run that first.")
+            raise _base.Refused(
+                f"Nothing was changed. Only the playbook site takes {_runtime_rebuild.VARIABLE}. Run that first."
+            )
         if absent := set(named).difference(observations):
             raise _base.Refused(
                 f"Nothing was changed. {_runtime_rebuild.VARIABLE} has {show_hosts(absent)}, which the run has not reached. "

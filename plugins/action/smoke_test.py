@@ -40,7 +40,9 @@ class ActionModule(_api.ApiAction):
             outcomes = self._run_checks(task_vars)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error)}
-        verdict = _smoke_report.format_verdict(outcomes, cluster=_cluster_topology.of(task_vars)["name"], preview=self._task.check_mode)
+        verdict = _smoke_report.format_verdict(
+            outcomes, cluster=_cluster_topology.of(task_vars)["name"], preview=self._task.check_mode
+        )
         self._display.display("\n".join(["", *_smoke_report.format_report(outcomes), "", verdict]))
         return {
             "changed": any(outcome.changed for outcome in outcomes.values()),
@@ -54,7 +56,9 @@ class ActionModule(_api.ApiAction):
         arguments = {
             **self.public_arguments(),
             "identity": self.identity(task_vars),
-            **cluster_arguments(_cluster_topology.of(task_vars), master=master, hosts=task_vars["ansible_play_hosts_all"]),
+            **cluster_arguments(
+                _cluster_topology.of(task_vars), master=master, hosts=task_vars["ansible_play_hosts_all"]
+            ),
         }
         outcomes: dict[str, _model.Outcome] = {}
         checks = _model.checks(_cluster_topology.of(task_vars)["hosts"][master]["kinds"])
@@ -64,7 +68,9 @@ class ActionModule(_api.ApiAction):
                 continue
             self._display.display(f"Check {number} of {len(checks)}: {title}")
             returned = self._execute_module(
-                module_name="quorate.kubernetes.smoke_test", module_args={**arguments, "check": check}, task_vars=task_vars
+                module_name="quorate.kubernetes.smoke_test",
+                module_args={**arguments, "check": check},
+                task_vars=task_vars,
             )
             outcomes[check] = _smoke_report.parse(returned)
             # A new certificate, because all checks together may take longer than one is valid.

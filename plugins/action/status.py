@@ -25,7 +25,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pl
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _hardening, _page, _report, _reservation_notes
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
+    _hardening,
+    _page,
+    _report,
+    _reservation_notes,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, HEALTHY, WARNING
 
@@ -44,7 +49,11 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "wait": {"type": "float", "default": 0},
 }
 
-COLOURS = {BROKEN: _ansible.setting("COLOR_ERROR"), WARNING: _ansible.setting("COLOR_WARN"), HEALTHY: _ansible.setting("COLOR_OK")}
+COLOURS = {
+    BROKEN: _ansible.setting("COLOR_ERROR"),
+    WARNING: _ansible.setting("COLOR_WARN"),
+    HEALTHY: _ansible.setting("COLOR_OK"),
+}
 
 WAITING = "status_waiting"
 """Group that the host of this task joins if the run waits."""
@@ -72,7 +81,9 @@ class ActionModule(_base.LocalAction):
         left = result["begun"] + arguments["wait"] - now
         result["again"] = report["state"] == BROKEN and left > 0
         if result["again"]:
-            self._pause(report, min(left, max(SHORTEST_PAUSE, arguments["wait"] / MOST_LOOKS)), waited=now - result["begun"])
+            self._pause(
+                report, min(left, max(SHORTEST_PAUSE, arguments["wait"] / MOST_LOOKS)), waited=now - result["begun"]
+            )
             return {**result, **_groups.add_to_groups(self, task_vars, [WAITING] if arguments["join_groups"] else [])}
         for state, line in _report.lines(report):
             self._display.display(line, color=COLOURS.get(state))
@@ -80,20 +91,27 @@ class ActionModule(_base.LocalAction):
         return {**result, "warnings": [problem]} if problem else result
 
     def _pause(self, report: Mapping[str, Any], seconds: float, *, waited: float) -> None:
-        broken = [f"{_report.label(one['category'])}: {one['what']}" for one in report["findings"] if one["state"] == BROKEN]
+        broken = [
+            f"{_report.label(one['category'])}: {one['what']}" for one in report["findings"] if one["state"] == BROKEN
+        ]
         for line in broken:
             self._display.display(f"Waiting for {waited:.0f} s: {line}")
         time.sleep(seconds)
 
 
-def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, templar: Any, now: float) -> _status_model.Facts:
+def facts_of(
+    arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, templar: Any, now: float
+) -> _status_model.Facts:
     """The facts that the tasks of the role status have registered, and those of the control node."""
     topology, hostvars = _cluster_topology.copy_of(task_vars), task_vars["hostvars"]
     names = [name for name in task_vars["ansible_play_hosts_all"] if name in topology["hosts"]]
     variables = {name: _read_variables(hostvars, name) for name in names}
     cluster = _registered(variables, "status_cluster")
     store = _authority.AuthorityStore(arguments["pki_directory"])
-    issuers = {name: store.issuer(name) for name in (_pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES)}
+    issuers = {
+        name: store.issuer(name)
+        for name in (_pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES)
+    }
     observed = {name: _status_model.observation_of(one.get("status_host")) for name, one in variables.items()}
     folder, memory = arguments["backup_directory"], _memory.read()
     drill = memory.document.drill
@@ -116,7 +134,9 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, temp
         authorities={name: issuer.not_after for name, issuer in issuers.items() if issuer},
         rotations=tuple(_rotation.unfinished(store)),
         cut_off=tuple(_rotation_repair.find(store, topology, observed)),
-        snapshot=_status_model.newest_snapshot([name for one in folders if os.path.isdir(one) for name in os.listdir(one)]),
+        snapshot=_status_model.newest_snapshot(
+            [name for one in folders if os.path.isdir(one) for name in os.listdir(one)]
+        ),
         backup=memory.document.backup["time"],
         backup_has_keys=memory.document.backup["keys"],
         drill=_status_model.Drill(drill["time"], drill["snapshot"], drill["begun"]),
@@ -129,7 +149,8 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, temp
             backup_days=arguments["backup_days"],
             drill_days=arguments["drill_days"],
             # Playbooks renew a certificate during this time. If half of it is over, none has run.
-            certificate_seconds=_pki_plan.renewal_window(arguments["certificate_days"], arguments["renew_before_days"]) / 2,
+            certificate_seconds=_pki_plan.renewal_window(arguments["certificate_days"], arguments["renew_before_days"])
+            / 2,
             without_election=without_election(_ansible.raw_variables(hostvars, topology["masters"][0])),
         ),
     )
@@ -148,14 +169,18 @@ class _Machines:
             is_plain = _expressions.is_plain([own[key] for key in NOTED_VARIABLES])
             context = own if is_plain else {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars}
             found[name] = self._machine(context, kinds=topology["hosts"][name]["kinds"])
-        for name, settings in _pool_settings.of_pools(self._templar, self._task_vars).items() if topology["pools"] else ():
+        for name, settings in (
+            _pool_settings.of_pools(self._templar, self._task_vars).items() if topology["pools"] else ()
+        ):
             of_pool = {
                 **settings,
                 "inventory_dir": topology["inventory_directory"],
                 "inventory_hostname": name,
                 _cluster_topology.FACT: topology,
             }
-            found[f"pool {name}"] = self._machine(_pool_settings.evaluator(self._templar, self._task_vars, of_pool).given(), kinds=["node"])
+            found[f"pool {name}"] = self._machine(
+                _pool_settings.evaluator(self._templar, self._task_vars, of_pool).given(), kinds=["node"]
+            )
         return found
 
     def _machine(self, variables: Mapping[str, Any], *, kinds: Collection[str]) -> _status_model.Machine:
@@ -172,7 +197,11 @@ class _Machines:
 
 def _pinned(path: str | None) -> set[tuple[str, str]]:
     """A damaged file stops the playbooks that install binaries, but says nothing about the cluster."""
-    return {(parts[0], parts[1]) for key in _inventory_records.read_checksums(path or "") if len(parts := key.split("/")) > 2}
+    return {
+        (parts[0], parts[1])
+        for key in _inventory_records.read_checksums(path or "")
+        if len(parts := key.split("/")) > 2
+    }
 
 
 def without_election(variables: Mapping[str, Any]) -> tuple[str, ...]:

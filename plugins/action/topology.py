@@ -15,7 +15,13 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import NOT_CONTACTED, SHOWN_PROBLEMS, Problem, merge, render
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
+    NOT_CONTACTED,
+    SHOWN_PROBLEMS,
+    Problem,
+    merge,
+    render,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks as _addon_checks
@@ -39,7 +45,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory, _scale_record, _version_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import (
+    _inventory_records,
+    _memory,
+    _scale_record,
+    _version_record,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _remote_state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model, _run_plan
@@ -70,7 +81,9 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "playbook": {
         "type": "dict",
         "default": {},
-        "options": {field.name: {"type": field.type, "default": field.default} for field in dataclasses.fields(_model.Playbook)},
+        "options": {
+            field.name: {"type": field.type, "default": field.default} for field in dataclasses.fields(_model.Playbook)
+        },
     },
     "provisional": {"type": "bool", "default": False},
     "replaced": {"type": "dict", "default": {}},
@@ -96,7 +109,9 @@ def _has_empty_limit() -> bool:
 
 def _refusal(found: list[Problem], *, hosts: list[str], arguments: Mapping[str, Any]) -> dict[str, Any]:
     entries = merge(found, all_hosts=hosts)
-    later = "The hosts have only been read, nothing has been changed." if arguments["addresses"] else "The run stops here."
+    later = (
+        "The hosts have only been read, nothing has been changed." if arguments["addresses"] else "The run stops here."
+    )
     message = render(entries, so_far=later if arguments["run"] else NOT_CONTACTED)
     return {"failed": True, "msg": message, "failure": {"problems": entries[:SHOWN_PROBLEMS]}}
 
@@ -130,20 +145,33 @@ class ActionModule(_base.LocalAction):
         read, beside, found = self._read(groups, variables=variables, task_vars=task_vars, arguments=arguments)
         folder, state_problems = _state_folder.of_state(read.settings, folder=beside)
         # Other problems would follow from these, and their remedies would be wrong.
-        found = found or state_problems or _state_folder.link_problems(read.settings) or _group_checks.several_clusters(read.inventory)
+        found = (
+            found
+            or state_problems
+            or _state_folder.link_problems(read.settings)
+            or _group_checks.several_clusters(read.inventory)
+        )
         remote, remote_warnings, found = ({}, [], found) if found else _remote_state.fetch(read, directory=folder)
         if found:
             return refusal(found)
         settings = read.settings
         own_groups, found = _group_checks.without_foreign_leaving(groups, settings.values)
         inventory = dataclasses.replace(read.inventory, groups=own_groups)
-        inventory, replacement_problems = _inventory_records.with_replacements(inventory, directory=folder, further=arguments["replaced"])
-        inventory, expulsion_problems = _inventory_records.with_expulsions(inventory, directory=folder, further=arguments["expelled"])
-        inventory, address_problems = _inventory_records.with_addresses(inventory, directory=folder, further=arguments["addresses"])
+        inventory, replacement_problems = _inventory_records.with_replacements(
+            inventory, directory=folder, further=arguments["replaced"]
+        )
+        inventory, expulsion_problems = _inventory_records.with_expulsions(
+            inventory, directory=folder, further=arguments["expelled"]
+        )
+        inventory, address_problems = _inventory_records.with_addresses(
+            inventory, directory=folder, further=arguments["addresses"]
+        )
         checksums = _inventory_records.read_checksums(_state_folder.checksum_file(settings, folder=folder))
         inventory = dataclasses.replace(inventory, image_digests=_pins.image_digests(checksums))
         store = _authority_check.store_of(settings, folder=folder)
-        inventory = dataclasses.replace(inventory, asks_for_iptables=_other_tools.asks_for_iptables(read.of_other_tools))
+        inventory = dataclasses.replace(
+            inventory, asks_for_iptables=_other_tools.asks_for_iptables(read.of_other_tools)
+        )
         inventory, scale_problems = _scale_record.with_scale(inventory, store, abilities=arguments["abilities"])
         playbook = _model.Playbook(**arguments["playbook"])
         inventory, version_problems = _version_record.with_versions(
@@ -166,7 +194,9 @@ class ActionModule(_base.LocalAction):
             *problems(inventory),
             *_flag_checks.problems(inventory),
             *_cloud_names.problems(inventory),
-            *_runtime_rebuild.check(variables.values(), nodes=inventory.nodes, extra=_ansible.extra_names(task_vars["hostvars"])),
+            *_runtime_rebuild.check(
+                variables.values(), nodes=inventory.nodes, extra=_ansible.extra_names(task_vars["hostvars"])
+            ),
             *_other_tools.problems(inventory, found=read.of_other_tools, given=settings.given),
         ]
         check = functools.partial(
@@ -179,12 +209,25 @@ class ActionModule(_base.LocalAction):
         )
         found += check(settings)
         if not found:
-            found += _pool_settings.problems(inventory, templar=self._templar, task_vars=task_vars, folder=beside, check=check)
-        schema_problems, schema_warnings = self._check_schemas(inventory, task_vars=task_vars, folder=beside, with_pools=not found)
+            found += _pool_settings.problems(
+                inventory, templar=self._templar, task_vars=task_vars, folder=beside, check=check
+            )
+        schema_problems, schema_warnings = self._check_schemas(
+            inventory, task_vars=task_vars, folder=beside, with_pools=not found
+        )
         found += schema_problems
         _deprecated_variables.warn(settings.given.values())
-        warnings = [*_version_checks.warnings(inventory), *remote_warnings, *read.warnings, *_flag_checks.warnings(inventory)]
-        warnings += [*_network_checks.warnings(inventory), *_cloud_names.warnings(inventory), *_pool_checks.warnings(inventory)]
+        warnings = [
+            *_version_checks.warnings(inventory),
+            *remote_warnings,
+            *read.warnings,
+            *_flag_checks.warnings(inventory),
+        ]
+        warnings += [
+            *_network_checks.warnings(inventory),
+            *_cloud_names.warnings(inventory),
+            *_pool_checks.warnings(inventory),
+        ]
         warnings += _application_checks.warnings(inventory)
         manifest_problems, manifest_warnings = self._manifest_findings(inventory, folder=beside, arguments=arguments)
         found, warnings = found + manifest_problems, warnings + manifest_warnings + schema_warnings
@@ -215,7 +258,9 @@ class ActionModule(_base.LocalAction):
         )
         _run_plan.save(_decide.begin_plan(fact, groups, playbook))
         moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != beside}
-        converted = {host: [*moved.get(host, ()), *read.converted.get(host, ())] for host in sorted({*moved, *read.converted})}
+        converted = {
+            host: [*moved.get(host, ()), *read.converted.get(host, ())] for host in sorted({*moved, *read.converted})
+        }
         return {**result, "topology": fact, "converted": converted}
 
     def _check_schemas(
@@ -224,7 +269,9 @@ class ActionModule(_base.LocalAction):
         pools = {}
         if with_pools:
             names = _schema_checks.POOL_VARIABLES
-            pools = _pool_settings.read_mappings(inventory, names, templar=self._templar, task_vars=task_vars, folder=folder)
+            pools = _pool_settings.read_mappings(
+                inventory, names, templar=self._templar, task_vars=task_vars, folder=folder
+            )
         return _schema_checks.check(inventory, pools=pools)
 
     def _read(
@@ -242,7 +289,11 @@ class ActionModule(_base.LocalAction):
         # The timer that renews certificates, and most members of a team, do without this secret.
         unneeded = () if arguments["saves_keys"] else ("pki_archive_passphrase",)
         reader = _reader.Reader(
-            templar=self._templar, task_vars=task_vars, of_play=_ansible.play_names(self), again=bool(arguments["run"]), unneeded=unneeded
+            templar=self._templar,
+            task_vars=task_vars,
+            of_play=_ansible.play_names(self),
+            again=bool(arguments["run"]),
+            unneeded=unneeded,
         )
         read = reader.read(groups, variables=variables, folder=folder)
         if not folder:
@@ -257,12 +308,20 @@ class ActionModule(_base.LocalAction):
         return read, folder, [*unparsed, *found]
 
     def _unread_problems(
-        self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any]
+        self,
+        groups: Mapping[str, list[str]],
+        *,
+        variables: Mapping[str, Mapping[str, Any]],
+        task_vars: Mapping[str, Any],
     ) -> list[Problem]:
         """Files in group_vars and host_vars that Ansible does not read."""
         read = _unread_files.vars_folders(task_vars.get("ansible_inventory_sources") or [])
         # Ansible reads those beside a playbook only for the plays of this file, and not for the playbooks that it imports.
-        playbooks = [os.path.dirname(os.path.abspath(path)) for path in _ansible.command_line().get("args") or () if os.path.isfile(path)]
+        playbooks = [
+            os.path.dirname(os.path.abspath(path))
+            for path in _ansible.command_line().get("args") or ()
+            if os.path.isfile(path)
+        ]
         project = [os.getcwd()] if any(Path(folder).parent == Path.cwd() for folder in read) else []
         of_hosts = {_state_folder.of_host(own, templar=self._templar) for own in variables.values()}
         others = {*playbooks, *project, *of_hosts} - {"", task_vars.get("playbook_dir")}
@@ -278,12 +337,19 @@ class ActionModule(_base.LocalAction):
 
         return list(_unread_files.unread_problems(read=read, others=others, groups=groups, hosts=variables, lost=lost))
 
-    def _manifest_findings(self, inventory: Inventory, *, folder: str, arguments: Mapping[str, Any]) -> tuple[list[Problem], list[str]]:
+    def _manifest_findings(
+        self, inventory: Inventory, *, folder: str, arguments: Mapping[str, Any]
+    ) -> tuple[list[Problem], list[str]]:
         """Only the first check of a run reads the manifests."""
         if arguments["run"] or not arguments["manifests"]:
             return [], []
-        found = [check(inventory, directory=folder, loader=self._loader) for check in (_inventory_check.check, _addon_checks.check)]
-        return [one for problems, _warnings in found for one in problems], [one for _problems, warnings in found for one in warnings]
+        found = [
+            check(inventory, directory=folder, loader=self._loader)
+            for check in (_inventory_check.check, _addon_checks.check)
+        ]
+        return [one for problems, _warnings in found for one in problems], [
+            one for _problems, warnings in found for one in warnings
+        ]
 
     def _tasks_problem(self, path: str) -> str:
         """Why a path is no tasks file; empty if it is one."""

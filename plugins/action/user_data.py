@@ -25,9 +25,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 NO_POOLS = "The inventory has no pools. Describe them in cluster_pools, and run site. See docs/pools.md."
-NO_ENDPOINT = (
-    "The user data has the addresses of the masters, and works as long as one of them stays. Set cluster_api_endpoint to outlive them."
-)
+NO_ENDPOINT = "The user data has the addresses of the masters, and works as long as one of them stays. Set cluster_api_endpoint to outlive them."
 
 
 class ActionModule(_base.LocalAction):
@@ -41,7 +39,9 @@ class ActionModule(_base.LocalAction):
         if not topology["pools"]:
             return {"failed": True, "msg": NO_POOLS}
         try:
-            wanted = self._files(arguments, topology, unit=_templates.Templates(self, task_vars).text(arguments["unit_template"]))
+            wanted = self._files(
+                arguments, topology, unit=_templates.Templates(self, task_vars).text(arguments["unit_template"])
+            )
             if large := [path for path, content in wanted.items() if len(content) > _user_data.LARGEST]:
                 what = f"{large[0]} would have {len(wanted[large[0]])} bytes, but some clouds take only {_user_data.LARGEST}"
                 return {"failed": True, "msg": f"Nothing was written: {what}. Shorten the template of the unit."}
@@ -74,9 +74,14 @@ class ActionModule(_base.LocalAction):
         for name, pool in topology["pools"].items():
             token = _pool_secrets.token(store, name, pool["token_version"])
             content = _user_data.files(
-                {"pool": name, "servers": _user_data.servers(topology), "token": token, "ca": trusted}, loader=loader, unit=unit
+                {"pool": name, "servers": _user_data.servers(topology), "token": token, "ca": trusted},
+                loader=loader,
+                unit=unit,
             )
             # Ansible would read files with other endings as inventories, or run them.
-            for kind, text in (("cloud-init", _user_data.cloud_config(content)), ("script", _user_data.script(content))):
+            for kind, text in (
+                ("cloud-init", _user_data.cloud_config(content)),
+                ("script", _user_data.script(content)),
+            ):
                 found[os.path.join(arguments["directory"], f"{name}.{kind}.txt")] = text.encode()
         return found

@@ -48,7 +48,18 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._executions import COMMAND, MODULE, REPEAT
 
 ON_CONTROL_NODE = frozenset(
-    {"add_host", "assert", "debug", "fail", "group_by", "meta", "pause", "set_fact", "set_stats", "validate_argument_spec"}
+    {
+        "add_host",
+        "assert",
+        "debug",
+        "fail",
+        "group_by",
+        "meta",
+        "pause",
+        "set_fact",
+        "set_stats",
+        "validate_argument_spec",
+    }
     | {"include_role", "include_tasks", "include_vars"}
 )
 """The actions of ansible.builtin that contact no host."""
@@ -63,7 +74,9 @@ def summed(executions: Iterable[list[str]], *, hosts: Iterable[str]) -> dict[str
             "modules": sum(1 for host, kind, _module in entries if (host, kind) == (name, MODULE)),
             "commands": sum(1 for host, kind, _module in entries if (host, kind) == (name, COMMAND)),
             "repeats": sum(1 for host, kind, _module in entries if (host, kind) == (name, REPEAT)),
-            "by_module": dict(sorted(Counter(module for host, kind, module in entries if (host, kind) == (name, MODULE)).items())),
+            "by_module": dict(
+                sorted(Counter(module for host, kind, module in entries if (host, kind) == (name, MODULE)).items())
+            ),
         }
         for name in names
     }

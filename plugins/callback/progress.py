@@ -126,7 +126,9 @@ class CallbackModule(CallbackBase):
             host = _ansible.host_of(result)
             # The failure that counts is the last one, because a rescue section may have handled the earlier ones.
             self._failures.pop(host, None)
-            self._failures[host] = _run_report.Failure(host, result.task_name, _run_report.extract_message(_ansible.values_of(result)))
+            self._failures[host] = _run_report.Failure(
+                host, result.task_name, _run_report.extract_message(_ansible.values_of(result))
+            )
 
     v2_runner_on_unreachable = v2_runner_on_failed
 
@@ -139,7 +141,9 @@ class CallbackModule(CallbackBase):
             return
         changes = [] if self._has_summary else _journal.read_changes(phase=_journal.APPLY)
         lines = _run_report.summarize(
-            _summary.format_changes(_summary.Run(changes, new=set(filter(_new_hosts.is_new, {change.host for change in changes})))),
+            _summary.format_changes(
+                _summary.Run(changes, new=set(filter(_new_hosts.is_new, {change.host for change in changes})))
+            ),
             failures,
             seconds=seconds,
             check=bool(_ansible.command_line().get("check")),

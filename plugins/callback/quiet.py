@@ -74,4 +74,9 @@ class CallbackModule(DefaultCallback):
     def _is_shown(self, result: Any) -> bool:
         values = _ansible.values_of(result)
         # The messages of the module debug are verbose results.
-        return bool(values.get("changed") or values.get("warnings") or getattr(result, "warnings", None) or self._run_is_verbose(result))
+        return bool(
+            values.get("changed")
+            or values.get("warnings")
+            or getattr(result, "warnings", None)
+            or self._run_is_verbose(result)
+        )

@@ -41,7 +41,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import OF_USER
 
 
-def artifact_packages(_input: Mapping[str, Any], *, images: Mapping[str, Mapping[str, str]] | None = None) -> dict[str, Any]:
+def artifact_packages(
+    _input: Mapping[str, Any], *, images: Mapping[str, Mapping[str, str]] | None = None
+) -> dict[str, Any]:
     further = {
         name: {"image": True, "version": image["version"], "files": {f"{name}.tar": {"kinds": ["node"]}}}
         for name, image in (images or {}).items()
@@ -57,7 +59,9 @@ def artifact_packages(_input: Mapping[str, Any], *, images: Mapping[str, Mapping
 def _is_unwanted(name: str, package: Mapping[str, Any], *, extra: Mapping[str, Any]) -> bool:
     """Whether the user installs the files of an optional package already, or has replaced its server for other packages."""
     entries = {key: entry for key, entry in extra.items() if isinstance(entry, Mapping)}
-    if any(entry.get("version") and set(entry.get("files") or ()) & set(package["files"]) for entry in entries.values()):
+    if any(
+        entry.get("version") and set(entry.get("files") or ()) & set(package["files"]) for entry in entries.values()
+    ):
         return True
     # Every node needs these plugins from GitHub. With another address for them, a request to GitHub may only time out.
     return name not in entries and "url" in entries.get("cni_plugins", {})

@@ -65,14 +65,27 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
 
 
 def host_preparation(
-    _input: Topology, *, host: str, observation: Observation, packages: Mapping[str, str], networks: Sequence[str] | None
+    _input: Topology,
+    *,
+    host: str,
+    observation: Observation,
+    packages: Mapping[str, str],
+    networks: Sequence[str] | None,
 ) -> dict[str, list[Any]]:
     kinds = _input["hosts"][host]["kinds"]
     missing = _missing(_system_packages.needed(_input, kinds=kinds, of_node=packages), observation)
     missing += [_system_packages.APPARMOR] * _fitness.needs_apparmor_parser(observation, kinds=kinds)
     pods = list(_input["network"]["pods"]) if "node" in kinds else []
-    firewall = _firewall.FIREWALLD if _firewall.FIREWALLD in observation["unmanaged_services"] else observation["system"]["firewall"]
-    commands = _firewall.missing_rules(firewall, hosts=networks, pods=pods, contents=observation["contents"]) if networks else []
+    firewall = (
+        _firewall.FIREWALLD
+        if _firewall.FIREWALLD in observation["unmanaged_services"]
+        else observation["system"]["firewall"]
+    )
+    commands = (
+        _firewall.missing_rules(firewall, hosts=networks, pods=pods, contents=observation["contents"])
+        if networks
+        else []
+    )
     blocked = list(dict.fromkeys(network for network, _command in commands))
     steps = {"Packages to install": missing, f"Networks for {firewall} to accept": blocked}
     return {

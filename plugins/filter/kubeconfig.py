@@ -51,7 +51,9 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _standalone
 
 
-def kubeconfig(_input: str, *, user: str, directory: str, authority: str = "/etc/kubernetes/pki/ca.crt") -> dict[str, Any]:
+def kubeconfig(
+    _input: str, *, user: str, directory: str, authority: str = "/etc/kubernetes/pki/ca.crt"
+) -> dict[str, Any]:
     return _standalone.build_kubeconfig(_input, user=user, directory=directory, authority=authority)
 
 

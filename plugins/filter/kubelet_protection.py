@@ -54,8 +54,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import as_mapping
 
 
-def kubelet_protection(_input: Mapping[str, str], *, graceful_shutdown: bool, config: Any, flags: Any) -> dict[str, Any]:
-    return _node_protection.build_settings(_input, graceful_shutdown=graceful_shutdown, config=as_mapping(config), flags=as_mapping(flags))
+def kubelet_protection(
+    _input: Mapping[str, str], *, graceful_shutdown: bool, config: Any, flags: Any
+) -> dict[str, Any]:
+    return _node_protection.build_settings(
+        _input, graceful_shutdown=graceful_shutdown, config=as_mapping(config), flags=as_mapping(flags)
+    )
 
 
 class FilterModule:

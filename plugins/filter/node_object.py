@@ -41,7 +41,11 @@ ROLE_LABELS = {"master": "node-role.kubernetes.io/control-plane", "worker": "nod
 
 def node_object(_input: Host) -> dict[str, Any]:
     roles = {label: "" for kind, label in ROLE_LABELS.items() if kind in _input["kinds"]}
-    places = {f"topology.kubernetes.io/{place}": name for place, name in (("zone", _input["zone"]), ("region", _input["region"])) if name}
+    places = {
+        f"topology.kubernetes.io/{place}": name
+        for place, name in (("zone", _input["zone"]), ("region", _input["region"]))
+        if name
+    }
     return {"name": _input["name"], "labels": {**roles, **places, **_input["labels"]}, "taints": list(_input["taints"])}
 
 

@@ -56,7 +56,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _
 
 
 def pool_plan(
-    _input: Sequence[Mapping[str, Any]], *, pools: Mapping[str, Pool], revisions: Optional[Mapping[str, str]] = None, batch: str = "1"
+    _input: Sequence[Mapping[str, Any]],
+    *,
+    pools: Mapping[str, Pool],
+    revisions: Optional[Mapping[str, str]] = None,
+    batch: str = "1",
 ) -> dict[str, Any]:
     return _update_plan.plan(plain(_input), pools=plain(pools), revisions=revisions or {}, batch=batch)
 

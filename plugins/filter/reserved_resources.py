@@ -53,7 +53,9 @@ PROCESS_IDS = 1000
 
 
 def reserved_resources(_input: Collection[str], *, memory_class: int | None, cpus: int | None) -> dict[str, str]:
-    mebibytes = MEBIBYTES_MARK if memory_class is None else _reservations.reserve_mebibytes(_input, memory_class=memory_class)
+    mebibytes = (
+        MEBIBYTES_MARK if memory_class is None else _reservations.reserve_mebibytes(_input, memory_class=memory_class)
+    )
     millicores = MILLICORES_MARK if cpus is None else _reservations.reserve_millicores(_input, cpus=cpus)
     return {"cpu": f"{millicores}m", "memory": f"{mebibytes}Mi", "pid": str(PROCESS_IDS)}
 

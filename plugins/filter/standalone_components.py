@@ -72,7 +72,9 @@ def standalone_components(
     server: str = "",
     timeout: float = 60,
 ) -> list[dict[str, Any]]:
-    return _standalone.build_definitions(_input, present=present, templates=templates or {}, server=server, timeout=float(timeout))
+    return _standalone.build_definitions(
+        _input, present=present, templates=templates or {}, server=server, timeout=float(timeout)
+    )
 
 
 class FilterModule:

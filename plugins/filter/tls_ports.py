@@ -59,7 +59,9 @@ ETCD_SERVER_CERTIFICATE = "/etc/etcd/pki/server.crt"
 ETCD_PEER_CERTIFICATE = "/etc/etcd/pki/peer.crt"
 
 
-def tls_ports(_input: Topology, *, host: str, certificates: Collection[str], components: Collection[str] = ()) -> dict[str, str]:
+def tls_ports(
+    _input: Topology, *, host: str, certificates: Collection[str], components: Collection[str] = ()
+) -> dict[str, str]:
     address = _input["hosts"][host]["address"]
     by_kind = {
         "etcd": {

@@ -64,7 +64,9 @@ def _nodes(kubeconfig: Path) -> list[dict[str, Any]]:
             for name, content in parts.items():
                 Path(folder, name).write_bytes(base64.b64decode(content))
             context = _http.tls_context(**{name: os.path.join(folder, name) for name in parts})
-        return _client.Client(cluster["server"], context=context).collection(_client.NODES.path(), query={"labelSelector": _model.POOL})
+        return _client.Client(cluster["server"], context=context).collection(
+            _client.NODES.path(), query={"labelSelector": _model.POOL}
+        )
     except (LookupError, TypeError, ValueError, yaml.YAMLError):
         raise AnsibleParserError(
             f"{kubeconfig} is no kubeconfig with a client certificate in it. The playbook kubeconfig writes one."

@@ -67,7 +67,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
 
-TERMS = {"service_account_key": _authority.SIGNING_KEY, "encryption_keys": _authority.ENCRYPTION_KEYS, "pool_authority_key": "pools/ca.key"}
+TERMS = {
+    "service_account_key": _authority.SIGNING_KEY,
+    "encryption_keys": _authority.ENCRYPTION_KEYS,
+    "pool_authority_key": "pools/ca.key",
+}
 # In check mode, templates need values before the secrets exist.
 PLACEHOLDERS: dict[str, Any] = {
     "service_account_key": "not made yet",
@@ -82,7 +86,9 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(var_options=variables, direct=kwargs)
         store = _authority.AuthorityStore(self.get_option("pki_directory"), self.get_option("passphrase"))
-        check_mode = bool((variables or {}).get("ansible_check_mode")) or _journal.get_phase(variables or {}) != _journal.APPLY
+        check_mode = (
+            bool((variables or {}).get("ansible_check_mode")) or _journal.get_phase(variables or {}) != _journal.APPLY
+        )
         return [self._secret(store, term, check_mode=check_mode) for term in terms]
 
     def _secret(self, store: _authority.AuthorityStore, term: str, *, check_mode: bool) -> Any:

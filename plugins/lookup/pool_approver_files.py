@@ -45,4 +45,8 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[str], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(var_options=variables, direct=kwargs)
-        return [{"path": f"{folder}/{path}", "content": text} for folder in terms for path, text in _program.files("approver").items()]
+        return [
+            {"path": f"{folder}/{path}", "content": text}
+            for folder in terms
+            for path, text in _program.files("approver").items()
+        ]

@@ -89,8 +89,14 @@ def _turns(stage: str, variables: Mapping[str, Any], *, plan: _steps.Plan, want:
 def _items(turns: Sequence[_steps.Turn], variables: Mapping[str, Any], *, want: str) -> list[dict[str, Any]]:
     if want == "in_order":
         batch = {str(name) for name in variables["ansible_play_batch"]}
-        return [_item(turn, is_for_all=batch.issubset(turn.hosts)) for turn in turns if not batch.isdisjoint(turn.hosts)]
-    return [_item(turn, is_for_all=True) for turn in turns if want == "once" or variables["inventory_hostname"] in turn.hosts]
+        return [
+            _item(turn, is_for_all=batch.issubset(turn.hosts)) for turn in turns if not batch.isdisjoint(turn.hosts)
+        ]
+    return [
+        _item(turn, is_for_all=True)
+        for turn in turns
+        if want == "once" or variables["inventory_hostname"] in turn.hosts
+    ]
 
 
 class LookupModule(LookupBase):
@@ -103,4 +109,8 @@ class LookupModule(LookupBase):
             turns = [turn for stage in stages for turn in _turns(stage, variables or {}, plan=plan, want=want)]
         except _steps.PlanError as error:
             raise AnsibleLookupError(str(error)) from None
-        return [_steps.select_play_hosts(stages, plan, turns) if want == "hosts" else _items(turns, variables or {}, want=want)]
+        return [
+            _steps.select_play_hosts(stages, plan, turns)
+            if want == "hosts"
+            else _items(turns, variables or {}, want=want)
+        ]

@@ -58,10 +58,14 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         topology: Topology = self.get_option("topology")
         evaluator = _expressions.Evaluator(
-            self._templar, {**(variables or {}), "cluster_topology": topology, "inventory_dir": topology["inventory_directory"]}
+            self._templar,
+            {**(variables or {}), "cluster_topology": topology, "inventory_dir": topology["inventory_directory"]},
         )
         try:
-            return [topology["inventory_directory"] if name == "inventory_dir" else evaluator.for_roles(str(name)) for name in terms]
+            return [
+                topology["inventory_directory"] if name == "inventory_dir" else evaluator.for_roles(str(name))
+                for name in terms
+            ]
         except (_expressions.ExpressionError, VariableError, KeyError) as error:
             raise AnsibleLookupError(
                 f"{', '.join(terms)} cannot be computed: {str(error).rstrip('.')}. Set it to a value, or leave it out."

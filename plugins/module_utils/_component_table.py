@@ -23,10 +23,22 @@ END_OF_LIFE: Mapping[str, Mapping[str, str]] = {
 }
 """The last day on which upstream maintains a minor version. The playbook status reports it afterwards."""
 
-VULNERABLE: Mapping[str, Mapping[str, str]] = {"coredns": {"1.13.1": "CVE-2026-26018"}, "docker": {"29.8.1": "CVE-2026-92543"}}
+VULNERABLE: Mapping[str, Mapping[str, str]] = {
+    "coredns": {"1.13.1": "CVE-2026-26018"},
+    "docker": {"29.8.1": "CVE-2026-92543"},
+}
 """Former defaults with a known vulnerability. Clusters keep them until their next upgrade, so the playbook status reports them."""
 
-HOST_KINDS = ("etcd", "etcd_balancer", "etcd_events", "master", "network_policy", "node", "pool_approver", "virtual_address")
+HOST_KINDS = (
+    "etcd",
+    "etcd_balancer",
+    "etcd_events",
+    "master",
+    "network_policy",
+    "node",
+    "pool_approver",
+    "virtual_address",
+)
 """Kinds of hosts that run components. Besides these and C(RUNTIMES), a kind is a variable of the role node, and means the hosts where it is true."""
 
 RUNTIMES = ("containerd", "crio", "docker")
@@ -139,9 +151,7 @@ def _image(name: str, version: str, *, kind: str) -> Package:
 
 _METALLB = "0.16.1"
 _CRICTL_ARCHIVE = "https://github.com/kubernetes-sigs/cri-tools/releases/download/v{version}/crictl-v{version}-linux-{architecture}.tar.gz"
-_STATIC_ARCHIVE = (
-    "https://github.com/containerd/containerd/releases/download/v{version}/containerd-static-{version}-linux-{architecture}.tar.gz"
-)
+_STATIC_ARCHIVE = "https://github.com/containerd/containerd/releases/download/v{version}/containerd-static-{version}-linux-{architecture}.tar.gz"
 
 PACKAGES = (
     Package(
@@ -241,7 +251,10 @@ PACKAGES = (
     Package(
         name="metallb_definitions",
         version=_METALLB,
-        source={"url": "https://raw.githubusercontent.com/metallb/metallb/v{version}/config/manifests/{file}", "control_node": True},
+        source={
+            "url": "https://raw.githubusercontent.com/metallb/metallb/v{version}/config/manifests/{file}",
+            "control_node": True,
+        },
         files={"metallb-native.yaml": {"kinds": [ADDRESSES]}},
     ),
     _image("traefik", "3.7.20", kind=INGRESS),
@@ -249,7 +262,10 @@ PACKAGES = (
     Package(
         name="gateway_api",
         version="1.6.3",
-        source={"url": "https://github.com/kubernetes-sigs/gateway-api/releases/download/v{version}/{file}", "control_node": True},
+        source={
+            "url": "https://github.com/kubernetes-sigs/gateway-api/releases/download/v{version}/{file}",
+            "control_node": True,
+        },
         files={"standard-install.yaml": {"kinds": [INGRESS]}},
     ),
     Package(
@@ -261,7 +277,13 @@ PACKAGES = (
             "checksum": (
                 "https://github.com/containerd/containerd/releases/download/v{version}/containerd-{version}-linux-{architecture}.tar.gz.sha256sum"
             ),
-            "builds": {"static": {"kind": STATIC_CONTAINERD, "url": _STATIC_ARCHIVE, "checksum": f"{_STATIC_ARCHIVE}.sha256sum"}},
+            "builds": {
+                "static": {
+                    "kind": STATIC_CONTAINERD,
+                    "url": _STATIC_ARCHIVE,
+                    "checksum": f"{_STATIC_ARCHIVE}.sha256sum",
+                }
+            },
         },
         components=(Component(name="containerd", kinds=("containerd",), role="container_runtime"),),
         files={"containerd-shim-runc-v2": {"kinds": ["containerd"]}, "ctr": {"kinds": ["containerd"], "link": True}},
@@ -286,13 +308,19 @@ PACKAGES = (
             "checksum": "https://storage.googleapis.com/cri-o/artifacts/cri-o.{architecture}.v{version}.tar.gz.sha256sum",
         },
         components=(Component(name="crio", kinds=("crio",), role="container_runtime"),),
-        files={**{name: {"kinds": ["crio"]} for name in ("conmon", "crun", "pinns")}, "crictl": {"kinds": ["crio"], "link": True}},
+        files={
+            **{name: {"kinds": ["crio"]} for name in ("conmon", "crun", "pinns")},
+            "crictl": {"kinds": ["crio"], "link": True},
+        },
     ),
     # Upstream publishes no checksums for the next two packages.
     Package(
         name="docker",
         version="29.10.1",
-        source={"url": "https://download.docker.com/linux/static/stable/{machine}/docker-{version}.tgz", "member": "docker/{file}"},
+        source={
+            "url": "https://download.docker.com/linux/static/stable/{machine}/docker-{version}.tgz",
+            "member": "docker/{file}",
+        },
         components=(Component(name="docker", kinds=("docker",), role="container_runtime", program="dockerd"),),
         files={
             **{name: {"kinds": ["docker"]} for name in ("containerd", "containerd-shim-runc-v2", "runc")},
@@ -325,7 +353,10 @@ PACKAGES = (
                 "https://github.com/containernetworking/plugins/releases/download/v{version}/cni-plugins-linux-{architecture}-v{version}.tgz.sha256"
             ),
         },
-        files={name: {"kinds": ["node"], "link": True} for name in ("bridge", "firewall", "host-local", "loopback", "portmap")},
+        files={
+            name: {"kinds": ["node"], "link": True}
+            for name in ("bridge", "firewall", "host-local", "loopback", "portmap")
+        },
     ),
     # Upstream publishes no checksums for these files of the next two packages.
     # With etcd as its store, flannel before 0.28.9 misses new nodes after a compaction.
@@ -357,7 +388,10 @@ PACKAGES = (
     Package(
         name="kube_network_policies",
         version="1.1.1",
-        source={"url": "https://registry.k8s.io/v2/networking/kube-network-policies/manifests/v{version}", "member": "bin/{file}"},
+        source={
+            "url": "https://registry.k8s.io/v2/networking/kube-network-policies/manifests/v{version}",
+            "member": "bin/{file}",
+        },
         components=(
             Component(
                 name=POLICY_ENGINE,
@@ -436,7 +470,12 @@ PACKAGES = (
                 metrics="http://127.0.0.1:8405/metrics",
             ),
             Component(
-                name="metrics-proxy", kinds=("node_metrics",), role="monitoring", program="haproxy", user="haproxy", is_essential=False
+                name="metrics-proxy",
+                kinds=("node_metrics",),
+                role="monitoring",
+                program="haproxy",
+                user="haproxy",
+                is_essential=False,
             ),
             Component(
                 name="etcd-load-balancer",
@@ -450,13 +489,22 @@ PACKAGES = (
     ),
     Package(
         name="keepalived",
-        components=(Component(name="api-virtual-address", kinds=("virtual_address",), role="load_balancer", program="keepalived"),),
+        components=(
+            Component(
+                name="api-virtual-address", kinds=("virtual_address",), role="load_balancer", program="keepalived"
+            ),
+        ),
     ),
     Package(
         name="python3",
         components=(
             Component(
-                name="pool-approver", kinds=("pool_approver",), role="masters", program="python3", user="pool-approver", is_essential=False
+                name="pool-approver",
+                kinds=("pool_approver",),
+                role="masters",
+                program="python3",
+                user="pool-approver",
+                is_essential=False,
             ),
         ),
     ),
@@ -476,7 +524,11 @@ def of_role(role: str) -> list[str]:
 
 def on_host(kinds: Collection[str]) -> list[str]:
     """Names of the components that a host of these kinds runs."""
-    return [component.name for component in components() if set(component.kinds) & set(kinds) and component.unless not in kinds]
+    return [
+        component.name
+        for component in components()
+        if set(component.kinds) & set(kinds) and component.unless not in kinds
+    ]
 
 
 def of_pod_network() -> list[str]:
@@ -510,7 +562,9 @@ def local_metrics(kinds: Collection[str], *, balanced: bool) -> dict[str, str]:
     return {
         component.name: component.metrics
         for component in components()
-        if component.name in wanted and "//127.0.0.1:" in component.metrics and (balanced or component.role != "load_balancer")
+        if component.name in wanted
+        and "//127.0.0.1:" in component.metrics
+        and (balanced or component.role != "load_balancer")
     }
 
 
@@ -526,12 +580,22 @@ def former_runtime(kinds: Collection[str], names: Collection[str]) -> list[str]:
 
 def of_addons() -> dict[str, str]:
     """The packages that only an add-on in C(ADDONS) needs, each with its kind."""
-    return {package.name: kind for package in PACKAGES for file in package.files.values() for kind in file["kinds"] if kind in ADDONS}
+    return {
+        package.name: kind
+        for package in PACKAGES
+        for file in package.files.values()
+        for kind in file["kinds"]
+        if kind in ADDONS
+    }
 
 
 def namesakes(extra: Mapping[str, Any]) -> list[str]:
     """The packages of the user in C(artifacts_extra) that are named like one of an add-on. Earlier releases left these names free."""
-    return [name for name in of_addons() if isinstance(extra.get(name), Mapping) and {"files", "version"} <= extra[name].keys()]
+    return [
+        name
+        for name in of_addons()
+        if isinstance(extra.get(name), Mapping) and {"files", "version"} <= extra[name].keys()
+    ]
 
 
 def on_control_node() -> list[str]:
@@ -552,7 +616,11 @@ def versions(kubernetes: str) -> dict[str, str]:
 
 def artifacts() -> dict[str, dict[str, Any]]:
     """The packages that the collection installs, as the module artifacts takes them."""
-    return {package.name: {**package.source, "files": {**_programs(package), **package.files}} for package in PACKAGES if package.version}
+    return {
+        package.name: {**package.source, "files": {**_programs(package), **package.files}}
+        for package in PACKAGES
+        if package.version
+    }
 
 
 def _programs(package: Package) -> dict[str, dict[str, Any]]:

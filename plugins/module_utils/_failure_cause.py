@@ -32,9 +32,7 @@ _ERROR = r"^E\d{4} |^error: |level=(error|ERROR)"
 _ENDING = r"^\S+\.service: (Main process exited|Failed with result|.* timed out|Start request repeated)"
 _TRACE = r"goroutine \d+ .*\]:$"
 
-OF_THE_HOST = (
-    r"permission denied|not permitted|no space left|quota exceeded|read-only file|input/output error|(allocate|out of) memory|too many open"
-)
+OF_THE_HOST = r"permission denied|not permitted|no space left|quota exceeded|read-only file|input/output error|(allocate|out of) memory|too many open"
 """Errors that are no sign of damaged data, because new data would fail in the same way."""
 
 
@@ -44,7 +42,9 @@ def readable(line: str) -> str:
         with contextlib.suppress(ValueError, KeyError):
             entry = json.loads(line)
             error = entry.get("error") or entry.get("err")
-            return f"{entry.get('level') or ('error' if error else 'info')}: {entry['msg']}{f': {error}' if error else ''}"
+            return (
+                f"{entry.get('level') or ('error' if error else 'info')}: {entry['msg']}{f': {error}' if error else ''}"
+            )
     return line
 
 
@@ -66,7 +66,9 @@ def excerpt(lines: Sequence[str]) -> str:
     if chosen := causes(lines):
         chosen += [line for line in shown if re.search(_ENDING, line)]
     else:
-        end = next((number for number, line in enumerate(shown) if re.match(rf"{_TRACE}|Usage( of \S+)?:", line)), len(shown))
+        end = next(
+            (number for number, line in enumerate(shown) if re.match(rf"{_TRACE}|Usage( of \S+)?:", line)), len(shown)
+        )
         before, last = shown[: max(0, end - SHOWN_LINES)], shown[max(0, end - SHOWN_LINES) : end]
         chosen = [*[line for line in before if re.search(_ERROR, line)][-SHOWN_ERRORS:], *last]
         chosen += [line for line in shown[end:] if re.search(_ENDING, line)]
@@ -76,5 +78,14 @@ def excerpt(lines: Sequence[str]) -> str:
 def _place(lines: Sequence[str]) -> str:
     """The first function of a stack trace that belongs to neither Go nor a logger."""
     start = next((number for number, line in enumerate(lines) if re.match(_TRACE, line)), len(lines))
-    functions = (found[1] for line in lines[start + 1 : start + 60] if (found := re.fullmatch(r"(\S+)\([^()]*\)", line)))
-    return next((f" (in {name})" for name in functions if not name.startswith(("runtime.", "panic", "log.", "go.uber.org/zap"))), "")
+    functions = (
+        found[1] for line in lines[start + 1 : start + 60] if (found := re.fullmatch(r"(\S+)\([^()]*\)", line))
+    )
+    return next(
+        (
+            f" (in {name})"
+            for name in functions
+            if not name.startswith(("runtime.", "panic", "log.", "go.uber.org/zap"))
+        ),
+        "",
+    )

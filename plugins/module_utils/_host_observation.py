@@ -292,7 +292,9 @@ class Sections(TypedDict, total=False):
     etcd: Etcd | None  # None if the host is no member
     node: Node | None  # None without an answer of the API
     pod_network: PodNetwork | None  # None if the host has no subnet
-    objects: dict[str, str | None] | None  # digests of what this master has applied, each None if the API has something else
+    objects: (
+        dict[str, str | None] | None
+    )  # digests of what this master has applied, each None if the API has something else
     reboot: Reboot | None  # None in most playbooks
     addons: Addons  # only on request, and if the API answers
     dns: Dns  # only on request
@@ -303,7 +305,9 @@ class Sections(TypedDict, total=False):
     ]  # only on nodes: what pods "still" do that only new pods end, each with the pods whose names are known
     apparmor_denies_signals: list[str]  # profiles of container runtimes; only if there are any
     overrides: dict[str, Overrides]  # by component; only if there are any
-    runtime_damage: dict[str, str]  # the line of its journal, for each container runtime with damaged data; only if there is one
+    runtime_damage: dict[
+        str, str
+    ]  # the line of its journal, for each container runtime with damaged data; only if there is one
     restarts: dict[str, Restart]  # what this run has restarted
 
 

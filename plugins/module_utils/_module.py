@@ -25,7 +25,9 @@ class HostModule(AnsibleModule):
         """Write nothing. AnsibleModule logs everything through this method, also its arguments."""
 
     @contextlib.contextmanager
-    def failing_on(self, *errors: type[Exception], prefix: str = "", result: Optional[Mapping[str, Any]] = None) -> Iterator[None]:
+    def failing_on(
+        self, *errors: type[Exception], prefix: str = "", result: Optional[Mapping[str, Any]] = None
+    ) -> Iterator[None]:
         """Fail the module if the block raises one of these errors.
 
         Args:

@@ -11,7 +11,9 @@ import re
 from collections.abc import Iterable
 from typing import Any, Optional
 
-NAME_LENGTH = 49  # A common name has at most 64 characters, and the users of a node have prefixes such as "system:flannel:".
+NAME_LENGTH = (
+    49  # A common name has at most 64 characters, and the users of a node have prefixes such as "system:flannel:".
+)
 DOMAIN_LENGTH = 253
 
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
@@ -115,7 +117,12 @@ def address_problem(text: Any) -> str:
     parsed = address(text)
     if parsed is None:
         return "is no IPv4 address"
-    if parsed.is_loopback or parsed.is_unspecified or parsed.is_multicast or parsed == ipaddress.IPv4Address("255.255.255.255"):
+    if (
+        parsed.is_loopback
+        or parsed.is_unspecified
+        or parsed.is_multicast
+        or parsed == ipaddress.IPv4Address("255.255.255.255")
+    ):
         return "cannot be reached from the other hosts"
     return ""
 

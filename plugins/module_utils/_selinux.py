@@ -28,7 +28,9 @@ def problems(contents: Mapping[str, str | None], *, is_allowed: bool, runs_hapro
             "Its SELinux is enforcing, which has not been tested with Red Hat's policy. Set SELINUX=permissive in /etc/selinux/config, and run "
             "setenforce 0. Or try it with node_allow_selinux_enforcing: true. See docs/hosts.md#selinux."
         )
-    elif runs_haproxy and (off := [name for path, name in BOOLEANS.items() if (contents.get(path) or "").startswith("0")]):
+    elif runs_haproxy and (
+        off := [name for path, name in BOOLEANS.items() if (contents.get(path) or "").startswith("0")]
+    ):
         yield f"Its SELinux would keep haproxy from the ports of the cluster. Run setsebool -P {' '.join(f'{name}=on' for name in off)}."
 
 

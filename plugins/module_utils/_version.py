@@ -11,7 +11,9 @@ from collections.abc import Iterable, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 
-PATTERN = re.compile(r"(?P<major>0|[1-9][0-9]*)\.(?P<minor>0|[1-9][0-9]*)\.(?P<patch>0|[1-9][0-9]*)(-(?P<pre>[0-9A-Za-z.-]+))?")
+PATTERN = re.compile(
+    r"(?P<major>0|[1-9][0-9]*)\.(?P<minor>0|[1-9][0-9]*)\.(?P<patch>0|[1-9][0-9]*)(-(?P<pre>[0-9A-Za-z.-]+))?"
+)
 # Packages of distributions add a suffix to the upstream version, such as 1.1.5+ds1.
 PACKAGE = re.compile(r"[0-9]+(\.[0-9]+){1,3}([-+~.][0-9A-Za-z.+~-]+)?")
 
@@ -81,7 +83,9 @@ class Release:
         return self.packages["etcd"]
 
 
-RELEASES: Mapping[str, Release] = {minor: Release(_component_table.versions(minor)) for minor in _component_table.KUBERNETES}
+RELEASES: Mapping[str, Release] = {
+    minor: Release(_component_table.versions(minor)) for minor in _component_table.KUBERNETES
+}
 NEWEST = RELEASES[_component_table.KUBERNETES[-1]]
 PACKAGES = tuple(NEWEST.packages)
 
@@ -203,7 +207,9 @@ def release(kubernetes: Version) -> Release:
     try:
         return RELEASES[kubernetes.minor_version]
     except KeyError:
-        raise VersionError(f"Kubernetes {kubernetes.minor_version} is not known; known are {', '.join(RELEASES)}") from None
+        raise VersionError(
+            f"Kubernetes {kubernetes.minor_version} is not known; known are {', '.join(RELEASES)}"
+        ) from None
 
 
 def packages(kubernetes: Version, overrides: Mapping[str, str]) -> dict[str, str]:
@@ -234,7 +240,9 @@ def etcd_upgrade_problem(*, current: Version, target: Version, accepts_next: boo
     if step < 0 and target.minor_version not in ETCD_SUPPORTED:
         return f"etcd {current} cannot be downgraded to {target}; the oldest possible version is {ETCD_SUPPORTED[0]}. Restore a snapshot instead"
     if step < -1:
-        return f"etcd {current} to {target} skips a minor version; downgrade to {current.major}.{current.minor - 1} first"
+        return (
+            f"etcd {current} to {target} skips a minor version; downgrade to {current.major}.{current.minor - 1} first"
+        )
     if step > 1:
         return f"etcd {current} to {target} skips a minor version; upgrade to {current.major}.{current.minor + 1} first"
     minimum = ETCD_MINIMUM_VERSIONS.get(target.minor_version)
@@ -264,7 +272,9 @@ def upgrade_problem(*, current: Version, target: Version) -> str:
         return f"Kubernetes {target.minor_version} is not known; known are {', '.join(RELEASES)}"
     step = target.minors_ahead_of(current)
     if step < 0:
-        return f"Kubernetes {current} cannot be downgraded to {target}: API servers do not support an older minor version"
+        return (
+            f"Kubernetes {current} cannot be downgraded to {target}: API servers do not support an older minor version"
+        )
     if step > 1:
         return f"Kubernetes {current} to {target} skips a minor version; upgrade to {current.major}.{current.minor + 1} first"
     return ""

@@ -155,7 +155,9 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     client.wait_ready(0 if check_mode else START_SECONDS)
     seconds, last = _client.wait_part(parameters)
     records, before = Records(client, end=time.monotonic() + seconds), _observe.records(client)
-    deletions = [*records.plan(map(_model.identity_of, parameters["delete"]), spare=map(_model.identity_of, parameters["spare"]))]
+    deletions = [
+        *records.plan(map(_model.identity_of, parameters["delete"]), spare=map(_model.identity_of, parameters["spare"]))
+    ]
     texts = {name: text for name, text in parameters["records"].items() if (text or None) != before.get(name)}
     left = waiting = [] if check_mode else records.delete(deletions)
     if not (check_mode or left):
@@ -165,7 +167,10 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     result.update(changed=bool(deletions or texts), waiting=waiting, observation={"addons": _observe.observe(client)})
     if waiting and last:
         pending = _manifests_plan.Pending(tuple(waiting))
-        result.update(failed=True, msg=_manifests_plan.waiting_failed(pending, present=not left, seconds=parameters["wait_timeout"]))
+        result.update(
+            failed=True,
+            msg=_manifests_plan.waiting_failed(pending, present=not left, seconds=parameters["wait_timeout"]),
+        )
     return result
 
 

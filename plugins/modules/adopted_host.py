@@ -131,13 +131,23 @@ ARGUMENT_SPEC: dict[str, Any] = {
             "since": {"type": "int", "required": True},
         },
     },
-    "host": {"type": "dict", "required": True, "options": {name: {"type": kind, "required": True} for name, kind in HOST.items()}},
+    "host": {
+        "type": "dict",
+        "required": True,
+        "options": {name: {"type": kind, "required": True} for name, kind in HOST.items()},
+    },
     "owner": {"type": "str", "choices": [_model.KUBEADM, _model.COLLECTION]},
     "part": {"type": "str", "choices": list(_model.PARTS)},
     "stage": {"type": "str", "choices": list(_model.STAGES)},
     "state": {"type": "str", "required": True, "choices": ["observed", *PLANS]},
 }
-NEEDS = {"begun": ["admission"], "staged": ["stage"], "vacated": ["part"], "reinstated": ["part"], "settled": ["part", "owner"]}
+NEEDS = {
+    "begun": ["admission"],
+    "staged": ["stage"],
+    "vacated": ["part"],
+    "reinstated": ["part"],
+    "settled": ["part", "owner"],
+}
 
 
 def work(host: AdoptedHost, params: Mapping[str, Any], *, apply: bool, result: dict[str, Any]) -> None:
@@ -161,7 +171,10 @@ def main() -> None:
     host = AdoptedHost(module.params)
     result: dict[str, Any] = {"changed": False, "plan": []}
     # A module of a killed run may still work on this host.
-    with module.failing_on(_host.HostError, OSError, result=result), _files.locked("components", timeout=module.params["host"]["timeout"]):
+    with (
+        module.failing_on(_host.HostError, OSError, result=result),
+        _files.locked("components", timeout=module.params["host"]["timeout"]),
+    ):
         work(host, module.params, apply=not module.check_mode, result=result)
     for warning in host.warnings:
         module.warn(f"{module.params['host']['name']}: {warning}")

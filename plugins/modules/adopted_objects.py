@@ -118,7 +118,9 @@ def main() -> None:
     result = {"changed": bool(objects.words), "diff": _diff.of_plan(objects.words), "waiting": waiting if apply else []}
     if result["waiting"] and last:
         problem = f"After {module.params['wait_timeout']} s (adopt_timeout), {'; '.join(waiting)}."
-        module.fail_json(msg=f"{problem} See 'kubectl get pods --all-namespaces --output=wide', and run again.", **result)
+        module.fail_json(
+            msg=f"{problem} See 'kubectl get pods --all-namespaces --output=wide', and run again.", **result
+        )
     module.exit_json(**result)
 
 

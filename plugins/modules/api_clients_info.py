@@ -68,7 +68,10 @@ def bundles(client: _client.Client) -> dict[str, tuple[str, str]]:
     found = {}
     for entry in client.collection(_client.CONFIG_MAPS.path(), query=_client.with_field("metadata.name", CONFIG_MAP)):
         written = max((one.get("time") or "" for one in entry["metadata"].get("managedFields") or []), default="")
-        found[entry["metadata"]["namespace"]] = ((entry.get("data") or {}).get(KEY, ""), written or entry["metadata"]["creationTimestamp"])
+        found[entry["metadata"]["namespace"]] = (
+            (entry.get("data") or {}).get(KEY, ""),
+            written or entry["metadata"]["creationTimestamp"],
+        )
     return found
 
 
@@ -92,7 +95,11 @@ def outdated(pods: Iterable[Mapping[str, Any]], written: Mapping[str, str]) -> l
     """
     found = set()
     for pod in pods:
-        sources = [source for volume in pod["spec"].get("volumes") or [] for source in (volume.get("projected") or {}).get("sources") or []]
+        sources = [
+            source
+            for volume in pod["spec"].get("volumes") or []
+            for source in (volume.get("projected") or {}).get("sources") or []
+        ]
         if not any((source.get("configMap") or {}).get("name") == CONFIG_MAP for source in sources):
             continue
         states = [status.get("state") or {} for status in (pod.get("status") or {}).get("containerStatuses") or []]

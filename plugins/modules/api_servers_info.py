@@ -111,7 +111,11 @@ def versions_of(servers: Mapping[str, str], *, ca: str, certificate: str, key: s
     context = _http.tls_context(ca=ca, certificate=certificate, key=key)
     with ThreadPoolExecutor(max_workers=max(1, len(servers))) as pool:
         answers = list(pool.map(lambda url: _http.http_request(f"{url}/version", context=context), servers.values()))
-    return {name: str(json.loads(answer.body)["gitVersion"]) for name, answer in zip(servers, answers) if answer.status == 200}
+    return {
+        name: str(json.loads(answer.body)["gitVersion"])
+        for name, answer in zip(servers, answers)
+        if answer.status == 200
+    }
 
 
 def _too_old(params: Mapping[str, Any], *, check_mode: bool) -> str:
@@ -123,9 +127,13 @@ def _too_old(params: Mapping[str, Any], *, check_mode: bool) -> str:
 
 
 def main() -> None:
-    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_by={"at_least": ["certificate", "key"]})
+    module = _module.HostModule(
+        argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_by={"at_least": ["certificate", "key"]}
+    )
     servers = ApiServers(module.params["servers"], module.params["ca"])
-    with module.failing_on(_host.HostError, _version.VersionError, KeyError, ValueError, prefix="Asking the API servers failed"):
+    with module.failing_on(
+        _host.HostError, _version.VersionError, KeyError, ValueError, prefix="Asking the API servers failed"
+    ):
         _host.wait_until(servers.are_ready, timeout=module.params["wait"])
         too_old = _too_old(module.params, check_mode=module.check_mode)
     if too_old:

@@ -150,13 +150,21 @@ def _without_unused_services() -> Iterator[None]:
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     installs = module.params["state"] == "present"
-    with module.failing_on(_host.HostError, OSError, tarfile.TarError), tempfile.TemporaryDirectory(prefix="quorate-packages-") as work:
+    with (
+        module.failing_on(_host.HostError, OSError, tarfile.TarError),
+        tempfile.TemporaryDirectory(prefix="quorate-packages-") as work,
+    ):
         installation = Installation(module.params, work=Path(work))
         changes = installation.plan()
         if changes and installs and not module.check_mode:
             installation.apply()
     plan = [str(change) for change in changes]
-    module.exit_json(changed=installs and bool(plan), plan=plan, packages=[change.name for change in changes], diff=_diff.of_plan(plan))
+    module.exit_json(
+        changed=installs and bool(plan),
+        plan=plan,
+        packages=[change.name for change in changes],
+        diff=_diff.of_plan(plan),
+    )
 
 
 if __name__ == "__main__":

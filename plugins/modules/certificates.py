@@ -341,7 +341,8 @@ class CertificatesOnHost:
 
     def requested(self) -> dict[str, Any]:
         requests = {
-            entry.certificate.path: dataclasses.asdict(_apply.request(entry.certificate, rekey=entry.rekey)) for entry in self._entries
+            entry.certificate.path: dataclasses.asdict(_apply.request(entry.certificate, rekey=entry.rekey))
+            for entry in self._entries
         }
         return {"changed": any(request["new_key"] for request in requests.values()), "requests": requests}
 

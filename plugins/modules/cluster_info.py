@@ -152,7 +152,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _observe as _addons
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client as _etcd_client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state, _lease, _node_plan, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _cluster_state,
+    _lease,
+    _node_plan,
+    _readiness,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe, _reader
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
@@ -237,7 +242,10 @@ class Cluster:
         for name, client in self._clients.items():
             try:
                 deprecated.update(
-                    {entry["api"]: entry for entry in _cluster_state.deprecated_apis(client.text(_kubernetes_client.ApiPath("metrics")))}
+                    {
+                        entry["api"]: entry
+                        for entry in _cluster_state.deprecated_apis(client.text(_kubernetes_client.ApiPath("metrics")))
+                    }
                 )
             except _kubernetes_client.KubernetesError as error:
                 self.unread.append(f"requests for deprecated APIs on {name}: {error}")
@@ -268,7 +276,10 @@ class Cluster:
             records = []
         return {
             "addon_records": records,
-            "addons": [{"kind": one["kind"], "name": one["metadata"]["name"], "reason": self._unready(server, one)} for one in found],
+            "addons": [
+                {"kind": one["kind"], "name": one["metadata"]["name"], "reason": self._unready(server, one)}
+                for one in found
+            ],
         }
 
     def _unready(self, server: _kubernetes_client.Client, workload: Mapping[str, Any]) -> str:
@@ -280,7 +291,11 @@ class Cluster:
         return "; ".join([state.reason, *_readiness.pod_problems(pods)])
 
     def _collection(
-        self, server: _kubernetes_client.Client, path: _kubernetes_client.ApiPath, *, query: Optional[Mapping[str, str]] = None
+        self,
+        server: _kubernetes_client.Client,
+        path: _kubernetes_client.ApiPath,
+        *,
+        query: Optional[Mapping[str, str]] = None,
     ) -> list[dict[str, Any]]:
         try:
             return server.collection(path, query=query)
@@ -315,7 +330,9 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
         ready = {name: url for name, url in parameters["servers"].items() if not result["servers"][name]["cause"]}
         source = _reader.Source(ready, context=context)
         answers = (
-            _observe.answers(source, domain=parameters["cluster_domain"], nodes=cluster.nodes, dns_address=parameters["dns_address"])
+            _observe.answers(
+                source, domain=parameters["cluster_domain"], nodes=cluster.nodes, dns_address=parameters["dns_address"]
+            )
             if ready
             else {}
         )

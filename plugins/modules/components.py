@@ -419,7 +419,12 @@ ARGUMENT_SPEC: dict[str, Any] = {
         "deprecated_aliases": [{"name": "disturb", "version": "2.0.0", "collection_name": "quorate.kubernetes"}],
     },
     # The action plugin handles these, and never sends them to the host.
-    "apply": {"type": "bool", "default": True, "removed_in_version": "2.0.0", "removed_from_collection": "quorate.kubernetes"},
+    "apply": {
+        "type": "bool",
+        "default": True,
+        "removed_in_version": "2.0.0",
+        "removed_from_collection": "quorate.kubernetes",
+    },
     "group": {"type": "str", "removed_in_version": "2.0.0", "removed_from_collection": "quorate.kubernetes"},
     "groups": {
         "type": "list",
@@ -462,10 +467,14 @@ def work(components: list[_model.Component], params: Mapping[str, Any], *, apply
         applying.finish()
         digests.save()
     result["actions"] = _plan.actions(components, [one.steps for one in on_this_host])
-    result["observation"] = _observe.observe([component.name for component in components], _observe.read_records(), digests)
+    result["observation"] = _observe.observe(
+        [component.name for component in components], _observe.read_records(), digests
+    )
     if apply:
         # Removed files are in no record. Without this entry, a later plan would take them for existing.
-        result["observation"]["files"].update({step.target: None for one in on_this_host for step in one.steps if step.verb == "remove"})
+        result["observation"]["files"].update(
+            {step.target: None for one in on_this_host for step in one.steps if step.verb == "remove"}
+        )
     if restarts := {component.name: one.restarted for component, one in zip(components, on_this_host) if one.restarted}:
         result["observation"]["restarts"] = restarts
 

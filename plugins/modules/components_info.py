@@ -125,7 +125,9 @@ def problem(causes: Mapping[str, str], *, wait: float) -> str:
         return ""
     listed = "; ".join(f"{name}: {cause}" for name, cause in found.items())
     first = next(iter(found))
-    return f"Not ready within {wait:g} s: {listed}. The journal of {first} says:\n{_units.why_failed(f'{first}.service')}"
+    return (
+        f"Not ready within {wait:g} s: {listed}. The journal of {first} says:\n{_units.why_failed(f'{first}.service')}"
+    )
 
 
 def main() -> None:
@@ -133,7 +135,9 @@ def main() -> None:
     began, stopped = time.time(), module.params["stopped"]
     wait = 0.0 if module.check_mode else module.params["wait"]
     names = module.params["names"]
-    components = Components({name: record for name, record in _observe.read_records().items() if names is None or name in names})
+    components = Components(
+        {name: record for name, record in _observe.read_records().items() if names is None or name in names}
+    )
     with module.failing_on(_host.HostError, prefix="Checking the components failed"):
         ready = _host.wait_until(components.are_ready, timeout=wait, poll=POLL_SECONDS)
     result: dict[str, Any] = {"components": components.causes}
@@ -141,7 +145,10 @@ def main() -> None:
         module.fail_json(msg=problem(components.causes, wait=wait), **result)
     if stopped and ready:
         at = began - stopped
-        restarts = {name: {"at": round(at, 3), "seconds": round(ready_at - at, 3)} for name, ready_at in components.ready_at.items()}
+        restarts = {
+            name: {"at": round(at, 3), "seconds": round(ready_at - at, 3)}
+            for name, ready_at in components.ready_at.items()
+        }
         result["observation"] = {"restarts": restarts}
     module.exit_json(changed=False, **result)
 

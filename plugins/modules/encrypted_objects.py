@@ -85,7 +85,9 @@ def is_wanted(plural: str, group: str, *, patterns: Iterable[str], paths: Iterab
     return bool(names & set(patterns) or stored & set(paths))
 
 
-def resources(client: _client.Client, *, patterns: Iterable[str], paths: Iterable[str]) -> Iterator[tuple[str, _client.ApiPath, str]]:
+def resources(
+    client: _client.Client, *, patterns: Iterable[str], paths: Iterable[str]
+) -> Iterator[tuple[str, _client.ApiPath, str]]:
     """Name, path and kind of each wanted resource."""
     groups = client.request("GET", _client.ApiPath("apis")).get("groups") or []
     versions = {"": "v1", **{group["name"]: group["preferredVersion"]["groupVersion"] for group in groups}}

@@ -188,7 +188,9 @@ class EtcdAccess:
         with ThreadPoolExecutor(max_workers=PROCESSES) as pool:
             answers = list(pool.map(lambda name: ask("user", "get", name), asked))
         return _access_plan.Access(
-            roles={name: _model.parse_permissions(ask("role", "get", name)) for name in roles if name in self.wanted.roles},
+            roles={
+                name: _model.parse_permissions(ask("role", "get", name)) for name in roles if name in self.wanted.roles
+            },
             users={name: frozenset(_model.parse_names(answer, "roles")) for name, answer in zip(asked, answers)},
             enabled=_model.parse_flag(ask("auth", "status"), "enabled"),
         )
@@ -213,7 +215,9 @@ class EtcdAccess:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    with module.failing_on(_model.EtcdError, _access_plan.AccessError, _host.HostError, prefix="Setting etcd users and roles failed"):
+    with module.failing_on(
+        _model.EtcdError, _access_plan.AccessError, _host.HostError, prefix="Setting etcd users and roles failed"
+    ):
         access = EtcdAccess(module.params, check_mode=module.check_mode)
         if not module.check_mode:
             access.apply()

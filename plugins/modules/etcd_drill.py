@@ -105,7 +105,12 @@ from collections.abc import Iterator
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _drill_plan, _model, _snapshot_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
+    _client,
+    _drill_plan,
+    _model,
+    _snapshot_plan,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SnapshotError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 
@@ -133,7 +138,11 @@ class Directory:
         self.path, self.snapshot = path, os.path.join(path, _drill_plan.SNAPSHOT)
 
     def used_bytes(self) -> int:
-        return sum(os.lstat(os.path.join(folder, name)).st_size for folder, _folders, names in os.walk(self.path) for name in names)
+        return sum(
+            os.lstat(os.path.join(folder, name)).st_size
+            for folder, _folders, names in os.walk(self.path)
+            for name in names
+        )
 
     def create(self) -> None:
         _files.make_directory(self.path, mode="0700")
@@ -204,7 +213,9 @@ class ThrowawayEtcd:
         if _files.sha256_of(_drill_plan.SNAPSHOT) != self._params["sha256"]:
             raise SnapshotError("The snapshot was damaged on its way to this host. Run again.")
         saved = self._info(_drill_plan.SNAPSHOT)
-        if problem := _snapshot_plan.version_problem("The snapshot", written=saved.version, program=self._etcdutl("version")):
+        if problem := _snapshot_plan.version_problem(
+            "The snapshot", written=saved.version, program=self._etcdutl("version")
+        ):
             raise SnapshotError(problem)
         self._etcdutl(*_drill_plan.restore_arguments(token=f"drill-{secrets.token_hex(8)}"))
         restored = self._info(f"{_drill_plan.DATA}/member/snap/db")
@@ -233,13 +244,18 @@ class ThrowawayEtcd:
                 preexec_fn=_end_with_parent,
             )
         try:
-            objects = self._get(server, OBJECTS, f"--rev={revision}", "--prefix", "--keys-only", "--limit=1").get("count", 0)
+            objects = self._get(server, OBJECTS, f"--rev={revision}", "--prefix", "--keys-only", "--limit=1").get(
+                "count", 0
+            )
             found = {name: self._get(server, name, f"--rev={revision}").get("kvs") for name in self._params["names"]}
         finally:
             server.kill()
             server.wait()
         values = {name: base64.b64decode(pairs[0].get("value", "")) for name, pairs in found.items() if pairs}
-        return {"objects": objects, "digests": {name: hashlib.sha256(value).hexdigest() for name, value in values.items()}}
+        return {
+            "objects": objects,
+            "digests": {name: hashlib.sha256(value).hexdigest() for name, value in values.items()},
+        }
 
     def _get(self, server: subprocess.Popen[bytes], name: str, *options: str) -> dict[str, Any]:
         """The answer to a request, as soon as etcd has started."""
@@ -252,7 +268,9 @@ class ThrowawayEtcd:
             except _model.EtcdError as error:
                 if server.poll() is not None:
                     log = (_files.read_file(_drill_plan.LOG) or b"").decode("utf-8", "replace")
-                    raise _model.EtcdError(f"etcd has ended with exit code {server.returncode}: {_model.cause_of(log)}.") from None
+                    raise _model.EtcdError(
+                        f"etcd has ended with exit code {server.returncode}: {_model.cause_of(log)}."
+                    ) from None
                 if not _model.is_transient(str(error)):
                     raise
                 if time.monotonic() > end:

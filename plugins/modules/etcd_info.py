@@ -112,7 +112,11 @@ ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
     "own_member": {
         "type": "dict",
-        "options": {"unit": {"type": "str", "required": True}, "directory": {"type": "path", "required": True}, "log": {"type": "path"}},
+        "options": {
+            "unit": {"type": "str", "required": True},
+            "directory": {"type": "path", "required": True},
+            "log": {"type": "path"},
+        },
     },
     "required": {"type": "bool", "default": True},
     "wait": {"type": "float", "default": 0},

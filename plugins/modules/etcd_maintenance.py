@@ -99,7 +99,13 @@ cluster:
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _maintenance_plan, _member_plan, _model, _quorum
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
+    _client,
+    _maintenance_plan,
+    _member_plan,
+    _model,
+    _quorum,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
 WHEN = ["needed", "always", "never"]
@@ -178,7 +184,9 @@ class EtcdMaintenance:
         self._client.control(["defrag"], endpoints=member.clients[:1], timeout=self._params["timeout"])
         if member.learner:
             return
-        seen = self._client.wait_for(lambda now: self._confirm(now, member.label).allowed, timeout=self._params["timeout"])
+        seen = self._client.wait_for(
+            lambda now: self._confirm(now, member.label).allowed, timeout=self._params["timeout"]
+        )
         if seen is None or not self._confirm(seen, member.label).allowed:
             cause = self._confirm(seen, member.label).explanation if seen else "The cluster does not respond."
             raise _model.EtcdError(
@@ -214,22 +222,31 @@ class EtcdMaintenance:
             )
 
     def diff(self) -> dict[str, Any]:
-        return {"before": _table(self.before), "after": "".join(f"{step}\n" for step in self.steps) + _table(self.cluster)}
+        return {
+            "before": _table(self.before),
+            "after": "".join(f"{step}\n" for step in self.steps) + _table(self.cluster),
+        }
 
 
 def _table(cluster: _model.Cluster) -> str:
     statuses = ((member, cluster.of(member).status) for member in cluster.members)
-    return "".join(f"{member.label}: {status.size} bytes, {status.used} used\n" for member, status in statuses if status)
+    return "".join(
+        f"{member.label}: {status.size} bytes, {status.used} used\n" for member, status in statuses if status
+    )
 
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    with module.failing_on(_model.EtcdError, _maintenance_plan.MaintenanceRefused, _host.HostError, prefix="Maintaining etcd failed"):
+    with module.failing_on(
+        _model.EtcdError, _maintenance_plan.MaintenanceRefused, _host.HostError, prefix="Maintaining etcd failed"
+    ):
         maintenance = EtcdMaintenance(module.params)
         if not module.check_mode:
             maintenance.apply()
     plan = [str(step) for step in maintenance.steps]
-    module.exit_json(changed=bool(plan), plan=plan, cluster=_client.describe(maintenance.cluster), diff=maintenance.diff())
+    module.exit_json(
+        changed=bool(plan), plan=plan, cluster=_client.describe(maintenance.cluster), diff=maintenance.diff()
+    )
 
 
 if __name__ == "__main__":

@@ -168,7 +168,13 @@ import os
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _damage, _member_plan, _model, _quorum
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
+    _client,
+    _damage,
+    _member_plan,
+    _model,
+    _quorum,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -213,7 +219,9 @@ class EtcdMember:
             return False
         if not self._client.reachable():
             return True
-        return self._params["name"] in self._assumed and not _member_plan.entries_of(self._client.cluster(), self._params["name"], ())
+        return self._params["name"] in self._assumed and not _member_plan.entries_of(
+            self._client.cluster(), self._params["name"], ()
+        )
 
     def plan(self) -> list[_member_plan.MemberStep]:
         """Plan the steps from the current state of the cluster. Wait until they are safe."""
@@ -247,7 +255,9 @@ class EtcdMember:
             return _member_plan.promote(cluster, name, peers)
         cluster = _member_plan.assuming_healthy(cluster, self._assumed)
         join = _member_plan.rejoin if params["rejoin"] else _member_plan.join
-        return join(cluster, self._host(), wanted=params["members"], replaces=params["replaces"], spares=params["spares"])
+        return join(
+            cluster, self._host(), wanted=params["members"], replaces=params["replaces"], spares=params["spares"]
+        )
 
     def _host(self) -> _member_plan.Host:
         params, unit = self._params, self._params["unit"]
@@ -255,8 +265,14 @@ class EtcdMember:
         running = state is not None and not state.ended
         in_use = _client.data_in_use(state.pid) if state and state.pid else _member_plan.Data()
         data = _client.data_of(params["data_directory"], log=params["log_directory"])
-        damage = _damage.observe(unit, directory=params["data_directory"], log=params["log_directory"]) if params["rejoin"] else ""
-        return _member_plan.Host(params["name"], tuple(params["peer_urls"]), data=data, running=running, in_use=in_use, damage=damage)
+        damage = (
+            _damage.observe(unit, directory=params["data_directory"], log=params["log_directory"])
+            if params["rejoin"]
+            else ""
+        )
+        return _member_plan.Host(
+            params["name"], tuple(params["peer_urls"]), data=data, running=running, in_use=in_use, damage=damage
+        )
 
     def apply_all(self) -> list[str]:
         """Apply the first step of the plan, then plan again, until no step is left. Return the steps that were done."""
@@ -275,7 +291,11 @@ class EtcdMember:
             _units.systemctl("stop", params["unit"])
         elif step.verb == _member_plan.BACK_UP:
             # A log in another directory belongs to the data. If it stayed, the next start would use it.
-            moved = [_files.back_up(path) for path in (os.path.join(params["data_directory"], "member"), params["log_directory"]) if path]
+            moved = [
+                _files.back_up(path)
+                for path in (os.path.join(params["data_directory"], "member"), params["log_directory"])
+                if path
+            ]
             self.moved_to = next((path for path in moved if path), None)
         elif step.verb == _member_plan.REMOVE:
             self._retry(["member", "remove", member_id], lambda: self._client.cluster().by_id(step.member) is None)
@@ -303,7 +323,10 @@ class EtcdMember:
                 "quorum has not changed. Check etcd on its host and run again."
             )
         self._retry(["member", "promote", f"{identity:x}"], lambda: self._is_voter(identity), of_leader=True)
-        self._settle(entry.label, 0.0 if _member_plan.completes_cluster(cluster, identity, self._params["members"]) else SETTLED_SECONDS)
+        self._settle(
+            entry.label,
+            0.0 if _member_plan.completes_cluster(cluster, identity, self._params["members"]) else SETTLED_SECONDS,
+        )
 
     def _settle(self, name: str, seconds: float) -> None:
         """Wait until a new voter has been ready for this time without a break. etcd checks only a quorum, which may not include the new voter."""
@@ -341,13 +364,18 @@ class EtcdMember:
         """Value of C(initial-cluster) for the first start. In check mode, as it will be after the steps."""
         if self.cluster is None:
             return ""
-        return _member_plan.initial_cluster(self.cluster, steps, name=self._params["name"], peers=self._params["peer_urls"])
+        return _member_plan.initial_cluster(
+            self.cluster, steps, name=self._params["name"], peers=self._params["peer_urls"]
+        )
 
 
 def _members_diff(before: Optional[_model.Cluster], after: Optional[_model.Cluster], plan: list[str]) -> dict[str, str]:
     """The member list before and after the task. In check mode, the planned steps."""
     texts = [
-        "".join(f"{member.label} {'learner' if member.learner else 'voter'} {' '.join(member.peers)}\n" for member in one.members)
+        "".join(
+            f"{member.label} {'learner' if member.learner else 'voter'} {' '.join(member.peers)}\n"
+            for member in one.members
+        )
         if one
         else ""
         for one in (before, after)
@@ -363,12 +391,16 @@ def _members_diff(before: Optional[_model.Cluster], after: Optional[_model.Clust
 def predict(module: _module.HostModule) -> None:
     """Exit with the expected result in check mode, if the cluster cannot be asked."""
     params = module.params
-    plan = _member_plan.check_mode_steps(params["name"], learner=params["state"] == "learner", replaces=params["replaces"])
+    plan = _member_plan.check_mode_steps(
+        params["name"], learner=params["state"] == "learner", replaces=params["replaces"]
+    )
     module.exit_json(changed=True, plan=plan, initial_cluster="", cluster={}, diff=_diff.of_plan(plan))
 
 
 def main() -> None:
-    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=[("state", "learner", ["peer_urls"])])
+    module = _module.HostModule(
+        argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=[("state", "learner", ["peer_urls"])]
+    )
     member = EtcdMember(module.params, check_mode=module.check_mode)
     with module.failing_on(
         _model.EtcdError,

@@ -208,7 +208,11 @@ class EtcdQuorum:
 
     def transfer_leadership(self, *, apply: bool) -> Optional[str]:
         """Move the leadership away from a member that may be stopped. Return the name of the new leader, or None if nothing has to be moved."""
-        if not self._params["transfer_leadership"] or self._params["action"] != _quorum.RESTART or self._cluster is None:
+        if (
+            not self._params["transfer_leadership"]
+            or self._params["action"] != _quorum.RESTART
+            or self._cluster is None
+        ):
             return None
         transferee = _member_plan.transferee(self._cluster, self._params["name"])
         if transferee is not None and apply:
@@ -220,13 +224,25 @@ class EtcdQuorum:
         if self._params["action"] == _quorum.CONNECT:
             return self._connect()
         if unit and self._params["action"] == _quorum.RESTART and not self._runs(unit):
-            return {"allowed": True, "explanation": f"{name} may be started: {unit} does not run on this host, so nothing is stopped."}
+            return {
+                "allowed": True,
+                "explanation": f"{name} may be started: {unit} does not run on this host, so nothing is stopped.",
+            }
         if unit and self._check_mode and self._params["action"] == _quorum.CONFIRM and not self._runs(unit):
-            return {"allowed": True, "explanation": f"In check mode {unit} was not started on this host, so there is nothing to confirm."}
+            return {
+                "allowed": True,
+                "explanation": f"In check mode {unit} was not started on this host, so there is nothing to confirm.",
+            }
         if name in self._assumed and self._params["action"] == _quorum.CONFIRM:
-            return {"allowed": True, "explanation": f"In check mode {name} was not started or restarted, so there is nothing to confirm."}
+            return {
+                "allowed": True,
+                "explanation": f"In check mode {name} was not started or restarted, so there is nothing to confirm.",
+            }
         if self._assumed and not self._client.reachable():
-            return {"allowed": True, "explanation": f"In check mode {', '.join(self._assumed)} was not started, so etcd cannot be asked."}
+            return {
+                "allowed": True,
+                "explanation": f"In check mode {', '.join(self._assumed)} was not started, so etcd cannot be asked.",
+            }
         self._cluster = None
         try:
             self._cluster = cluster = self._client.cluster()

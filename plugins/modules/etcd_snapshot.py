@@ -218,19 +218,29 @@ class EtcdSnapshot:
         if problem or digests is None:
             raise _snapshot_plan.SnapshotError(problem)
         info = self._info(path)
-        facts = {"revision": info.revision, "keys": info.keys, "size": info.size, "version": info.version, "hash": info.digest}
+        facts = {
+            "revision": info.revision,
+            "keys": info.keys,
+            "size": info.size,
+            "version": info.version,
+            "hash": info.digest,
+        }
         return {**facts, "sha256": digests.whole}
 
     def refuse_a_newer_version(self) -> None:
         """Raise an error if a later minor version of etcd wrote the snapshot than this host has."""
         program = _host.run([self._params["etcdutl"], "version"], timeout=self._params["timeout"]).out
-        problem = _snapshot_plan.version_problem(self.path, written=(self.facts or {}).get("version", ""), program=program)
+        problem = _snapshot_plan.version_problem(
+            self.path, written=(self.facts or {}).get("version", ""), program=program
+        )
         if problem:
             raise _snapshot_plan.SnapshotError(problem)
 
     def _info(self, path: str) -> _snapshot_plan.Info:
         done = _host.run(
-            [self._params["etcdutl"], "snapshot", "status", path, "--write-out=json"], timeout=self._params["timeout"], check=False
+            [self._params["etcdutl"], "snapshot", "status", path, "--write-out=json"],
+            timeout=self._params["timeout"],
+            check=False,
         )
         if done.code != 0:
             raise _snapshot_plan.SnapshotError(f"{path} is not a valid snapshot: {_model.cause_of(done.err)}.")
@@ -311,10 +321,14 @@ class EtcdSnapshot:
         # An interrupted restore leaves only a copy of the snapshot here.
         shutil.rmtree(new, ignore_errors=True)
         saved = self._info(self.path)
-        arguments = _snapshot_plan.restore_arguments(wanted, path=self.path, target=new, bump=params["minimum_revision"] - saved.revision)
+        arguments = _snapshot_plan.restore_arguments(
+            wanted, path=self.path, target=new, bump=params["minimum_revision"] - saved.revision
+        )
         done = _host.run([params["etcdutl"], *arguments], timeout=params["timeout"], check=False)
         if done.code != 0:
-            raise _snapshot_plan.SnapshotError(f"Restoring {self.path} failed: {_model.cause_of(done.err)}. The former data is untouched.")
+            raise _snapshot_plan.SnapshotError(
+                f"Restoring {self.path} failed: {_model.cause_of(done.err)}. The former data is untouched."
+            )
         _snapshot_plan.check_restored(self._info(os.path.join(new, "member", "snap", "db")), saved)
         # The record is renamed together with the data, so that one never exists without the other.
         _files.write_json(os.path.join(new, "member", RECORD), wanted)
@@ -387,7 +401,9 @@ def run(module: _module.HostModule, snapshot: EtcdSnapshot) -> tuple[bool, str]:
 
 def main() -> None:
     needs = ["initial_cluster", "name", "peer_urls", "token"]
-    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=[("state", "restored", needs)])
+    module = _module.HostModule(
+        argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=[("state", "restored", needs)]
+    )
     snapshot = EtcdSnapshot(module.params)
     with module.failing_on(
         _model.EtcdError,
@@ -399,7 +415,11 @@ def main() -> None:
         changed, words = run(module, snapshot)
         if module.params["readable_copy"]:
             snapshot.copy_for_login(module.params["readable_copy"])
-    result: dict[str, Any] = {"changed": changed, "path": snapshot.path, "diff": {"before": "", "after": f"{words}\n" if words else ""}}
+    result: dict[str, Any] = {
+        "changed": changed,
+        "path": snapshot.path,
+        "diff": {"before": "", "after": f"{words}\n" if words else ""},
+    }
     if snapshot.facts:
         result["snapshot"] = snapshot.facts
     if module.params["state"] == "present":

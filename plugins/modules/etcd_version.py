@@ -100,12 +100,18 @@ class EtcdVersion:
     def _member_versions(self) -> dict[str, str]:
         """Versions of all members. Raise an error if a member is not healthy, because its version is not known."""
         unhealthy = [
-            f"{member.label} ({self.cluster.of(member).cause})" for member in self.cluster.members if not self.cluster.is_healthy(member)
+            f"{member.label} ({self.cluster.of(member).cause})"
+            for member in self.cluster.members
+            if not self.cluster.is_healthy(member)
         ]
         alarms = self.cluster.alarms_in_words()
         if unhealthy or alarms:
-            reasons = [f"not healthy: {', '.join(unhealthy)}"] * bool(unhealthy) + [f"alarms: {', '.join(alarms)}"] * bool(alarms)
-            raise _version.VersionError(f"Versions are changed only while all members are healthy. {'; '.join(reasons).capitalize()}.")
+            reasons = [f"not healthy: {', '.join(unhealthy)}"] * bool(unhealthy) + [
+                f"alarms: {', '.join(alarms)}"
+            ] * bool(alarms)
+            raise _version.VersionError(
+                f"Versions are changed only while all members are healthy. {'; '.join(reasons).capitalize()}."
+            )
         return {name: status.version for name, status in self._statuses().items()}
 
     @property
@@ -125,7 +131,10 @@ class EtcdVersion:
 
         def is_converted(cluster: _model.Cluster) -> bool:
             statuses = [cluster.of(member).status for member in cluster.members]
-            return all(status and status.storage and _version.parse(status.storage).minor_version == minor for status in statuses)
+            return all(
+                status and status.storage and _version.parse(status.storage).minor_version == minor
+                for status in statuses
+            )
 
         seen = self._client.wait_for(is_converted, timeout=self._params["timeout"])
         if seen is None or not is_converted(seen):
@@ -137,15 +146,26 @@ class EtcdVersion:
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(
-        _model.EtcdError, _version.VersionError, _host.HostError, prefix=f"etcd cannot be changed to version {module.params['target']}"
+        _model.EtcdError,
+        _version.VersionError,
+        _host.HostError,
+        prefix=f"etcd cannot be changed to version {module.params['target']}",
     ):
         version = EtcdVersion(module.params)
         if not module.check_mode:
             version.apply()
     plan = [sentence for _arguments, sentence in version.steps]
-    result: dict[str, Any] = {"changed": bool(plan), "plan": plan, "diff": {"before": "", "after": "".join(f"{line}\n" for line in plan)}}
+    result: dict[str, Any] = {
+        "changed": bool(plan),
+        "plan": plan,
+        "diff": {"before": "", "after": "".join(f"{line}\n" for line in plan)},
+    }
     module.exit_json(
-        kind=version.verdict.kind, order=version.order, versions=version.versions, advice=list(version.verdict.warnings), **result
+        kind=version.verdict.kind,
+        order=version.order,
+        versions=version.versions,
+        advice=list(version.verdict.warnings),
+        **result,
     )
 
 

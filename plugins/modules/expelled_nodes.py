@@ -187,7 +187,10 @@ class ExpelledNodes:
         for request in self._client.collection(_client.SIGNING_REQUESTS.path()):
             name, uid = request["metadata"]["name"], request["metadata"]["uid"]
             if request["spec"].get("username") in self._users:
-                found[f"delete the certificate signing request {name}"] = (_client.SIGNING_REQUESTS.path(name=name), uid)
+                found[f"delete the certificate signing request {name}"] = (
+                    _client.SIGNING_REQUESTS.path(name=name),
+                    uid,
+                )
         for pod in self._pods:
             name, namespace, uid = (pod["metadata"][key] for key in ("name", "namespace", "uid"))
             path = _client.PODS.path(name=name, namespace=namespace)
@@ -216,7 +219,11 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     # In check mode, the API servers were not configured to refuse the nodes.
     while waiting := [] if check_mode else nodes.accepted():
         if time.monotonic() >= end:
-            return {"changed": False, "waiting": waiting, **(_failure(waiting, parameters["wait_timeout"]) if last else {})}
+            return {
+                "changed": False,
+                "waiting": waiting,
+                **(_failure(waiting, parameters["wait_timeout"]) if last else {}),
+            }
         time.sleep(POLL_SECONDS)
     objects = nodes.objects()
     if not check_mode:

@@ -115,7 +115,9 @@ class FlannelNetwork:
 
     def _etcd(self) -> _store.Etcd:
         own = self._client.connection
-        return _store.Etcd(own.endpoints, ca=own.ca, certificate=own.certificate, key=own.key, timeout=_client.COMMAND_SECONDS)
+        return _store.Etcd(
+            own.endpoints, ca=own.ca, certificate=own.certificate, key=own.key, timeout=_client.COMMAND_SECONDS
+        )
 
     def _without_lease(self, leases: _store.Keys) -> list[str]:
         leased = {str(_network_model.parse_object(value).get("PublicIP")) for value in leases.values.values()}
@@ -132,7 +134,8 @@ class FlannelNetwork:
                     f"The pod network has no free subnet for {waiting[len(chosen)]}. That of a removed node is free after 24 hours."
                 )
             new = {
-                _network_model.key_of_subnets(self._prefix, pair): json.dumps({"PublicIP": one}).encode() for one, pair in chosen.items()
+                _network_model.key_of_subnets(self._prefix, pair): json.dumps({"PublicIP": one}).encode()
+                for one, pair in chosen.items()
             }
             etcd.create(new, prefix=self._leases, since=leases.revision, seconds=LEASE_SECONDS)
 
@@ -153,7 +156,10 @@ class FlannelNetwork:
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(
-        _model.EtcdError, _flannel.FlannelError, _host.HostError, prefix="Storing flannel's network configuration failed"
+        _model.EtcdError,
+        _flannel.FlannelError,
+        _host.HostError,
+        prefix="Storing flannel's network configuration failed",
     ):
         network = FlannelNetwork(module.params, check_mode=module.check_mode)
         if not module.check_mode:

@@ -380,8 +380,19 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _apparmor, _files, _host, _platform, _system
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _network_observe, _pod_network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
+    _abilities,
+    _apparmor,
+    _files,
+    _host,
+    _platform,
+    _system,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _client,
+    _network_observe,
+    _pod_network,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _pod_dns
@@ -446,7 +457,9 @@ def observe(params: dict[str, Any]) -> Report:
         "node": node,
         "pod_network": pod_network,
         "objects": _kubernetes_observe.objects(params["objects_server"]),
-        "etcd": _etcd_observe.observe(params["etcd_directory"], params["etcd_log_directory"], params["etcd_snapshot_directory"], used=used),
+        "etcd": _etcd_observe.observe(
+            params["etcd_directory"], params["etcd_log_directory"], params["etcd_snapshot_directory"], used=used
+        ),
         "reboot": _reboot_observe.observe(components=records) if params["reboot"] else None,
         "space": {path: _files.free_bytes(path) for path in ("/opt", "/var/lib", "/etc")},
         "certificates": _pki_observe.observe_certificates(digests),
@@ -482,7 +495,11 @@ def _folders(params: dict[str, Any]) -> dict[str, str]:
     """The folders that components use, each with its user."""
     if not params["programs_directory"]:
         return {}
-    of_etcd = [params["etcd_directory"], os.path.dirname(params["etcd_log_directory"] or "")] if params["etcd_directory"] else []
+    of_etcd = (
+        [params["etcd_directory"], os.path.dirname(params["etcd_log_directory"] or "")]
+        if params["etcd_directory"]
+        else []
+    )
     of_etcd.append(params["etcd_events_directory"])
     return {params["programs_directory"]: "", "/etc/kubernetes": "", **dict.fromkeys(filter(None, of_etcd), "etcd")}
 

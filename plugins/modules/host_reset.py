@@ -174,7 +174,9 @@ def main() -> None:
     for warning in reset.warnings:
         module.warn(warning)
     for directory, names in reset.foreign.items():
-        module.warn(f"{directory} is kept, because it has files that the collection did not create: {', '.join(names)}.")
+        module.warn(
+            f"{directory} is kept, because it has files that the collection did not create: {', '.join(names)}."
+        )
     module.exit_json(foreign=reset.foreign, volumes=reset.volumes, **result)
 
 

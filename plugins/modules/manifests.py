@@ -261,7 +261,9 @@ class Manifests:
                 if after_changes and error.status == 404:
                     steps.append(_manifests_plan.plan_present(wanted, live=None, result=None, manager=self._manager))
                     continue
-                rejected.append(f"{_manifests_plan.identity(wanted)}: {_object_text.without_secrets(str(error), wanted)}")
+                rejected.append(
+                    f"{_manifests_plan.identity(wanted)}: {_object_text.without_secrets(str(error), wanted)}"
+                )
         if rejected:
             raise _client.KubernetesError("Nothing was changed, because the API server refuses: " + "; ".join(rejected))
         return steps
@@ -305,7 +307,11 @@ class Manifests:
         causes, terminal = [], False
         for step in steps:
             is_deleted = step.wanted is None
-            if (step.action == _manifests_plan.UNCHANGED) if is_deleted else not _readiness.is_waited_for(step.identity.kind):
+            if (
+                (step.action == _manifests_plan.UNCHANGED)
+                if is_deleted
+                else not _readiness.is_waited_for(step.identity.kind)
+            ):
                 continue
             live = self._client.get(self._path(step.identity))
             if live is not None:
@@ -314,7 +320,9 @@ class Manifests:
             if not state.ready and self._lost_nodes and live and _readiness.lacking_pods(live) <= self._not_ready_nodes:
                 self.warnings[step.identity] = f"{state.reason}. The run goes on, because nodes are NotReady."
             elif not state.ready:
-                causes.append(f"{step.identity}: " + "; ".join([state.reason, *_readiness.pod_problems(self._pods(live))]))
+                causes.append(
+                    f"{step.identity}: " + "; ".join([state.reason, *_readiness.pod_problems(self._pods(live))])
+                )
                 terminal = terminal or state.terminal
         return _manifests_plan.Pending(tuple(causes), terminal)
 
@@ -351,7 +359,9 @@ class Manifests:
             raise _client.KubernetesError(f"{problem} {_replacement.advise(name)}")
         resource = self._resource(name.api_version, name.kind)
         if obstacle := _replacement.find_obstacle(self._client, resource, wanted=wanted, live=live):
-            raise _client.KubernetesError(f"{problem} It is not replaced, because {obstacle}. Resolve that, and run again.")
+            raise _client.KubernetesError(
+                f"{problem} It is not replaced, because {obstacle}. Resolve that, and run again."
+            )
         self.warnings[name] = f"no update can change {fields}, so the object has to be replaced."
         return _manifests_plan.plan_replacement(wanted, live=live)
 
@@ -391,7 +401,9 @@ class Manifests:
         def served() -> bool:
             for version, _kind in kinds:
                 self._client.forget(version)
-            return _readiness.readiness(self._client.get(path) or {}).ready and all(self._client.resource(*kind) for kind in kinds)
+            return _readiness.readiness(self._client.get(path) or {}).ready and all(
+                self._client.resource(*kind) for kind in kinds
+            )
 
         if not _host.wait_until(served, timeout=DEFINED_SECONDS):
             state = _readiness.readiness(self._client.get(path) or {})
@@ -451,9 +463,16 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     )
     if check_mode and not client.reachable():
         steps = _manifests_plan.plan_without_server(objects, present=present)
-        return {**_manifests_plan.report(steps), "msg": f"No API server answers at {parameters['server']} yet: everything is new."}
+        return {
+            **_manifests_plan.report(steps),
+            "msg": f"No API server answers at {parameters['server']} yet: everything is new.",
+        }
     client.wait_ready(0 if check_mode else START_SECONDS)
-    steps = manifests.plan_present(after_changes=check_mode and parameters["after_changes"]) if present else manifests.plan_absent()
+    steps = (
+        manifests.plan_present(after_changes=check_mode and parameters["after_changes"])
+        if present
+        else manifests.plan_absent()
+    )
     pending = _manifests_plan.Pending()
     seconds, last = _client.wait_part(parameters)
     if not check_mode:

@@ -299,7 +299,13 @@ def present(nodes: _node_apply.Nodes) -> dict[str, Any]:
         missing = [want.name for want in nodes.wanted if want.name not in live]
         named = dict.fromkeys([*missing, *nodes.options["wait_ready"]])
         reasons.clear()
-        reasons.update({name: line for name in named for line in _node_plan.not_ready([name], live, version=nodes.options["wait_version"])})
+        reasons.update(
+            {
+                name: line
+                for name in named
+                for line in _node_plan.not_ready([name], live, version=nodes.options["wait_version"])
+            }
+        )
         return list(reasons.values())
 
     return {**nodes.result(nodes.wait(pending)), "not_ready": reasons}
@@ -314,7 +320,9 @@ def uncordoned(nodes: _node_apply.Nodes) -> dict[str, Any]:
     names, pods, rebooted = (nodes.options[name] for name in ("wait_ready", "wait_pods", "wait_pods_since"))
 
     def pending() -> list[str]:
-        lines = _node_plan.not_ready(names, nodes.live(), version=nodes.options["wait_version"], since=nodes.options["wait_since"])
+        lines = _node_plan.not_ready(
+            names, nodes.live(), version=nodes.options["wait_version"], since=nodes.options["wait_since"]
+        )
         if pods and not lines:
             lines = _drain_plan.not_ready_again(pods, _drain_apply.pods_on(nodes.client, names), since=rebooted)
         if not lines:
@@ -326,7 +334,9 @@ def uncordoned(nodes: _node_apply.Nodes) -> dict[str, Any]:
 
 def initialized(nodes: _node_apply.Nodes) -> dict[str, Any]:
     """Hand the nodes over to the cloud controller manager, and wait for it."""
-    waiting = nodes.wait(lambda: _cloud_plan.uninitialized([want.name for want in nodes.wanted], nodes.change_registered()))
+    waiting = nodes.wait(
+        lambda: _cloud_plan.uninitialized([want.name for want in nodes.wanted], nodes.change_registered())
+    )
     if waiting and nodes.is_last_call:
         live = nodes.live()
         known = [want for want in nodes.wanted if want.name in live]
@@ -354,7 +364,10 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     client, state = _client.client_of(parameters), parameters["state"]
     nodes = _node_apply.Nodes(client, parameters)
     if check_mode and not client.reachable():
-        return {**_node_plan.report_without_server(parameters), "msg": f"No API server answers at {parameters['server']} yet."}
+        return {
+            **_node_plan.report_without_server(parameters),
+            "msg": f"No API server answers at {parameters['server']} yet.",
+        }
     if state in ("cordoned", "drained", "uncordoned") and not check_mode:
         # These outlast an API server that is down for their own time, and report it.
         with contextlib.suppress(_client.KubernetesError):

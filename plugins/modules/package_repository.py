@@ -135,7 +135,9 @@ def download(names: Sequence[str], *, manager: str, architecture: str, archive: 
 
 
 def main() -> None:
-    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, required_if=[("state", "downloaded", ["dest"])], supports_check_mode=True)
+    module = _module.HostModule(
+        argument_spec=ARGUMENT_SPEC, required_if=[("state", "downloaded", ["dest"])], supports_check_mode=True
+    )
     downloads = module.params["state"] == "downloaded"
     with module.failing_on(_host.HostError, OSError):
         manager, platform = find_manager(), _platform.describe()

@@ -105,7 +105,9 @@ class PoolNodes:
 
     def _release(self, node: _model.Node) -> str:
         return (
-            _model.LEAVE if self._options["state"] == "absent" else str(self._options["revisions"].get(_model.label(node, _model.POOL), ""))
+            _model.LEAVE
+            if self._options["state"] == "absent"
+            else str(self._options["revisions"].get(_model.label(node, _model.POOL), ""))
         )
 
     def live(self) -> dict[str, _model.Node]:
@@ -132,7 +134,9 @@ class PoolNodes:
         end = time.monotonic() + seconds
         while True:
             nodes = self.live()
-            pending = {name: why for name, node in nodes.items() if (why := _release_plan.pending(node, self._release(node)))}
+            pending = {
+                name: why for name, node in nodes.items() if (why := _release_plan.pending(node, self._release(node)))
+            }
             problems = {name: why for name in pending if (why := _release_plan.problem(nodes[name]))}
             if len(problems) == len(pending) or time.monotonic() >= end:
                 break
@@ -140,7 +144,11 @@ class PoolNodes:
         lines = [f"node {name}: {why.rstrip('.')}" for name, why in {**pending, **problems}.items()]
         if not pending or not (last or len(problems) == len(pending)):
             outdated = [] if pending or self._options["state"] == "absent" else _release_plan.outdated_pods(nodes)
-            return {"nodes": [{"name": name} for name in nodes], "waiting": lines, **({"outdated": outdated} if outdated else {})}
+            return {
+                "nodes": [{"name": name} for name in nodes],
+                "waiting": lines,
+                **({"outdated": outdated} if outdated else {}),
+            }
         for name in pending:
             self._patch(name, _release_plan.TAKE_BACK)
         late = "" if len(problems) == len(pending) else f" within {self._options['wait_timeout']} s"

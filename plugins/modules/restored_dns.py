@@ -87,7 +87,12 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 }
 
 NAMESPACE = "kube-system"
-PROBE = {"apiVersion": "v1", "kind": "Service", "metadata": {"generateName": "quorate-restore-"}, "spec": {"ports": [{"port": 9}]}}
+PROBE = {
+    "apiVersion": "v1",
+    "kind": "Service",
+    "metadata": {"generateName": "quorate-restore-"},
+    "spec": {"ports": [{"port": 9}]},
+}
 FOLLOW_SECONDS = 1.5
 """For a server to see a new Service."""
 POLL_SECONDS = 0.5
@@ -121,15 +126,20 @@ class RestoredDns:
     def _lagging(self) -> Optional[dict[str, str]]:
         """The problem of each pod that does not follow the API. None if there is no server."""
         slices = self._client.collection(
-            _client.ENDPOINT_SLICES.path(namespace=NAMESPACE), query={"labelSelector": "kubernetes.io/service-name=kube-dns"}
+            _client.ENDPOINT_SLICES.path(namespace=NAMESPACE),
+            query={"labelSelector": "kubernetes.io/service-name=kube-dns"},
         )
         servers = _dns.servers(slices)
         if not servers:
             return None
         answers = self._ask([server for server in servers if server not in self._following])
         self._following |= {server for server, problem in answers.items() if not problem}
-        excused = time.time() >= self._options["since"] + _restored_plan.CATCH_UP_SECONDS and self._may_be_out_of_reach()
-        silent = [server for server, problem in answers.items() if excused and problem and not _dns.has_answered(problem)]
+        excused = (
+            time.time() >= self._options["since"] + _restored_plan.CATCH_UP_SECONDS and self._may_be_out_of_reach()
+        )
+        silent = [
+            server for server, problem in answers.items() if excused and problem and not _dns.has_answered(problem)
+        ]
         self.silent = [f"{server.pod} ({answers[server]})" for server in silent]
         return {server.pod: problem for server, problem in answers.items() if problem and server not in silent}
 
@@ -144,7 +154,10 @@ class RestoredDns:
         service = self._client.request("POST", _client.SERVICES.path(namespace=NAMESPACE), body=PROBE)
         try:
             time.sleep(FOLLOW_SECONDS)
-            name, address = f"{service['metadata']['name']}.{NAMESPACE}.svc.{self._options['domain']}", service["spec"]["clusterIP"]
+            name, address = (
+                f"{service['metadata']['name']}.{NAMESPACE}.svc.{self._options['domain']}",
+                service["spec"]["clusterIP"],
+            )
             queries = [_dns.Query(server.address, server.port, name, False, address, _dns.A) for server in servers]
             with concurrent.futures.ThreadPoolExecutor(len(queries)) as pool:
                 return dict(zip(servers, pool.map(_dns.problem, queries)))
@@ -156,10 +169,14 @@ class RestoredDns:
         deployment = self._client.get(_client.DEPLOYMENTS.path(name="coredns", namespace=NAMESPACE))
         if deployment is None:
             return []
-        pods = self._client.collection(_client.PODS.path(namespace=NAMESPACE), query={"labelSelector": "k8s-app=kube-dns"})
+        pods = self._client.collection(
+            _client.PODS.path(namespace=NAMESPACE), query={"labelSelector": "k8s-app=kube-dns"}
+        )
         replicas, since = deployment["spec"]["replicas"], self._options["since"]
         pod = _restored_plan.next_restart(pods, lagging=lagging, replicas=replicas, since=since)
-        if pod and self._client.delete(_client.PODS.path(name=pod["metadata"]["name"], namespace=NAMESPACE), uid=pod["metadata"]["uid"]):
+        if pod and self._client.delete(
+            _client.PODS.path(name=pod["metadata"]["name"], namespace=NAMESPACE), uid=pod["metadata"]["uid"]
+        ):
             self.words.append(f"delete the pod {NAMESPACE}/{pod['metadata']['name']}")
         return [REPLACING] * _restored_plan.is_replacing(pods, replicas=replicas, since=since)
 
@@ -175,7 +192,8 @@ def main() -> None:
     result = {"changed": bool(dns.words), "diff": _diff.of_plan(dns.words), "waiting": waiting}
     if waiting and last:
         module.fail_json(
-            msg=f"DNS does not follow the API after {module.params['wait_timeout']} s: {'; '.join(waiting)}. {REMEDY}", **result
+            msg=f"DNS does not follow the API after {module.params['wait_timeout']} s: {'; '.join(waiting)}. {REMEDY}",
+            **result,
         )
     if dns.silent and not waiting:
         module.warn(

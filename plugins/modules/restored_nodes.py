@@ -144,7 +144,9 @@ def main() -> None:
         pending = [] if module.check_mode else nodes.wait(seconds)
         waiting = [f"{show_hosts(pending)}: Ready in the snapshot, but not known to follow the API"] if pending else []
         if pending and last:
-            module.fail_json(msg=f"etcd is restored, but {waiting[0]}. Check the clock of this master, and run the playbook site.")
+            module.fail_json(
+                msg=f"etcd is restored, but {waiting[0]}. Check the clock of this master, and run the playbook site."
+            )
         if not pending and (gone := nodes.evict()):
             module.warn(
                 f"The snapshot has Nodes that are NotReady: {show_hosts(gone)}. If their machines are gone, run 'kubectl delete node'."

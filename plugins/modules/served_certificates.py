@@ -82,15 +82,21 @@ def outdated(ports: Mapping[str, str]) -> dict[str, str]:
 
 def main() -> None:
     module = _module.HostModule(
-        argument_spec={"ports": {"type": "dict", "required": True}, "wait": {"type": "float", "default": 120}}, supports_check_mode=True
+        argument_spec={"ports": {"type": "dict", "required": True}, "wait": {"type": "float", "default": 120}},
+        supports_check_mode=True,
     )
     ports = module.params["ports"]
     # In check mode no certificate was replaced.
-    _host.wait_until(lambda: not outdated(ports), timeout=0 if module.check_mode else module.params["wait"], poll=POLL_SECONDS)
+    _host.wait_until(
+        lambda: not outdated(ports), timeout=0 if module.check_mode else module.params["wait"], poll=POLL_SECONDS
+    )
     left = outdated(ports)
     if left and not module.check_mode:
         reasons = "; ".join(f"{port}: {reason}" for port, reason in left.items())
-        module.fail_json(msg=f"Not every component on this host uses its current certificate. {reasons}. Restart its unit.", outdated=left)
+        module.fail_json(
+            msg=f"Not every component on this host uses its current certificate. {reasons}. Restart its unit.",
+            outdated=left,
+        )
     module.exit_json(changed=False, outdated=left)
 
 

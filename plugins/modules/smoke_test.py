@@ -149,10 +149,14 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    settings = _checks.Settings(**{field.name: module.params[field.name] for field in dataclasses.fields(_checks.Settings)})
+    settings = _checks.Settings(
+        **{field.name: module.params[field.name] for field in dataclasses.fields(_checks.Settings)}
+    )
     with module.failing_on(_client.KubernetesError):
         context = _client.context_of(module.params)
-        checks = _checks.Checks(settings, connect=lambda server: _client.Client(server, context=context), ask=_dns.problem)
+        checks = _checks.Checks(
+            settings, connect=lambda server: _client.Client(server, context=context), ask=_dns.problem
+        )
         outcome = checks.run(module.params["check"], preview=module.check_mode)
     module.exit_json(changed=outcome.changed, outcome=dataclasses.asdict(outcome))
 

@@ -87,7 +87,11 @@ def problem(params: dict[str, Any]) -> str:
     except KeyError:
         return f"There is no user {params['user']}."
     login = {"HOME": user.pw_dir, "LOGNAME": user.pw_name, "SHELL": user.pw_shell, "USER": user.pw_name}
-    other: dict[str, Any] = {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": os.getgrouplist(user.pw_name, user.pw_gid)}
+    other: dict[str, Any] = {
+        "user": user.pw_uid,
+        "group": user.pw_gid,
+        "extra_groups": os.getgrouplist(user.pw_name, user.pw_gid),
+    }
     try:
         # run_command cannot change the user, or start with an empty environment.
         done = subprocess.run(  # pylint: disable=ansible-bad-function
@@ -107,7 +111,11 @@ def problem(params: dict[str, Any]) -> str:
     except (OSError, subprocess.TimeoutExpired) as error:
         return f"It cannot run as {user.pw_name}: {error}."
     output = done.stdout.decode("utf-8", "replace").partition("PLAY RECAP")[0].strip()[-SHOWN_CHARACTERS:]
-    return f"A trial as {user.pw_name}, with the environment of the service, has ended like this:\n\n{output}\n" if done.returncode else ""
+    return (
+        f"A trial as {user.pw_name}, with the environment of the service, has ended like this:\n\n{output}\n"
+        if done.returncode
+        else ""
+    )
 
 
 def main() -> None:

@@ -60,7 +60,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
-ARGUMENT_SPEC: dict[str, Any] = {"names": {"type": "list", "elements": "str", "required": True}, "lines": {"type": "int", "default": 1000}}
+ARGUMENT_SPEC: dict[str, Any] = {
+    "names": {"type": "list", "elements": "str", "required": True},
+    "lines": {"type": "int", "default": 1000},
+}
 
 
 def main() -> None:

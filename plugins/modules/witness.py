@@ -117,7 +117,11 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "lost": {"type": "list", "elements": "str", "default": []},
     "older_keys": {"type": "bool", "default": False, "no_log": False},
     "provisional": {"type": "bool", "default": False},
-    "purpose": {"type": "str", "choices": ["adopt", "change", "report", "reset", "restore", "upkeep", "use"], "default": "change"},
+    "purpose": {
+        "type": "str",
+        "choices": ["adopt", "change", "report", "reset", "restore", "upkeep", "use"],
+        "default": "change",
+    },
 }
 
 LONGEST_FILE = 2**20
@@ -131,17 +135,27 @@ def testify(question: Mapping[str, Any]) -> dict[str, Any]:
     is_master, server = "kube-apiserver" in records, f"https://127.0.0.1:{question['port']}"
     connection = _client.Connection.of_member(question["endpoints"])
     balancer = _text(question["balancer"])
-    nodes = _kubernetes_observe.node_addresses(server, selector=question["nodes"], timeout=LIST_SECONDS) if question["nodes"] else None
+    nodes = (
+        _kubernetes_observe.node_addresses(server, selector=question["nodes"], timeout=LIST_SECONDS)
+        if question["nodes"]
+        else None
+    )
     return {
         "components": sorted(records),
         "contents": {path: _text(path) for path in question["contents"]},
         "digests": {path: hashlib.sha256(content).hexdigest() for path, content in secrets.items()},
         "encryption_keys": _components_observe.named_keys([question["encryption"]]),
         "members": _peers_observe.members(connection, expected=question["members"]) if "etcd" in records else None,
-        "masters": _peers_observe.masters(port=question["port"], balancer=balancer, expected=question["masters"]) if is_master else None,
-        "endpoints": _peers_observe.endpoints("".join(map(_text, question["storage"])), expected=list(question["members"].values())),
+        "masters": _peers_observe.masters(port=question["port"], balancer=balancer, expected=question["masters"])
+        if is_master
+        else None,
+        "endpoints": _peers_observe.endpoints(
+            "".join(map(_text, question["storage"])), expected=list(question["members"].values())
+        ),
         "nodes": list(nodes or ()),
-        "versions": _versions.named("\n".join(map(_text, question["programs"]["files"])), directory=question["programs"]["directory"]),
+        "versions": _versions.named(
+            "\n".join(map(_text, question["programs"]["files"])), directory=question["programs"]["directory"]
+        ),
     }
 
 

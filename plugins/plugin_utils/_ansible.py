@@ -57,7 +57,9 @@ def play_names(action: Any) -> frozenset[str]:
         # Of a list of files, Ansible reads the first one that exists.
         for name in entry if isinstance(entry, list) else [entry]:
             with contextlib.suppress(AnsibleError):
-                path = action._loader.path_dwim_relative_stack(play.get_search_path(), "vars", action._templar.template(name))
+                path = action._loader.path_dwim_relative_stack(
+                    play.get_search_path(), "vars", action._templar.template(name)
+                )
                 content = action._loader.load_from_file(path) or {}
                 names.update(*(content if isinstance(content, list) else [content]))
                 break
@@ -98,7 +100,10 @@ def other_action(action: Any, plugin: str, *, module: str, arguments: Mapping[st
     """Another action plugin on the connection of an action, as if its task named this module and these arguments."""
     task = action._task.copy()
     task.action, task.args = module, dict(arguments)
-    shared = {name: getattr(action, f"_{name}") for name in ("connection", "play_context", "loader", "templar", "shared_loader_obj")}
+    shared = {
+        name: getattr(action, f"_{name}")
+        for name in ("connection", "play_context", "loader", "templar", "shared_loader_obj")
+    }
     return action._shared_loader_obj.action_loader.get(plugin, task=task, **shared)
 
 
@@ -142,7 +147,10 @@ def file_of(playbook: Any) -> str:
 
 def hosts_of(play: Any, *, all_batches: bool = False) -> list[str]:
     """The hosts of the batch that a play is about to run."""
-    return [host.name for host in play.get_variable_manager()._inventory.get_hosts(play.hosts, ignore_restrictions=all_batches)]
+    return [
+        host.name
+        for host in play.get_variable_manager()._inventory.get_hosts(play.hosts, ignore_restrictions=all_batches)
+    ]
 
 
 def vault(passphrase: str) -> Any:

@@ -26,7 +26,9 @@ def is_slice(variables: Mapping[str, Any]) -> bool:
 def with_advice(refusal: str, variables: Mapping[str, Any], *, folder: str) -> str:
     """Add the likely cause to a refusal that names the folder of the inventory, if that has only the script of AWX."""
     project = Path(folder).parent / "project"
-    if not (is_job(variables) and folder and folder in refusal and project.is_dir() and Path(folder).name == "inventory"):
+    if not (
+        is_job(variables) and folder and folder in refusal and project.is_dir() and Path(folder).name == "inventory"
+    ):
         return refusal
     return (
         f"{refusal}\nIn AWX, {folder} has no file of your project, and so no pki. Give the job template the extra variable inventory_dir "

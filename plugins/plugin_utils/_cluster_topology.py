@@ -83,8 +83,12 @@ class Network(TypedDict):
     is_own: bool  # whether the user brings the CNI
     store: str  # who assigns the subnets of nodes, kubernetes or etcd; empty for a CNI of the user
     components: list[str]  # the units of the pod network and of its policies
-    pki_kinds: list[str]  # the rows that nodes get from the tables of certificates and CA bundles, besides those of their kinds
-    cni_directories: list[str]  # where runtimes look for plugins. Old ones of add-ons must not replace ours, so their folder is last
+    pki_kinds: list[
+        str
+    ]  # the rows that nodes get from the tables of certificates and CA bundles, besides those of their kinds
+    cni_directories: list[
+        str
+    ]  # where runtimes look for plugins. Old ones of add-ons must not replace ours, so their folder is last
     ready_path: str  # the default of workers_network_ready_path
     pods: list[str]  # the network of each address family, IPv4 first
     services: list[str]  # likewise
@@ -178,7 +182,9 @@ class Topology(TypedDict):
     packages: list[str]  # those that a host or a pool needs
     binaries: dict[str, str]  # the directory of each package on the hosts
     images: dict[str, dict[str, str]]  # the reference of each image, by the value of artifacts_images
-    further_images: dict[str, dict[str, str]]  # likewise those that only a bundle brings, with their version, by package
+    further_images: dict[
+        str, dict[str, str]
+    ]  # likewise those that only a bundle brings, with their version, by package
     components: list[str]  # all units that the collection can install
     addons: list[str]  # the enabled add-ons that have a record, which are all but CoreDNS
     implies_host_ports: bool  # whether addons_ingress_host_ports is true only by default, and Traefik is on

@@ -38,7 +38,12 @@ def read(path: str) -> Optional[bytes]:
 
 def text(content: bytes) -> str:
     """The content of a file that a user may have saved, in UTF-8 or UTF-16, without byte order marks and with the line ends of Unix."""
-    marks = {codecs.BOM_UTF32_LE: "utf-32", codecs.BOM_UTF32_BE: "utf-32", codecs.BOM_UTF16_LE: "utf-16", codecs.BOM_UTF16_BE: "utf-16"}
+    marks = {
+        codecs.BOM_UTF32_LE: "utf-32",
+        codecs.BOM_UTF32_BE: "utf-32",
+        codecs.BOM_UTF16_LE: "utf-16",
+        codecs.BOM_UTF16_BE: "utf-16",
+    }
     unmarked = "utf-16-be" if content[:1] == b"\0" else "utf-16-le" if content[1:2] == b"\0" else "utf-8"
     encoding = next((name for mark, name in marks.items() if content.startswith(mark)), unmarked)
     # Files that were joined have a mark in the middle.
@@ -60,7 +65,9 @@ def write_private(path: str, content: bytes) -> None:
         if temporary:
             with contextlib.suppress(OSError):
                 os.unlink(temporary)
-        raise LocalError(f"Writing {path} on the control node failed: {error.strerror}. Nothing was changed.") from error
+        raise LocalError(
+            f"Writing {path} on the control node failed: {error.strerror}. Nothing was changed."
+        ) from error
 
 
 def remove(path: str) -> None:

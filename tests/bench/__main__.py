@@ -91,7 +91,9 @@ def report(*, ping: float, comparisons: Iterable[Comparison], unchanged: Run) ->
 def timed(command: list[str], *, environment: Mapping[str, str] | None = None) -> tuple[float, str]:
     """Run a command. Return its wall-clock time and output. Exit if it fails."""
     started = time.perf_counter()
-    done = subprocess.run(command, env={**os.environ, **(environment or {})}, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        command, env={**os.environ, **(environment or {})}, capture_output=True, text=True, check=False
+    )
     seconds = time.perf_counter() - started
     if done.returncode:
         sys.exit(f"{' '.join(command)} failed with {done.returncode}:\n{done.stdout}{done.stderr}")
@@ -107,7 +109,9 @@ def run_playbook(inventory: Path, name: str = "site", **variables: str) -> Run:
             "QUORATE_EXECUTIONS_PATH": counts.name,
         }
         extra_vars = [f"--extra-vars={variable}={value}" for variable, value in variables.items()]
-        seconds, output = timed(["ansible-playbook", "-i", str(inventory), f"playbooks/{name}.yml", *extra_vars], environment=environment)
+        seconds, output = timed(
+            ["ansible-playbook", "-i", str(inventory), f"playbooks/{name}.yml", *extra_vars], environment=environment
+        )
         modules = most_modules(Path(counts.name).read_text(encoding="utf-8").splitlines())
         # The callback that counts prints its report last.
         lines = output.partition("\nREMOTE EXECUTIONS")[0].count("\n")
@@ -149,14 +153,18 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m tests.bench", description=__doc__)
     parser.add_argument("--inventory", type=Path, default=Path("inventories/lab"))
     parser.add_argument("--repeat", type=int, default=3, help="number of measurements, of which the shortest counts")
-    parser.add_argument("--fresh", action="store_true", help="replace the hosts, and measure the installation of the cluster")
     parser.add_argument(
-        "--bare", help="with --fresh: a command that installs the same cluster with another tool, or the seconds that it took"
+        "--fresh", action="store_true", help="replace the hosts, and measure the installation of the cluster"
+    )
+    parser.add_argument(
+        "--bare",
+        help="with --fresh: a command that installs the same cluster with another tool, or the seconds that it took",
     )
     parser.add_argument("--from", dest="start_version", help="with --fresh: the version of Kubernetes to install")
     parser.add_argument("--upgrade", help="measure the upgrade to this version of Kubernetes, without draining nodes")
     parser.add_argument(
-        "--bare-upgrade", help="a command that runs the same upgrade with another tool after --bare, or the seconds that it took"
+        "--bare-upgrade",
+        help="a command that runs the same upgrade with another tool after --bare, or the seconds that it took",
     )
     parser.add_argument("--rotate", action="store_true", help="measure a rotation of the CAs")
     parser.add_argument("--config", default="", help="an ansible.cfg to use instead of the defaults")
@@ -164,7 +172,9 @@ def main() -> None:
     options = parser.parse_args()
     # Ansible takes no file that does not end with .cfg.
     with tempfile.NamedTemporaryFile(suffix=".cfg") as empty:
-        os.environ.update(ANSIBLE_CONFIG=options.config or empty.name, ANSIBLE_COLLECTIONS_PATH=str(Path("collections").resolve()))
+        os.environ.update(
+            ANSIBLE_CONFIG=options.config or empty.name, ANSIBLE_COLLECTIONS_PATH=str(Path("collections").resolve())
+        )
         measure(options)
 
 
@@ -190,7 +200,10 @@ def measure(options: argparse.Namespace) -> None:
     ping = ["ansible", "all", "-i", str(options.inventory), "-m", "ansible.builtin.ping"]
     timed(ping)  # opens the connections
     shortest = best(lambda: timed(ping)[0], times=options.repeat)
-    unchanged = min((run_playbook(options.inventory, **target_version) for _time in range(options.repeat)), key=lambda run: run.seconds)
+    unchanged = min(
+        (run_playbook(options.inventory, **target_version) for _time in range(options.repeat)),
+        key=lambda run: run.seconds,
+    )
     print(report(ping=shortest, comparisons=comparisons, unchanged=unchanged))
 
 

@@ -50,17 +50,29 @@ def write_files(folder: Path, masters: Mapping[str, str]) -> None:
         subprocess.run(shlex.split(command), cwd=folder, check=True, capture_output=True)
     for name, port in (("local", 6443), ("balanced", 7443)):
         kubeconfig = {
-            "clusters": [{"name": "bare", "cluster": {"server": f"https://127.0.0.1:{port}", "certificate-authority": CA}}],
+            "clusters": [
+                {"name": "bare", "cluster": {"server": f"https://127.0.0.1:{port}", "certificate-authority": CA}}
+            ],
             "users": [{"name": "bare", "user": {"client-certificate": CERTIFICATE, "client-key": KEY}}],
             "contexts": [{"name": "bare", "context": {"cluster": "bare", "user": "bare"}}],
         }
-        (folder / name).write_text(json.dumps({"apiVersion": "v1", "kind": "Config", "current-context": "bare", **kubeconfig}))
-    kubelet = {"apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration", "failSwapOn": False, "failCgroupV1": False}
+        (folder / name).write_text(
+            json.dumps({"apiVersion": "v1", "kind": "Config", "current-context": "bare", **kubeconfig})
+        )
+    kubelet = {
+        "apiVersion": "kubelet.config.k8s.io/v1beta1",
+        "kind": "KubeletConfiguration",
+        "failSwapOn": False,
+        "failCgroupV1": False,
+    }
     files = {
-        "kubelet.json": json.dumps({**kubelet, "cgroupDriver": "systemd", "evictionHard": {"nodefs.available": "500Mi"}}),
+        "kubelet.json": json.dumps(
+            {**kubelet, "cgroupDriver": "systemd", "evictionHard": {"nodefs.available": "500Mi"}}
+        ),
         "net-conf.json": json.dumps({"Network": PODS, "Backend": {"Type": "vxlan"}}),
         "flannel.conflist": json.dumps({"name": "bare", "cniVersion": "0.3.1", "plugins": [{"type": "flannel"}]}),
-        "haproxy.cfg": BALANCER + "".join(f"  server {name} {address}:6443 check\n" for name, address in masters.items()),
+        "haproxy.cfg": BALANCER
+        + "".join(f"  server {name} {address}:6443 check\n" for name, address in masters.items()),
         "containerd.toml": f"version = 3\n[plugins.'io.containerd.cri.v1.runtime'.cni]\nbin_dirs = ['{HOME}']\nconf_dir = '{HOME}/cni'\n",
     }
     for name, content in files.items():
@@ -77,8 +89,13 @@ def wait_for(port: int) -> str:
 
 
 def etcd(name: str, masters: Mapping[str, str]) -> list[str]:
-    tls = " ".join(f"--{peer}cert-file={CERTIFICATE} --{peer}key-file={KEY} --{peer}trusted-ca-file={CA}" for peer in ("", "peer-"))
-    members, own = ",".join(f"{one}=https://{address}:2380" for one, address in masters.items()), f"https://{masters[name]}"
+    tls = " ".join(
+        f"--{peer}cert-file={CERTIFICATE} --{peer}key-file={KEY} --{peer}trusted-ca-file={CA}" for peer in ("", "peer-")
+    )
+    members, own = (
+        ",".join(f"{one}=https://{address}:2380" for one, address in masters.items()),
+        f"https://{masters[name]}",
+    )
     urls = f"--listen-client-urls=https://0.0.0.0:2379 --advertise-client-urls={own}:2379"
     peers = f"--listen-peer-urls={own}:2380 --initial-advertise-peer-urls={own}:2380 --initial-cluster={members}"
     return [start("etcd", f"--name={name} --data-dir=/var/lib/etcd {urls} {peers} {tls}"), wait_for(2379)]
@@ -120,14 +137,26 @@ def build(masters: Mapping[str, str], workers: Mapping[str, str]) -> None:
 
         def ssh(name: str) -> list[str]:
             program, *rest = ssh_command(hosts[name])
-            return [program, "-o", "ControlMaster=auto", "-o", f"ControlPath={folder}/%h", "-o", "ControlPersist=10", *rest]
+            return [
+                program,
+                "-o",
+                "ControlMaster=auto",
+                "-o",
+                f"ControlPath={folder}/%h",
+                "-o",
+                "ControlPersist=10",
+                *rest,
+            ]
 
         def run(name: str, commands: list[str]) -> None:
             subprocess.run([*ssh(name), " && ".join(commands)], check=True, stdout=subprocess.DEVNULL, timeout=300)
 
         def copy(name: str) -> None:
             packages = [*OF_NODES.items(), *(OF_MASTERS.items() if name in masters else ())]
-            sources = (f"-C {paths.cache().artifacts / one / wanted[one] / platform.architecture()} {files}" for one, files in packages)
+            sources = (
+                f"-C {paths.cache().artifacts / one / wanted[one] / platform.architecture()} {files}"
+                for one, files in packages
+            )
             unpack = shlex.join([*ssh(name), f"mkdir {HOME} && tar -x -C {HOME}"])
             subprocess.run(["sh", "-c", f"tar -c -C {folder}/files . {' '.join(sources)} | {unpack}"], check=True)
 
@@ -137,11 +166,18 @@ def build(masters: Mapping[str, str], workers: Mapping[str, str]) -> None:
         run_parallel(lambda name: run(name, etcd(name, masters)), masters)
         run_parallel(lambda name: run(name, control_plane(masters)), masters)
         run_parallel(lambda name: run(name, node(name, hosts[name])), hosts)
-        run(min(masters), [f"{HOME}/kubectl --kubeconfig={HOME}/local wait --for=condition=Ready --timeout=2m node {' '.join(hosts)}"])
+        run(
+            min(masters),
+            [
+                f"{HOME}/kubectl --kubeconfig={HOME}/local wait --for=condition=Ready --timeout=2m node {' '.join(hosts)}"
+            ],
+        )
 
 
 def main(inventory: str) -> None:
-    listed = json.loads(subprocess.run(["ansible-inventory", "-i", inventory, "--list"], check=True, capture_output=True).stdout)
+    listed = json.loads(
+        subprocess.run(["ansible-inventory", "-i", inventory, "--list"], check=True, capture_output=True).stdout
+    )
     addresses = {name: own["ansible_host"] for name, own in listed["_meta"]["hostvars"].items()}
     build(*({name: addresses[name] for name in listed[group]["hosts"]} for group in ("masters", "workers")))
 

@@ -20,7 +20,9 @@ from tests.integration.pools import harness
 def main(number: int) -> None:
     pool = _model.Pool("web-*", "10.0.0.0/16", number)
     with tempfile.TemporaryDirectory() as folder, harness.start(Path(folder), {"web": pool}) as pools, pools.approver():
-        machines = [Machine(pools.target, f"web-{one}", address=f"10.0.{one // 250}.{one % 250 + 1}") for one in range(number)]
+        machines = [
+            Machine(pools.target, f"web-{one}", address=f"10.0.{one // 250}.{one % 250 + 1}") for one in range(number)
+        ]
 
         def signed() -> int:
             return sum("certificate" in request["status"] for request in pools.target.admin.get(_request.PATH)["items"])
@@ -30,7 +32,10 @@ def main(number: int) -> None:
         wait_until("all client certificates", lambda: signed() >= number, within=600, every=1)
         joined = time.monotonic() - began
         run_parallel(
-            lambda machine: machine.answer(paths[machine]) or machine.send(machine.signing_request(usage="server"), as_node=True), machines
+            lambda machine: (
+                machine.answer(paths[machine]) or machine.send(machine.signing_request(usage="server"), as_node=True)
+            ),
+            machines,
         )
         wait_until("all serving certificates", lambda: signed() >= 2 * number, within=600, every=1)
         sys.stderr.write(

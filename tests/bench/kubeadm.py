@@ -42,7 +42,9 @@ def empty_hosts(*files: str) -> Iterator[Path]:
 
 def is_complete(kubeconfig: Path, versions: Mapping[str, str]) -> bool:
     api = connect(kubeconfig)
-    nodes = {(node["status"]["nodeInfo"]["kubeletVersion"], is_ready(node)) for node in api.get("/api/v1/nodes")["items"]}
+    nodes = {
+        (node["status"]["nodeInfo"]["kubeletVersion"], is_ready(node)) for node in api.get("/api/v1/nodes")["items"]
+    }
     pods = api.get("/api/v1/pods", query={"labelSelector": "k8s-app=kube-dns"})["items"]
     staying = [pod for pod in pods if "deletionTimestamp" not in pod["metadata"]]
     dns = {(pod["spec"]["containers"][0]["image"].partition(":")[2], is_ready(pod)) for pod in staying}

@@ -28,7 +28,11 @@ ETCDCTL = (
 )
 REQUESTS = {
     "reads": {"path": READ_OBJECT},
-    "writes": {"path": CONFIG_MAPS, "method": "POST", "body": {"metadata": {"generateName": "power-", "labels": {"bench": "power"}}}},
+    "writes": {
+        "path": CONFIG_MAPS,
+        "method": "POST",
+        "body": {"metadata": {"generateName": "power-", "labels": {"bench": "power"}}},
+    },
 }
 
 
@@ -59,7 +63,10 @@ def measure(servers, *, lost):
 def main(inventory):
     api = connect(Path(inventory, "admin.kubeconfig"))
     masters = api.get("/api/v1/nodes", query={"labelSelector": "node-role.kubernetes.io/control-plane"})["items"]
-    servers = {one["metadata"]["name"]: api.at_server(f"https://{one['status']['addresses'][0]['address']}:{api.port}") for one in masters}
+    servers = {
+        one["metadata"]["name"]: api.at_server(f"https://{one['status']['addresses'][0]['address']}:{api.port}")
+        for one in masters
+    }
 
     def leader():
         return find_leader(lambda name, *words: podman("exec", name, *ETCDCTL, *words), servers)

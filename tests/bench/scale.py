@@ -58,9 +58,15 @@ def built(folder: Path, workers: int) -> Cluster:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="make bench-scale", description=__doc__)
-    parser.add_argument("--workers", type=int, nargs="+", default=[50, 200, 2000], help="the sizes, each with three masters")
-    parser.add_argument("--runs", nargs="+", choices=list(RUNS), default=list(RUNS), help="add is site --limit for 10 new workers")
-    parser.add_argument("--keep", type=Path, metavar="FOLDER", help="build the clusters there, and use them again at the next call")
+    parser.add_argument(
+        "--workers", type=int, nargs="+", default=[50, 200, 2000], help="the sizes, each with three masters"
+    )
+    parser.add_argument(
+        "--runs", nargs="+", choices=list(RUNS), default=list(RUNS), help="add is site --limit for 10 new workers"
+    )
+    parser.add_argument(
+        "--keep", type=Path, metavar="FOLDER", help="build the clusters there, and use them again at the next call"
+    )
     options = parser.parse_args()
     print(HEADING, flush=True)
     for workers in options.workers:

@@ -40,7 +40,10 @@ def membership_changes(folder: Path) -> Iterator[tuple[str, float]]:
         for host in (cluster.host("m2"), cluster.host("m3")):
             yield f"add {host.name} / wait of etcd", ratio(add_learner, cluster, host)
             host.start(cluster=add_learner(cluster, host)["initial_cluster"])
-            yield f"promote {host.name} / wait of etcd", ratio(cluster.module, "etcd_member", name=host.name, members=["m1", "m2", "m3"])
+            yield (
+                f"promote {host.name} / wait of etcd",
+                ratio(cluster.module, "etcd_member", name=host.name, members=["m1", "m2", "m3"]),
+            )
         yield "remove m3 / wait of etcd", ratio(remove_member, cluster, cluster.host("m3"))
 
 

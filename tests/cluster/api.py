@@ -50,7 +50,9 @@ class Api:
 
     def connection(self, *, timeout: float | None = None) -> http.client.HTTPSConnection:
         """A connection for several requests. If it is closed, the next request opens it."""
-        return http.client.HTTPSConnection(self.host, self.port, context=self._context, timeout=timeout or self._timeout)
+        return http.client.HTTPSConnection(
+            self.host, self.port, context=self._context, timeout=timeout or self._timeout
+        )
 
     def request(
         self,
@@ -104,7 +106,11 @@ def connect(kubeconfig: Path) -> Api:
     parts = load_kubeconfig(kubeconfig)
     context = ssl.create_default_context(cadata=decode_field(parts["cluster"], "certificate-authority-data"))
     with tempfile.NamedTemporaryFile("w", suffix=".pem") as file:
-        file.write(decode_field(parts["user"], "client-certificate-data") + "\n" + decode_field(parts["user"], "client-key-data"))
+        file.write(
+            decode_field(parts["user"], "client-certificate-data")
+            + "\n"
+            + decode_field(parts["user"], "client-key-data")
+        )
         file.flush()
         context.load_cert_chain(file.name)
     return Api(server=parts["cluster"]["server"], context=context)

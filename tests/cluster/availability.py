@@ -26,7 +26,10 @@ def readiness_checks(api: Api, addresses: Mapping[str, str], servers: list[str])
     with a quorum, which delay the writes of the test.
     """
     path = "/readyz?exclude=etcd&exclude=etcd-readiness"
-    return {name: HealthCheck(f"https://{addresses[name]}:{api.port}{path}", context=tls.anonymous_context()) for name in servers}
+    return {
+        name: HealthCheck(f"https://{addresses[name]}:{api.port}{path}", context=tls.anonymous_context())
+        for name in servers
+    }
 
 
 @contextlib.contextmanager
@@ -62,7 +65,9 @@ def run_probes(
                 podman.give_priority_of_hosts(probe.pid)
             wait_until(
                 "the first reads and writes",
-                lambda: all(probe.fetch_result().reads and probe.result.acknowledged_writes for probe in probes.values()),
+                lambda: all(
+                    probe.fetch_result().reads and probe.result.acknowledged_writes for probe in probes.values()
+                ),
                 within=60,
             )
             yield probes

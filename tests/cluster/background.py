@@ -19,7 +19,9 @@ class BackgroundThreads:
             thread.start()
         return self
 
-    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+    ) -> None:
         ended = sum(not thread.is_alive() for thread in self._threads)
         self._stop.set()
         for thread in self._threads:

@@ -84,10 +84,16 @@ class Check:
     def problem(self, host: Host) -> str:
         """Why a host fails the check. Empty if it passes."""
         values = self.read_values(host)
-        wrong = [value for value in values if not (value == self.deviation.value if self.deviation else self.requirement(value))]
+        wrong = [
+            value
+            for value in values
+            if not (value == self.deviation.value if self.deviation else self.requirement(value))
+        ]
         if values and not wrong:
             return ""
-        return f"{self.number} ({self.title}): found {wrong}" + (f", not the exception {self.deviation.value}" if self.deviation else "")
+        return f"{self.number} ({self.title}): found {wrong}" + (
+            f", not the exception {self.deviation.value}" if self.deviation else ""
+        )
 
 
 # --- values ------------------------------------------------------------------------------------------------------------
@@ -181,11 +187,21 @@ def is_on_loopback(value: Value) -> bool:
 
 
 def mode_and_owner(
-    numbers: tuple[str, str], group: str, title: str, paths: ListPaths, *, mode: Deviation | None = None, owner: Deviation | None = None
+    numbers: tuple[str, str],
+    group: str,
+    title: str,
+    paths: ListPaths,
+    *,
+    mode: Deviation | None = None,
+    owner: Deviation | None = None,
 ) -> Iterator[Check]:
     """The two checks that the benchmark has for most files: mode and owner."""
-    yield Check(numbers[0], group, f"{title}: mode 0600 or stricter", file_attribute(paths, "mode"), is_mode_within(0o600), mode)
-    yield Check(numbers[1], group, f"{title}: owned by root", file_attribute(paths, "owner"), is_one_of("root:root"), owner)
+    yield Check(
+        numbers[0], group, f"{title}: mode 0600 or stricter", file_attribute(paths, "mode"), is_mode_within(0o600), mode
+    )
+    yield Check(
+        numbers[1], group, f"{title}: owned by root", file_attribute(paths, "owner"), is_one_of("root:root"), owner
+    )
 
 
 NO_ADMIN_KUBECONFIG = Deviation(None, "No host has one. The administrator's kubeconfig is on the control node only.")
@@ -238,7 +254,13 @@ CHECKS: tuple[Check, ...] = (
         flags(CONTROLLERS, "kubeconfig"),
         owner=owned_by_user(CONTROLLERS),
     ),
-    Check("1.1.19", "masters", f"Everything in `{PKI}`: owned by root", file_attribute(files_below(PKI), "owner"), is_one_of("root:root")),
+    Check(
+        "1.1.19",
+        "masters",
+        f"Everything in `{PKI}`: owned by root",
+        file_attribute(files_below(PKI), "owner"),
+        is_one_of("root:root"),
+    ),
     Check("1.2.2", "masters", "API server: no file of static tokens", flags(API, "token-auth-file"), is_not_set),
     Check(
         "1.2.4",
@@ -247,9 +269,19 @@ CHECKS: tuple[Check, ...] = (
         flags(API, "kubelet-client-certificate", "kubelet-client-key"),
         is_set,
     ),
-    Check("1.2.5", "masters", "API server: verifies the certificates of kubelets", flags(API, "kubelet-certificate-authority"), is_set),
-    Check("1.2.6", "masters", "API server: does not authorize everything", authorizers, does_not_contain("AlwaysAllow")),
-    Check("1.2.7", "masters", "API server: authorizes kubelets for their own node (Node)", authorizers, contains("Node")),
+    Check(
+        "1.2.5",
+        "masters",
+        "API server: verifies the certificates of kubelets",
+        flags(API, "kubelet-certificate-authority"),
+        is_set,
+    ),
+    Check(
+        "1.2.6", "masters", "API server: does not authorize everything", authorizers, does_not_contain("AlwaysAllow")
+    ),
+    Check(
+        "1.2.7", "masters", "API server: authorizes kubelets for their own node (Node)", authorizers, contains("Node")
+    ),
     Check("1.2.8", "masters", "API server: authorizes by roles (RBAC)", authorizers, contains("RBAC")),
     Check(
         "1.2.10",
@@ -272,18 +304,42 @@ CHECKS: tuple[Check, ...] = (
         flags(API, "disable-admission-plugins"),
         does_not_contain("NamespaceLifecycle"),
     ),
-    Check("1.2.14", "masters", "API server: plugin NodeRestriction", flags(API, "enable-admission-plugins"), contains("NodeRestriction")),
+    Check(
+        "1.2.14",
+        "masters",
+        "API server: plugin NodeRestriction",
+        flags(API, "enable-admission-plugins"),
+        contains("NodeRestriction"),
+    ),
     Check("1.2.15", "masters", "API server: no profiling", flags(API, "profiling"), is_one_of("false")),
     Check("1.2.16", "masters", "API server: an audit log", flags(API, "audit-log-path"), is_set),
-    Check("1.2.17", "masters", "Audit log: kept for 30 days or longer", flags(API, "audit-log-maxage"), is_at_least(30)),
+    Check(
+        "1.2.17", "masters", "Audit log: kept for 30 days or longer", flags(API, "audit-log-maxage"), is_at_least(30)
+    ),
     Check("1.2.18", "masters", "Audit log: 10 old files or more", flags(API, "audit-log-maxbackup"), is_at_least(10)),
     Check("1.2.19", "masters", "Audit log: files of 100 MB or more", flags(API, "audit-log-maxsize"), is_at_least(100)),
     Check(
-        "1.2.21", "masters", "API server: refuses tokens of deleted accounts", flags(API, "service-account-lookup"), is_one_of(None, "true")
+        "1.2.21",
+        "masters",
+        "API server: refuses tokens of deleted accounts",
+        flags(API, "service-account-lookup"),
+        is_one_of(None, "true"),
     ),
     Check("1.2.22", "masters", "API server: a separate key for tokens", flags(API, "service-account-key-file"), is_set),
-    Check("1.2.23", "masters", "API server: a client certificate for etcd", flags(API, "etcd-certfile", "etcd-keyfile"), is_set),
-    Check("1.2.24", "masters", "API server: a serving certificate", flags(API, "tls-cert-file", "tls-private-key-file"), is_set),
+    Check(
+        "1.2.23",
+        "masters",
+        "API server: a client certificate for etcd",
+        flags(API, "etcd-certfile", "etcd-keyfile"),
+        is_set,
+    ),
+    Check(
+        "1.2.24",
+        "masters",
+        "API server: a serving certificate",
+        flags(API, "tls-cert-file", "tls-private-key-file"),
+        is_set,
+    ),
     Check("1.2.25", "masters", "API server: authenticates client certificates", flags(API, "client-ca-file"), is_set),
     Check("1.2.26", "masters", "API server: verifies the certificates of etcd", flags(API, "etcd-cafile"), is_set),
     Check(
@@ -302,7 +358,11 @@ CHECKS: tuple[Check, ...] = (
         is_one_of("true"),
     ),
     Check(
-        "1.3.4", "masters", "Controller manager: a key that signs tokens", flags(CONTROLLERS, "service-account-private-key-file"), is_set
+        "1.3.4",
+        "masters",
+        "Controller manager: a key that signs tokens",
+        flags(CONTROLLERS, "service-account-private-key-file"),
+        is_set,
     ),
     Check(
         "1.3.5",
@@ -318,15 +378,39 @@ CHECKS: tuple[Check, ...] = (
         flags(CONTROLLERS, "feature-gates"),
         does_not_contain("RotateKubeletServerCertificate=false"),
     ),
-    Check("1.3.7", "masters", "Controller manager: listens on the loopback address", flags(CONTROLLERS, "bind-address"), is_on_loopback),
+    Check(
+        "1.3.7",
+        "masters",
+        "Controller manager: listens on the loopback address",
+        flags(CONTROLLERS, "bind-address"),
+        is_on_loopback,
+    ),
     Check("1.4.1", "masters", "Scheduler: no profiling", scheduler_profiling, is_one_of("false")),
-    Check("1.4.2", "masters", "Scheduler: listens on the loopback address", flags(SCHEDULER, "bind-address"), is_on_loopback),
+    Check(
+        "1.4.2",
+        "masters",
+        "Scheduler: listens on the loopback address",
+        flags(SCHEDULER, "bind-address"),
+        is_on_loopback,
+    ),
     Check("2.1", "etcd", "etcd: a serving certificate", flags("etcd", "cert-file", "key-file"), is_set),
     Check("2.2", "etcd", "etcd: clients need a certificate", flags("etcd", "client-cert-auth"), is_one_of("true")),
-    Check("2.3", "etcd", "etcd: no self-signed certificate for clients", flags("etcd", "auto-tls"), is_one_of(None, "false")),
+    Check(
+        "2.3",
+        "etcd",
+        "etcd: no self-signed certificate for clients",
+        flags("etcd", "auto-tls"),
+        is_one_of(None, "false"),
+    ),
     Check("2.4", "etcd", "etcd: a certificate for peers", flags("etcd", "peer-cert-file", "peer-key-file"), is_set),
     Check("2.5", "etcd", "etcd: peers need a certificate", flags("etcd", "peer-client-cert-auth"), is_one_of("true")),
-    Check("2.6", "etcd", "etcd: no self-signed certificate for peers", flags("etcd", "peer-auto-tls"), is_one_of(None, "false")),
+    Check(
+        "2.6",
+        "etcd",
+        "etcd: no self-signed certificate for peers",
+        flags("etcd", "peer-auto-tls"),
+        is_one_of(None, "false"),
+    ),
     *mode_and_owner(("4.1.1", "4.1.2"), "nodes", "Unit of kubelet", unit_file("kubelet")),
     *mode_and_owner(("4.1.5", "4.1.6"), "nodes", "Kubeconfig of kubelet", flags("kubelet", "kubeconfig")),
     *mode_and_owner(("4.1.9", "4.1.10"), "nodes", "Configuration of kubelet", flags("kubelet", "config")),
@@ -365,6 +449,12 @@ CHECKS: tuple[Check, ...] = (
         kubelet_setting("rotate-certificates", "rotateCertificates"),
         is_one_of(None, "true"),
     ),
-    Check("4.3.1", "nodes", "kube-proxy: metrics on the loopback address", settings("kube-proxy", "metricsBindAddress"), is_on_loopback),
+    Check(
+        "4.3.1",
+        "nodes",
+        "kube-proxy: metrics on the loopback address",
+        settings("kube-proxy", "metricsBindAddress"),
+        is_on_loopback,
+    ),
 )
 """In the order of the benchmark, without its manual checks."""

@@ -25,7 +25,9 @@ def dns_ports(api: Api) -> set[int]:
     """The ports to which the Service sends queries. Pods that are stopping count too."""
     selector = {"labelSelector": "kubernetes.io/service-name=kube-dns"}
     slices = api.get("/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices", query=selector)["items"]
-    return {port["port"] for one in slices if one.get("endpoints") for port in one["ports"] if port["name"] != "metrics"}
+    return {
+        port["port"] for one in slices if one.get("endpoints") for port in one["ports"] if port["name"] != "metrics"
+    }
 
 
 @contextlib.contextmanager
@@ -33,7 +35,9 @@ def queries(api: Api, *, address: str) -> Iterator[dict[str, Any]]:
     """A host asks the Service throughout the block. Afterwards the result has the number of queries and the failures of each kind."""
     stop, result = f"/run/stop-{uuid.uuid4().hex}", {}
     script = shlex.join(["python3", "-c", QUERY, dns_address(api), "stream", stop])
-    with subprocess.Popen([*ssh_command(address), f"{script}; rm -f {stop}"], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as process:
+    with subprocess.Popen(
+        [*ssh_command(address), f"{script}; rm -f {stop}"], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE
+    ) as process:
         try:
             yield result
         finally:

@@ -29,7 +29,10 @@ def member_list(etcdctl: Etcdctl, name: str) -> dict[str, Any]:
 
 def member_roles(etcdctl: Etcdctl, name: str) -> dict[str, str]:
     """The role of each member, `voter` or `learner`, by its name."""
-    return {entry.get("name", ""): "learner" if entry.get("isLearner") else "voter" for entry in member_list(etcdctl, name)["members"]}
+    return {
+        entry.get("name", ""): "learner" if entry.get("isLearner") else "voter"
+        for entry in member_list(etcdctl, name)["members"]
+    }
 
 
 def member_ids(etcdctl: Etcdctl, name: str) -> dict[str, int]:
@@ -75,7 +78,9 @@ def operator_context(host: Host) -> ssl.SSLContext:
     return context
 
 
-def liveness_checks(addresses: Mapping[str, str], names: Iterable[str], *, client: ssl.SSLContext) -> dict[str, HealthCheck]:
+def liveness_checks(
+    addresses: Mapping[str, str], names: Iterable[str], *, client: ssl.SSLContext
+) -> dict[str, HealthCheck]:
     """A check for each member whether its process is alive. A member without a leader is alive."""
     return {name: HealthCheck(f"https://{addresses[name]}:2379/livez", context=client) for name in names}
 

@@ -83,6 +83,8 @@ class Writer(BackgroundThreads):
         wait_until("ten more writes", lambda: len(self.acknowledged) >= goal, within=120)
 
     def summary(self) -> str:
-        writes, answers = (max(b - a for a, b in itertools.pairwise(times)) for times in (self.acknowledged.values(), self._answered))
+        writes, answers = (
+            max(b - a for a, b in itertools.pairwise(times)) for times in (self.acknowledged.values(), self._answered)
+        )
         gaps = f"longest gap {writes:.1f} s between writes, {answers:.1f} s between answers of Traefik"
         return f"{len(self.acknowledged)} writes, {gaps}, failed: {dict(self._failed) or 'none'}"

@@ -14,7 +14,9 @@ def write_hooks(folder: Path) -> str:
     paths = {name: str(folder / f"{name}.yml") for name in NAMES}
     for name, path in paths.items():
         message = f"<{name} {{{{ hook_step | default('') }}}} {{{{ inventory_hostname }}}}>"
-        Path(path).write_text(json.dumps([{"name": "Report", "ansible.builtin.debug": {"msg": message}}]), encoding="utf-8")
+        Path(path).write_text(
+            json.dumps([{"name": "Report", "ansible.builtin.debug": {"msg": message}}]), encoding="utf-8"
+        )
     return f"--extra-vars={json.dumps({'cluster_hooks': paths})}"
 
 

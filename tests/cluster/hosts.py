@@ -44,26 +44,42 @@ def run_command(host: Host, command: str, *arguments: str) -> str:
 def service_properties(host: Host) -> Mapping[str, Mapping[str, str]]:
     """Properties of the cluster's systemd services on a host, by unit name. They change when a service is restarted."""
     unit_names = " ".join(
-        f"{name}.service" for name in (*(component.name for component in _component_table.components()), "kubernetes-*", "container-images")
+        f"{name}.service"
+        for name in (
+            *(component.name for component in _component_table.components()),
+            "kubernetes-*",
+            "container-images",
+        )
     )
     properties = "Id,ActiveState,SubState,MainPID,ExecMainStartTimestampMonotonic,NRestarts"
     existing = f"systemctl list-units --all --plain --no-legend {unit_names} | cut -d' ' -f1"
     text = run_command(host, f"systemctl show --property={properties} -- $({existing})")
     # Without a name, on a host that has none of them, systemctl shows the properties of systemd itself.
-    shown_units = [dict(line.split("=", 1) for line in block.splitlines()) for block in text.strip().split("\n\n") if "Id=" in block]
+    shown_units = [
+        dict(line.split("=", 1) for line in block.splitlines())
+        for block in text.strip().split("\n\n")
+        if "Id=" in block
+    ]
     return {unit["Id"]: unit for unit in shown_units}
 
 
 def start_times(host: Host) -> dict[str, str]:
     """The start time of each of these services, in microseconds. All lab hosts share this monotonic clock."""
-    return {name.removesuffix(".service"): unit["ExecMainStartTimestampMonotonic"] for name, unit in service_properties(host).items()}
+    return {
+        name.removesuffix(".service"): unit["ExecMainStartTimestampMonotonic"]
+        for name, unit in service_properties(host).items()
+    }
 
 
 def count_starts(host: Host, unit: str, since: float) -> int:
     """How often systemd has started a service since a time (seconds since the epoch), according to the journal."""
     start_finished_message = "MESSAGE_ID=39f53479d3a045ac8e11786248231fbf"
     text = run_command(
-        host, "journalctl --quiet --no-pager --output=cat --since=@%s UNIT=%s %s", str(int(since)), unit, start_finished_message
+        host,
+        "journalctl --quiet --no-pager --output=cat --since=@%s UNIT=%s %s",
+        str(int(since)),
+        unit,
+        start_finished_message,
     )
     return len(text.splitlines())
 
@@ -85,7 +101,12 @@ def managed_state(host: Host) -> dict[str, Any]:
 
 def changed_items(before: Mapping[str, Any], after: Mapping[str, Any]) -> set[tuple[str, str]]:
     """Host and name of each item that differs between two states of all hosts."""
-    return {(name, item) for name in before for item in {*before[name], *after[name]} if before[name].get(item) != after[name].get(item)}
+    return {
+        (name, item)
+        for name in before
+        for item in {*before[name], *after[name]}
+        if before[name].get(item) != after[name].get(item)
+    }
 
 
 # Files that the package manager and systemd write.
@@ -104,12 +125,18 @@ SYSTEM_FILES = (
 def created_files(host: Host, before: Mapping[str, Any]) -> list[str]:
     """Files that the playbooks have created on a host, compared with its state before the first run."""
     found = {path for path, entry in run_script(host, "files", *MANAGED_FOLDERS).items() if entry["kind"] == "file"}
-    return sorted(path for path in found - set(before["files"]) if not path.startswith(SYSTEM_FILES) and ".backup-" not in path)
+    return sorted(
+        path for path in found - set(before["files"]) if not path.startswith(SYSTEM_FILES) and ".backup-" not in path
+    )
 
 
 def missing_in_preview(paths: Iterable[str], preview: str) -> list[str]:
     """Files that the output of check mode does not mention. A key counts as mentioned if its certificate is."""
-    return [path for path in paths if path not in preview and not (path.endswith(".key") and f"{path.removesuffix('.key')}.crt" in preview)]
+    return [
+        path
+        for path in paths
+        if path not in preview and not (path.endswith(".key") and f"{path.removesuffix('.key')}.crt" in preview)
+    ]
 
 
 # Folders in which a cluster could leave files. Logs and the state of systemd change without a run.
@@ -128,13 +155,23 @@ def host_state(host: Host) -> dict[str, Any]:
 
 
 # Backup copies that useradd and similar tools write.
-ACCOUNT_FILE_BACKUPS = {f"/etc/{name}-" for name in ("passwd", "shadow", "group", "gshadow", "subuid", "subgid")} | {"/etc/.pwd.lock"}
+ACCOUNT_FILE_BACKUPS = {f"/etc/{name}-" for name in ("passwd", "shadow", "group", "gshadow", "subuid", "subgid")} | {
+    "/etc/.pwd.lock"
+}
 # Programs that run because this test is connected over SSH.
 TEST_PROGRAMS = {"sshd", "bash", "sh", "dash", "python3.11", "ss", "systemctl"}
 CLUSTER_FOLDERS = (
     *(f"/etc/{name}" for name in ("kubernetes", "etcd", "containerd", "cni")),
     *(f"/var/lib/{name}" for name in ("etcd", "etcd-log", "kubelet", "quorate")),
-    *("/opt/quorate", "/opt/cni", "/var/log/kubernetes", "/var/log/pods", "/var/log/containers", "/run/flannel", "/run/containerd"),
+    *(
+        "/opt/quorate",
+        "/opt/cni",
+        "/var/log/kubernetes",
+        "/var/log/pods",
+        "/var/log/containers",
+        "/run/flannel",
+        "/run/containerd",
+    ),
 )
 
 

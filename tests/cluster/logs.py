@@ -74,7 +74,11 @@ def _entries(request: Mapping[str, Any]) -> Iterator[Entry]:
         resource = _mapping(group.get("resource", {}).get("attributes", ()))
         for scope in group["scopeLogs"]:
             for record in scope["logRecords"]:
-                yield Entry(body=_value(record.get("body", {})), resource=resource, attributes=_mapping(record.get("attributes", ())))
+                yield Entry(
+                    body=_value(record.get("body", {})),
+                    resource=resource,
+                    attributes=_mapping(record.get("attributes", ())),
+                )
 
 
 class LogSink:

@@ -72,5 +72,14 @@ def verify(certificates: Sequence[str], *, ca: str, purpose: str) -> str:
         for number, pem in enumerate([ca, *certificates]):
             paths.append(Path(folder, f"{number}.pem"))
             paths[-1].write_text(pem, encoding="utf-8")
-        done = openssl("verify", "-x509_strict", "-no-CApath", "-CAfile", str(paths[0]), "-purpose", f"ssl{purpose}", *map(str, paths[1:]))
+        done = openssl(
+            "verify",
+            "-x509_strict",
+            "-no-CApath",
+            "-CAfile",
+            str(paths[0]),
+            "-purpose",
+            f"ssl{purpose}",
+            *map(str, paths[1:]),
+        )
     return "" if done.returncode == 0 else done.stdout + done.stderr

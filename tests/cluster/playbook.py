@@ -63,7 +63,13 @@ def run_playbook(name: str, *arguments: str, inventory: Path) -> Run:
     """Run a playbook to its end."""
     command = playbook_command(name, inventory=inventory, arguments=arguments)
     done = subprocess.run(
-        command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, env=environment(), stdin=subprocess.DEVNULL
+        command,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        check=False,
+        env=environment(),
+        stdin=subprocess.DEVNULL,
     )
     return Run(code=done.returncode, output=done.stdout)
 
@@ -97,7 +103,10 @@ def module_counts(*, without: str = "") -> dict[str, int]:
     A wait counts once however long it takes, so that the speed of the machine does not matter.
     """
     last = json.loads(Path(os.environ["QUORATE_EXECUTIONS_PATH"]).read_text(encoding="utf-8").splitlines()[-1])
-    counts = {name: host["modules"] - host["repeats"] - host["by_module"].get(without, 0) for name, host in last["hosts"].items()}
+    counts = {
+        name: host["modules"] - host["repeats"] - host["by_module"].get(without, 0)
+        for name, host in last["hosts"].items()
+    }
     return {name: count for name, count in counts.items() if count}
 
 
@@ -139,7 +148,12 @@ def run_and_kill(name: str, *arguments: str, inventory: Path, should_kill: Calla
     output_lines = []
     command = playbook_command(name, inventory=inventory, arguments=arguments)
     with subprocess.Popen(
-        command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=environment(), stdin=subprocess.DEVNULL
+        command,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        env=environment(),
+        stdin=subprocess.DEVNULL,
     ) as process:
         assert process.stdout
         for line in process.stdout:
@@ -170,7 +184,9 @@ def kill_playbook_when(name: str, *arguments: str, inventory: Path, condition: C
     command = playbook_command(name, inventory=inventory, arguments=arguments)
     with (
         tempfile.TemporaryFile("w+", encoding="utf-8") as output,
-        subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT, env=environment(), stdin=subprocess.DEVNULL) as process,
+        subprocess.Popen(
+            command, stdout=output, stderr=subprocess.STDOUT, env=environment(), stdin=subprocess.DEVNULL
+        ) as process,
     ):
         while process.poll() is None:
             with contextlib.suppress(AssertionError, LookupError, OSError):

@@ -45,14 +45,20 @@ class Pools:
 
     def host(self, name: str) -> Host:
         return testinfra.get_host(
-            f"ssh://root@{self.addresses()[name]}", ssh_identity_file=str(paths.cache().key), ssh_extra_args=SSH_OPTIONS, controlpersist=0
+            f"ssh://root@{self.addresses()[name]}",
+            ssh_identity_file=str(paths.cache().key),
+            ssh_extra_args=SSH_OPTIONS,
+            controlpersist=0,
         )
 
     def journal(self, name: str) -> str:
         return run_command(self.host(name), "journalctl --unit=pool-agent --output=cat")
 
     def nodes(self) -> dict[str, Any]:
-        return {node["metadata"]["name"]: node for node in self.api.get("/api/v1/nodes", query={"labelSelector": _model.POOL})["items"]}
+        return {
+            node["metadata"]["name"]: node
+            for node in self.api.get("/api/v1/nodes", query={"labelSelector": _model.POOL})["items"]
+        }
 
     def wait_for(self, name: str) -> None:
         """Wait until a node is ready, and its agent has reported its revision."""

@@ -28,7 +28,11 @@ class PowerSupply(BackgroundThreads):
 
     def _watch(self) -> None:
         while not self._stop.wait(1):
-            for name in [container.name for container in podman.existing() if container.name in self._names and not container.running]:
+            for name in [
+                container.name
+                for container in podman.existing()
+                if container.name in self._names and not container.running
+            ]:
                 self._while_off(name)
                 # It also closes the SSH connections to the host.
                 run_lab_command("kill", name)

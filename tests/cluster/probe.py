@@ -77,7 +77,14 @@ class Probe(BackgroundThreads):
     """
 
     def __init__(
-        self, *, api: Api, name: str, reads: float = 5, writes: float = 2, retry_seconds: float = 0, keep_seconds: float = 0
+        self,
+        *,
+        api: Api,
+        name: str,
+        reads: float = 5,
+        writes: float = 2,
+        retry_seconds: float = 0,
+        keep_seconds: float = 0,
     ) -> None:
         """Create the probe. The requests start with the `with` block.
 
@@ -165,7 +172,11 @@ class Probe(BackgroundThreads):
             response = self.api.request(path, method=method, **options)
         except OSError as error:
             return f"{error!r} after {time.monotonic() - started:.1f} s at {time.strftime('%H:%M:%S')}"
-        return "" if response.status in accepted else f"{response.status} {response.text[:600]} at {time.strftime('%H:%M:%S')}"
+        return (
+            ""
+            if response.status in accepted
+            else f"{response.status} {response.text[:600]} at {time.strftime('%H:%M:%S')}"
+        )
 
 
 class ProbeProcess:
@@ -177,18 +188,33 @@ class ProbeProcess:
     """
 
     def __init__(
-        self, *, api: Api, name: str, reads: float = 5, writes: float = 2, retry_seconds: float = 0, keep_seconds: float = 0
+        self,
+        *,
+        api: Api,
+        name: str,
+        reads: float = 5,
+        writes: float = 2,
+        retry_seconds: float = 0,
+        keep_seconds: float = 0,
     ) -> None:
         """Create the probe; see Probe for the arguments."""
         self.api = api
         self.result = ProbeResult()
         # The process creates the probe, because threads do not survive a fork. It inherits the TLS context, which cannot be pickled.
         create_probe = functools.partial(
-            Probe, api=api, name=name, reads=reads, writes=writes, retry_seconds=retry_seconds, keep_seconds=keep_seconds
+            Probe,
+            api=api,
+            name=name,
+            reads=reads,
+            writes=writes,
+            retry_seconds=retry_seconds,
+            keep_seconds=keep_seconds,
         )
         context = multiprocessing.get_context("fork")
         self._connection, child_end = context.Pipe()
-        self._process = context.Process(target=_run_probe, args=(create_probe, child_end, self._connection), daemon=True)
+        self._process = context.Process(
+            target=_run_probe, args=(create_probe, child_end, self._connection), daemon=True
+        )
 
     @property
     def pid(self) -> int:
@@ -205,7 +231,9 @@ class ProbeProcess:
         self._process.start()
         return self
 
-    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+    ) -> None:
         self._connection.send("end")
         response: ProbeResult | str = self._connection.recv()
         self._process.join()

@@ -66,7 +66,12 @@ class Registry:
 def create_certificate(folder: Path) -> None:
     name = ["-subj", "/CN=registry", "-addext", f"subjectAltName=IP:{ADDRESS}"]
     key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "registry.pem"]
-    subprocess.run(["openssl", "req", "-x509", "-days=1", *key, *name, "-out", "registry.crt"], cwd=folder, check=True, capture_output=True)
+    subprocess.run(
+        ["openssl", "req", "-x509", "-days=1", *key, *name, "-out", "registry.crt"],
+        cwd=folder,
+        check=True,
+        capture_output=True,
+    )
 
 
 @contextlib.contextmanager

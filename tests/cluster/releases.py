@@ -21,7 +21,15 @@ ANSIBLE = "2.19"
 # What the user writes. All other files of an inventory come from runs.
 SOURCES = ("hosts.yml", "group_vars")
 # Only tests use them, and the cluster of the scenario does not.
-NOT_INSTALLED = ("agnhost", "cloud_controller", "kwok", "metrics_server", "node_exporter", "otelcol_contrib", *versions.ADDONS)
+NOT_INSTALLED = (
+    "agnhost",
+    "cloud_controller",
+    "kwok",
+    "metrics_server",
+    "node_exporter",
+    "otelcol_contrib",
+    *versions.ADDONS,
+)
 
 
 @dataclass(frozen=True)
@@ -33,7 +41,9 @@ class Release:
 
     def run_playbook(self, name: str, *arguments: str) -> Run:
         """Run a playbook of the release with its own ansible.cfg, and with no setting of the scenario."""
-        environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "QUORATE_"))}
+        environment = {
+            name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "QUORATE_"))
+        }
         environment |= {"ANSIBLE_CONFIG": str(self.folder / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
         program = ansible_environment(ANSIBLE) / "bin/ansible-playbook"
         done = subprocess.run(
@@ -54,11 +64,14 @@ class Release:
             "import json; from lab.versions import COREDNS, DEFAULT, ETCD, minor; line = minor(DEFAULT['kubernetes']); "
             "print(json.dumps({**DEFAULT, 'etcd': ETCD[line], 'coredns': COREDNS[line]}))"
         )
-        defaults = json.loads(subprocess.run([sys.executable, "-c", script], cwd=self.folder, capture_output=True, check=True).stdout)
+        defaults = json.loads(
+            subprocess.run([sys.executable, "-c", script], cwd=self.folder, capture_output=True, check=True).stdout
+        )
         missing = [
             name
             for name, version in defaults.items()
-            if name not in NOT_INSTALLED and not (paths.cache().artifacts / name / version / platform.architecture()).is_dir()
+            if name not in NOT_INSTALLED
+            and not (paths.cache().artifacts / name / version / platform.architecture()).is_dir()
         ]
         if missing:
             subprocess.run([sys.executable, "-m", "lab", "binaries", "--only", *missing], cwd=self.folder, check=True)
@@ -81,13 +94,17 @@ class Release:
 
 def new_checkout(inventory: Path, folder: Path) -> Path:
     """A copy of an inventory without the files that runs have written."""
-    return shutil.copytree(inventory, folder, ignore=lambda parent, names: set(names) - set(SOURCES) if Path(parent) == inventory else ())
+    return shutil.copytree(
+        inventory, folder, ignore=lambda parent, names: set(names) - set(SOURCES) if Path(parent) == inventory else ()
+    )
 
 
 def check_out(commit: str, folder: Path) -> Path:
     """Extract the files of a commit into a new folder."""
     archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
-    assert archive.returncode == 0, f"The commit {commit} is not in this clone. Run git fetch --unshallow. {archive.stderr.decode()}"
+    assert archive.returncode == 0, (
+        f"The commit {commit} is not in this clone. Run git fetch --unshallow. {archive.stderr.decode()}"
+    )
     folder.mkdir()
     subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
     return folder

@@ -23,7 +23,11 @@ from .hosts import SCRIPTS, run_parallel, run_script
 TEST_SECRET = "quorate-test-value-that-is-not-for-a-log"
 # The beginning of every private key in PKCS #8 after its length: version 0 and the algorithm. Public keys and certificates do not contain
 # it. So the search also finds private keys that no host has any more.
-PRIVATE_KEY_PREFIXES = ("020100301306072a8648ce3d0201", "020100301006072a8648ce3d0201", "020100300d06092a864886f70d0101")
+PRIVATE_KEY_PREFIXES = (
+    "020100301306072a8648ce3d0201",
+    "020100301006072a8648ce3d0201",
+    "020100300d06092a864886f70d0101",
+)
 ANY_PRIVATE_KEY = "a private key"
 # A random string of this length does not occur by chance.
 MIN_PATTERN_LENGTH = 16
@@ -90,18 +94,27 @@ def control_node_secrets(inventory: Path, *, passphrase: str = "") -> dict[str, 
     """The secrets in an inventory folder by name: CA keys, encryption keys, and the keys in kubeconfigs."""
     store = _authority.AuthorityStore(str(inventory / "pki"), passphrase)
     keys = {
-        path.relative_to(inventory): store.read_key(str(path.relative_to(inventory / "pki"))) for path in inventory.glob("pki/**/*.key")
+        path.relative_to(inventory): store.read_key(str(path.relative_to(inventory / "pki")))
+        for path in inventory.glob("pki/**/*.key")
     }
     found = {str(path): _x509.private_pem(key).decode() for path, key in keys.items() if key}
     assert len(found) > 3, found.keys()
     found |= {f"pki/{_authority.ENCRYPTION_KEYS}: {key['name']}": key["secret"] for key in store.encryption_keys()}
-    return found | {path.name: decode_field(load_kubeconfig(path)["user"], "client-key-data") for path in inventory.glob("*.kubeconfig")}
+    return found | {
+        path.name: decode_field(load_kubeconfig(path)["user"], "client-key-data")
+        for path in inventory.glob("*.kubeconfig")
+    }
 
 
 def host_secrets(hosts: Mapping[str, Host]) -> dict[str, str]:
     """The secrets of the cluster on its hosts, by host and path."""
     found = run_parallel(lambda name: run_script(hosts[name], "secrets"), hosts)
-    return {f"{name}:{path}": secret for name, files in found.items() for path, secrets in files.items() for secret in secrets}
+    return {
+        f"{name}:{path}": secret
+        for name, files in found.items()
+        for path, secrets in files.items()
+        for secret in secrets
+    }
 
 
 def search_patterns(secrets: Mapping[str, str]) -> dict[str, str]:
@@ -130,6 +143,8 @@ def search_files(patterns: Mapping[str, str], *places: str, address: str | None 
     """
     script_command = ["python3", "-c", (SCRIPTS / "search.py").read_text(encoding="utf-8"), *places]
     command = [*ssh.ssh_command(address), shlex.join(script_command)] if address else script_command
-    result = subprocess.run(command, input=json.dumps(patterns), capture_output=True, text=True, check=False, timeout=300)
+    result = subprocess.run(
+        command, input=json.dumps(patterns), capture_output=True, text=True, check=False, timeout=300
+    )
     assert result.returncode == 0, f"the search failed: {result.stderr[-2000:]}"
     return {tuple(found) for found in json.loads(result.stdout)}

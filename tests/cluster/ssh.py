@@ -18,13 +18,26 @@ SSH_OPTIONS = "-F none -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/nu
 def ssh_command(address: str, *options: str) -> list[str]:
     """The ssh command line for a host, with its own connection. Append the remote command."""
     words = SSH_OPTIONS.split()
-    return ["ssh", *words, "-o", "ControlPath=none", "-o", "BatchMode=yes", "-i", str(paths.cache().key), *options, f"root@{address}"]
+    return [
+        "ssh",
+        *words,
+        "-o",
+        "ControlPath=none",
+        "-o",
+        "BatchMode=yes",
+        "-i",
+        str(paths.cache().key),
+        *options,
+        f"root@{address}",
+    ]
 
 
 def pipe_file(address: str, *, file: Path, command: str) -> None:
     """Run a command on a host with a local file as its standard input."""
     with file.open("rb") as content:
-        done = subprocess.run([*ssh_command(address), command], stdin=content, capture_output=True, text=True, check=False, timeout=300)
+        done = subprocess.run(
+            [*ssh_command(address), command], stdin=content, capture_output=True, text=True, check=False, timeout=300
+        )
     assert done.returncode == 0, f"{command} on {address}: {done.stderr}"
 
 
@@ -44,7 +57,8 @@ def forward_port(address: str, *, port: int) -> Iterator[int]:
     """Forward a free local port to a loopback port of the host, and yield the local port."""
     local = free_port()
     with subprocess.Popen(
-        ssh_command(address, "-N", "-o", "ExitOnForwardFailure=yes", "-L", f"127.0.0.1:{local}:127.0.0.1:{port}"), stdin=subprocess.DEVNULL
+        ssh_command(address, "-N", "-o", "ExitOnForwardFailure=yes", "-L", f"127.0.0.1:{local}:127.0.0.1:{port}"),
+        stdin=subprocess.DEVNULL,
     ) as tunnel:
         try:
             wait_until(f"a tunnel to {address}", lambda: is_listening(local), within=60)

@@ -50,12 +50,16 @@ class Machine:
     def __init__(self, target: Target, name: str, number: int = 100, *, pool: str = "web", address: str = "") -> None:
         self.target = target
         self.key = ec.generate_private_key(ec.SECP256R1())
-        public = self.key.public_key().public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
+        public = self.key.public_key().public_bytes(
+            serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
+        )
         self.claim = _request.Claim(pool, name, address or f"{target.network}.{number}", public)
         self.token = target.tokens.get(pool, "")
         self.certificate = b""
 
-    def request(self, path: str, *, as_node: bool = False, headers: Mapping[str, str] | None = None, **options: Any) -> Any:
+    def request(
+        self, path: str, *, as_node: bool = False, headers: Mapping[str, str] | None = None, **options: Any
+    ) -> Any:
         context = ssl.create_default_context(cadata=self.target.ca)
         if as_node:
             with tempfile.NamedTemporaryFile() as file:
@@ -81,7 +85,9 @@ class Machine:
 
         def status() -> Any:
             found = self.target.admin.get(path)["status"]
-            return (found.get("certificate") or [one for one in found.get("conditions", []) if one["type"] != "Approved"]) and found
+            return (
+                found.get("certificate") or [one for one in found.get("conditions", []) if one["type"] != "Approved"]
+            ) and found
 
         found = wait_until("the answer to a request", status, within=90, every=0.1)
         if found.get("certificate") and not self.certificate:
@@ -92,7 +98,9 @@ class Machine:
         return self.answer(self.send(self.signing_request(**changes), as_node=as_node))
 
     def patch(self, change: Mapping[str, Any], *, part: str = "", name: str = "") -> Any:
-        return self.request(f"/api/v1/nodes/{name or self.claim.name}{part}", method="PATCH", body=change, headers=MERGE, as_node=True)
+        return self.request(
+            f"/api/v1/nodes/{name or self.claim.name}{part}", method="PATCH", body=change, headers=MERGE, as_node=True
+        )
 
 
 def node_names(target: Target) -> list[str]:
@@ -122,7 +130,10 @@ class StolenTokenTests:
         target.admin.request("/api/v1/nodes/web-thief", method="DELETE")
 
     def test_token_gives_a_node_of_its_pool(self, target, thief):
-        assert x509.load_pem_x509_certificate(thief.certificate).subject.rfc4514_string() == "CN=system:node:web-thief,O=system:nodes"
+        assert (
+            x509.load_pem_x509_certificate(thief.certificate).subject.rfc4514_string()
+            == "CN=system:node:web-thief,O=system:nodes"
+        )
         node = target.admin.get("/api/v1/nodes/web-thief")
         assert node["metadata"]["labels"][_model.POOL] == "web"
         assert node["metadata"]["labels"]["tier"] == "front"
@@ -135,7 +146,12 @@ class StolenTokenTests:
         assert "another machine has the Node web-thief" in Machine(target, "web-thief", 101).ask()
         assert "the Node web-thief has the address" in Machine(target, "web-new", 101).ask()
         assert "another machine has the Node" in thief.ask(as_node=True, usage="server", address=target.host[1])
-        assert thief.request(_request.PATH, method="POST", body=thief.signing_request(name="web-second"), as_node=True).status == 403
+        assert (
+            thief.request(
+                _request.PATH, method="POST", body=thief.signing_request(name="web-second"), as_node=True
+            ).status
+            == 403
+        )
         assert node_names(target) == before
 
     def test_token_stays_within_its_pool(self, target):
@@ -158,7 +174,9 @@ class StolenTokenTests:
         assert (len(joined), answers.count(""), sum("its maximum" in answer for answer in answers)) == (1, 1, 5)
         deleted = machines[answers.index("")]
         assert "was deleted" in deleted.ask(as_node=True)
-        created = deleted.request("/api/v1/nodes", method="POST", body={"metadata": {"name": deleted.claim.name}}, as_node=True)
+        created = deleted.request(
+            "/api/v1/nodes", method="POST", body={"metadata": {"name": deleted.claim.name}}, as_node=True
+        )
         assert (created.status, "only the approver creates" in created.text) == (403, True)
 
     @pytest.mark.parametrize(
@@ -167,7 +185,9 @@ class StolenTokenTests:
             pytest.param("CN=admin,O=system:masters", [], id="administrator"),
             pytest.param("CN=system:node:m1,O=system:nodes", [], id="another node than it claims"),
             pytest.param("CN=system:node:web-new,O=system:nodes,O=system:masters", [], id="second group"),
-            pytest.param("CN=system:node:web-new,O=system:nodes", [x509.BasicConstraints(ca=True, path_length=None)], id="CA"),
+            pytest.param(
+                "CN=system:node:web-new,O=system:nodes", [x509.BasicConstraints(ca=True, path_length=None)], id="CA"
+            ),
             pytest.param(
                 "CN=system:node:web-new,O=system:nodes",
                 [x509.SubjectAlternativeName([x509.DNSName(f"name-{number}.example.com") for number in range(20000)])],
@@ -177,7 +197,10 @@ class StolenTokenTests:
     )
     def test_bad_request_is_denied(self, target, subject, extensions):
         machine = Machine(target, "web-new")
-        assert machine.answer(machine.send(foreign_request(machine, subject, *extensions))) == "it is not a request of an agent"
+        assert (
+            machine.answer(machine.send(foreign_request(machine, subject, *extensions)))
+            == "it is not a request of an agent"
+        )
         assert "web-new" not in node_names(target)
 
     def test_request_for_another_signer_is_deleted(self, target):
@@ -210,7 +233,9 @@ class StolenTokenTests:
         own, other = thief.claim.address, target.host[1]
 
         def annotated(**values):
-            return {"metadata": {"annotations": {FLANNEL + key.replace("_", "-"): value for key, value in values.items()}}}
+            return {
+                "metadata": {"annotations": {FLANNEL + key.replace("_", "-"): value for key, value in values.items()}}
+            }
 
         def tunnel(address):
             data = json.dumps({"VNI": 1, "VtepMAC": _model.tunnel_mac(address)}, separators=(",", ":"))
@@ -235,5 +260,7 @@ class StolenTokenTests:
         }
         # The API itself refuses to change a subnet that is set.
         assert {what: one.status for what, one in refused.items() if one.status not in (403, 422)} == {}
-        allowed = [thief.patch(change, part="/status") for change in (reported(own), annotated(public_ip=own), tunnel(own))]
+        allowed = [
+            thief.patch(change, part="/status") for change in (reported(own), annotated(public_ip=own), tunnel(own))
+        ]
         assert [one.text for one in allowed if one.status != 200] == []

@@ -36,18 +36,27 @@ def traffic(clients: Mapping[str, Api], *, service: str, source: str) -> Iterato
     address = api.get(f"/api/v1/namespaces/default/services/{service}")["spec"]["clusterIP"]
     script = (SCRIPTS / "traffic.py").read_text(encoding="utf-8")
     command = shlex.join(["python3", "-c", script, dns_address(api), f"{service}.default.svc.cluster.local", address])
-    probes = {name: ProbeProcess(api=client, name=name, reads=1, writes=2, retry_seconds=30) for name, client in clients.items()}
+    probes = {
+        name: ProbeProcess(api=client, name=name, reads=1, writes=2, retry_seconds=30)
+        for name, client in clients.items()
+    }
     results: Results = {}
     with contextlib.ExitStack() as stack:
         for probe in probes.values():
             podman.give_priority_of_hosts(stack.enter_context(probe).pid)
-        on_host = stack.enter_context(subprocess.Popen([*ssh_command(source), command], stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        on_host = stack.enter_context(
+            subprocess.Popen([*ssh_command(source), command], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        )
         assert on_host.stdout
         assert on_host.stdout.readline(), f"the clients on {source} did not start"
         _wait_for_writes(probes)
         yield results
         # The search for lost writes has one attempt, so the load balancer has to know by then which servers the block has left broken.
-        wait_until("ten reads in a row", lambda: all(api.request(READ_OBJECT, timeout=3).status == 200 for _ in range(10)), within=60)
+        wait_until(
+            "ten reads in a row",
+            lambda: all(api.request(READ_OBJECT, timeout=3).status == 200 for _ in range(10)),
+            within=60,
+        )
         # A gap counts only when it has ended.
         _wait_for_writes(probes)
         results |= json.loads(on_host.communicate(b"\n")[0])
@@ -67,4 +76,6 @@ def _wait_for_writes(probes: Mapping[str, ProbeProcess]) -> None:
         return len(probes[name].fetch_result().acknowledged_writes)
 
     before = {name: written(name) for name in probes}
-    wait_until("a write of each client", lambda: all(written(name) > number for name, number in before.items()), within=60)
+    wait_until(
+        "a write of each client", lambda: all(written(name) > number for name, number in before.items()), within=60
+    )

@@ -57,12 +57,18 @@ class Upstream(Web):
         refused: other servers that clients have asked for.
     """
 
-    def __init__(self, folder: Path, *, further_names: tuple[str, ...] = (), handler: type[Tunnel] | None = None) -> None:
+    def __init__(
+        self, folder: Path, *, further_names: tuple[str, ...] = (), handler: type[Tunnel] | None = None
+    ) -> None:
         self.names = (*NAMES, *further_names)
         self.certificate, key = folder / "upstream.crt", folder / "upstream.key"
         names = ["-subj", "/CN=upstream", "-addext", "subjectAltName=" + ",".join(f"DNS:{name}" for name in self.names)]
         new_key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", str(key)]
-        subprocess.run(["openssl", "req", "-x509", "-days=1", *new_key, *names, "-out", self.certificate], check=True, capture_output=True)
+        subprocess.run(
+            ["openssl", "req", "-x509", "-days=1", *new_key, *names, "-out", self.certificate],
+            check=True,
+            capture_output=True,
+        )
         self.context = tls_context((str(self.certificate), str(key)))
         self.digests: dict[str, str] = {}
         self.refused: list[str] = []
@@ -75,7 +81,11 @@ class Upstream(Web):
 
     def stored_at(self, name: str) -> str:
         """The key of the published file with this name, after its redirect."""
-        (key,) = [target.removeprefix("https://") for source, target in self.redirects.items() if posixpath.basename(source) == name]
+        (key,) = [
+            target.removeprefix("https://")
+            for source, target in self.redirects.items()
+            if posixpath.basename(source) == name
+        ]
         return key
 
     def publish(self, programs: Programs, *, versions: Mapping[str, str], architecture: str) -> None:
@@ -106,20 +116,39 @@ class Upstream(Web):
         release("etcd", "etcd-io/etcd", f"{name}.tar.gz", archive(members), checksums="SHA256SUMS")
 
         name = f"containerd-{versions['containerd']}-linux-{architecture}.tar.gz"
-        members = {**files("containerd", "containerd", "containerd-shim-runc-v2", "ctr", prefix="bin/"), "bin/containerd-stress": b"unused"}
+        members = {
+            **files("containerd", "containerd", "containerd-shim-runc-v2", "ctr", prefix="bin/"),
+            "bin/containerd-stress": b"unused",
+        }
         release("containerd", "containerd/containerd", name, archive(members), checksums=f"{name}.sha256sum")
 
-        release("runc", "opencontainers/runc", f"runc.{architecture}", programs("runc", "runc"), checksums="runc.sha256sum")
+        release(
+            "runc", "opencontainers/runc", f"runc.{architecture}", programs("runc", "runc"), checksums="runc.sha256sum"
+        )
 
         name = f"cni-plugins-linux-{architecture}-v{versions['cni_plugins']}.tgz"
-        members = {"./LICENSE": b"text", **files("cni_plugins", "bridge", "firewall", "host-local", "loopback", "portmap", prefix="./")}
+        members = {
+            "./LICENSE": b"text",
+            **files("cni_plugins", "bridge", "firewall", "host-local", "loopback", "portmap", prefix="./"),
+        }
         release("cni_plugins", "containernetworking/plugins", name, archive(members), checksums=f"{name}.sha256")
 
         name = f"crictl-v{versions['cri_tools']}-linux-{architecture}.tar.gz"
-        release("cri_tools", "kubernetes-sigs/cri-tools", name, archive(files("cri_tools", "crictl")), checksums=f"{name}.sha256")
+        release(
+            "cri_tools",
+            "kubernetes-sigs/cri-tools",
+            name,
+            archive(files("cri_tools", "crictl")),
+            checksums=f"{name}.sha256",
+        )
 
         members = {**files("flannel", "flanneld"), "mk-docker-opts.sh": b"unused", "README.md": b"flannel"}
-        release("flannel", "flannel-io/flannel", f"flannel-v{versions['flannel']}-linux-{architecture}.tar.gz", archive(members))
+        release(
+            "flannel",
+            "flannel-io/flannel",
+            f"flannel-v{versions['flannel']}-linux-{architecture}.tar.gz",
+            archive(members),
+        )
         release("flannel_cni", "flannel-io/cni-plugin", f"flannel-{architecture}", programs("flannel_cni", "flannel"))
 
     def _add(self, key: str, content: bytes, *, at: str) -> None:

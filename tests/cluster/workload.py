@@ -25,7 +25,11 @@ PORTS = {"http": 8080, "udp": 8081}
 SERVICE_PORTS = {"http": 80, "udp": 81}
 
 # The socket of each container runtime, and its commands to list images and to import one.
-SOCKETS = {"crio": "/run/crio/crio.sock", "docker": "/run/cri-dockerd.sock", "containerd": "/run/containerd/containerd.sock"}
+SOCKETS = {
+    "crio": "/run/crio/crio.sock",
+    "docker": "/run/cri-dockerd.sock",
+    "containerd": "/run/containerd/containerd.sock",
+}
 IMAGE_COMMANDS = {
     "containerd": ("ctr --namespace=k8s.io images list --quiet", "ctr --namespace=k8s.io images import --local -"),
     "docker": ("docker image list --format={{.Repository}}:{{.Tag}}", "docker image load"),
@@ -51,7 +55,10 @@ def image_name(archive: Path) -> str:
 
 
 def is_ready(pod: Mapping[str, Any]) -> bool:
-    return any(condition["type"] == "Ready" and condition["status"] == "True" for condition in pod["status"].get("conditions", []))
+    return any(
+        condition["type"] == "Ready" and condition["status"] == "True"
+        for condition in pod["status"].get("conditions", [])
+    )
 
 
 def parse_pod(pod: Mapping[str, Any]) -> Pod:
@@ -93,7 +100,11 @@ class Workload:
 
     def deploy(self) -> None:
         run_parallel(self._import_image, self._hosts)
-        wait_until("the end of an earlier workload", lambda: self._api.request(f"/api/v1/namespaces/{NAMESPACE}").status == 404, within=120)
+        wait_until(
+            "the end of an earlier workload",
+            lambda: self._api.request(f"/api/v1/namespaces/{NAMESPACE}").status == 404,
+            within=120,
+        )
         self.apply(MANIFEST.read_text(encoding="utf-8"))
         self.wait_until_ready(within=120)
 
@@ -107,7 +118,11 @@ class Workload:
 
     def wait_until_ready(self, *, within: float) -> None:
         """Wait until each node has a ready pod."""
-        wait_until_empty("a ready pod on every node", lambda: sorted(set(self._hosts) - {pod.node for pod in self.pods()}), within=within)
+        wait_until_empty(
+            "a ready pod on every node",
+            lambda: sorted(set(self._hosts) - {pod.node for pod in self.pods()}),
+            within=within,
+        )
 
     def pods(self) -> list[Pod]:
         """The ready pods of the DaemonSet."""
@@ -122,7 +137,9 @@ class Workload:
         assert all(response["responses"]), f"{pod.node} to {to}:{port} by {protocol}: incomplete response: {response}"
         return list(response["responses"])
 
-    def connection_problems(self, *, nodes: Iterable[str] | None = None, since: datetime.datetime | None = None) -> list[str]:
+    def connection_problems(
+        self, *, nodes: Iterable[str] | None = None, since: datetime.datetime | None = None
+    ) -> list[str]:
         """Pods that cannot reach each other by TCP or UDP.
 
         With `nodes`, only connections from or to these nodes are tested. With `since`, their pods must have started after this time.

@@ -15,7 +15,9 @@ from lab.versions import NEWEST, OLDEST, PREVIOUS
 ROOT = Path(__file__).resolve().parents[2]
 VERSION = r"\d+\.\d+\.\d+"
 RELEASES = {"newest": NEWEST, "previous": PREVIOUS, "oldest": OLDEST}
-MARKED = re.compile(rf"(?<![\d.]){VERSION}(?P<rest>[^\d\n]*# make docs: (?P<release>\w+) (?P<package>\w+))$", re.MULTILINE)
+MARKED = re.compile(
+    rf"(?<![\d.]){VERSION}(?P<rest>[^\d\n]*# make docs: (?P<release>\w+) (?P<package>\w+))$", re.MULTILINE
+)
 
 CLUSTER_VERSION = r'^ *cluster_version: "?'
 ACCEPTED = {package: rf"^ *artifacts_accept_unpinned: .*\b{package}=" for package in ("flannel", "flannel_cni")}
@@ -39,7 +41,9 @@ def with_marked_versions(text: str) -> str:
 def with_newest_versions(path: Path, places: Mapping[str, str]) -> str:
     text = path.read_text(encoding="utf-8")
     for package, before in places.items():
-        text, count = re.subn(rf"({before}){VERSION}(-\w+)?", rf"\g<1>{NEWEST[package]}", text, count=1, flags=re.MULTILINE)
+        text, count = re.subn(
+            rf"({before}){VERSION}(-\w+)?", rf"\g<1>{NEWEST[package]}", text, count=1, flags=re.MULTILINE
+        )
         if not count:
             raise ValueError(f"{path} names no version of {package}: adapt FOR_USERS in {__file__}")
     return text
@@ -47,8 +51,14 @@ def with_newest_versions(path: Path, places: Mapping[str, str]) -> str:
 
 def generated() -> dict[Path, str]:
     """The content of all files with such versions, by path."""
-    scenarios = {path: path.read_text(encoding="utf-8") for path in ROOT.glob("molecule/**/*.yml") if not path.is_symlink()}
+    scenarios = {
+        path: path.read_text(encoding="utf-8") for path in ROOT.glob("molecule/**/*.yml") if not path.is_symlink()
+    }
     return {
         **{path: with_marked_versions(text) for path, text in scenarios.items() if MARKED.search(text)},
-        **{path: with_newest_versions(path, places) for pattern, places in FOR_USERS.items() for path in ROOT.glob(pattern)},
+        **{
+            path: with_newest_versions(path, places)
+            for pattern, places in FOR_USERS.items()
+            for path in ROOT.glob(pattern)
+        },
     }

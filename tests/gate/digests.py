@@ -16,7 +16,12 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pin_plan, _pins, _signatures, _upstream
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import (
+    _pin_plan,
+    _pins,
+    _signatures,
+    _upstream,
+)
 from lab import releases
 
 LIST = releases.DIGESTS
@@ -26,7 +31,9 @@ KUBERNETES = re.compile(r"https://dl\.k8s\.io/(?P<name>v(?P<minor>\d+\.\d+)\.[^/
 KOPS = "https://raw.githubusercontent.com/kubernetes/kops/master/pkg/assets/assetdata/k8s-{minor}.yaml"
 IMAGE = re.compile(r"https://registry\.k8s\.io/v2/(?P<project>[^/]+)/(?P<name>.+)/manifests/(?P<tag>[^/]+)")
 # An image gets into the registry by its digest in this file.
-PROMOTED = "https://raw.githubusercontent.com/kubernetes/k8s.io/main/registry.k8s.io/images/k8s-staging-{project}/images.yaml"
+PROMOTED = (
+    "https://raw.githubusercontent.com/kubernetes/k8s.io/main/registry.k8s.io/images/k8s-staging-{project}/images.yaml"
+)
 
 Fetch = Callable[[str], bytes]
 
@@ -54,7 +61,9 @@ def official_files(versions: Sequence[tuple[str, str]]) -> Iterator[Artifact]:
     yield from (first for release in official_releases(versions) for first, *_others in release.downloads)
 
 
-def examined(wanted: Iterable[_pin_plan.Release], known: Mapping[str, str], upstream: _upstream.Upstream) -> dict[str, str]:
+def examined(
+    wanted: Iterable[_pin_plan.Release], known: Mapping[str, str], upstream: _upstream.Upstream
+) -> dict[str, str]:
     """The checksums of the releases that the list lacks, as the playbook pin finds and verifies them."""
     found: dict[str, str] = {}
     for release in wanted:
@@ -75,7 +84,9 @@ def compare_images(versions: Sequence[tuple[str, str]], upstream: _upstream.Upst
             signature = release.signature(_pin_plan.AVAILABLE, _signatures.installed_tools())
             (digest,) = upstream.examine(release, verify=signature == _pin_plan.VERIFIED).files.values()
             if version not in _version.IMAGES[package].digests:
-                lacking.append(f'Add "{version}": "sha256:{digest}" to {package} in IMAGES of plugins/module_utils/_version.py.')
+                lacking.append(
+                    f'Add "{version}": "sha256:{digest}" to {package} in IMAGES of plugins/module_utils/_version.py.'
+                )
     if lacking:
         raise DigestError("\n".join([*lacking, "Nothing was written."]))
 
@@ -109,7 +120,8 @@ def additions(artifacts: Iterable[Artifact], known: Mapping[str, str], read: Fet
             digests[key] = next(iter(found.values()))
         else:
             errors.append(
-                f"{key}: " + (", ".join(f"{source} has {digest}" for source, digest in found.items()) or "no digest is published")
+                f"{key}: "
+                + (", ".join(f"{source} has {digest}" for source, digest in found.items()) or "no digest is published")
             )
     if errors:
         raise DigestError("\n".join([*errors, "Nothing was written."]))
@@ -126,7 +138,9 @@ def main(arguments: Sequence[str]) -> str:
     """Update digests.txt. Return an error message, or an empty string."""
     text = LIST.read_text(encoding="utf-8")
     known = _pins.parse_official(text)
-    versions = [(package, version or "") for package, version in map(_pins.parse_release, arguments)] or list(default_versions())
+    versions = [(package, version or "") for package, version in map(_pins.parse_release, arguments)] or list(
+        default_versions()
+    )
     upstream = _upstream.Upstream(known, keys=KEYS, progress=print)
     try:
         new = examined(official_releases(versions), known, upstream)

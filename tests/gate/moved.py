@@ -25,7 +25,8 @@ def moves() -> list[Move]:
 def forwards() -> dict[Path, str]:
     """The content of each forward page, by its path."""
     return {
-        ROOT / move.old: f"# This page has moved\nSee [{move.new}]({os.path.relpath(move.new, os.path.dirname(move.old))}).\n"
+        ROOT
+        / move.old: f"# This page has moved\nSee [{move.new}]({os.path.relpath(move.new, os.path.dirname(move.old))}).\n"
         for move in moves()
         if move.has_forward
     }

@@ -17,7 +17,9 @@ from mypy.types import Type, TypedDictType
 def _get(context: MethodContext) -> Type:
     key = next((argument for arguments in context.args for argument in arguments), None)
     if isinstance(context.type, TypedDictType) and isinstance(key, StrExpr) and key.value not in context.type.items:
-        context.api.fail(f'TypedDict "{context.type.fallback.type.name}" has no key "{key.value}"', key, code=TYPEDDICT_ITEM)
+        context.api.fail(
+            f'TypedDict "{context.type.fallback.type.name}" has no key "{key.value}"', key, code=TYPEDDICT_ITEM
+        )
     # A plugin replaces the hook of mypy for this method.
     return typed_dict_get_callback(context)
 

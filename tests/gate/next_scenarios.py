@@ -29,7 +29,9 @@ def oldest_first(scenarios: Iterable[str], known: Mapping[str, Pass]) -> list[st
     return sorted(scenarios, key=lambda name: known[name].ended if name in known else -math.inf)
 
 
-def run_within(seconds: float, scenarios: Iterable[str], *, known: Mapping[str, Pass], run: Callable[[str], Result]) -> Iterator[Result]:
+def run_within(
+    seconds: float, scenarios: Iterable[str], *, known: Mapping[str, Pass], run: Callable[[str], Result]
+) -> Iterator[Result]:
     """Run each scenario that may fit into the time that is left. Stop at a failure, so that its hosts stay for debugging."""
     for name in oldest_first(scenarios, known):
         if seconds <= 0 or (name in known and known[name].seconds > seconds):
@@ -48,7 +50,9 @@ def summary(results: Sequence[Result], scenarios: Iterable[str], known: Mapping[
         return f"passed at {time.strftime('%Y-%m-%d %H:%M', time.localtime(known[name].ended))}, in {_minutes(known[name].seconds)}"
 
     yield "Ran:" if results else "Nothing was run, because each scenario needs more time. Raise MINUTES."
-    yield from (f"  {one.scenario:<16} {'passed' if one.passed else 'FAILED'} after {_minutes(one.seconds)}" for one in results)
+    yield from (
+        f"  {one.scenario:<16} {'passed' if one.passed else 'FAILED'} after {_minutes(one.seconds)}" for one in results
+    )
     yield "Next, the oldest pass first:"
     yield from (f"  {name:<16} {last_pass(name)}" for name in oldest_first(scenarios, known))
     for failed in (one.scenario for one in results if not one.passed):
@@ -78,7 +82,9 @@ def _positive(text: str) -> int:
 
 def main(arguments: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="python -m tests.gate.next_scenarios", description=__doc__)
-    parser.add_argument("--minutes", type=_positive, required=True, help="no scenario begins that is known to end later")
+    parser.add_argument(
+        "--minutes", type=_positive, required=True, help="no scenario begins that is known to end later"
+    )
     parser.add_argument("scenarios", nargs="+", metavar="SCENARIO")
     options = parser.parse_args(arguments)
     path = passes.default_path()

@@ -102,14 +102,19 @@ def defaults_of(role: Path) -> dict[str, Any]:
 
 def shown_defaults(role: Path) -> dict[str, Any]:
     """The defaults that a new cluster gets. The role has the pod network of clusters without a record of it."""
-    return {**defaults_of(role), "cluster_pod_network": constant(ROOT / "plugins/plugin_utils/_inventory/_scale.py", "WIDE_POD_NETWORK")}
+    return {
+        **defaults_of(role),
+        "cluster_pod_network": constant(ROOT / "plugins/plugin_utils/_inventory/_scale.py", "WIDE_POD_NETWORK"),
+    }
 
 
 def rendered(role: Path) -> str:
     """The updated README.md of a role."""
     readme = role / "README.md"
     text = readme.read_text(encoding="utf-8") if readme.exists() else ""
-    by_hand, table, rows = page(text, role=role.name, specs=specs_of(role), defaults=shown_defaults(role)).partition(TABLE)
+    by_hand, table, rows = page(text, role=role.name, specs=specs_of(role), defaults=shown_defaults(role)).partition(
+        TABLE
+    )
     return by_hand + table + linked(rows, directory=role)
 
 
@@ -117,7 +122,10 @@ def with_checks(text: str) -> str:
     """Update the table of CIS checks, and their numbers in the text."""
     passing = sum(check.deviation is None for check in cis.CHECKS)
     text = re.sub(r"Of \d+ checks \d+ pass", f"Of {len(cis.CHECKS)} checks {passing} pass", text)
-    rows = [f"| {check.number} | {check.title} | {check.deviation.reason if check.deviation else 'pass'} |" for check in cis.CHECKS]
+    rows = [
+        f"| {check.number} | {check.title} | {check.deviation.reason if check.deviation else 'pass'} |"
+        for check in cis.CHECKS
+    ]
     return with_table(text, CHECKS, rows)
 
 
@@ -153,9 +161,13 @@ PLAYBOOKS = "| Playbook | What it does | Usual variables |"
 
 def playbook_row(name: str, source: str) -> str:
     """From the comment at the top of a playbook: its first sentence, and its lines "Usual variables:" and "Manual:"."""
-    found = re.match(rf"---\n# (.*?)[:.]\s(?:.*\n)??(?:#.*\n)*?(?:# Usual variables: (.*)\n)?# Manual: ({ADDRESS})\n", source)
+    found = re.match(
+        rf"---\n# (.*?)[:.]\s(?:.*\n)??(?:#.*\n)*?(?:# Usual variables: (.*)\n)?# Manual: ({ADDRESS})\n", source
+    )
     if not found:
-        raise ValueError(f"The comment at the top of playbooks/{name}.yml must begin with a sentence, and end with: # Manual: docs/PAGE.md")
+        raise ValueError(
+            f"The comment at the top of playbooks/{name}.yml must begin with a sentence, and end with: # Manual: docs/PAGE.md"
+        )
     summary = re.sub(r"the playbook (\w+)", r"`\1`", found[1])
     usual = re.sub(r"\w+", r"`\g<0>`", found[2] or "")
     return f"| [`{name}`]({os.path.relpath(ROOT / found[3], REFERENCE)}) | {summary}. | {usual} |"
@@ -210,10 +222,14 @@ def with_sizes(text: str) -> str:
 
     def values(row: _size_table.Row) -> str:
         return "; ".join(
-            f"{f'above {above[size]}: ' if size in above else ''}`{str(value).replace(chr(39), '')}`" for size, value in row.values.items()
+            f"{f'above {above[size]}: ' if size in above else ''}`{str(value).replace(chr(39), '')}`"
+            for size, value in row.values.items()
         )
 
-    rows = (f"| `{row.variable}` | {row.key and f'`{row.key}`'} | {values(row)} | {row.source} |" for row in _size_table.ROWS)
+    rows = (
+        f"| `{row.variable}` | {row.key and f'`{row.key}`'} | {values(row)} | {row.source} |"
+        for row in _size_table.ROWS
+    )
     return with_table(text, SIZES, rows)
 
 
@@ -253,9 +269,13 @@ STATUS_CHECKS = "| Check | Question | Remedy |"
 def with_status_checks(text: str) -> str:
     """Update the table of the checks of the playbook status."""
     source = ast.parse((ROOT / "plugins/plugin_utils/_status/_checks.py").read_text(encoding="utf-8"))
-    entries = [node.args for node in ast.walk(source) if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "Check"]
+    entries = [
+        node.args for node in ast.walk(source) if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "Check"
+    ]
     cells = [map(ast.literal_eval, (name, question, remedy)) for name, question, _verdict, remedy in entries]
-    return with_table(text, STATUS_CHECKS, (f"| `{name}` | {question} | {remedy} |" for name, question, remedy in cells))
+    return with_table(
+        text, STATUS_CHECKS, (f"| `{name}` | {question} | {remedy} |" for name, question, remedy in cells)
+    )
 
 
 def versions() -> str:
@@ -296,7 +316,12 @@ def versions() -> str:
     for name, package in sorted(_component_table.artifacts().items()):
         version = releases[newest][name]
         address = str(package.get("url") or "")
-        for placeholder, value in (("{version}", version), ("{architecture}", "amd64"), ("{machine}", "x86_64"), ("{package}", name)):
+        for placeholder, value in (
+            ("{version}", version),
+            ("{architecture}", "amd64"),
+            ("{machine}", "x86_64"),
+            ("{package}", name),
+        ):
             address = address.replace(placeholder, value)
         address = f"`{address.replace('{file}', 'FILE')}`" if address else "a container image"
         files = " ".join(f"`{file}`" for file in package["files"])
@@ -311,9 +336,15 @@ def versions() -> str:
 
 
 def with_reservations(text: str) -> str:
-    rows = [[f"{size} GiB of memory", *(f"{amount} MiB" for amount in row.values())] for size, row in _reservations.MEBIBYTES.items()]
+    rows = [
+        [f"{size} GiB of memory", *(f"{amount} MiB" for amount in row.values())]
+        for size, row in _reservations.MEBIBYTES.items()
+    ]
     rows.append(
-        [f"each CPU, up to {_reservations.MAX_COUNTED_CPUS}", *(f"{amount}m" for amount in _reservations.MILLICORES_PER_CPU.values())]
+        [
+            f"each CPU, up to {_reservations.MAX_COUNTED_CPUS}",
+            *(f"{amount}m" for amount in _reservations.MILLICORES_PER_CPU.values()),
+        ]
     )
     return with_table(text, "| Host | Node | Master | etcd member |", (f"| {' | '.join(cells)} |" for cells in rows))
 
@@ -340,7 +371,10 @@ def generated() -> dict[Path, str]:
         ROOT / "roles/status/README.md": with_status_checks,
         ROOT / "docs/settings.md": lambda text: with_table(text, fixed_settings.HEADING, fixed_settings.list_rows()),
     }
-    return {**pages, **{path: update(pages.get(path) or path.read_text(encoding="utf-8")) for path, update in tables.items()}}
+    return {
+        **pages,
+        **{path: update(pages.get(path) or path.read_text(encoding="utf-8")) for path, update in tables.items()},
+    }
 
 
 def main() -> None:

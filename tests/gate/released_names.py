@@ -31,11 +31,15 @@ def _load(text: str) -> dict[str, Any]:
 
 def _blocks(path: Path) -> dict[str, str]:
     """The texts that a file or its classes assign to names, such as DOCUMENTATION."""
-    assignments = [node for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))) if isinstance(node, ast.Assign)]
+    assignments = [
+        node for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))) if isinstance(node, ast.Assign)
+    ]
     return {
         node.targets[0].id: node.value.value
         for node in assignments
-        if isinstance(node.targets[0], ast.Name) and isinstance(node.value, ast.Constant) and isinstance(node.value.value, str)
+        if isinstance(node.targets[0], ast.Name)
+        and isinstance(node.value, ast.Constant)
+        and isinstance(node.value.value, str)
     }
 
 
@@ -50,10 +54,15 @@ def _nested(prefix: str, entries: Mapping[str, Any] | None, *, public: bool) -> 
         choices = entry.get("choices", ())
         for path in (f"{prefix}{alias}" for alias in (name, *entry.get("aliases", ()))):
             yield path, shown
-            yield from ((f"{path}={one}", shown and not (isinstance(choices, dict) and _is_marked(choices[one]))) for one in choices)
+            yield from (
+                (f"{path}={one}", shown and not (isinstance(choices, dict) and _is_marked(choices[one])))
+                for one in choices
+            )
             yield from ((f"{path} env {one['name']}", shown) for one in entry.get("env", ()))
             yield from ((f"{path} ini {one['section']}.{one['key']}", shown) for one in entry.get("ini", ()))
-            yield from _nested(f"{path}.", entry.get("suboptions") or entry.get("options") or entry.get("contains"), public=shown)
+            yield from _nested(
+                f"{path}.", entry.get("suboptions") or entry.get("options") or entry.get("contains"), public=shown
+            )
 
 
 def _of_plugin(root: Path, kind: str, *, name: str, path: Path) -> Iterator[Name]:
@@ -78,7 +87,11 @@ def _names(root: Path) -> Iterator[Name]:
     routes = _load((root / "meta/runtime.yml").read_text(encoding="utf-8")).get("plugin_routing", {})
     for kind in KINDS:
         files = {path.stem: path for path in root.glob(f"plugins/{kind}/[a-z]*.py")}
-        redirects = {name: route["redirect"].split(".")[2:] for name, route in routes.get(kind, {}).items() if "redirect" in route}
+        redirects = {
+            name: route["redirect"].split(".")[2:]
+            for name, route in routes.get(kind, {}).items()
+            if "redirect" in route
+        }
         targets = {name: root.joinpath("plugins", kind, *parts).with_suffix(".py") for name, parts in redirects.items()}
         files |= {name: path for name, path in targets.items() if path.exists()}
         for name, path in files.items():
@@ -90,7 +103,10 @@ def _names(root: Path) -> Iterator[Name]:
         for specification in entries.values():
             yield from _nested("variable ", specification.get("options"), public=True)
         # Each tasks file works as an entry point. Only a documented one is public.
-        yield from ((f"role {role.name} entry {one.stem}", one.stem in entries and one.stem != "main") for one in role.glob("tasks/*.yml"))
+        yield from (
+            (f"role {role.name} entry {one.stem}", one.stem in entries and one.stem != "main")
+            for one in role.glob("tasks/*.yml")
+        )
 
 
 def promised(root: Path) -> set[str]:

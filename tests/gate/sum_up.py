@@ -19,4 +19,9 @@ def total(lines: Iterable[str]) -> dict[str, int]:
 
 
 if __name__ == "__main__":
-    print(", ".join(f"{count} {word}" for word, count in total(Path(sys.argv[1]).read_text(encoding="utf-8").splitlines()).items()))
+    print(
+        ", ".join(
+            f"{count} {word}"
+            for word, count in total(Path(sys.argv[1]).read_text(encoding="utf-8").splitlines()).items()
+        )
+    )

@@ -60,7 +60,9 @@ def _matching(name: str, patterns: str) -> list[str]:
 
 
 def _subject(name: str) -> str | None:
-    matches = [(len(pattern), subject) for subject, patterns in SUBJECTS.items() for pattern in _matching(name, patterns)]
+    matches = [
+        (len(pattern), subject) for subject, patterns in SUBJECTS.items() for pattern in _matching(name, patterns)
+    ]
     return max(matches)[1] if matches else None
 
 
@@ -83,7 +85,12 @@ def page(rows: Mapping[str, str]) -> str:
         common = ", ".join(f"`{name}`" for name in COMMON if _subject(name) == subject)
         text = common and f"See also the [common settings](#common-settings): {common}."
         lines += section(subject, text, (name for name in others if _subject(name) == subject))
-    lines += section("Templates", "To replace a file of the collection, give the absolute path of your own template.", templates)
+    lines += section(
+        "Templates", "To replace a file of the collection, give the absolute path of your own template.", templates
+    )
     lines += section("Set by the playbooks", "These follow from other settings, so you rarely need them.", plumbing)
-    lines += [f"| `ROLE_{suffix}` | that of `{suffix}` | The same setting for one role. Set `{suffix}` instead. |" for suffix in FOLDED]
+    lines += [
+        f"| `ROLE_{suffix}` | that of `{suffix}` | The same setting for one role. Set `{suffix}` instead. |"
+        for suffix in FOLDED
+    ]
     return INTRODUCTION + "\n".join(lines) + "\n"

@@ -20,7 +20,14 @@ TIMEOUT = 180
 
 def run_module(name: str, *, check: bool, arguments: Mapping[str, Any]) -> dict[str, Any]:
     """Run a module of the collection in diff mode, and return its result."""
-    task = {"ANSIBLE_MODULE_ARGS": {**arguments, "_ansible_check_mode": check, "_ansible_diff": True, "_ansible_remote_tmp": "/tmp"}}
+    task = {
+        "ANSIBLE_MODULE_ARGS": {
+            **arguments,
+            "_ansible_check_mode": check,
+            "_ansible_diff": True,
+            "_ansible_remote_tmp": "/tmp",
+        }
+    }
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "arguments").write_text(json.dumps(task), encoding="utf-8")
         process = PROCESSES.Process(target=_main, args=(name, Path(folder), dict(os.environ)))

@@ -47,10 +47,16 @@ class Checker:
     def __init__(self, directory: Path) -> None:
         self._directory = directory
         (directory / "ansible.cfg").write_text("[inventory]\nany_unparsed_is_failed = true\n")
-        environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "CI_", "GITHUB_"))}
-        environment.update(ANSIBLE_CONFIG=str(directory / "ansible.cfg"), ANSIBLE_COLLECTIONS_PATH=str(ROOT / "collections"))
+        environment = {
+            name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "CI_", "GITHUB_"))
+        }
+        environment.update(
+            ANSIBLE_CONFIG=str(directory / "ansible.cfg"), ANSIBLE_COLLECTIONS_PATH=str(ROOT / "collections")
+        )
         command = [sys.executable, Path(__file__).with_name("in_ansible.py")]
-        self._process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment)
+        self._process = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment
+        )
 
     def close(self) -> None:
         self._process.communicate()
@@ -58,7 +64,11 @@ class Checker:
     def problems(self, page: Path) -> list[str]:
         checks = {"sh": self._script, "yaml": self._yaml, "text": _output, "ini": _ini, "json": _json}
         checks |= dict.fromkeys(("gitignore", "haproxy", "hcl"), _named)
-        return [f"{block}: {problem}" for block in pages.blocks(page) for problem in checks.get(block.language, _unknown)(block)]
+        return [
+            f"{block}: {problem}"
+            for block in pages.blocks(page)
+            for problem in checks.get(block.language, _unknown)(block)
+        ]
 
     def _ask(self, check: str, directory: Path | None = None, **arguments: Any) -> dict[str, Any]:
         print(json.dumps([check, str(directory or self._directory), arguments]), file=self._process.stdin, flush=True)
@@ -67,7 +77,9 @@ class Checker:
         return json.loads(answer)
 
     def _script(self, block: Block) -> Iterator[str]:
-        if errors := subprocess.run(["bash", "-n"], input=block.text, capture_output=True, text=True, check=False).stderr:
+        if errors := subprocess.run(
+            ["bash", "-n"], input=block.text, capture_output=True, text=True, check=False
+        ).stderr:
             yield errors.strip()
             return
         for words in shell.commands(block.text):
@@ -93,7 +105,9 @@ class Checker:
         for given in parsed["extra_vars"]:
             named = yaml.safe_load(given) if given.startswith("{") else re.findall(r"(?:^| )(\w+)=", given)
             yield from (
-                f"there is no variable {name}" for name in named if name not in names.variables() and not name.startswith("ansible_")
+                f"there is no variable {name}"
+                for name in named
+                if name not in names.variables() and not name.startswith("ansible_")
             )
         if extra := parsed["extra_vars"]:
             # This playbook accepts an even number of etcd members, because it first puts the hosts that leave into a group.
@@ -131,7 +145,9 @@ class Checker:
         shown = "".join(other.text for other in before)
         files = {
             **dict.fromkeys(_brought(shown), json.dumps(STAND_IN)),
-            **dict.fromkeys(_local_charts(shown), json.dumps({"apiVersion": "v2", "name": "stand-in", "version": "1.0.0"})),
+            **dict.fromkeys(
+                _local_charts(shown), json.dumps({"apiVersion": "v2", "name": "stand-in", "version": "1.0.0"})
+            ),
             **files,
         }
         for path, text in files.items():
@@ -141,8 +157,14 @@ class Checker:
 
 
 def _kind(block: Block) -> str | None:
-    path = block.path if block.language == "yaml" and block.path and ".." not in block.path and block.path[0] != "/" else ""
-    return next((kind for kind, patterns in KINDS.items() if any(fnmatch.fnmatch(path, pattern) for pattern in patterns)), None)
+    path = (
+        block.path
+        if block.language == "yaml" and block.path and ".." not in block.path and block.path[0] != "/"
+        else ""
+    )
+    return next(
+        (kind for kind, patterns in KINDS.items() if any(fnmatch.fnmatch(path, pattern) for pattern in patterns)), None
+    )
 
 
 def _content(block: Block) -> str:
@@ -153,7 +175,11 @@ def _content(block: Block) -> str:
 
 def _related(block: Block) -> list[Block]:
     """The blocks of the same section, and those with the same marker."""
-    return [other for other in pages.blocks(block.page) if other.heading == block.heading or (block.run and other.run == block.run)]
+    return [
+        other
+        for other in pages.blocks(block.page)
+        if other.heading == block.heading or (block.run and other.run == block.run)
+    ]
 
 
 def _combine(blocks: list[Block]) -> dict[str, str]:

@@ -69,7 +69,12 @@ def inventory(sources: list[str], extra_vars: list[str]) -> dict[str, Any]:
     task = play.tasks[0].block[0]
     known = variables.get_vars(play=play, host=hosts.get_host("localhost"), task=task)
     action = plugins.action_loader.get(
-        task.action, task=task, connection=None, play_context=PlayContext(), loader=loader, templar=Templar(loader=loader, variables=known)
+        task.action,
+        task=task,
+        connection=None,
+        play_context=PlayContext(),
+        loader=loader,
+        templar=Templar(loader=loader, variables=known),
     )
     result = action.perform(known)
     warnings = [text for text in result.get("warnings", ()) if "cluster_accept_unsupported allows it" not in text]
@@ -113,7 +118,9 @@ def stay_offline() -> None:
 def main() -> None:
     plugins.init_plugin_loader()
     stay_offline()
-    checks: dict[str, Callable[..., Any]] = {check.__name__: check for check in (options, inventory, manifest, playbook, pools)}
+    checks: dict[str, Callable[..., Any]] = {
+        check.__name__: check for check in (options, inventory, manifest, playbook, pools)
+    }
     for line in sys.stdin:
         check, directory, arguments = json.loads(line)
         os.chdir(directory)

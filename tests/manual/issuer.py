@@ -63,7 +63,11 @@ def url(address: str, port: int) -> str:
 
 def log_in(server: str, user: str, context: ssl.SSLContext) -> Callable[..., None]:
     """Returns a function that sends a request in the session of this user, and follows its redirects."""
-    handlers = (urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context), urllib.request.HTTPCookieProcessor())
+    handlers = (
+        urllib.request.ProxyHandler({}),
+        urllib.request.HTTPSHandler(context=context),
+        urllib.request.HTTPCookieProcessor(),
+    )
     opener = urllib.request.build_opener(*handlers)
 
     def send(path: str, body: Any = None, method: str | None = None) -> None:
@@ -97,7 +101,9 @@ def _plugin(issuer: str) -> dict[str, Any]:
 
 
 @contextlib.contextmanager
-def run_issuer(directory: Path, *, address: str, port: int, certificate: str, key: str, users: Mapping[str, list[str]]) -> Iterator[None]:
+def run_issuer(
+    directory: Path, *, address: str, port: int, certificate: str, key: str, users: Mapping[str, list[str]]
+) -> Iterator[None]:
     """Run the provider during the block. `users` has the groups of each user."""
     (directory / "none").mkdir(parents=True)
     with contextlib.closing(sqlite3.connect(directory / "glewlwyd.db")) as database, database:

@@ -25,7 +25,11 @@ EXAMPLE = re.compile(r"…|\.\.\.|\b[mwe]\d\b|\b\d[\d.]*\b|\b(?:NAME|HOST|PATH|F
 
 def quoted(page: Path) -> list[str]:
     """All code in running text that has three words or more, and is no command or setting."""
-    return [span for span in pages.code_spans(page) if len(span.split()) >= 3 and not COMMAND.match(span) and not CODE.search(span)]
+    return [
+        span
+        for span in pages.code_spans(page)
+        if len(span.split()) >= 3 and not COMMAND.match(span) and not CODE.search(span)
+    ]
 
 
 def texts_of_python(source: str) -> Iterator[str]:
@@ -33,7 +37,11 @@ def texts_of_python(source: str) -> Iterator[str]:
     tree = ast.parse(source)
     documentation = {id(node.value) for node in ast.walk(tree) if isinstance(node, ast.Expr)}
     for node in tree.body:
-        if isinstance(node, ast.Assign) and getattr(node.targets[0], "id", "") in ("DOCUMENTATION", "EXAMPLES", "RETURN"):
+        if isinstance(node, ast.Assign) and getattr(node.targets[0], "id", "") in (
+            "DOCUMENTATION",
+            "EXAMPLES",
+            "RETURN",
+        ):
             documentation.add(id(node.value))
     for node in ast.walk(tree):
         if isinstance(node, ast.Constant) and isinstance(node.value, str) and id(node) not in documentation:
@@ -45,10 +53,15 @@ def texts_of_python(source: str) -> Iterator[str]:
 @cache
 def texts() -> tuple[str, ...]:
     """All texts that the product can print."""
-    python = [path for pattern in ("plugins/**/*.py", "roles/**/*.py", "extensions/**/*.py") for path in ROOT.glob(pattern)]
+    python = [
+        path for pattern in ("plugins/**/*.py", "roles/**/*.py", "extensions/**/*.py") for path in ROOT.glob(pattern)
+    ]
     found = [text for path in python for text in texts_of_python(path.read_text(encoding="utf-8"))]
     for path in [*ROOT.glob("roles/*/[tv]*/**/*.yml"), *ROOT.glob("playbooks/**/*.yml")]:
-        found += [getattr(event, "value", "") for event in yaml.parse(path.read_text(encoding="utf-8"), Loader=yaml.CSafeLoader)]
+        found += [
+            getattr(event, "value", "")
+            for event in yaml.parse(path.read_text(encoding="utf-8"), Loader=yaml.CSafeLoader)
+        ]
     found += [path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/templates/**/*.j2")]
     return tuple(" ".join(text.split()) for text in found)
 

@@ -19,12 +19,27 @@ ROLES = sorted(path.parents[1] for path in ROOT.glob("roles/*/meta/argument_spec
 NO_VARIABLES = {"etcd_spares", "reboot_hosts", "etcd_arguments", "etcd_inventory"}
 FOREIGN_UNITS = {"firewalld", "haproxy", "nftables", "nm-cloud-setup", "systemd-journald"}
 # Their operands are units.
-UNIT_VERBS = {"cat", "disable", "edit", "enable", "is-active", "list-timers", "reload", "restart", "show", "start", "status", "stop"}
+UNIT_VERBS = {
+    "cat",
+    "disable",
+    "edit",
+    "enable",
+    "is-active",
+    "list-timers",
+    "reload",
+    "restart",
+    "show",
+    "start",
+    "status",
+    "stop",
+}
 
 
 @cache
 def variables() -> frozenset[str]:
-    return frozenset(name for role in ROLES for entry in reference.specs_of(role).values() for name in entry.get("options") or {})
+    return frozenset(
+        name for role in ROLES for entry in reference.specs_of(role).values() for name in entry.get("options") or {}
+    )
 
 
 @cache
@@ -49,7 +64,9 @@ def units() -> frozenset[str]:
 
 @cache
 def targets() -> frozenset[str]:
-    return frozenset(" ".join(re.findall(r"^\.PHONY: (.*)", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE)).split())
+    return frozenset(
+        " ".join(re.findall(r"^\.PHONY: (.*)", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE)).split()
+    )
 
 
 def unknown_variables(page: Path) -> set[str]:

@@ -8,7 +8,9 @@ import re
 GAP = "..."
 MOST_LINES = 20
 # What Ansible prints around the messages of the collection.
-OF_ANSIBLE = re.compile(r"(TASK|PLAY) \[|PLAY RECAP|NO MORE HOSTS LEFT|(ok|changed|skipping|fatal|failed): \[|included: |Origin: ")
+OF_ANSIBLE = re.compile(
+    r"(TASK|PLAY) \[|PLAY RECAP|NO MORE HOSTS LEFT|(ok|changed|skipping|fatal|failed): \[|included: |Origin: "
+)
 # What differs between two runs, in the order in which it is replaced.
 VARYING = {
     r"\b(?=[0-9a-f]*\d)[0-9a-f]{6,}\b": "0",  # IDs and checksums
@@ -48,7 +50,9 @@ def excerpt(real: str, first: str) -> str:
     if not starts:
         raise LookupError(f"no line of the output matches {first!r}")
     head, *rest = (line.rstrip() for line in real[starts[-1] :].splitlines())
-    message = "\n".join([head, *itertools.takewhile(lambda line: not OF_ANSIBLE.match(line), rest)]).rstrip().splitlines()
+    message = (
+        "\n".join([head, *itertools.takewhile(lambda line: not OF_ANSIBLE.match(line), rest)]).rstrip().splitlines()
+    )
     if len(message) > MOST_LINES:
         message = [*message[: MOST_LINES - 7], GAP, *message[-6:]]
     return "\n".join(message)

@@ -57,7 +57,11 @@ def code_spans(page: Path) -> list[str]:
 
 def links(page: Path) -> list[str]:
     """The targets of all links and images."""
-    return [str(token.attrs.get("href") or token.attrs["src"]) for token in _inline(page) if token.type in ("link_open", "image")]
+    return [
+        str(token.attrs.get("href") or token.attrs["src"])
+        for token in _inline(page)
+        if token.type in ("link_open", "image")
+    ]
 
 
 def anchors(page: Path) -> set[str]:
@@ -107,7 +111,9 @@ def of_roles() -> list[Path]:
 
 def everything() -> list[Path]:
     """All pages, also those of the roles and those for contributors."""
-    return sorted(path for pattern in ("*.md", "docs/**/*.md", "roles/*/README.md", "lab/*.md") for path in ROOT.glob(pattern))
+    return sorted(
+        path for pattern in ("*.md", "docs/**/*.md", "roles/*/README.md", "lab/*.md") for path in ROOT.glob(pattern)
+    )
 
 
 def label(page: Path) -> str:

@@ -35,7 +35,11 @@ def replace_all(text: str, words: Mapping[str, str]) -> str:
 
 def merge(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
     """Add variables. A dictionary keeps the keys that it has, as when somebody adds a line to it."""
-    both = {name: {**old[name], **value} for name, value in new.items() if isinstance(old.get(name), dict) and isinstance(value, dict)}
+    both = {
+        name: {**old[name], **value}
+        for name, value in new.items()
+        if isinstance(old.get(name), dict) and isinstance(value, dict)
+    }
     return {**old, **new, **both}
 
 
@@ -118,4 +122,6 @@ class Reader:
             if os.environ.get(RECORD):
                 pages.write_output(block.page, name, shown)
             elif line := output.first_difference(block.text, text):
-                self.problems.append(f"{block} shows a line that the run did not print there:\n{line}\nIt printed:\n{shown}")
+                self.problems.append(
+                    f"{block} shows a line that the run did not print there:\n{line}\nIt printed:\n{shown}"
+                )

@@ -29,7 +29,11 @@ def install() -> None:
     subprocess.run([sys.executable, "-m", "lab", "binaries", "--only", "runc", "--runc", OLD_RUNC], check=True)
     if not shutil.which("glewlwyd"):
         # By default its package sets up a server, and fails without PostgreSQL.
-        subprocess.run(as_root(["debconf-set-selections"]), input=b"glewlwyd glewlwyd/config_type select No configuration\n", check=True)
+        subprocess.run(
+            as_root(["debconf-set-selections"]),
+            input=b"glewlwyd glewlwyd/config_type select No configuration\n",
+            check=True,
+        )
     setup.install_missing((*ISSUER_PACKAGES, *COMMANDS), cache=cache)
     directory().mkdir(parents=True, exist_ok=True)
     (directory() / "helm").unlink(missing_ok=True)
@@ -37,8 +41,20 @@ def install() -> None:
     # kubectl finds its plugin oidc-login by this name.
     plugin = directory() / "kubectl-oidc_login"
     if not plugin.exists():
-        environment = {**golang.environment(cache, architecture=platform.architecture(), cgo=False), "GOBIN": str(directory())}
-        command = [golang.toolchain(cache), "install", "-trimpath", "-gcflags", "all=-dwarf=false", "-ldflags", "-s -w", KUBELOGIN]
+        environment = {
+            **golang.environment(cache, architecture=platform.architecture(), cgo=False),
+            "GOBIN": str(directory()),
+        }
+        command = [
+            golang.toolchain(cache),
+            "install",
+            "-trimpath",
+            "-gcflags",
+            "all=-dwarf=false",
+            "-ldflags",
+            "-s -w",
+            KUBELOGIN,
+        ]
         run_long(command, label="kubelogin", log=cache.build / "kubelogin.log", env=environment)
         plugin.symlink_to("kubelogin")
 

@@ -21,10 +21,14 @@ from tests.new_version.trial import Finding, Trial
 
 
 def parser() -> argparse.ArgumentParser:
-    found = argparse.ArgumentParser(prog="make new-version", description="Prepare a version of Kubernetes for the collection.")
+    found = argparse.ArgumentParser(
+        prog="make new-version", description="Prepare a version of Kubernetes for the collection."
+    )
     found.add_argument("kubernetes", help="the version, such as 1.38.0 or 1.38.0-rc.0")
     found.add_argument("--etcd", help="a version of etcd, instead of the one that Kubernetes tests with")
-    found.add_argument("--build", action="store_true", help="use only the Go module proxy: add no checksums, and build the binaries")
+    found.add_argument(
+        "--build", action="store_true", help="use only the Go module proxy: add no checksums, and build the binaries"
+    )
     return found
 
 
@@ -42,11 +46,14 @@ def add_checksums(versions: Mapping[str, str], *, build: bool) -> list[str]:
 
 def try_binaries(versions: Mapping[str, str], cache: paths.Cache) -> list[Finding]:
     binaries = {
-        name: cache.artifact(package=name, version=version, architecture=platform.architecture()) for name, version in versions.items()
+        name: cache.artifact(package=name, version=version, architecture=platform.architecture())
+        for name, version in versions.items()
     }
     with tempfile.TemporaryDirectory(prefix="new-version-") as folder:
         rendered = rendering.render(Path(folder, "rendering"), kubernetes=versions["kubernetes"], etcd=versions["etcd"])
-        print(f"  nodes with {', '.join(rendered.workers)}; {len(rendered.objects)} objects; {len(rendered.api_versions)} API versions")
+        print(
+            f"  nodes with {', '.join(rendered.workers)}; {len(rendered.objects)} objects; {len(rendered.api_versions)} API versions"
+        )
         findings = Trial(rendered, binaries=binaries, folder=Path(folder, "trial")).findings()
     differences = schemas.compare_with_help(versions["kubernetes"], binaries["kubernetes"])
     return findings + [Finding("schema", f"{text}; adapt {schemas.READER}") for text in differences]
@@ -59,14 +66,18 @@ def prepare(options: argparse.Namespace) -> str:
     print(f"[1/5] Read the dependencies of Kubernetes {kubernetes}")
     sources = golang.sources_of(cache, "k8s.io/kubernetes", str(kubernetes))
     upstream = table.of_upstream((sources / "build/dependencies.yaml").read_text(encoding="utf-8"))
-    versions = table.chosen(str(kubernetes), upstream) | ({"etcd": str(_version.parse(options.etcd))} if options.etcd else {})
+    versions = table.chosen(str(kubernetes), upstream) | (
+        {"etcd": str(_version.parse(options.etcd))} if options.etcd else {}
+    )
     for package, version in upstream.items():
         print(f"  {package}: upstream has {version}, and the collection gets {versions.get(package, ours[package])}")
     print("[2/5] Add the checksums of the official files")
     left = add_checksums(versions, build=options.build)
     print("[3/5] Lock the Go modules, and download or build the binaries")
     builder = Builder(cache, find_downloads=lambda _missing: {}) if options.build else Builder(cache)
-    builder.write_locks([(package, version) for package, version in versions.items() if not (LOCKS / package / version).is_dir()])
+    builder.write_locks(
+        [(package, version) for package, version in versions.items() if not (LOCKS / package / version).is_dir()]
+    )
     builder.ensure(list(versions.items()), architectures=[platform.architecture()])
     print("[4/5] Generate the schemas of flags and configuration files")
     for package in ("kubernetes", "etcd"):

@@ -38,7 +38,9 @@ OPTIONS = {
 }
 API_VERSION = re.compile(r"""(?:/apis/|apiVersion["']?: ["']?)([a-z0-9.-]+/v[0-9a-z]+)""")
 # Groups of configuration files, and of APIs that add-ons serve.
-NOT_SERVED = re.compile(r"(.+\.config\.k8s\.io|.+\.admission\.k8s\.io|audit\.k8s\.io|metrics\.k8s\.io|.+\.coreos\.com)/.*")
+NOT_SERVED = re.compile(
+    r"(.+\.config\.k8s\.io|.+\.admission\.k8s\.io|audit\.k8s\.io|metrics\.k8s\.io|.+\.coreos\.com)/.*"
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -88,7 +90,9 @@ def render(folder: Path, *, kubernetes: str, etcd: str) -> Rendering:
         (programs := folder / "programs" / package / versions[package] / "amd64").mkdir(parents=True, exist_ok=True)
         for name in entry["files"]:
             (programs / name).write_text(name, encoding="utf-8")
-    runtimes = [name for name in _component_table.RUNTIMES if not any(_container_runtime.version_problems(name, versions))]
+    runtimes = [
+        name for name in _component_table.RUNTIMES if not any(_container_runtime.version_problems(name, versions))
+    ]
     for name in runtimes:
         cluster.add("workers", name)
         cluster.groups["workers"][name] |= {"container_runtime_name": name, "artifacts_images": "registry"}
@@ -96,7 +100,9 @@ def render(folder: Path, *, kubernetes: str, etcd: str) -> Rendering:
     return Rendering(
         master=_with_expelled_host(_host(cluster, "m1")),
         workers={name: _host(cluster, name) for name in runtimes},
-        objects=[one for _name, module, given in calls if module == "manifests" for one in json.loads(given["documents"])],
+        objects=[
+            one for _name, module, given in calls if module == "manifests" for one in json.loads(given["documents"])
+        ],
         api_versions=_api_versions(),
         kubeconfig=cluster.inventory / "admin.kubeconfig",
     )
@@ -116,7 +122,15 @@ def _with_expelled_host(master: Host) -> Host:
 
 
 def _api_versions() -> list[str]:
-    sources = (path for folder in ("plugins", "roles") for path in (ROOT / folder).rglob("*") if path.suffix in (".j2", ".py", ".yml"))
+    sources = (
+        path
+        for folder in ("plugins", "roles")
+        for path in (ROOT / folder).rglob("*")
+        if path.suffix in (".j2", ".py", ".yml")
+    )
     # Modules name further ones in their examples.
-    texts = (re.sub(r'(?s)\n(DOCUMENTATION|EXAMPLES|RETURN) = r""".*?"""', "", path.read_text(encoding="utf-8")) for path in sources)
+    texts = (
+        re.sub(r'(?s)\n(DOCUMENTATION|EXAMPLES|RETURN) = r""".*?"""', "", path.read_text(encoding="utf-8"))
+        for path in sources
+    )
     return sorted({found for text in texts for found in API_VERSION.findall(text) if not NOT_SERVED.fullmatch(found)})

@@ -18,14 +18,19 @@ def of_upstream(dependencies: str) -> dict[str, str]:
     # The base loader does not turn 3.10 into a number.
     found = {one["name"]: one["version"] for one in yaml.load(dependencies, yaml.BaseLoader)["dependencies"]}  # noqa: S506 - makes only texts
     if missing := [name for name in DEPENDENCIES.values() if name not in found]:
-        raise _version.VersionError(f"build/dependencies.yaml has no {', '.join(missing)}; adapt DEPENDENCIES in {__file__}")
+        raise _version.VersionError(
+            f"build/dependencies.yaml has no {', '.join(missing)}; adapt DEPENDENCIES in {__file__}"
+        )
     return {package: found[name].removeprefix("v").removesuffix("-0") for package, name in DEPENDENCIES.items()}
 
 
 def chosen(kubernetes: str, upstream: Mapping[str, str]) -> dict[str, str]:
     """The versions for a release. An upgrade to it must not take a package back, so our default stays if it is newer."""
     ours = _version.release(_version.parse(kubernetes)).packages
-    return {"kubernetes": kubernetes, **{name: max(ours[name], upstream[name], key=_version.parse) for name in ("etcd", "coredns")}}
+    return {
+        "kubernetes": kubernetes,
+        **{name: max(ours[name], upstream[name], key=_version.parse) for name in ("etcd", "coredns")},
+    }
 
 
 def edits(versions: Mapping[str, str]) -> list[str]:

@@ -67,7 +67,8 @@ class Trial:
         config = root / "etc/kubernetes/kubelet/config.yaml"
         settings = yaml.safe_load(config.read_text(encoding="utf-8"))
         config.write_text(
-            yaml.safe_dump({**settings, "tlsCipherSuites": [*settings["tlsCipherSuites"], LAST_CIPHER_SUITE]}), encoding="utf-8"
+            yaml.safe_dump({**settings, "tlsCipherSuites": [*settings["tlsCipherSuites"], LAST_CIPHER_SUITE]}),
+            encoding="utf-8",
         )
         kubelet = _run(self._command("kubelet", host, root))
         stop = f"Cipher suite {LAST_CIPHER_SUITE} not supported"
@@ -93,7 +94,9 @@ class Trial:
             else:
                 yield from self._api(admin.at_server(self._url("kube-apiserver")))
             for unit in running:
-                yield from _in_output(unit, (root / f"{unit}.log").read_text(encoding="utf-8", errors="replace"), failed=unit == failed)
+                yield from _in_output(
+                    unit, (root / f"{unit}.log").read_text(encoding="utf-8", errors="replace"), failed=unit == failed
+                )
 
     def _api(self, api: Api) -> Iterator[Finding]:
         for version in self._rendering.api_versions:
@@ -121,7 +124,11 @@ class Trial:
         ]
         done = _run([*kubectl, *apply, *options], stdin="\n".join(map(json.dumps, objects)))
         lines = [line for line in done.stdout.splitlines() if "serverside-applied" not in line]
-        yield from (Finding("objects", line, is_error=False) for line in lines if line.startswith("Warning") and "deprecated" in line)
+        yield from (
+            Finding("objects", line, is_error=False)
+            for line in lines
+            if line.startswith("Warning") and "deprecated" in line
+        )
         if done.returncode:
             yield Finding("objects", "\n".join(line for line in lines if not line.startswith("Warning")))
 
@@ -142,7 +149,8 @@ class Trial:
         for path in filter(only.fullmatch, host.files):
             (target := root / path.lstrip("/")).parent.mkdir(parents=True, exist_ok=True)
             target.write_text(
-                host.files[path] if "-----BEGIN" in host.files[path] else self._moved(host.files[path], host, root), encoding="utf-8"
+                host.files[path] if "-----BEGIN" in host.files[path] else self._moved(host.files[path], host, root),
+                encoding="utf-8",
             )
         return root
 
@@ -159,20 +167,32 @@ def _in_output(unit: str, output: str, *, failed: bool) -> Iterator[Finding]:
     if failed:
         # The usage may come before or after the error.
         errors = [
-            line for line in lines if re.match(r'Error: |flag provided but|invalid value|panic: |"command failed"|.*"level":"fatal"', line)
+            line
+            for line in lines
+            if re.match(r'Error: |flag provided but|invalid value|panic: |"command failed"|.*"level":"fatal"', line)
         ]
         yield Finding(unit, "\n".join(errors or ["it does not become ready. Its output ends with:", *lines[-5:]]))
 
 
 def _run(command: list[str], *, stdin: str = "") -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        command, input=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env={}, timeout=TIMEOUT, check=False
+        command,
+        input=stdin,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        env={},
+        timeout=TIMEOUT,
+        check=False,
     )
 
 
 @contextlib.contextmanager
 def _process(command: list[str], *, log: Path) -> Iterator[subprocess.Popen[bytes]]:
-    with log.open("wb") as output, subprocess.Popen(command, stdout=output, stderr=output, cwd=log.parent, env={}) as process:
+    with (
+        log.open("wb") as output,
+        subprocess.Popen(command, stdout=output, stderr=output, cwd=log.parent, env={}) as process,
+    ):
         try:
             yield process
         finally:

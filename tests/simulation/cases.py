@@ -23,7 +23,9 @@ CASES = {
     "inventory_lacks_masters": Case(f"{SLICE}; bert: site", 2),
     "inventory_lacks_a_master_that_is_down": Case(f"{SLICE}; m2: stop; bert: set api_flag=2; bert: site", 2),
     "pki_from_the_middle_of_a_rotation": Case(
-        f"{LOCAL}; anna: rotate_ca rotate_until=use; carl: copy anna; anna: rotate_ca; carl: site --limit=w1", 2, long=True
+        f"{LOCAL}; anna: rotate_ca rotate_until=use; carl: copy anna; anna: rotate_ca; carl: site --limit=w1",
+        2,
+        long=True,
     ),
     "new_master_from_older_pki": Case(f"{OLDER_PKI}; carl: add m2; carl: site --limit=m2", 0, long=True),
     "backup_from_older_pki": Case(f"{LOCAL}; anna: rotate_keys; bert: backup", 2, long=True),
@@ -31,16 +33,21 @@ CASES = {
         "masters=3; anna: backup; anna: delete encryption/keys.json; anna: delete etcd/ca.key; anna: backup", 2
     ),
     "restore_with_older_keys_fails_early": Case(
-        f"{OLDER_PKI}; m1: fill_disk; carl: restore restore_snapshot=first restore_older_keys=true; m1: free_disk; anna: site --check", 0
+        f"{OLDER_PKI}; m1: fill_disk; carl: restore restore_snapshot=first restore_older_keys=true; m1: free_disk; anna: site --check",
+        0,
     ),
     "restore_with_a_replaced_token": Case(
         "masters=1 remote pool; anna: backup; bert: copy anna; anna: set token_version=2; anna: site; bert: restore restore_snapshot=latest",
         2,
         long=True,
     ),
-    "remove_from_a_cluster_with_a_pool": Case("masters=1 pool; anna: add m2; anna: remove remove_hosts=m2", 0, long=True),
+    "remove_from_a_cluster_with_a_pool": Case(
+        "masters=1 pool; anna: add m2; anna: remove remove_hosts=m2", 0, long=True
+    ),
     "remove_a_master_that_a_spare_has_replaced": Case(
-        "masters=3; anna: backup; anna: add s1; m3: stop; anna: heal; anna: remove remove_hosts=m3 remove_force=true", 0, long=True
+        "masters=3; anna: backup; anna: add s1; m3: stop; anna: heal; anna: remove remove_hosts=m3 remove_force=true",
+        0,
+        long=True,
     ),
     "update_of_the_collection": Case(
         "masters=1 remote pool; bert: copy anna; anna: update; anna: upgrade --limit=masters; bert: site", 0, long=True
@@ -51,8 +58,12 @@ CASES = {
         0,
         long=True,
     ),
-    "disaster_after_a_rotation": Case(f"{ROTATED}; m1: empty; carl: clone anna; carl: restore restore_snapshot=latest", 0),
+    "disaster_after_a_rotation": Case(
+        f"{ROTATED}; m1: empty; carl: clone anna; carl: restore restore_snapshot=latest", 0
+    ),
     "killed_restore_of_a_snapshot_from_before_a_rotation": Case(
-        f"{ROTATED}; anna: restore restore_snapshot=first killed=m1:4; carl: copy anna; carl: restore restore_snapshot=first", 0, long=True
+        f"{ROTATED}; anna: restore restore_snapshot=first killed=m1:4; carl: copy anna; carl: restore restore_snapshot=first",
+        0,
+        long=True,
     ),
 }

@@ -23,8 +23,12 @@ def parser(command: str, description: str | None) -> argparse.ArgumentParser:
         command, description=description, epilog=steps.__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     found.add_argument("--minutes", type=float, default=30, help="begin no sequence after this time (default: 30)")
-    found.add_argument("--seed", type=int, default=secrets.randbelow(10**6), help="of the first sequence; the next has the next number")
-    found.add_argument("--replay", type=_given, nargs="+", metavar="SEQUENCE", help="run only these: texts, or names from cases.py")
+    found.add_argument(
+        "--seed", type=int, default=secrets.randbelow(10**6), help="of the first sequence; the next has the next number"
+    )
+    found.add_argument(
+        "--replay", type=_given, nargs="+", metavar="SEQUENCE", help="run only these: texts, or names from cases.py"
+    )
     found.add_argument("--verbose", action="store_true", help="print the output of each run")
     return found
 
@@ -35,7 +39,9 @@ def _given(text: str) -> Sequence:
     except ValueError as error:
         raise argparse.ArgumentTypeError(str(error)) from None
     if not search.is_possible(found):
-        raise argparse.ArgumentTypeError("A step names a checkout or a host that does not exist yet. Create it with copy, clone or add.")
+        raise argparse.ArgumentTypeError(
+            "A step names a checkout or a host that does not exist yet. Create it with copy, clone or add."
+        )
     return found
 
 
@@ -71,7 +77,10 @@ class _Search:
         return f"{name} has FAILED. The shortest sequence that was found:\n{shortest.describe(self._command)}"
 
     def _report(self, step: Step, outcome: Outcome) -> None:
-        print(f"{outcome.output if self._verbose else ''}  {time.strftime('%H:%M:%S')} {step}{search.ending(step, outcome)}", flush=True)
+        print(
+            f"{outcome.output if self._verbose else ''}  {time.strftime('%H:%M:%S')} {step}{search.ending(step, outcome)}",
+            flush=True,
+        )
 
     def _attempt(self, shorter: Sequence) -> search.Result:
         print(f"  Trying: {shorter}", flush=True)
@@ -82,7 +91,9 @@ class _Search:
             return search.Result(shorter, (), ())
 
 
-def explore(world: World, options: argparse.Namespace, *, command: str, real: bool = False, shorten_minutes: float = 0) -> int:
+def explore(
+    world: World, options: argparse.Namespace, *, command: str, real: bool = False, shorten_minutes: float = 0
+) -> int:
     """Run the sequences that the options ask for, and report each failure and crash. Returns the exit code."""
     running = _Search(world, command=command, verbose=options.verbose, shorten_minutes=shorten_minutes)
     failures, number, crashes = [], 0, 0

@@ -80,7 +80,11 @@ class Run:
 
     @property
     def changed_hosts(self) -> list[str]:
-        return [name for name, host in self.after.up.items() if name in self.before.up and host.state != self.before.up[name].state]
+        return [
+            name
+            for name, host in self.after.up.items()
+            if name in self.before.up and host.state != self.before.up[name].state
+        ]
 
     @property
     def changed_pki(self) -> bool:
@@ -142,20 +146,35 @@ class Oracle:
     @staticmethod
     def preview_after(step: Step, outcome: Outcome, before: View, after: View) -> Step | None:
         """The preview that has to be empty now. A run of site without changes is its own preview."""
-        if not step.is_run or not Run(step, outcome, before, after).has_converged or (step.verb == "site" and not _changed(outcome)):
+        if (
+            not step.is_run
+            or not Run(step, outcome, before, after).has_converged
+            or (step.verb == "site" and not _changed(outcome))
+        ):
             return None
         if step.verb not in PRUNING and "leaves them to site" in " ".join(outcome.output.split()):
             return None
         return Step(
-            step.subject, "site", ("--check", *(word for word in step.words if word.startswith(("--limit=", "cluster_lost_hosts="))))
+            step.subject,
+            "site",
+            ("--check", *(word for word in step.words if word.startswith(("--limit=", "cluster_lost_hosts=")))),
         )
 
     @staticmethod
     def judge_preview(preview: Step, outcome: Outcome, before: View, after: View) -> list[Violation]:
         if outcome.code != 0:
-            return [Violation(6, f"the exit code was 0, but '{preview}' then ends with {Run(preview, outcome, before, after).failure}")]
+            return [
+                Violation(
+                    6,
+                    f"the exit code was 0, but '{preview}' then ends with {Run(preview, outcome, before, after).failure}",
+                )
+            ]
         changed = _changed(outcome)
-        return [Violation(6, f"the exit code was 0, but '{preview}' then has changes for {', '.join(changed)}")] if changed else []
+        return (
+            [Violation(6, f"the exit code was 0, but '{preview}' then has changes for {', '.join(changed)}")]
+            if changed
+            else []
+        )
 
     # --- what the steps so far mean
 
@@ -204,13 +223,17 @@ class Oracle:
         joining = {name for name in staying if name in run.before.up and not run.before.up[name].files}
         repairs = run.step.verb == "site" and not run.is_limited and 2 * len(joining) < len(staying)
         is_ready = staying - (joining if repairs else set()) - (run.after.ready - run.before.ready) <= run.before.ready
-        return run.hosts_are_up and (run.step.verb == "restore" or (is_ready and bool(run.before.ready or not self._current)))
+        return run.hosts_are_up and (
+            run.step.verb == "restore" or (is_ready and bool(run.before.ready or not self._current))
+        )
 
     def _has(self, run: Run, current: Checkout | None) -> bool:
         """Whether a run began with this checkout, or could fetch it, and met no fault."""
         name, pki = run.step.subject, run.before.pki(run.step.subject)
         is_current = (
-            current and run.before.inventory(name) == current.inventory and (pki == current.pki or (self._setup.remote and not pki))
+            current
+            and run.before.inventory(name) == current.inventory
+            and (pki == current.pki or (self._setup.remote and not pki))
         )
         return bool(is_current) and run.hosts_are_up and not run.was_interrupted
 
@@ -229,12 +252,16 @@ class Oracle:
 
     def _same_keys(self, run: Run) -> Iterator[str]:
         masters = {
-            name: keys.in_files(host) for name, host in run.after.up.items() if name in self._masters and view.ENCRYPTION in host.files
+            name: keys.in_files(host)
+            for name, host in run.after.up.items()
+            if name in self._masters and view.ENCRYPTION in host.files
         }
         for path in () if self._unfinished else view.PATHS:
             found = {name: files[path] for name, files in masters.items() if path in files}
             if len(set(found.values())) > 1:
-                yield f"masters differ in {path}: " + "; ".join(f"{name} has {', '.join(named)}" for name, named in found.items())
+                yield f"masters differ in {path}: " + "; ".join(
+                    f"{name} has {', '.join(named)}" for name, named in found.items()
+                )
 
     def _availability(self, run: Run) -> Iterator[str]:
         if run.step.verb == "restore":
@@ -248,7 +275,9 @@ class Oracle:
         reset = run.step.names("--limit") if run.step.verb == "reset" else set()
         for name in run.after.up.keys() & run.before.up.keys() - run.leaving - reset:
             # For this node they stay down after the run, so the next restart takes one more.
-            if lost := sorted((_balanced(run.before.up[name]) - _balanced(run.after.up[name])) & staying & run.after.ready):
+            if lost := sorted(
+                (_balanced(run.before.up[name]) - _balanced(run.after.up[name])) & staying & run.after.ready
+            ):
                 yield f"the load balancer of {name} has lost the ready API servers {', '.join(lost)}"
         yield from (f"the probe has failed: {problem}" for problem in run.outcome.failed_requests[:3])
 
@@ -264,7 +293,9 @@ class Oracle:
             yield f"{step.verb} calls the backup good, but no newest snapshot has its keys in an archive beside it"
         snapshot = step.value("restore_snapshot")
         good = [name for store, name in self._backups if store == own and name in stores[own]]
-        is_good = good and snapshot == ("latest" if self._setup.remote else "last") and _snapshots(stores[own])[-1] in good
+        is_good = (
+            good and snapshot == ("latest" if self._setup.remote else "last") and _snapshots(stores[own])[-1] in good
+        )
         if is_good and run.outcome.code != 0 and self._has(run, self._current):
             yield f"the restore of a good backup has ended with {run.failure}"
 
@@ -280,7 +311,9 @@ class Oracle:
                 yield f"the cluster has recorded a backup with keys, but the newest archive of {store} lacks {key} ({path})"
 
     def _used(self, seen: View) -> dict[str, str]:
-        return keys.used(host for name, host in seen.up.items() if name in self._masters and view.ENCRYPTION in host.files)
+        return keys.used(
+            host for name, host in seen.up.items() if name in self._masters and view.ENCRYPTION in host.files
+        )
 
     def _places(self, run: Run) -> Iterator[str]:
         before, after = _places(run.before), _places(run.after)
@@ -291,7 +324,11 @@ class Oracle:
 
     def _exit_code(self, run: Run) -> Iterator[str]:
         outcome = run.outcome
-        is_refused = outcome.code != 0 and not run.was_interrupted and (self._can_finish(run) or "Nothing was changed" in outcome.output)
+        is_refused = (
+            outcome.code != 0
+            and not run.was_interrupted
+            and (self._can_finish(run) or "Nothing was changed" in outcome.output)
+        )
         changed = [*run.changed_hosts, *["pki"] * run.changed_pki, *[REMOTE] * (run.before.remote != run.after.remote)]
         if changed and is_refused:
             yield f"the run has changed {', '.join(changed)}, and has ended without any fault with {run.failure}"
@@ -303,7 +340,12 @@ class Oracle:
 
     def _resumes(self, run: Run) -> Iterator[str]:
         former = self._interrupted
-        if not former or former.step.command != run.step.command or run.outcome.code == 0 or not self._has(run, former.checkout):
+        if (
+            not former
+            or former.step.command != run.step.command
+            or run.outcome.code == 0
+            or not self._has(run, former.checkout)
+        ):
             return
         needs_folder = run.step.value("restore_snapshot") in ("first", "last")
         if not needs_folder or _snapshots(run.before.checkouts[run.step.subject]) == _snapshots(
@@ -312,12 +354,18 @@ class Oracle:
             yield f"'{former.step}' was interrupted, and the same command has ended with {run.failure}"
 
     def _versions(self, run: Run) -> Iterator[str]:
-        self._has_asked |= run.step.verb == "upgrade" and not run.is_preview and view.UPDATED in run.before.checkouts[run.step.subject]
+        self._has_asked |= (
+            run.step.verb == "upgrade" and not run.is_preview and view.UPDATED in run.before.checkouts[run.step.subject]
+        )
         updated = {name for name, host in run.after.up.items() if host.is_updated}
         if updated and not self._has_asked:
             yield f"{', '.join(sorted(updated))} has the newer runc, although no upgrade has asked for it"
         # Without masters, a restore knows only its checkout and the remote.
-        back = {name for name, host in run.before.up.items() if host.is_updated and name in run.after.up and run.after.up[name].files}
+        back = {
+            name
+            for name, host in run.before.up.items()
+            if host.is_updated and name in run.after.up and run.after.up[name].files
+        }
         if run.before.ready and run.step.verb not in ("reset", "remove") and (back := back - updated):
             yield f"{', '.join(sorted(back))} has gone back to the former runc"
 
@@ -344,7 +392,9 @@ def _balanced(host: view.Host) -> set[str]:
 
 def _recorded_backup(seen: View) -> int:
     """The time of the newest backup with keys, which status reads from the records of the cluster."""
-    recorded = [json.loads(host.files[view.RECORDS])["backup"] for host in seen.up.values() if view.RECORDS in host.files]
+    recorded = [
+        json.loads(host.files[view.RECORDS])["backup"] for host in seen.up.values() if view.RECORDS in host.files
+    ]
     return max((one["time"] for one in recorded if one["keys"]), default=0)
 
 
@@ -352,7 +402,9 @@ def _calls_backup_good(run: Run) -> bool:
     if run.step.verb == "drill":
         return run.outcome.code == 0 and not run.is_preview
     before, after = (seen.checkouts[run.step.subject].get("status/status.json") for seen in (run.before, run.after))
-    return after not in (None, before) and not any(one["category"] == "backups" for one in json.loads(after)["findings"])
+    return after not in (None, before) and not any(
+        one["category"] == "backups" for one in json.loads(after)["findings"]
+    )
 
 
 def _snapshots(files: view.Files) -> list[str]:
@@ -367,4 +419,9 @@ def _places(seen: View) -> dict[str, set[str]]:
     """The keys of each place. Of the remote only the newest archive counts, because a new control node gets that one."""
     found = {f"the folder of {name}": keys.kept(files) for name, files in seen.checkouts.items()}
     found.update({f"the archives of {name}": keys.archived(files) for name, files in seen.checkouts.items()})
-    return {**found, "the newest archive of the remote": {key for one in keys.archives(seen.remote)[-1:] for key in keys.secret(one)}}
+    return {
+        **found,
+        "the newest archive of the remote": {
+            key for one in keys.archives(seen.remote)[-1:] for key in keys.secret(one)
+        },
+    }

@@ -31,10 +31,14 @@ def _pairs(text: str, kind: str) -> tuple[str, ...]:
     readers = {
         "CERTIFICATE": lambda pem: x509.load_pem_x509_certificate(pem).public_key(),
         "PUBLIC KEY": serialization.load_pem_public_key,
-        "PRIVATE KEY": lambda pem: serialization.load_pem_private_key(pem, None, unsafe_skip_rsa_key_validation=True).public_key(),
+        "PRIVATE KEY": lambda pem: serialization.load_pem_private_key(
+            pem, None, unsafe_skip_rsa_key_validation=True
+        ).public_key(),
     }
     found = [readers[kind](block[0].encode()) for block in _PEM.finditer(text) if block[1].endswith(kind)]
-    encoded = [key.public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo) for key in found]
+    encoded = [
+        key.public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo) for key in found
+    ]
     return tuple(f"the key {_short(one)}" for one in encoded)
 
 
@@ -47,14 +51,23 @@ def _entries(data: object) -> Iterable[dict]:
 
 @functools.cache
 def _encryption_keys(text: str) -> tuple[str, ...]:
-    return tuple(f"{ENCRYPTION} {one['name']} ({_short(one['secret'].encode())})" for one in _entries(yaml.safe_load(text)))
+    return tuple(
+        f"{ENCRYPTION} {one['name']} ({_short(one['secret'].encode())})" for one in _entries(yaml.safe_load(text))
+    )
 
 
 def in_files(host: view.Host) -> dict[str, tuple[str, ...]]:
     """The keys that each file of a host names, in their order."""
-    kinds = {**dict.fromkeys(view.BUNDLES, "CERTIFICATE"), view.PUBLIC_KEYS: "PUBLIC KEY", view.SIGNING_KEY: "PRIVATE KEY"}
+    kinds = {
+        **dict.fromkeys(view.BUNDLES, "CERTIFICATE"),
+        view.PUBLIC_KEYS: "PUBLIC KEY",
+        view.SIGNING_KEY: "PRIVATE KEY",
+    }
     found = {path: _pairs(host.files[path], kind) for path, kind in kinds.items() if path in host.files}
-    return {**found, **({view.ENCRYPTION: _encryption_keys(host.files[view.ENCRYPTION])} if view.ENCRYPTION in host.files else {})}
+    return {
+        **found,
+        **({view.ENCRYPTION: _encryption_keys(host.files[view.ENCRYPTION])} if view.ENCRYPTION in host.files else {}),
+    }
 
 
 def trusted(host: view.Host, others: Iterable[str]) -> dict[str, str]:
@@ -62,20 +75,29 @@ def trusted(host: view.Host, others: Iterable[str]) -> dict[str, str]:
     found = {key: path for path, named in in_files(host).items() for key in named}
     found.update({f"{TOKEN} {_short(token.encode())}": "the API" for token in host.tokens})
     if denials := host.files.get(view.AUTHORIZATION):
-        found.update({f"{HOST} {name}": view.AUTHORIZATION for name in others if not re.search(rf"\b{name}\b", denials)})
+        found.update(
+            {f"{HOST} {name}": view.AUTHORIZATION for name in others if not re.search(rf"\b{name}\b", denials)}
+        )
     return found
 
 
 def used(masters: Iterable[view.Host]) -> dict[str, str]:
     """The keys that sign or encrypt, each with its file. That is the first one of each file."""
-    return {named[0]: path for host in masters for path, named in in_files(host).items() if named and path != view.PUBLIC_KEYS}
+    return {
+        named[0]: path
+        for host in masters
+        for path, named in in_files(host).items()
+        if named and path != view.PUBLIC_KEYS
+    }
 
 
 def secret(files: view.Files) -> set[str]:
     """The private keys and encryption keys in plain files."""
     texts = {path: content.decode() for path, content in files.items() if path.endswith((".key", ".json"))}
     return {
-        key for path, text in texts.items() for key in (_pairs(text, "PRIVATE KEY") if path.endswith(".key") else _encryption_keys(text))
+        key
+        for path, text in texts.items()
+        for key in (_pairs(text, "PRIVATE KEY") if path.endswith(".key") else _encryption_keys(text))
     }
 
 

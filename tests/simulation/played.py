@@ -19,7 +19,12 @@ from tests.simulation.view import Outage, Outcome, View
 from tests.simulation.world import World
 
 NEEDS_SPACE = ["artifacts", "certificates", "components", "copy", "etcd_drill", "etcd_snapshot"]
-FAULTS = {"stop": {"dead": True}, "start": {"dead": False}, "fill_disk": {"fails": NEEDS_SPACE}, "free_disk": {"fails": []}}
+FAULTS = {
+    "stop": {"dead": True},
+    "start": {"dead": False},
+    "fill_disk": {"fails": NEEDS_SPACE},
+    "free_disk": {"fails": []},
+}
 INTERRUPTING = ("components", "etcd_member", "host_reset", "shutdown")
 NO_ANSWER = "The played host cannot answer"
 
@@ -118,7 +123,8 @@ def _seen(host: Host) -> view.Host:
     if host.path(view.RECORDS).exists():
         files[view.RECORDS] = host.path(view.RECORDS).read_text()
     state = json.dumps(
-        [files, *(host.state[part] for part in ("artifacts", "certificates", "components", "data", "files"))], sort_keys=True
+        [files, *(host.state[part] for part in ("artifacts", "certificates", "components", "data", "files"))],
+        sort_keys=True,
     )
     is_updated = host.versions().get("runc", "").endswith(f".{update.PATCH}")
     return view.Host(
@@ -174,4 +180,6 @@ def _voters_down(hosts: list[Host], instance: Instance) -> set[str]:
     """Without a quorum, all that have data."""
     if not (stores := [store for host in hosts if (store := host.store(instance)) and store.ready()]):
         return {host.name for host in hosts if host.store(instance)}
-    return {one["name"] for store in stores for one in store.members if not one["learner"] and one["id"] not in store.live()}
+    return {
+        one["name"] for store in stores for one in store.members if not one["learner"] and one["id"] not in store.live()
+    }

@@ -33,12 +33,17 @@ class Result:
     def symptom(self) -> tuple[str, ...]:
         """The same for failures that differ only in their hosts, keys and checkouts, and in the way there."""
         last = (BUILD, *self.sequence.steps)[-1]
-        return (last.verb, *sorted({re.sub(r"'.*?'|\w*\d\w*(, )?", "", one.text) + str(one.invariant) for one in self.violations}))
+        return (
+            last.verb,
+            *sorted({re.sub(r"'.*?'|\w*\d\w*(, )?", "", one.text) + str(one.invariant) for one in self.violations}),
+        )
 
     def describe(self, command: str) -> str:
         steps = [f"  {step}{ending(step, outcome)}" for step, outcome in zip(self.sequence.steps, self.outcomes)]
         replay = f"{command} --replay {shlex.quote(str(self.sequence))}"
-        return "\n".join([f"  {self.sequence.setup}", *steps, *(f"breaks {one}" for one in self.violations), f"Replay it: {replay}"])
+        return "\n".join(
+            [f"  {self.sequence.setup}", *steps, *(f"breaks {one}" for one in self.violations), f"Replay it: {replay}"]
+        )
 
 
 def ending(step: Step, outcome: Outcome) -> str:
@@ -58,7 +63,9 @@ def run(world: World, sequence: Sequence, report: Report = lambda _step, _outcom
         if not violations and (preview := oracle.preview_after(step, outcome, before, seen)):
             before, (outcome, seen) = seen, world.perform(preview)
             report(preview, outcome)
-            violations = oracle.judge(preview, outcome, before, seen) or oracle.judge_preview(preview, outcome, before, seen)
+            violations = oracle.judge(preview, outcome, before, seen) or oracle.judge_preview(
+                preview, outcome, before, seen
+            )
         if violations:
             break
     taken = dataclasses.replace(sequence, steps=sequence.steps[: len(outcomes) - 1])
@@ -71,7 +78,9 @@ def shorten(failure: Result, attempt: Callable[[Sequence], Result], *, seconds: 
     Hypothesis would need hundreds of attempts, and each costs minutes. This begins at the end, because the steps before a change are not run again.
     """
     end, tried = time.monotonic() + seconds, set()
-    while time.monotonic() < end and (candidate := next((one for one in _shorter(failure.sequence) if one not in tried), None)):
+    while time.monotonic() < end and (
+        candidate := next((one for one in _shorter(failure.sequence) if one not in tried), None)
+    ):
         tried.add(candidate)
         if (result := attempt(candidate)).invariants & failure.invariants:
             failure = result
@@ -81,7 +90,9 @@ def shorten(failure: Result, attempt: Callable[[Sequence], Result], *, seconds: 
 def _shorter(sequence: Sequence) -> Iterator[Sequence]:
     steps = sequence.steps
     for index in reversed(range(len(steps))):
-        without_kill = dataclasses.replace(steps[index], words=tuple(word for word in steps[index].words if not word.startswith(KILLED)))
+        without_kill = dataclasses.replace(
+            steps[index], words=tuple(word for word in steps[index].words if not word.startswith(KILLED))
+        )
         for replacement in ((), (without_kill,)):
             found = (*steps[:index], *replacement, *steps[index + 1 :])
             if found not in (steps, steps[:-1]) and is_possible(shorter := dataclasses.replace(sequence, steps=found)):

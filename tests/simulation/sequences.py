@@ -52,7 +52,17 @@ class _Writer:
         self._checkouts, self._masters = ["bert", "anna"], self.setup.members
         self._say("anna: backup; bert: copy anna")
         self._say(self._one(*PASTS, *[NEW_TOKEN] * self.setup.pool))
-        episodes = (self.run, self.edit, self.interrupt, self.lose_host, self.restore, self.damage, self.grow, self.shrink, self.interrupt)
+        episodes = (
+            self.run,
+            self.edit,
+            self.interrupt,
+            self.lose_host,
+            self.restore,
+            self.damage,
+            self.grow,
+            self.shrink,
+            self.interrupt,
+        )
         # The hosts of the lab have the binaries of one version, and the probe knows neither reboots nor spares.
         played = () if real else (self.upgrade, self.update, self.reboot, self.heal, self.addon)
         for _episode in range(self._one(3, 4)):
@@ -82,7 +92,12 @@ class _Writer:
         )
         rotating = ("rotate_keys", "rotate_ca rotate_only=etcd rotate_until=add", "rotate_ca rotate_only=kubernetes")
         return self._one(
-            site, "backup", site, f"renew_certificates pki_renew=all{self._limit()}", self._one(*reading), self._one(*rotating)
+            site,
+            "backup",
+            site,
+            f"renew_certificates pki_renew=all{self._limit()}",
+            self._one(*reading),
+            self._one(*rotating),
         )
 
     def _setting(self) -> str:
@@ -116,11 +131,15 @@ class _Writer:
     def interrupt(self) -> None:
         who, host = self._one("anna", "anna", self._who()), self._one(*self._masters, "w1")
         upgrade = () if self._real else ("upgrade",)
-        command = self._one("rotate_keys", "site", "rotate_ca rotate_only=kubernetes", self._restore(), "backup", *upgrade)
+        command = self._one(
+            "rotate_keys", "site", "rotate_ca rotate_only=kubernetes", self._restore(), "backup", *upgrade
+        )
         if command in ("site", "upgrade"):
             self._say(f"{who}: set {self._setting() if command == 'site' else 'minor=1.37'}")
         if self._real or self._one(True, True, False):
-            self._say(f"{who}: {command} killed={host}:{self._one(*range(1, 3 if command in ('site', 'backup') or host == 'w1' else 9))}")
+            self._say(
+                f"{who}: {command} killed={host}:{self._one(*range(1, 3 if command in ('site', 'backup') or host == 'w1' else 9))}"
+            )
         else:
             self._say(f"{host}: fill_disk; {who}: {command}; {host}: free_disk")
         if self._one(False, True):
@@ -143,7 +162,9 @@ class _Writer:
         self._maybe_killed("anna", "site", "m1")
         who = self._who()
         self._say(f"{who}: set addon={self._one('none', 'a', 'b,c')}")
-        self._say(f"{who}: {self._one(self._command(), 'site', f'site addons_remove=shop killed=m1:{self._one(1, 2)}')}")
+        self._say(
+            f"{who}: {self._one(self._command(), 'site', f'site addons_remove=shop killed=m1:{self._one(1, 2)}')}"
+        )
         self._say(f"anna: site{self._one('', ' addons_remove=shop')}")
 
     def reboot(self) -> None:
@@ -182,7 +203,9 @@ class _Writer:
     def damage(self) -> None:
         self._say("carl: copy anna")
         self._say(self._one("carl: copy_pki bert", f"carl: delete {self._one(*PKI_FILES)}"))
-        self._say(f"carl: {self._one('backup', self._command(), self._restore())}; anna: {self._one('site --check', 'backup', 'status')}")
+        self._say(
+            f"carl: {self._one('backup', self._command(), self._restore())}; anna: {self._one('site --check', 'backup', 'status')}"
+        )
 
     def grow(self) -> None:
         if self._masters == ["m1"] and self._one(True, False):

@@ -91,14 +91,18 @@ class LabWorld(World):
 
     def _hosts(self) -> dict[str, view.Host | None]:
         found = run_parallel(_observe, self._up())
-        hosts = {name: view.Host(**one, tokens=self._tokens(name) if one["is_ready"] else ()) for name, one in found.items()}
+        hosts = {
+            name: view.Host(**one, tokens=self._tokens(name) if one["is_ready"] else ()) for name, one in found.items()
+        }
         return {name: hosts.get(name) for name in self._is_up}
 
     def _client(self, master: str, *, first: str = "") -> tuple[str, Api] | None:
         """A checkout whose kubeconfig this API server accepts, and the client with it."""
         for path in sorted(self.folder.glob("checkouts/*/admin.kubeconfig"), key=lambda one: one.parent.name != first):
             with contextlib.suppress(OSError, AssertionError):
-                (api := KubeconfigApi(path, server=f"https://{address_of(master)}:6443")).get("/api/v1/namespaces/default")
+                (api := KubeconfigApi(path, server=f"https://{address_of(master)}:6443")).get(
+                    "/api/v1/namespaces/default"
+                )
                 return path.parent.name, api
         return None
 
@@ -123,16 +127,23 @@ class LabWorld(World):
             "etcd": {name: functools.partial(_accepts, name, 2379) for name in masters},
             "kube-apiserver": {name: _readiness(name) for name in masters},
         }
-        up = {kind: {name for name, check in of_kind.items() if name in self._up() and check()} for kind, of_kind in checks.items()}
+        up = {
+            kind: {name for name, check in of_kind.items() if name in self._up() and check()}
+            for kind, of_kind in checks.items()
+        }
         # A host that has neither yet, or no longer, is not down.
         lost = set(masters).difference(self._up())
-        monitors = {kind: AvailabilityMonitor({name: checks[kind][name] for name in up[kind]}, every=0.25) for kind in checks}
+        monitors = {
+            kind: AvailabilityMonitor({name: checks[kind][name] for name in up[kind]}, every=0.25) for kind in checks
+        }
         api, probes = self._probing_client(step, sorted(up["kube-apiserver"])), {}
         # The probe comes first: it forks this process, which should have only one thread then.
         with contextlib.ExitStack() as stack:
             if api:
                 addresses = {CLIENT: address_of(CLIENT)}
-                probes = stack.enter_context(availability.run_probes(api, addresses, [CLIENT], retry_seconds=RETRY_SECONDS))
+                probes = stack.enter_context(
+                    availability.run_probes(api, addresses, [CLIENT], retry_seconds=RETRY_SECONDS)
+                )
             for monitor in monitors.values():
                 stack.enter_context(monitor)
             inventory = self.checkout(step.subject) / view.INVENTORY
@@ -140,13 +151,24 @@ class LabWorld(World):
         if run.code < 0:
             self._settle(self._up("m"))
         taken = {kind: frozenset(monitor.most_unavailable) for kind, monitor in monitors.items()}
-        problems = [one for probe in probes.values() for one in (*probe.result.failed, *(f"{name} is lost" for name in probe.result.lost))]
-        return Outcome(run.code, run.output, tuple(Outage(kind, names | lost, names) for kind, names in taken.items()), tuple(problems))
+        problems = [
+            one
+            for probe in probes.values()
+            for one in (*probe.result.failed, *(f"{name} is lost" for name in probe.result.lost))
+        ]
+        return Outcome(
+            run.code,
+            run.output,
+            tuple(Outage(kind, names | lost, names) for kind, names in taken.items()),
+            tuple(problems),
+        )
 
 
 def _observe(name: str) -> dict:
     script, remote = Path(__file__).with_name("on_host.py").read_text(), shlex.join(["python3", "-", *view.PATHS])
-    done = subprocess.run([*ssh_command(address_of(name)), remote], input=script, capture_output=True, text=True, check=False, timeout=120)
+    done = subprocess.run(
+        [*ssh_command(address_of(name)), remote], input=script, capture_output=True, text=True, check=False, timeout=120
+    )
     assert done.returncode == 0, f"{name} cannot be observed: {done.stderr}"
     return json.loads(done.stdout)
 
@@ -159,7 +181,9 @@ def _accepts(name: str, port: int) -> bool:
 
 def _readiness(name: str) -> HealthCheck:
     """Without etcd: during an election no API server has it."""
-    return HealthCheck(f"https://{address_of(name)}:6443/readyz?exclude=etcd&exclude=etcd-readiness", context=tls.anonymous_context())
+    return HealthCheck(
+        f"https://{address_of(name)}:6443/readyz?exclude=etcd&exclude=etcd-readiness", context=tls.anonymous_context()
+    )
 
 
 def _counter(kill_after: tuple[str, int] | None) -> Callable[[str], bool]:
@@ -178,7 +202,9 @@ def main() -> int:
     options = command.parser(COMMAND, __doc__).parse_args()
     os.environ["ANSIBLE_CONFIG"] = str(ROOT / "ansible.cfg")
     code = command.explore(LabWorld(FOLDER), options, command=f"PYTHONPATH=collections {COMMAND}", real=True)
-    print(f"The hosts of the last sequence still run, and its checkouts are in {FOLDER}. 'make destroy' removes the hosts.")
+    print(
+        f"The hosts of the last sequence still run, and its checkouts are in {FOLDER}. 'make destroy' removes the hosts."
+    )
     return code
 
 

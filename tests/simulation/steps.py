@@ -87,7 +87,9 @@ class Sequence:
 
 def step(text: str) -> Step:
     if not (found := re.fullmatch(r"\s*([a-z][\w,]*):\s+(\w+)(.*)", text, re.DOTALL)):
-        raise ValueError(f"'{text.strip()}' is no step. Write 'SUBJECT: VERB ARGUMENTS', such as 'anna: site --limit=w1'.")
+        raise ValueError(
+            f"'{text.strip()}' is no step. Write 'SUBJECT: VERB ARGUMENTS', such as 'anna: site --limit=w1'."
+        )
     return Step(found[1], found[2], tuple(found[3].split()))
 
 

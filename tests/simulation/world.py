@@ -16,7 +16,9 @@ from tests.simulation.view import Outcome, View
 
 POOL = {"network": "10.0.1.0/24", "maximum": 5}
 SETTINGS: dict[str, Callable[[str], dict]] = {
-    "addon": lambda names: {"addons_extra": {} if names == "none" else {view.ADDON: {"objects": _objects(names.split(","))}}},
+    "addon": lambda names: {
+        "addons_extra": {} if names == "none" else {view.ADDON: {"objects": _objects(names.split(","))}}
+    },
     "api_flag": lambda number: {"masters_api_server_flags": {"event-ttl": f"{number}h"}},
     "etcd_flag": lambda number: {"etcd_flags": {"snapshot-count": 10000 + int(number)}},
     "events": lambda store: {"cluster_events_store": store},
@@ -66,14 +68,22 @@ class World(abc.ABC):
         self.remote.mkdir(parents=True)
         self.checkout(FIRST).mkdir(parents=True)
         # Few copies are kept, so that retention has work to do.
-        variables = {**self._prepare(), "pki_archive_passphrase": keys.PASSPHRASE, "pki_archive_keep": 1, "cluster_remote_keep": 2}
+        variables = {
+            **self._prepare(),
+            "pki_archive_passphrase": keys.PASSPHRASE,
+            "pki_archive_keep": 1,
+            "cluster_remote_keep": 2,
+        }
         if setup.remote:
             variables["cluster_remote"] = str(self.remote)
         if setup.pool:
             variables.update(SETTINGS["token_version"]("1"), artifacts_mirror="http://mirror.invalid")
         if setup.events:
             variables.update(SETTINGS["events"]("separate"))
-        groups = {"masters": {name: self._create(name) for name in setup.members}, "workers": {"w1": self._create("w1")}}
+        groups = {
+            "masters": {name: self._create(name) for name in setup.members},
+            "workers": {"w1": self._create("w1")},
+        }
         groups["etcd"] = {name: {} for name in setup.members}
         inventory = {"all": {"vars": variables}, **{group: {"hosts": hosts} for group, hosts in groups.items()}}
         (self.checkout(FIRST) / view.INVENTORY).write_text(json.dumps(inventory))
@@ -123,7 +133,9 @@ class World(abc.ABC):
         elif step.verb == "add":
             inventory.setdefault(GROUPS[argument[0]], {"hosts": {}})["hosts"][argument] = self._create(argument)
         elif step.verb == "add_member":
-            inventory["etcd"]["hosts"].update({name: {} for name in argument.split(",") if name in inventory["masters"]["hosts"]})
+            inventory["etcd"]["hosts"].update(
+                {name: {} for name in argument.split(",") if name in inventory["masters"]["hosts"]}
+            )
         else:
             for group in inventory.keys() - {"all"}:
                 inventory[group]["hosts"] = {
@@ -132,18 +144,25 @@ class World(abc.ABC):
         path.write_text(json.dumps(inventory))
 
     def _settle_spares(self, checkout: str, output: str) -> None:
-        if not (told := re.search(r"exactly the hosts (.+?), and take (.+?) out of the group etcd_spares", " ".join(output.split()))):
+        if not (
+            told := re.search(
+                r"exactly the hosts (.+?), and take (.+?) out of the group etcd_spares", " ".join(output.split())
+            )
+        ):
             return
         path = self.checkout(checkout) / view.INVENTORY
         inventory = json.loads(path.read_text())
         spares = {name: inventory["etcd_spares"]["hosts"].pop(name) for name in told[2].split(", ")}
-        inventory["etcd"]["hosts"] = {name: {**inventory["etcd"]["hosts"], **spares}[name] for name in told[1].split(", ")}
+        inventory["etcd"]["hosts"] = {
+            name: {**inventory["etcd"]["hosts"], **spares}[name] for name in told[1].split(", ")
+        }
         path.write_text(json.dumps(inventory))
 
     def _arguments(self, step: Step) -> list[str]:
         saved = sorted(path.name for path in self.checkout(step.subject).glob("snapshots/*.db")) or ["none.db"]
         paths = {
-            f"restore_snapshot={word}": f"restore_snapshot=snapshots/{name}" for word, name in (("first", saved[0]), ("last", saved[-1]))
+            f"restore_snapshot={word}": f"restore_snapshot=snapshots/{name}"
+            for word, name in (("first", saved[0]), ("last", saved[-1]))
         }
         words = [paths.get(word, word) for word in (*step.command[1:], *GIVEN.get(step.verb, ()))]
         return [word if word.startswith("-") else f"--extra-vars={word}" for word in words]
@@ -151,7 +170,13 @@ class World(abc.ABC):
 
 def _objects(names: list[str]) -> list[dict]:
     namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": view.ADDON}}
-    return [namespace, *({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name, "namespace": view.ADDON}} for name in names)]
+    return [
+        namespace,
+        *(
+            {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name, "namespace": view.ADDON}}
+            for name in names
+        ),
+    ]
 
 
 def _files(folder: Path) -> view.Files:

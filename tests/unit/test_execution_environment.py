@@ -10,7 +10,9 @@ import pytest
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-STARTERS = re.compile(r"subprocess\.(run|Popen|call|check_call|check_output)|_host\.run|shutil\.which|os\.(system|popen|exec\w+|spawn\w+)")
+STARTERS = re.compile(
+    r"subprocess\.(run|Popen|call|check_call|check_output)|_host\.run|shutil\.which|os\.(system|popen|exec\w+|spawn\w+)"
+)
 # The packages of the programs, in Debian and in the RHEL family. The others are named like their package.
 PACKAGES = {
     **dict.fromkeys(("ssh", "ssh-add", "ssh-agent", "ssh-keygen"), ("openssh-client", "openssh-clients")),
@@ -75,7 +77,9 @@ def test_programs_are_found(source, expected):
 @pytest.mark.parametrize(("index", "platform"), [(0, "dpkg"), (1, "rpm")])
 def test_environment_has_all_programs(index, platform):
     installed = re.findall(rf"(?m)^([\w.+-]+) \[.*\bplatform:{platform}\b", (ROOT / "bindep.txt").read_text("utf-8"))
-    steps = yaml.safe_load((ROOT / "docs/examples/execution-environment.yml").read_text("utf-8"))["additional_build_steps"]["append_final"]
+    steps = yaml.safe_load((ROOT / "docs/examples/execution-environment.yml").read_text("utf-8"))[
+        "additional_build_steps"
+    ]["append_final"]
     copied = re.findall(r"(?m)^(?:COPY|RUN) .* /usr/local/bin/(\S+)$", "\n".join(steps))
     missing = {
         program: file

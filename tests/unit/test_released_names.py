@@ -28,10 +28,14 @@ def test_each_released_name_still_exists() -> None:
 
 
 def test_each_public_name_is_in_the_list() -> None:
-    assert sorted(released_names.promised(ROOT) - released_names.released()) == [], "run: python -m tests.gate.released_names"
+    assert sorted(released_names.promised(ROOT) - released_names.released()) == [], (
+        "run: python -m tests.gate.released_names"
+    )
 
 
-@pytest.mark.parametrize(("fragment", "promised"), [("", PUBLIC), ("quorate.kubernetes._internal", set())], ids=["public", "internal"])
+@pytest.mark.parametrize(
+    ("fragment", "promised"), [("", PUBLIC), ("quorate.kubernetes._internal", set())], ids=["public", "internal"]
+)
 def test_internal_names_work_but_are_not_promised(fragment, promised, tmp_path) -> None:
     files = {
         "meta/runtime.yml": "",

@@ -66,7 +66,9 @@ def test_role_has_metadata_argument_specs_and_a_page(role: Path) -> None:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_role_documents_exactly_its_defaults(role: Path) -> None:
-    defaults = {name: value for name, value in (load(role / "defaults/main.yml") or {}).items() if not name.startswith("__")}
+    defaults = {
+        name: value for name, value in (load(role / "defaults/main.yml") or {}).items() if not name.startswith("__")
+    }
     documented = options_of(role)
     optional = {name for name, option in documented.items() if not option.get("required")}
     assert sorted(defaults) == sorted(optional)
@@ -76,7 +78,9 @@ def test_role_documents_exactly_its_defaults(role: Path) -> None:
         if "default" in option and option["default"] != defaults.get(name)
     }
     assert different == {}
-    assert [name for name, option in documented.items() if not option.get("description") or not option.get("type")] == []
+    assert [
+        name for name, option in documented.items() if not option.get("description") or not option.get("type")
+    ] == []
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -99,11 +103,17 @@ def test_argument_specs_add_no_task_to_the_playbooks(role: Path) -> None:
 def test_each_use_of_a_role_names_an_entry_point(path: Path) -> None:
     uses = [entry[kind] for entry in dictionaries(load(path)) for kind in ROLE_USES if kind in entry]
     networks = _network.PLUGINS.keys() - {"none"}
-    uses = [{**use, "name": use["name"].replace("{{ cluster_topology.network.plugin }}", one)} for use in uses for one in networks]
+    uses = [
+        {**use, "name": use["name"].replace("{{ cluster_topology.network.plugin }}", one)}
+        for use in uses
+        for one in networks
+    ]
     # test_steps.py has those of the table of steps.
     uses = [use for use in uses if "__cluster_step" not in use["name"]]
     missing = [
-        use for use in uses if not (ROOT / "roles" / use["name"].rpartition(".")[2] / f"tasks/{use.get('tasks_from')}.yml").is_file()
+        use
+        for use in uses
+        if not (ROOT / "roles" / use["name"].rpartition(".")[2] / f"tasks/{use.get('tasks_from')}.yml").is_file()
     ]
     assert missing == []
     assert [entry for entry in dictionaries(load(path)) if "roles" in entry and "hosts" in entry] == []
@@ -159,10 +169,17 @@ CHECKED_IN_TOPOLOGY = ("cluster_api_local_port", "cluster_api_port", "etcd_quota
 def test_each_number_has_a_rule_and_a_valid_default(role: Path) -> None:
     """Without a rule, an invalid number would fail only on a host."""
     options = options_of(role)
-    numbers = {name for name, option in options.items() if {option.get("type"), option.get("elements")} & {"int", "float"}}
-    assert {name for name in numbers if "choices" not in options[name]} <= {*_variable_rules.RULES, *CHECKED_IN_TOPOLOGY}
+    numbers = {
+        name for name, option in options.items() if {option.get("type"), option.get("elements")} & {"int", "float"}
+    }
+    assert {name for name in numbers if "choices" not in options[name]} <= {
+        *_variable_rules.RULES,
+        *CHECKED_IN_TOPOLOGY,
+    }
     assert {name for name in _variable_rules.RULES if name.startswith(f"{role.name}_")} <= set(options)
-    defaults = {name: value for name, value in (load(role / "defaults/main.yml") or {}).items() if "{{" not in str(value)}
+    defaults = {
+        name: value for name, value in (load(role / "defaults/main.yml") or {}).items() if "{{" not in str(value)
+    }
     assert [reason for name, value in defaults.items() for reason in _variable_rules.reasons(name, value)] == []
 
 
@@ -187,7 +204,9 @@ def test_each_template_can_be_replaced_with_a_variable(role: Path) -> None:
     fixed = [name.partition("/")[2] for name in FIXED_TEMPLATES if name.startswith(f"{role.name}/")]
     # addons_access_template includes the rules of a pod network, so it replaces them too.
     included = ["network-access.yml.j2"] if role.name in _network.PLUGINS else []
-    assert sorted([*replaceable, *standalone, *included, *fixed]) == sorted(path.name for path in role.glob("templates/*"))
+    assert sorted([*replaceable, *standalone, *included, *fixed]) == sorted(
+        path.name for path in role.glob("templates/*")
+    )
 
 
 @pytest.mark.parametrize("path", paths("roles/*/vars/**/*.yml", "roles/*/tasks/*.yml"))
@@ -207,7 +226,9 @@ FORBIDDEN = {
 }
 
 
-@pytest.mark.parametrize("path", [*TASKS, *paths("roles/*/vars/**/*.yml", "roles/*/defaults/*.yml", "roles/*/templates/*")])
+@pytest.mark.parametrize(
+    "path", [*TASKS, *paths("roles/*/vars/**/*.yml", "roles/*/defaults/*.yml", "roles/*/templates/*")]
+)
 def test_no_forbidden_pattern(path: Path) -> None:
     code = [line for line in path.read_text(encoding="utf-8").splitlines() if not line.lstrip().startswith("#")]
     assert [(what, line) for line in code for what, pattern in FORBIDDEN.items() if re.search(pattern, line)] == []
@@ -231,20 +252,33 @@ def test_folders_of_etcd_have_one_default() -> None:
 
 def test_defaults_that_other_roles_repeat_are_the_same() -> None:
     """The defaults of a role are unknown in a playbook that does not use it. So others read its variables with the filter default."""
-    defaults = {name: value for path in ROOT.glob("roles/*/defaults/main.yml") for name, value in (load(path) or {}).items()}
-    files = [path for folder in ("playbooks", "roles") for suffix in ("yml", "j2") for path in (ROOT / folder).rglob(f"*.{suffix}")]
+    defaults = {
+        name: value for path in ROOT.glob("roles/*/defaults/main.yml") for name, value in (load(path) or {}).items()
+    }
+    files = [
+        path
+        for folder in ("playbooks", "roles")
+        for suffix in ("yml", "j2")
+        for path in (ROOT / folder).rglob(f"*.{suffix}")
+    ]
     pattern = re.compile(r"(?<![\w.])(\w+) \| default\(('[^']+'|\d+|true|false)\)")
-    repeated = {found for path in files for found in pattern.findall(path.read_text(encoding="utf-8")) if found[0] in defaults}
+    repeated = {
+        found for path in files for found in pattern.findall(path.read_text(encoding="utf-8")) if found[0] in defaults
+    }
     assert {(name, text) for name, text in repeated if yaml.safe_load(text) != defaults[name]} == set()
     assert len(repeated) > 1
 
 
 def uses_the_api(module: Path) -> bool:
-    return "quorate.kubernetes._api" in ((document(module, "DOCUMENTATION") or {}).get("extends_documentation_fragment") or [])
+    return "quorate.kubernetes._api" in (
+        (document(module, "DOCUMENTATION") or {}).get("extends_documentation_fragment") or []
+    )
 
 
 # Modules that need a client certificate for the API.
-API_MODULES = [f"quorate.kubernetes.{module.stem}" for module in ROOT.glob("plugins/modules/*.py") if uses_the_api(module)]
+API_MODULES = [
+    f"quorate.kubernetes.{module.stem}" for module in ROOT.glob("plugins/modules/*.py") if uses_the_api(module)
+]
 
 
 @pytest.mark.parametrize("path", paths("roles/*/tasks/*.yml"))
@@ -258,13 +292,17 @@ def test_tasks_pass_the_pki_directory_to_api_modules(path: Path) -> None:
 def test_tasks_on_the_control_node_do_not_become_root(path: Path) -> None:
     """Inventories often set ansible_become for all hosts. This variable overrides the keyword become, also for localhost."""
     delegated = [task for task in dictionaries(load(path)) if task.get("delegate_to") == "localhost"]
-    settings = {task["name"]: (task.get("become"), (task.get("vars") or {}).get("ansible_become")) for task in delegated}
+    settings = {
+        task["name"]: (task.get("become"), (task.get("vars") or {}).get("ansible_become")) for task in delegated
+    }
     assert settings == dict.fromkeys(settings, (False, False))
 
 
 @pytest.mark.parametrize("role", ROLES)
 def test_passphrases_have_no_log(role: Path) -> None:
-    assert [name for name, option in options_of(role).items() if "passphrase" in name and not option.get("no_log")] == []
+    assert [
+        name for name, option in options_of(role).items() if "passphrase" in name and not option.get("no_log")
+    ] == []
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS)
@@ -369,9 +407,17 @@ def test_code_on_hosts_needs_only_python_3_9_and_its_standard_library(path: Path
 
 def imported_utilities(path: Path) -> set[Path]:
     """The files of module_utils that a file imports."""
-    imports = [node for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))) if isinstance(node, ast.ImportFrom)]
-    names = {name for node in imports for name in (node.module or "", *(f"{node.module}.{alias.name}" for alias in node.names))}
-    files = {ROOT.joinpath(*name.split(".")[3:]).with_suffix(".py") for name in names if ".plugins.module_utils." in name}
+    imports = [
+        node for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))) if isinstance(node, ast.ImportFrom)
+    ]
+    names = {
+        name
+        for node in imports
+        for name in (node.module or "", *(f"{node.module}.{alias.name}" for alias in node.names))
+    }
+    files = {
+        ROOT.joinpath(*name.split(".")[3:]).with_suffix(".py") for name in names if ".plugins.module_utils." in name
+    }
     return {file for file in files if file.is_file()}
 
 
@@ -415,7 +461,11 @@ def test_no_module_of_ansible_brings_facts_from_a_host() -> None:
         "include_tasks",
     }
     files = [*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]
-    direct = [path for path in files if set(re.findall(r"ansible\.builtin\.(\w+):", path.read_text(encoding="utf-8"))) - harmless]
+    direct = [
+        path
+        for path in files
+        if set(re.findall(r"ansible\.builtin\.(\w+):", path.read_text(encoding="utf-8"))) - harmless
+    ]
     assert sorted(str(path.relative_to(ROOT)) for path in direct) == [
         "playbooks/heal_by_event.yml",
         "roles/monitoring/tasks/files.yml",
@@ -445,13 +495,21 @@ def test_packages_have_no_circular_imports() -> None:
     """A package is a directory of utilities. All packages may import the files next to them."""
     dependencies: dict[Path, set[Path]] = {}
     for [path] in (param.values for param in paths("plugins/module_utils/_*/*.py", "plugins/plugin_utils/_*/*.py")):
-        imports = re.findall(r"plugins\.(module_utils|plugin_utils)\.(_\w+)(?: import|\._)", path.read_text(encoding="utf-8"))
-        found = {ROOT / "plugins" / kind / package for kind, package in imports if (ROOT / "plugins" / kind / package).is_dir()}
+        imports = re.findall(
+            r"plugins\.(module_utils|plugin_utils)\.(_\w+)(?: import|\._)", path.read_text(encoding="utf-8")
+        )
+        found = {
+            ROOT / "plugins" / kind / package
+            for kind, package in imports
+            if (ROOT / "plugins" / kind / package).is_dir()
+        }
         dependencies.setdefault(path.parent, set()).update(found - {path.parent})
     order: list[Path] = []
     while len(order) < len(dependencies):
         free = [package for package, needed in dependencies.items() if package not in order and needed <= set(order)]
-        assert free, f"circular imports: {', '.join(sorted(str(package.relative_to(ROOT)) for package in set(dependencies) - set(order)))}"
+        assert free, (
+            f"circular imports: {', '.join(sorted(str(package.relative_to(ROOT)) for package in set(dependencies) - set(order)))}"
+        )
         order += free
 
 
@@ -479,13 +537,18 @@ def test_links_of_installed_pages_lead_to_installed_files() -> None:
         f"{page.relative_to(ROOT)}: {link}"
         for page in pages
         for link in re.findall(r"\]\(([^)#:\s]+)[)#]", page.read_text(encoding="utf-8"))
-        if is_built(page.relative_to(ROOT)) and not is_built(Path(os.path.normpath(page.parent.relative_to(ROOT) / link)))
+        if is_built(page.relative_to(ROOT))
+        and not is_built(Path(os.path.normpath(page.parent.relative_to(ROOT) / link)))
     ]
     assert dead == []
 
 
 def test_build_includes_all_files_that_a_run_needs() -> None:
-    needed = [path.relative_to(ROOT) for folder in ("meta", "playbooks", "plugins", "roles") for path in (ROOT / folder).rglob("*")]
+    needed = [
+        path.relative_to(ROOT)
+        for folder in ("meta", "playbooks", "plugins", "roles")
+        for path in (ROOT / folder).rglob("*")
+    ]
     assert [str(path) for path in needed if "__pycache__" not in path.parts and not is_built(path)] == []
 
 
@@ -520,5 +583,8 @@ def test_sanity_exceptions_of_the_oldest_version_are_in_all_later_ones() -> None
     """Later versions of ansible-test have more rules, and it refuses an exception that is not needed."""
     lines = (ROOT / "tests/gate/ansible_versions.txt").read_text(encoding="utf-8").splitlines()
     versions = sorted(".".join(line.split(".")[:2]) for line in lines if line[:1].isdigit())
-    oldest, *later = (set((ROOT / f"tests/sanity/ignore-{version}.txt").read_text(encoding="utf-8").splitlines()) for version in versions)
+    oldest, *later = (
+        set((ROOT / f"tests/sanity/ignore-{version}.txt").read_text(encoding="utf-8").splitlines())
+        for version in versions
+    )
     assert [oldest - exceptions for exceptions in later] == [set()] * (len(versions) - 1)

@@ -29,7 +29,9 @@ def test_directories_and_playbooks_of_the_sequence_exist(scenario: Path) -> None
         ROOT / "molecule/shared/tests",
     ]
     assert [folder for folder in folders if not list(folder.glob("test_*.py"))] == []
-    assert [words[1] for words in steps if words[0] == "side_effect" and words[1:] and not (scenario / words[1]).is_file()] == []
+    assert [
+        words[1] for words in steps if words[0] == "side_effect" and words[1:] and not (scenario / words[1]).is_file()
+    ] == []
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)

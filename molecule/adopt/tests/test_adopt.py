@@ -111,7 +111,10 @@ def nodes_with_ready(selector):
 def containers(*selectors):
     """Node and container ID of each pod."""
     return {
-        pod["metadata"]["name"]: [pod["spec"]["nodeName"], pod["status"]["containerStatuses"][0]["containerID"].partition("://")[2]]
+        pod["metadata"]["name"]: [
+            pod["spec"]["nodeName"],
+            pod["status"]["containerStatuses"][0]["containerID"].partition("://")[2],
+        ]
         for selector in selectors
         for pod in pods(selector)
     }
@@ -128,13 +131,23 @@ def secret_of(api):
 def start_pod(api, name):
     """Run a pod on the worker, and let it reach the Service by its name."""
     spec = api.get("/apis/apps/v1/namespaces/default/deployments/shop")["spec"]["template"]["spec"]
-    spec |= {"nodeSelector": {"kubernetes.io/hostname": WORKER}, "topologySpreadConstraints": [], "terminationGracePeriodSeconds": 1}
+    spec |= {
+        "nodeSelector": {"kubernetes.io/hostname": WORKER},
+        "topologySpreadConstraints": [],
+        "terminationGracePeriodSeconds": 1,
+    }
     del spec["containers"][0]["lifecycle"]
-    response = api.request(PODS, method="POST", body={"metadata": {"name": name, "labels": {"app": name}}, "spec": spec})
+    response = api.request(
+        PODS, method="POST", body={"metadata": {"name": name, "labels": {"app": name}}, "spec": spec}
+    )
     assert response.status in (201, 409), response.text
     wait_until(f"the pod {name}", lambda: is_ready(api.get(f"{PODS}/{name}")), within=120)
     query = {"host": "shop.default.svc.cluster.local.", "port": "80", "request": "hostname"}
-    wait_until("the Service", lambda: api.get(f"{PODS}/{name}:8080/proxy/dial", query=query)["responses"][0].startswith("shop-"), within=60)
+    wait_until(
+        "the Service",
+        lambda: api.get(f"{PODS}/{name}:8080/proxy/dial", query=query)["responses"][0].startswith("shop-"),
+        within=60,
+    )
 
 
 def running_containers(host):
@@ -147,8 +160,14 @@ def installation(host):
         f"find {OLD_FILES} -printf '%p %y %m %u:%g %l\\n'",
         f"find {OLD_FILES} -type f -exec sha256sum {{}} +",
         "echo held: $(apt-mark showhold)",
-        *(f"echo $(systemctl show --property=FragmentPath,DropInPaths,UnitFileState {unit} | sort)" for unit in ("kubelet", "containerd")),
-        *(f"readlink /proc/$(systemctl show --value --property=MainPID {unit})/exe" for unit in ("kubelet", "containerd")),
+        *(
+            f"echo $(systemctl show --property=FragmentPath,DropInPaths,UnitFileState {unit} | sort)"
+            for unit in ("kubelet", "containerd")
+        ),
+        *(
+            f"readlink /proc/$(systemctl show --value --property=MainPID {unit})/exe"
+            for unit in ("kubelet", "containerd")
+        ),
     )
     return run_command(host, " && ".join(commands)).splitlines()
 
@@ -197,7 +216,9 @@ def probed(addresses, report):
             report(f"{phase}: {time.monotonic() - started:.0f} s")
         keep("phases", {**kept("phases"), phase: results})
         for name, one in results.items():
-            report(f"  {name}: {len(one['failures'])} of {one['requests']} requests failed, longest gap {one['longest_gap']:.1f} s")
+            report(
+                f"  {name}: {len(one['failures'])} of {one['requests']} requests failed, longest gap {one['longest_gap']:.1f} s"
+            )
             for failure in one["failures"][:3]:
                 report(f"    {failure}")
         assert {name: one["lost"] for name, one in results.items() if one.get("lost")} == {}
@@ -225,7 +246,9 @@ def untouched(hosts):
 def assert_refused(untouched):
     def check(*command, reason):
         # The history also has refused runs, and the digests are caches.
-        with untouched(but=tuple(f"/var/lib/quorate/{name}" for name in ("history/", "digests.json", "artifact_digests.json"))):
+        with untouched(
+            but=tuple(f"/var/lib/quorate/{name}" for name in ("history/", "digests.json", "artifact_digests.json"))
+        ):
             refused = run_playbook(*command, inventory=SURVEYED)
             assert refused.code != 0, refused.last_lines
             assert re.search(f"Nothing was changed.*{reason}", refused.flat_output), refused.last_lines
@@ -255,19 +278,33 @@ def assert_adopted(hosts, etcdctl, assert_same_containers):
         expected = {name: {"kube-proxy", "flanneld", *(CONTROL_PLANE if name in MASTERS else ())} for name in NODES}
         assert run_parallel(lambda name: active_units(hosts[name]), NODES) == expected
         for name in NODES:
-            programs = run_command(hosts[name], "for pid in $(pgrep -x 'kubelet|containerd'); do readlink /proc/$pid/exe; done").split()
+            programs = run_command(
+                hosts[name], "for pid in $(pgrep -x 'kubelet|containerd'); do readlink /proc/$pid/exe; done"
+            ).split()
             assert [program.startswith("/opt/quorate/") for program in programs] == [True, True], programs
         assert member_roles(etcdctl, "m1") == all_voters(MASTERS)
         old = ("tier=control-plane", "k8s-app=kube-proxy", "app=flannel")
-        wait_until_empty("the end of kubeadm's pods", lambda: [pod["metadata"]["name"] for one in old for pod in pods(one)], within=60)
+        wait_until_empty(
+            "the end of kubeadm's pods",
+            lambda: [pod["metadata"]["name"] for one in old for pod in pods(one)],
+            within=60,
+        )
         assert_same_containers("app=shop", "k8s-app=kube-dns")
 
     return check
 
 
 def assert_kubeadm_runs_it(hosts):
-    wait_until("the static pods", lambda: nodes_with_ready("tier=control-plane") == sorted(MASTERS * len(CONTROL_PLANE)), within=120)
-    wait_until("the DaemonSets", lambda: nodes_with_ready("k8s-app=kube-proxy") == nodes_with_ready("app=flannel") == NODES, within=120)
+    wait_until(
+        "the static pods",
+        lambda: nodes_with_ready("tier=control-plane") == sorted(MASTERS * len(CONTROL_PLANE)),
+        within=120,
+    )
+    wait_until(
+        "the DaemonSets",
+        lambda: nodes_with_ready("k8s-app=kube-proxy") == nodes_with_ready("app=flannel") == NODES,
+        within=120,
+    )
     assert run_parallel(lambda name: active_units(hosts[name]), NODES) == {name: set() for name in NODES}
     kubeadm = "kubeadm --kubeconfig=/etc/kubernetes/admin.conf"
     for name in MASTERS:
@@ -279,7 +316,9 @@ def assert_kubeadm_runs_it(hosts):
     # The controller manager signs cluster-info for each token, which a joining node checks.
     token = run_command(hosts["m1"], f"{kubeadm} token create").partition(".")[0]
     public = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
-    wait_until("a signature for the new token", lambda: f"jws-kubeconfig-{token}" in old_api().get(public)["data"], within=60)
+    wait_until(
+        "a signature for the new token", lambda: f"jws-kubeconfig-{token}" in old_api().get(public)["data"], within=60
+    )
 
 
 def test_application_runs_on_kubeadm(hosts, addresses, find_program, old_kubectl):
@@ -292,7 +331,13 @@ def test_application_runs_on_kubeadm(hosts, addresses, find_program, old_kubectl
     start_pod(old_api(), "before")
     wait_until("a pod on each node", lambda: nodes_with_ready("app=shop") == NODES, within=120)
     keep("token", old_kubectl("create", "token", "pipeline", "--duration=24h").strip())
-    keep("ca_keys", [run_command(hosts["m1"], f"cat /etc/kubernetes/pki/{name}.key") for name in ("ca", "etcd/ca", "front-proxy-ca")])
+    keep(
+        "ca_keys",
+        [
+            run_command(hosts["m1"], f"cat /etc/kubernetes/pki/{name}.key")
+            for name in ("ca", "etcd/ca", "front-proxy-ca")
+        ],
+    )
     keep("installation", run_parallel(lambda name: installation(hosts[name]), NODES))
     keep("daemon_sets", daemon_sets())
     keep("phases", {})
@@ -395,7 +440,9 @@ def test_no_master_moves_while_another_api_server_is_down(hosts):
         refused = run_playbook("adopt_rollback", "-e", "adopt_timeout=5", inventory=SURVEYED)
     finally:
         run_command(hosts["m3"], "systemctl kill --signal=CONT kube-apiserver")
-    assert (refused.code != 0, "other API servers is not ready (m3" in refused.flat_output) == (True, True), refused.last_lines
+    assert (refused.code != 0, "other API servers is not ready (m3" in refused.flat_output) == (True, True), (
+        refused.last_lines
+    )
     assert "kube-apiserver" in active_units(hosts["m1"])
 
 
@@ -408,7 +455,9 @@ def test_kubeadm_has_its_cluster_back(hosts):
     assert_kubeadm_runs_it(hosts)
     assert daemon_sets() == kept("daemon_sets")
     now = run_parallel(lambda name: installation(hosts[name]), NODES)
-    assert [(name, line) for name, lines in kept("installation").items() for line in lines if line not in now[name]] == []
+    assert [
+        (name, line) for name, lines in kept("installation").items() for line in lines if line not in now[name]
+    ] == []
 
 
 def test_pods_of_both_times_run_and_can_be_deleted(hosts, old_kubectl, assert_same_containers):
@@ -462,7 +511,11 @@ def test_ca_keys_and_objects_of_kubeadm_are_gone(addresses, assert_same_containe
     assert ca_keys_on_hosts(addresses) == set()
     assert daemon_sets() == {}
     system = "/api/v1/namespaces/kube-system"
-    names = [one["metadata"]["name"] for kind in ("secrets", "configmaps") for one in old_api().get(f"{system}/{kind}")["items"]]
+    names = [
+        one["metadata"]["name"]
+        for kind in ("secrets", "configmaps")
+        for one in old_api().get(f"{system}/{kind}")["items"]
+    ]
     assert [name for name in names if name.startswith(("kubeadm-", "bootstrap-token-"))] == []
     assert_same_containers("app=shop")
 
@@ -477,7 +530,10 @@ def test_status_lists_the_hardening_that_is_off():
 
 
 def test_old_credentials_read_the_old_secret():
-    assert {name: secret_of(api) for name, api in old_clients().items()} == {"kubeconfig": TEST_SECRET, "token": TEST_SECRET}
+    assert {name: secret_of(api) for name, api in old_clients().items()} == {
+        "kubeconfig": TEST_SECRET,
+        "token": TEST_SECRET,
+    }
 
 
 def test_upgrade(probed, etcdctl):

@@ -37,7 +37,9 @@ def run(playbook, *arguments):
 
 
 def write(host, path, content):
-    run_command(host, f"echo {shlex.quote(yaml.safe_dump(content))} >/etc/kubernetes/new && mv /etc/kubernetes/new {path}")
+    run_command(
+        host, f"echo {shlex.quote(yaml.safe_dump(content))} >/etc/kubernetes/new && mv /etc/kubernetes/new {path}"
+    )
 
 
 def assert_secret_is_readable(host):
@@ -54,14 +56,20 @@ def inventory_data():
 def test_kubeadm_encrypts_secrets(hosts):
     master, key = hosts["m1"], {"name": "key1", "secret": base64.b64encode(os.urandom(32)).decode()}
     resources = [{"resources": ["secrets"], "providers": [{"secretbox": {"keys": [key]}}, {"identity": {}}]}]
-    write(master, ENCRYPTION, {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration", "resources": resources})
+    write(
+        master,
+        ENCRYPTION,
+        {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration", "resources": resources},
+    )
     pod = yaml.safe_load(run_command(master, f"cat {MANIFEST}"))
     pod["spec"]["containers"][0]["command"].append(f"--encryption-provider-config={ENCRYPTION}")
     write(master, MANIFEST, pod)
-    is_back = (
-        f"pgrep -a kube-apiserver | grep -q encryption && {KUBECTL} get --raw=/readyz && {KUBECTL} wait --for=condition=Ready nodes --all"
+    is_back = f"pgrep -a kube-apiserver | grep -q encryption && {KUBECTL} get --raw=/readyz && {KUBECTL} wait --for=condition=Ready nodes --all"
+    wait_until(
+        "the new API server",
+        lambda: master.run(f"{is_back} && pgrep kube-sched && pgrep kube-contr").succeeded,
+        within=180,
     )
-    wait_until("the new API server", lambda: master.run(f"{is_back} && pgrep kube-sched && pgrep kube-contr").succeeded, within=180)
     run_command(master, f"{KUBECTL} create secret generic shop --from-literal=word={shlex.quote(TEST_SECRET)}")
     assert master.run("grep -r k8s:enc:secretbox:v1:key1 /var/lib/etcd").succeeded
 
@@ -84,7 +92,9 @@ def test_rollback_works_while_the_api_is_down(hosts):
     for path, text in OF_USER.items():
         run_command(hosts["m1"], "mkdir -p %s && echo %s >%s", os.path.dirname(path), text, path)
     run_command(hosts["m1"], "systemctl enable --now etcd-snapshot.timer")
-    kill_playbook_at("adopt", *CONSENT, inventory=SURVEYED, task="Make kubeadm give up the control plane", line="changed")
+    kill_playbook_at(
+        "adopt", *CONSENT, inventory=SURVEYED, task="Make kubeadm give up the control plane", line="changed"
+    )
     run("adopt_rollback")
     assert hosts["m1"].file(MANIFEST).exists
     assert_secret_is_readable(hosts["m1"])
@@ -105,7 +115,9 @@ def test_rollback_needs_the_daemon_set_and_restores_the_files_of_the_user(hosts)
     master, before = hosts["m1"], proxies()
     run_command(master, f"{KUBECTL} delete {PROXY}")
     refused = run_playbook("adopt_rollback", *CONSENT, inventory=SURVEYED)
-    assert (refused.code != 0, "deleted DaemonSets: kube-system/kube-proxy" in refused.flat_output) == (True, True), refused.last_lines
+    assert (refused.code != 0, "deleted DaemonSets: kube-system/kube-proxy" in refused.flat_output) == (True, True), (
+        refused.last_lines
+    )
     assert proxies() == before
     run_command(master, f"{KUBECTL} create --filename=/root/proxy.yml")
     run("adopt_rollback", *CONSENT)

@@ -50,7 +50,9 @@ def addresses():
 def reader(inventory, addresses):
     """On the connected side."""
     real = {"debian.example.com": addresses["debian"], "rocky.example.com": addresses["rhel"]}
-    return Reader(inventory.parent, real, {"PATH": f"{helm.install(paths.cache()).parent}{os.pathsep}{os.environ['PATH']}"})
+    return Reader(
+        inventory.parent, real, {"PATH": f"{helm.install(paths.cache()).parent}{os.pathsep}{os.environ['PATH']}"}
+    )
 
 
 @pytest.fixture
@@ -108,8 +110,18 @@ def applications(reader):
         web.files |= {f"/{path.name}": path.read_bytes() for path in reader.directory.glob("repository/*")}
         # The nodes have this image, because addons_storage needs it.
         values = {"image": f"docker.io/library/busybox:{reader.variables()['cluster_versions']['busybox']}"}
-        row = {"chart": "logbook", "repository": web.url, "version": "1.0.0", "ca_file": "charts-ca.txt", "values": values}
-        reader.set(addons_storage=True, addons_load_balancer_addresses=[f"{ADDRESS}-{LAST_ADDRESS}"], addons_extra={"logbook": row})
+        row = {
+            "chart": "logbook",
+            "repository": web.url,
+            "version": "1.0.0",
+            "ca_file": "charts-ca.txt",
+            "values": values,
+        }
+        reader.set(
+            addons_storage=True,
+            addons_load_balancer_addresses=[f"{ADDRESS}-{LAST_ADDRESS}"],
+            addons_extra={"logbook": row},
+        )
         yield
     finally:
         web.stop()
@@ -118,7 +130,12 @@ def applications(reader):
 def logbook(hosts):
     """The pods that have had the volume, as the control node reads them at the LoadBalancer address."""
     script = f"import http.client as h; c = h.HTTPConnection('{ADDRESS}', timeout=3); c.request('GET', '/pods'); print(c.getresponse().read().decode())"
-    return wait_until(f"an answer at {ADDRESS}", lambda: hosts["control"].run("python3 -c %s", script).stdout.split(), within=120, every=1)
+    return wait_until(
+        f"an answer at {ADDRESS}",
+        lambda: hosts["control"].run("python3 -c %s", script).stdout.split(),
+        within=120,
+        every=1,
+    )
 
 
 def assert_untouched(hosts, at_first):
@@ -134,7 +151,10 @@ def running_versions(hosts):
 
 def routes_out(hosts):
     """The routes of all tables that lead to a gateway, but for those to the pods of another node."""
-    found = {name: [json.loads(hosts[name].check_output(f"ip -json -{one} route show table all")) for one in (4, 6)] for name in ISOLATED}
+    found = {
+        name: [json.loads(hosts[name].check_output(f"ip -json -{one} route show table all")) for one in (4, 6)]
+        for name in ISOLATED
+    }
     return [
         (name, route)
         for name, families in found.items()
@@ -156,7 +176,9 @@ def test_machines_are_minimal_and_have_no_route_out(hosts):
     control = hosts["control"]
     assert control.check_output("python3 --version").startswith(f"Python {CONTROL_PYTHON}.")
     assert [
-        name for name in ("ansible", "ensurepip", "jinja2", "pip", "yaml") if control.run(f"python3 -c 'import {name}'").succeeded
+        name
+        for name in ("ansible", "ensurepip", "jinja2", "pip", "yaml")
+        if control.run(f"python3 -c 'import {name}'").succeeded
     ] == []
     assert [name for name in ("git", "helm", "rsync", "skopeo") if control.exists(name)] == []
 
@@ -167,7 +189,11 @@ def test_bundle_refuses_a_package_without_a_signature(reader, addresses, hosts):
     reader.set(**yaml.safe_load(lab_inventory.SETTINGS.read_text(encoding="utf-8")))
     reader.set(cluster_version=OLD, bundle_versions=[NEW], bundle_python=CONTROL_PYTHON)
     base = f"{red_hat.REPOSITORIES}/base"
-    with changed_file(hosts["rhel"], base, f"rpmsign --delsign {base}/*/ipset-libs-*.rpm && rm -r {base}/repodata && createrepo_c {base}"):
+    with changed_file(
+        hosts["rhel"],
+        base,
+        f"rpmsign --delsign {base}/*/ipset-libs-*.rpm && rm -r {base}/repodata && createrepo_c {base}",
+    ):
         run = reader.type(f"{PLAYBOOK}bundle -e bundle_package_hosts={addresses['rhel']}", fails=True)
     assert "is not signed" in run.flat_output, run.last_lines
     assert not (reader.directory / "bundle.tar").exists()
@@ -201,7 +227,9 @@ def test_control_node_installs_ansible_from_the_bundle(reader, addresses, far_si
 
 
 def test_host_of_another_distribution_stops_the_run_before_any_change(hosts, far_side, at_first):
-    with changed_file(hosts["w1"], "/etc/os-release", "sed -i --follow-symlinks '/^VERSION_ID/s/9/10/' /etc/os-release"):
+    with changed_file(
+        hosts["w1"], "/etc/os-release", "sed -i --follow-symlinks '/^VERSION_ID/s/9/10/' /etc/os-release"
+    ):
         run = far_side(f"{PLAYBOOK}site")
     assert run.code != 0
     assert "the bundle has no packages for rhel-10/amd64" in run.flat_output, run.last_lines
@@ -228,7 +256,9 @@ def test_nodes_reach_a_service(hosts):
 
 
 def test_haproxy_of_the_distribution_has_never_started(hosts):
-    shown = hosts["m1"].check_output("systemctl show --property=UnitFileState,InactiveExitTimestampMonotonic haproxy.service")
+    shown = hosts["m1"].check_output(
+        "systemctl show --property=UnitFileState,InactiveExitTimestampMonotonic haproxy.service"
+    )
     assert set(shown.split()) == {"UnitFileState=disabled", "InactiveExitTimestampMonotonic=0"}
 
 

@@ -37,14 +37,20 @@ ANNOUNCER, KEEPER = sorted(["w1", "w2"], key=lambda name: hashlib.sha256(f"{name
 
 @pytest.fixture(scope="session")
 def addresses():
-    return {name: host["ansible_host"] for group in yaml.safe_load(HOSTS).values() for name, host in group["hosts"].items()}
+    return {
+        name: host["ansible_host"] for group in yaml.safe_load(HOSTS).values() for name, host in group["hosts"].items()
+    }
 
 
 @pytest.fixture
 def reader(inventory, find_program):
     real = {"192.0.2.": "192.168.77.", "~/.ansible/collections": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
     path = [helm.install(paths.cache()).parent, find_program("kubernetes", "kubectl").parent, os.environ["PATH"]]
-    shell = {"PATH": os.pathsep.join(map(str, path)), "KUBECONFIG": str(inventory / "admin.kubeconfig"), "no_proxy": "*"}
+    shell = {
+        "PATH": os.pathsep.join(map(str, path)),
+        "KUBECONFIG": str(inventory / "admin.kubeconfig"),
+        "no_proxy": "*",
+    }
     return Reader(inventory.parent, real, shell)
 
 
@@ -65,7 +71,11 @@ def add_variables_of_the_page(reader):
     rows = reader.variables()["addons_extra"]
     image = f"docker.io/library/busybox:{reader.variables()['cluster_versions']['busybox']}"
     # The chart ignores the password, but the search for secrets does not.
-    rows["guestbook"]["values"] |= {"image": image, "nodeSelector": {"kubernetes.io/hostname": KEEPER}, "password": TEST_SECRET}
+    rows["guestbook"]["values"] |= {
+        "image": image,
+        "nodeSelector": {"kubernetes.io/hostname": KEEPER},
+        "password": TEST_SECRET,
+    }
     reader.set(addons_extra=rows)
 
 
@@ -80,7 +90,12 @@ def ready_pods(api, selector):
 
 
 def wait_for_traefik(api):
-    wait_until("Traefik on both workers", lambda: sorted(ready_pods(api, "k8s-app=traefik").values()) == ["w1", "w2"], within=180, every=1)
+    wait_until(
+        "Traefik on both workers",
+        lambda: sorted(ready_pods(api, "k8s-app=traefik").values()) == ["w1", "w2"],
+        within=180,
+        every=1,
+    )
 
 
 def announcers(api):
@@ -104,7 +119,9 @@ def test_preview_of_empty_hosts(reader, inventory, hosts):
     reader.do(blocks("guestbook")[0])
     add_variables_of_the_page(reader)
     run = reader.type(f"{PLAYBOOK}site --check --diff")
-    assert "record add-ons metrics-server, storage, load-balancer, ingress, guestbook" in run.flat_output, run.last_lines
+    assert "record add-ons metrics-server, storage, load-balancer, ingress, guestbook" in run.flat_output, (
+        run.last_lines
+    )
     assert "install release guestbook/guestbook" in run.flat_output, run.last_lines
     assert [name for name, host in hosts.items() if host.file("/opt/quorate").exists] == []
     assert not (inventory / "pki").exists()
@@ -112,7 +129,10 @@ def test_preview_of_empty_hosts(reader, inventory, hosts):
 
 def test_one_run_builds_the_cluster_and_the_application(reader, kubectl):
     reader.do(blocks("guestbook")[2])
-    assert kubectl("get", "deployment/guestbook", "--namespace=guestbook", "--output=jsonpath={.status.readyReplicas}") == "1"
+    assert (
+        kubectl("get", "deployment/guestbook", "--namespace=guestbook", "--output=jsonpath={.status.readyReplicas}")
+        == "1"
+    )
 
 
 def test_route_has_https_and_the_address_of_the_client(reader, hosts, volume):
@@ -152,11 +172,16 @@ def test_smoke_test_covers_the_add_ons_and_leaves_no_volume(reader, api, hosts, 
     assert set(smoke_test_results(run)) == {"passed"}, run.last_lines
     assert [title for title in ("Volumes", "LoadBalancer", "Ingress") if title not in run.output] == []
     assert len(api.get("/api/v1/persistentvolumes")["items"]) == 1
-    assert [path for host in hosts.values() for path in host.run("ls -d /var/lib/local-path/*").stdout.split()] == [volume]
+    assert [path for host in hosts.values() for path in host.run("ls -d /var/lib/local-path/*").stdout.split()] == [
+        volume
+    ]
 
 
 def test_add_ons_lack_no_permission(kubectl):
-    for namespace, selector in (("metallb-system", "k8s-app"), ("kube-system", "k8s-app in (traefik, local-path-provisioner)")):
+    for namespace, selector in (
+        ("metallb-system", "k8s-app"),
+        ("kube-system", "k8s-app in (traefik, local-path-provisioner)"),
+    ):
         lines = kubectl("logs", f"--namespace={namespace}", f"--selector={selector}", "--tail=-1").splitlines()
         assert lines
         assert [line for line in lines if "forbidden: User" in line] == []
@@ -167,7 +192,9 @@ def test_address_moves_when_its_node_loses_power(reader, api, guestbook, report)
     with assert_no_write_is_lost("power cut of the announcing node", guestbook, report):
         run_lab_command("kill", ANNOUNCER)
     assert KEEPER in announcers(api)
-    wait_until("Traefik lacks a pod", lambda: [*ready_pods(api, "k8s-app=traefik").values()] == [KEEPER], within=120, every=1)
+    wait_until(
+        "Traefik lacks a pod", lambda: [*ready_pods(api, "k8s-app=traefik").values()] == [KEEPER], within=120, every=1
+    )
     assert "nodes are NotReady" in assert_unchanged(reader.type(f"{PLAYBOOK}site --limit masters")).flat_output
     with assert_no_write_is_lost("its return", guestbook, report):
         run_lab_command("start", ANNOUNCER)
@@ -191,10 +218,14 @@ def test_new_flag_replaces_the_pods_of_traefik(reader, guestbook, report):
     assert Guestbook(ADDRESS, None, "book.example.com").request().status == 301
 
 
-@pytest.mark.parametrize(("playbook", "setting"), [("remove", f"remove_hosts={KEEPER}"), ("reset", "reset_confirmed=true")])
+@pytest.mark.parametrize(
+    ("playbook", "setting"), [("remove", f"remove_hosts={KEEPER}"), ("reset", "reset_confirmed=true")]
+)
 def test_playbook_refuses_to_abandon_the_volume(reader, guestbook, volume, playbook, setting):
     run = assert_unchanged(reader.type(f"{PLAYBOOK}{playbook} -e {setting}", fails=True))
-    assert all(words in run.flat_output for words in ("guestbook/guestbook", volume, f"{playbook}_abandon_volumes=true")), run.last_lines
+    assert all(
+        words in run.flat_output for words in ("guestbook/guestbook", volume, f"{playbook}_abandon_volumes=true")
+    ), run.last_lines
     assert ENTRY in guestbook.read()
 
 
@@ -205,7 +236,10 @@ def test_everything_off_leaves_only_the_data(reader, api, hosts, guestbook, volu
     reader.do(site)
 
     def other_pods():
-        return [pod["metadata"]["name"] for pod in api.get("/api/v1/pods", query={"labelSelector": "k8s-app!=kube-dns"})["items"]]
+        return [
+            pod["metadata"]["name"]
+            for pod in api.get("/api/v1/pods", query={"labelSelector": "k8s-app!=kube-dns"})["items"]
+        ]
 
     wait_until_empty("only CoreDNS runs", other_pods, within=60)
     assert sorted(one["metadata"]["name"] for one in api.get("/api/v1/services")["items"]) == ["kube-dns", "kubernetes"]
@@ -216,7 +250,10 @@ def test_everything_off_leaves_only_the_data(reader, api, hosts, guestbook, volu
 def test_traefik_does_not_take_the_port_of_a_web_server(reader, hosts):
     add_variables_of_the_page(reader)
     reader.set(addons_load_balancer_addresses=[], addons_metrics_server=False)
-    run_command(hosts[KEEPER], "systemd-run --unit=web --property=RuntimeDirectory=web python3 -m http.server --directory=/run/web 80")
+    run_command(
+        hosts[KEEPER],
+        "systemd-run --unit=web --property=RuntimeDirectory=web python3 -m http.server --directory=/run/web 80",
+    )
     try:
         wait_until("the web server", lambda: run_command(hosts[KEEPER], "ss -Hltn sport = 80"), within=30)
         run = assert_unchanged(reader.type(f"{PLAYBOOK}site", fails=True))
@@ -233,6 +270,8 @@ def test_application_returns_with_its_data_on_host_ports(reader, addresses, gues
 
 
 def test_reset_of_the_node_keeps_the_data(reader, hosts, volume):
-    reader.type(f"{PLAYBOOK}reset --limit {KEEPER} -e reset_confirmed=true -e reset_abandon_volumes=true -e reset_delete_data=true")
+    reader.type(
+        f"{PLAYBOOK}reset --limit {KEEPER} -e reset_confirmed=true -e reset_abandon_volumes=true -e reset_delete_data=true"
+    )
     assert not hosts[KEEPER].file("/var/lib/kubelet").exists
     assert run_command(hosts[KEEPER], "head -n 1 %s", f"{volume}/entries") == f"{ENTRY}\n"

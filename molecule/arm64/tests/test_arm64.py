@@ -10,7 +10,10 @@ from tests.cluster.workload import Workload
 
 
 def test_nodes_have_different_processors(nodes: Mapping[str, Any]) -> None:
-    assert {name: node["status"]["nodeInfo"]["architecture"] for name, node in nodes.items()} == {"m1": "amd64", "w1": "arm64"}
+    assert {name: node["status"]["nodeInfo"]["architecture"] for name, node in nodes.items()} == {
+        "m1": "amd64",
+        "w1": "arm64",
+    }
 
 
 def test_pods_on_both_nodes_reach_each_other(workload: Workload) -> None:

@@ -53,7 +53,9 @@ def in_cloud(inventory, cloud, archive, addresses, tmp_path_factory):
     manifests = f"{{{{ lookup('ansible.builtin.template', '{HERE / 'cloud-controller.yml.j2'}') }}}}"
     hooks = {"new_spare": str(HERE / "new_spare.yml")}
     settings.write_text(
-        yaml.safe_dump({**own, "cluster_cloud_provider": "external", "addons_cloud_text": manifests, "cluster_hooks": hooks})
+        yaml.safe_dump(
+            {**own, "cluster_cloud_provider": "external", "addons_cloud_text": manifests, "cluster_hooks": hooks}
+        )
     )
     archives = f"{{{{ __container_runtime_archives + ['{ARCHIVE}'] }}}}"
     (folder / "group_vars/masters.yml").write_text(yaml.safe_dump({"container_runtime_archives": archives}))
@@ -83,7 +85,11 @@ def assert_initialized(api, cloud, names):
         assert node["spec"]["providerID"] == f"lab://{machines[name]['id']}"
         assert node["metadata"]["labels"]["topology.kubernetes.io/zone"] == machines[name]["zone"]
         addresses = {one["type"]: one["address"] for one in node["status"]["addresses"]}
-        assert addresses == {"InternalIP": machines[name]["address"], "InternalDNS": f"{name}.lab.internal", "Hostname": name}
+        assert addresses == {
+            "InternalIP": machines[name]["address"],
+            "InternalDNS": f"{name}.lab.internal",
+            "Hostname": name,
+        }
         assert UNINITIALIZED not in taints(node)
 
 
@@ -127,11 +133,15 @@ def test_only_the_node_of_a_vanished_machine_is_deleted(in_cloud, api, lab):
 
 def test_three_masters_get_a_pool(in_cloud, api, cloud):
     pool = {"network": "192.168.77.0/24", "maximum": 3, "architectures": [platform.architecture()]}
-    (in_cloud / "group_vars/all/pools.yml").write_text(yaml.safe_dump({"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": pool}}))
+    (in_cloud / "group_vars/all/pools.yml").write_text(
+        yaml.safe_dump({"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": pool}})
+    )
     assert_ok(run_playbook("site", inventory=in_cloud))
     assert_ok(run_playbook("user_data", inventory=in_cloud))
     cloud.ensure("web-1", user_data=(in_cloud / "user_data/web.cloud-init.txt").read_text())
-    wait_until("the node", lambda: node_objects(api)["web-1"]["metadata"]["annotations"]["quorate.io/revision"], within=180)
+    wait_until(
+        "the node", lambda: node_objects(api)["web-1"]["metadata"]["annotations"]["quorate.io/revision"], within=180
+    )
     wait_until("its provider ID", lambda: node_objects(api)["web-1"]["spec"]["providerID"], within=60)
 
 
@@ -141,7 +151,8 @@ def test_destroyed_member_gets_one_new_machine_despite_killed_runs(in_cloud, clo
 
     def is_due():
         return (
-            "The hook new_spare makes a spare for m3" in assert_ok(run_playbook("heal", "-eheal_mode=look", inventory=in_cloud)).flat_output
+            "The hook new_spare makes a spare for m3"
+            in assert_ok(run_playbook("heal", "-eheal_mode=look", inventory=in_cloud)).flat_output
         )
 
     identity = cluster_id(etcdctl, "m1")

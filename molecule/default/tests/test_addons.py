@@ -74,7 +74,12 @@ def test_autoscaler_gets_a_metric(api: Api, kubectl: Callable[..., str], workloa
         "spec": {
             "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": SCALED},
             "maxReplicas": 2,
-            "metrics": [{"type": "Resource", "resource": {"name": "cpu", "target": {"type": "Utilization", "averageUtilization": 80}}}],
+            "metrics": [
+                {
+                    "type": "Resource",
+                    "resource": {"name": "cpu", "target": {"type": "Utilization", "averageUtilization": 80}},
+                }
+            ],
         },
     }
 
@@ -84,7 +89,11 @@ def test_autoscaler_gets_a_metric(api: Api, kubectl: Callable[..., str], workloa
         active = conditions.get("ScalingActive", {"status": "not reported"})
         return [] if active["status"] == "True" and status.get("currentMetrics") else [active]
 
-    kubectl("apply", "--filename=-", stdin=json.dumps({"apiVersion": "v1", "kind": "List", "items": [deployment, autoscaler]}))
+    kubectl(
+        "apply",
+        "--filename=-",
+        stdin=json.dumps({"apiVersion": "v1", "kind": "List", "items": [deployment, autoscaler]}),
+    )
     try:
         # The autoscaler runs every 15 s, and ignores a pod until it has metrics from after its start.
         wait_until_empty("a metric for the autoscaler", problems, within=180, every=2)
@@ -100,17 +109,25 @@ def test_pods_load_a_renewed_certificate(api: Api, hosts: Mapping[str, Host], in
         return list(api.get("/api/v1/namespaces/kube-system/pods", query=METRICS_SERVER)["items"])
 
     def installed() -> dict[str, str]:
-        return {pod["spec"]["nodeName"]: run_command(hosts[pod["spec"]["nodeName"]], f"{show} -in {CERTIFICATE}") for pod in before}
+        return {
+            pod["spec"]["nodeName"]: run_command(hosts[pod["spec"]["nodeName"]], f"{show} -in {CERTIFICATE}")
+            for pod in before
+        }
 
     def served() -> dict[str, str]:
         command = "openssl s_client -connect {address}:8443 </dev/null 2>/dev/null | " + show
         return {
-            pod["spec"]["nodeName"]: run_command(hosts[pod["spec"]["nodeName"]], command.format(address=pod["status"]["podIP"]))
+            pod["spec"]["nodeName"]: run_command(
+                hosts[pod["spec"]["nodeName"]], command.format(address=pod["status"]["podIP"])
+            )
             for pod in before
         }
 
     def starts(found: list[dict[str, Any]]) -> dict[str, str]:
-        return {pod["metadata"]["name"]: pod["status"]["containerStatuses"][0]["state"]["running"]["startedAt"] for pod in found}
+        return {
+            pod["metadata"]["name"]: pod["status"]["containerStatuses"][0]["state"]["running"]["startedAt"]
+            for pod in found
+        }
 
     before = pods()
     former = installed()

@@ -31,8 +31,13 @@ def test_run_executes_few_modules(playbook_runs: list[dict[str, Any]], position:
     assert too_many == {}
 
 
-def test_check_mode_lists_all_files(hosts: Mapping[str, Host], fresh_state_file: Path, check_mode_output_file: Path) -> None:
-    before, preview = json.loads(fresh_state_file.read_text(encoding="utf-8")), check_mode_output_file.read_text(encoding="utf-8")
+def test_check_mode_lists_all_files(
+    hosts: Mapping[str, Host], fresh_state_file: Path, check_mode_output_file: Path
+) -> None:
+    before, preview = (
+        json.loads(fresh_state_file.read_text(encoding="utf-8")),
+        check_mode_output_file.read_text(encoding="utf-8"),
+    )
     files = run_parallel(lambda name: created_files(hosts[name], before[name]), hosts)
     assert {name for name, paths in files.items() if len(paths) < 20} == set()
     assert {name: missing_in_preview(paths, preview) for name, paths in files.items()} == {name: [] for name in hosts}

@@ -45,12 +45,17 @@ def falsify_results(
     )
     linked_inventory = link_inventory(inventory, tmp_path / "inventory", exclude=["hosts.yml"])
     groups = yaml.safe_load((inventory / "hosts.yml").read_text(encoding="utf-8"))
-    groups["workers"]["hosts"][compromised] = {**groups["workers"]["hosts"][compromised], "ansible_python_interpreter": f"{FOLDER}/python"}
+    groups["workers"]["hosts"][compromised] = {
+        **groups["workers"]["hosts"][compromised],
+        "ansible_python_interpreter": f"{FOLDER}/python",
+    }
     (linked_inventory / "hosts.yml").write_text(yaml.safe_dump(groups), encoding="utf-8")
 
     def set_results(false_results: Any) -> Path:
         (tmp_path / "false_results.json").write_text(json.dumps(false_results), encoding="utf-8")
-        ssh.pipe_file(addresses[compromised], file=tmp_path / "false_results.json", command=f"cat >{FOLDER}/false_results.json")
+        ssh.pipe_file(
+            addresses[compromised], file=tmp_path / "false_results.json", command=f"cat >{FOLDER}/false_results.json"
+        )
         return linked_inventory
 
     yield set_results
@@ -80,7 +85,9 @@ def test_worker_gets_no_secrets_of_other_hosts(
         "cluster_topology": {},
         "inventory_dir": FOLDER,
     }
-    falsified_inventory = falsify_results({"host_facts": {"ansible_facts": {"host_observation": observation, **variables}}})
+    falsified_inventory = falsify_results(
+        {"host_facts": {"ansible_facts": {"host_observation": observation, **variables}}}
+    )
     # Delete a file, so that the run has to change this host and sends more than the module that reads facts.
     run_command(hosts[compromised], f"rm {KUBELET}")
     run = assert_ok(run_playbook("site", inventory=falsified_inventory))
@@ -88,7 +95,9 @@ def test_worker_gets_no_secrets_of_other_hosts(
     assert hosts[compromised].file(KUBELET).exists
     assert_ok(run_playbook("backup", inventory=falsified_inventory))
     secrets = search_patterns({**control_node_secrets(inventory), **host_secrets(other_hosts)})
-    found = search_files({**secrets, "ANSIBLE_MODULE_ARGS": "what Ansible sends"}, f"{FOLDER}/sent", address=addresses[compromised])
+    found = search_files(
+        {**secrets, "ANSIBLE_MODULE_ARGS": "what Ansible sends"}, f"{FOLDER}/sent", address=addresses[compromised]
+    )
     assert found == {(f"{FOLDER}/sent", "what Ansible sends")}
     assert {
         item
@@ -103,7 +112,10 @@ def test_invalid_data_of_a_host_stops_the_run_before_any_change(
 ) -> None:
     before = run_parallel(lambda name: managed_state(hosts[name]), hosts)
     run = run_playbook(
-        "site", inventory=falsify_results({"host_facts": {"ansible_facts": {"host_observation": {"components": {"kubelet": "rm -rf /"}}}}})
+        "site",
+        inventory=falsify_results(
+            {"host_facts": {"ansible_facts": {"host_observation": {"components": {"kubelet": "rm -rf /"}}}}}
+        ),
     )
     assert run.code != 0
     assert f"fatal: [{compromised}]: FAILED!" in run.flat_output, run.last_lines

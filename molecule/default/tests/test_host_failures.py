@@ -69,13 +69,23 @@ def not_recovered_since(
         ]
         services = run_parallel(lambda name: service_properties(hosts[name]), hosts)
         for name, units in services.items():
-            problems += [f"{unit} of {name}" for unit in before[name] if units.get(unit, {}).get("ActiveState") != "active"]
-        renewed = {lease["metadata"]["name"]: parse_time(lease["spec"]["renewTime"]) for lease in api.get(LEASES)["items"]}
+            problems += [
+                f"{unit} of {name}" for unit in before[name] if units.get(unit, {}).get("ActiveState") != "active"
+            ]
+        renewed = {
+            lease["metadata"]["name"]: parse_time(lease["spec"]["renewTime"]) for lease in api.get(LEASES)["items"]
+        }
         ready = {
-            node["metadata"]["name"]: {condition["type"]: condition["status"] for condition in node["status"]["conditions"]}["Ready"]
+            node["metadata"]["name"]: {
+                condition["type"]: condition["status"] for condition in node["status"]["conditions"]
+            }["Ready"]
             for node in api.get("/api/v1/nodes")["items"]
         }
-        problems += [f"node {name}" for name in node_names if ready.get(name) != "True" or name not in renewed or renewed[name] <= since]
+        problems += [
+            f"node {name}"
+            for name in node_names
+            if ready.get(name) != "True" or name not in renewed or renewed[name] <= since
+        ]
         return problems
 
     return problems_since
@@ -90,7 +100,9 @@ def assert_requests_succeed(
         probes = stack.enter_context(run_probes(api, addresses, names, retry_seconds=retry_seconds))
         yield probes
     assert {
-        name: (probe.result.failed, probe.result.lost) for name, probe in probes.items() if probe.result.failed or probe.result.lost
+        name: (probe.result.failed, probe.result.lost)
+        for name, probe in probes.items()
+        if probe.result.failed or probe.result.lost
     } == {}
 
 
@@ -114,7 +126,9 @@ def test_api_stays_available_without_one_master(
             )
 
         try:
-            wait_until("twenty reads and ten writes through each worker without one master", requests_continue, within=120)
+            wait_until(
+                "twenty reads and ten writes through each worker without one master", requests_continue, within=120
+            )
             with pytest.raises(OSError, match=r"route|timed out|refused"):
                 api.at_server(f"https://{addresses[failed_master]}:{api.port}", timeout=5).request("/readyz")
         finally:
@@ -137,7 +151,9 @@ def test_metrics_stay_available_without_one_master(
 
     def nodes_without_metrics() -> list[str]:
         items = api.get("/apis/metrics.k8s.io/v1beta1/nodes")["items"]
-        return sorted(others - {item["metadata"]["name"] for item in items if parse_time(item["timestamp"]) > failed_at})
+        return sorted(
+            others - {item["metadata"]["name"] for item in items if parse_time(item["timestamp"]) > failed_at}
+        )
 
     def five_responses_are_complete() -> bool:
         return not any(nodes_without_metrics() for _number in range(5))
@@ -164,7 +180,10 @@ def test_host_recovers_from_a_reboot(
     with assert_requests_succeed(api, addresses, [other_worker]):
         run_lab_command("restart", rebooted_host)
         wait_until_empty(
-            f"full recovery after the reboot of {rebooted_host}", lambda: not_recovered_since(since), within=RECOVERY_TIMEOUT, every=1
+            f"full recovery after the reboot of {rebooted_host}",
+            lambda: not_recovered_since(since),
+            within=RECOVERY_TIMEOUT,
+            every=1,
         )
         wait_until_empty(
             f"pod connections of {rebooted_host}",
@@ -182,7 +201,9 @@ def test_host_recovers_from_a_reboot(
 
 @pytest.mark.long
 def test_worker_joins_while_another_is_down(
-    inventory: Path, group_hosts: Callable[[str], list[str]], not_recovered_since: Callable[[datetime.datetime], list[str]]
+    inventory: Path,
+    group_hosts: Callable[[str], list[str]],
+    not_recovered_since: Callable[[datetime.datetime], list[str]],
 ) -> None:
     """A run with `--limit` does not contact the other workers."""
     new_worker, failed_worker = group_hosts("workers")[:2]

@@ -66,15 +66,25 @@ def test_runs_change_nothing_without_quorum(
     def current_state() -> object:
         # Ignore the controllers. They use only the API server of their own host, so a leader exits if etcd fails there.
         found = run_parallel(lambda name: start_times(hosts[name]), hosts)
-        start_times_by_host = {name: {unit: at for unit, at in units.items() if unit not in CONTROLLERS} for name, units in found.items()}
+        start_times_by_host = {
+            name: {unit: at for unit, at in units.items() if unit not in CONTROLLERS} for name, units in found.items()
+        }
         return start_times_by_host, etcd.member_ids(etcdctl, other_masters[0])
 
     before = current_state()
     other_api = api.at_server(f"https://{addresses[other_masters[0]]}:{api.port}")
     with assert_available(
-        other_api, addresses, through=group_hosts("workers")[0], servers=other_masters, etcd=liveness, host_killed=True, retry_seconds=10
+        other_api,
+        addresses,
+        through=group_hosts("workers")[0],
+        servers=other_masters,
+        etcd=liveness,
+        host_killed=True,
+        retry_seconds=10,
     ):
-        with isolated(hosts[isolated_master], [address for name, address in addresses.items() if name != isolated_master]):
+        with isolated(
+            hosts[isolated_master], [address for name, address in addresses.items() if name != isolated_master]
+        ):
             wait_until("a new etcd leader", lambda: etcdctl(other_masters[0], "endpoint", "health"), within=30)
             new_flags = json.dumps({"etcd_flags": {"snapshot-count": 20000}})
             run = run_playbook("site", f"--extra-vars={new_flags}", inventory=inventory)

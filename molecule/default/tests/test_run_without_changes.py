@@ -39,13 +39,17 @@ def reversed_inventory(inventory: Path, tmp_path: Path) -> Path:
     return copy
 
 
-def test_inventory_order_does_not_matter(reversed_inventory: Path, current_state: Callable[[], Mapping[str, Any]]) -> None:
+def test_inventory_order_does_not_matter(
+    reversed_inventory: Path, current_state: Callable[[], Mapping[str, Any]]
+) -> None:
     before = current_state()
     assert_unchanged(assert_ok(run_playbook("site", inventory=reversed_inventory)))
     assert changed_items(before, current_state()) == set()
 
 
-def test_check_mode_lists_a_secret_file_without_its_content(inventory: Path, current_state: Callable[[], Mapping[str, Any]]) -> None:
+def test_check_mode_lists_a_secret_file_without_its_content(
+    inventory: Path, current_state: Callable[[], Mapping[str, Any]]
+) -> None:
     """An additional encrypted resource changes the encryption configuration, which contains keys."""
     before = current_state()
     change = json.dumps({"masters_encrypted_resources": ["secrets", "configmaps"]})
@@ -64,7 +68,9 @@ def test_fixed_settings_cannot_be_changed(inventory: Path, current_state: Callab
     assert changed_items(before, current_state()) == set()
 
 
-def test_removed_node_label_is_restored(inventory: Path, kubectl: Callable[..., str], group_hosts: Callable[[str], list[str]]) -> None:
+def test_removed_node_label_is_restored(
+    inventory: Path, kubectl: Callable[..., str], group_hosts: Callable[[str], list[str]]
+) -> None:
     label, name = "node-role.kubernetes.io/worker", group_hosts("workers")[-1]
     kubectl("label", "node", name, f"{label}-")
     run = assert_ok(run_playbook("site", inventory=inventory))

@@ -19,7 +19,9 @@ def read_report(inventory: Path) -> dict[str, Any]:
 
 def test_healthy_cluster(inventory: Path, group_hosts: Callable[[str], list[str]]) -> None:
     # Without a backup that has the keys there is a warning.
-    assert_ok(run_playbook("backup", "--extra-vars=pki_archive_passphrase=a-passphrase-of-the-test", inventory=inventory))
+    assert_ok(
+        run_playbook("backup", "--extra-vars=pki_archive_passphrase=a-passphrase-of-the-test", inventory=inventory)
+    )
     run = assert_unchanged(assert_ok(run_playbook("status", inventory=inventory)))
     assert "\nHEALTHY  " in run.output, run.last_lines
     assert max(module_counts(without=WITNESS).values()) == 2
@@ -30,7 +32,9 @@ def test_healthy_cluster(inventory: Path, group_hosts: Callable[[str], list[str]
     assert "HEALTHY" in (inventory / "status/status.html").read_text(encoding="utf-8")
 
 
-def test_stopped_etcd_member_is_named(inventory: Path, hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
+def test_stopped_etcd_member_is_named(
+    inventory: Path, hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]
+) -> None:
     member = group_hosts("etcd")[-1]
     run_command(hosts[member], "systemctl stop etcd")
     try:

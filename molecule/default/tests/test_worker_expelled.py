@@ -88,13 +88,20 @@ def test_expelled_worker_is_rejected(
     with assert_available(api, addresses, through=other_worker, servers=group_hosts("masters")):
         run = assert_ok(run_playbook("remove", EXPEL_VARS % compromised, inventory=inventory))
     assert f"Switch off {compromised}" in run.flat_output
-    assert re.search(rf"^{compromised} +: modules=0 +commands=0", run.output, re.MULTILINE), "the run must not contact the worker"
+    assert re.search(rf"^{compromised} +: modules=0 +commands=0", run.output, re.MULTILINE), (
+        "the run must not contact the worker"
+    )
     assert set(statuses().values()) == {500}
     assert run_parallel(lambda name: start_times(hosts[name]), remaining) == before, "no service may restart"
 
 
 def test_expelled_worker_cannot_join_again(
-    compromised: str, statuses: GetStatuses, inventory: Path, api: Api, group_hosts: Callable[[str], list[str]], tmp_path: Path
+    compromised: str,
+    statuses: GetStatuses,
+    inventory: Path,
+    api: Api,
+    group_hosts: Callable[[str], list[str]],
+    tmp_path: Path,
 ) -> None:
     refused_run = run_playbook("site", inventory=inventory)
     assert refused_run.code != 0
@@ -116,7 +123,9 @@ def test_expelled_worker_cannot_join_again(
 
     # Its kubelet tries to register again every few seconds.
     remaining = {*group_hosts("masters"), *group_hosts("workers")} - {compromised}
-    assert wait_until("only the remaining nodes", lambda: node_readiness() == dict.fromkeys(remaining, "True"), within=60)
+    assert wait_until(
+        "only the remaining nodes", lambda: node_readiness() == dict.fromkeys(remaining, "True"), within=60
+    )
 
 
 @pytest.mark.long
@@ -139,7 +148,9 @@ def test_denial_outlives_a_missing_record(
     for limit in ((), (f"--limit={compromised}",)):
         refused_run = run_playbook("site", *limit, inventory=outdated)
         assert refused_run.code != 0
-        assert f"lacks their lines: {compromised} expelled at" in refused_run.flat_output.replace("\\n", " "), refused_run.last_lines
+        assert f"lacks their lines: {compromised} expelled at" in refused_run.flat_output.replace("\\n", " "), (
+            refused_run.last_lines
+        )
 
     copy = inventories.inventory_with_groups(outdated, tmp_path / "copy", {"workers": group_hosts("workers")[:-1]})
     master, path = group_hosts("masters")[0], "/etc/kubernetes/kube-apiserver/authorization.yaml"

@@ -39,14 +39,19 @@ def test_network_manager_leaves_interfaces_of_pods_alone(hosts: Mapping[str, Hos
 
 def test_pods_do_not_get_the_stub_of_systemd_resolved(hosts: Mapping[str, Host]) -> None:
     """CoreDNS would forward queries to itself, because the stub has a loopback address."""
-    paths = {name: yaml.safe_load(hosts[name].file("/etc/kubernetes/kubelet/config.yaml").content)["resolvConf"] for name in WORKERS}
+    paths = {
+        name: yaml.safe_load(hosts[name].file("/etc/kubernetes/kubelet/config.yaml").content)["resolvConf"]
+        for name in WORKERS
+    }
     assert paths == {"w1": "/etc/resolv.conf", "w2": "/run/systemd/resolve/resolv.conf"}
     assert "127.0.0.53" not in hosts["w2"].file(paths["w2"]).content_string
 
 
 def test_playbook_reboot_upgrades_packages(hosts: Mapping[str, Host], inventory: Path) -> None:
     def versions() -> dict[str, str]:
-        return run_parallel(lambda name: run_command(hosts[name], f"dpkg-query --show --showformat='${{Version}}' {PACKAGE}"), WORKERS)
+        return run_parallel(
+            lambda name: run_command(hosts[name], f"dpkg-query --show --showformat='${{Version}}' {PACKAGE}"), WORKERS
+        )
 
     run_parallel(lambda name: hosts[name].check_output(INSTALL_OLD), WORKERS)
     assert versions() == dict.fromkeys(WORKERS, OLD_VERSION)

@@ -21,9 +21,14 @@ OF_KUBELET = {"KUBE-FIREWALL", "KUBE-IPTABLES-HINT", "KUBE-KUBELET-CANARY"}
 def service(api, workload):  # noqa: ARG001 - it creates the namespace
     """The spec of a NodePort Service with both families. Another one, named six, has only IPv6."""
     ports = api.get(f"{SERVICES}/agnhost")["spec"]["ports"]
-    for name, spec in {"six": {"ipFamilies": ["IPv6"]}, "both": {"type": "NodePort", "ipFamilyPolicy": "RequireDualStack"}}.items():
+    for name, spec in {
+        "six": {"ipFamilies": ["IPv6"]},
+        "both": {"type": "NodePort", "ipFamilyPolicy": "RequireDualStack"},
+    }.items():
         created = api.request(
-            SERVICES, method="POST", body={"metadata": {"name": name}, "spec": {"selector": {"app": "agnhost"}, "ports": ports, **spec}}
+            SERVICES,
+            method="POST",
+            body={"metadata": {"name": name}, "spec": {"selector": {"app": "agnhost"}, "ports": ports, **spec}},
         )
         assert created.status == 201, created.text
     return created.data["spec"]
@@ -32,7 +37,11 @@ def service(api, workload):  # noqa: ARG001 - it creates the namespace
 def assert_answers(workload, target, ports):
     for pod in workload.pods():
         for protocol, port in ports.items():
-            wait_until(f"{target} from {pod.node}", lambda: workload.dial(pod, to=target, port=port, protocol=protocol, tries=4), within=60)  # noqa: B023
+            wait_until(
+                f"{target} from {pod.node}",
+                lambda: workload.dial(pod, to=target, port=port, protocol=protocol, tries=4),  # noqa: B023
+                within=60,
+            )
 
 
 def test_nodes_have_both_families(nodes, variables):
@@ -57,20 +66,36 @@ def test_services_work_by_address_and_by_name(workload, service):
 
 def test_node_ports_work_in_both_families(hosts, workload, service):
     for address in ("192.168.77.21", "[fd00:77::21]", "[fd00:77::22]"):
-        answer = run_command(hosts["m1"], "curl -gsS --max-time 10 %s", f"http://{address}:{service['ports'][0]['nodePort']}/hostname")
+        answer = run_command(
+            hosts["m1"], "curl -gsS --max-time 10 %s", f"http://{address}:{service['ports'][0]['nodePort']}/hostname"
+        )
         assert answer in {pod.name for pod in workload.pods()}
 
 
 def test_dns_answers_over_ipv6(hosts, service):
-    query = bytes.fromhex("000101000001000000000000") + b"\4both\14quorate-test\3svc\7cluster\5local\0" + bytes.fromhex("001c0001")
+    query = (
+        bytes.fromhex("000101000001000000000000")
+        + b"\4both\14quorate-test\3svc\7cluster\5local\0"
+        + bytes.fromhex("001c0001")
+    )
     script = "from socket import *; s = socket(AF_INET6, SOCK_DGRAM); s.settimeout(10); "
     script += f"s.sendto({query}, ('fd00:10:96::a', 53)); print(s.recv(512)[-16:].hex())"
-    assert str(ipaddress.IPv6Address(int(run_command(hosts["w1"], "python3 -c %s", script), 16))) == service["clusterIPs"][1]
+    assert (
+        str(ipaddress.IPv6Address(int(run_command(hosts["w1"], "python3 -c %s", script), 16)))
+        == service["clusterIPs"][1]
+    )
 
 
-@pytest.mark.parametrize(("url", "status"), [("https://[fd00:77::11]:6443/readyz", "200"), ("https://[fd00:77::22]:10250/pods", "401")])
+@pytest.mark.parametrize(
+    ("url", "status"), [("https://[fd00:77::11]:6443/readyz", "200"), ("https://[fd00:77::22]:10250/pods", "401")]
+)
 def test_certificates_have_the_ipv6_address(hosts, url, status):
-    assert run_command(hosts["w1"], "curl -gsS -o /dev/null -w %s --cacert /etc/kubernetes/pki/ca.crt %s", "%{http_code}", url) == status
+    assert (
+        run_command(
+            hosts["w1"], "curl -gsS -o /dev/null -w %s --cacert /etc/kubernetes/pki/ca.crt %s", "%{http_code}", url
+        )
+        == status
+    )
 
 
 @pytest.mark.parametrize("playbook", ["status", "smoke_test"])
@@ -81,7 +106,10 @@ def test_cluster_is_healthy(inventory, playbook):
 @pytest.mark.parametrize(
     ("settings", "words"),
     [
-        ({"cluster_pod_network_ipv6": "", "cluster_service_network_ipv6": ""}, "cluster_pod_network_ipv6 from fd00:10:244::/52 to empty"),
+        (
+            {"cluster_pod_network_ipv6": "", "cluster_service_network_ipv6": ""},
+            "cluster_pod_network_ipv6 from fd00:10:244::/52 to empty",
+        ),
         ({"cluster_network": "none"}, "cluster_network from flannel to none"),
         ({"node_address_ipv6": "fd00:78::{{ ansible_host[-2:] }}"}, "It has fd00:77::21."),
     ],
@@ -115,4 +143,6 @@ def test_lost_table_of_kube_proxy_is_restored(inventory, hosts):
 
 def test_removed_worker_keeps_nothing_of_ipv6(inventory, hosts):
     assert_ok(run_playbook("remove", "-eremove_hosts=w2", inventory=inventory))
-    assert not re.findall(r"fd00:10:.*", run_command(hosts["w2"], "ip -6 route; ip -6 address; ip6tables-save; nft list ruleset"))
+    assert not re.findall(
+        r"fd00:10:.*", run_command(hosts["w2"], "ip -6 route; ip -6 address; ip6tables-save; nft list ruleset")
+    )

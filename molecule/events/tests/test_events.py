@@ -9,7 +9,15 @@ import pytest
 
 from lab.versions import PREVIOUS
 from tests.cluster.availability import assert_available
-from tests.cluster.etcd import EVENTS_CLIENT, OPERATOR, all_voters, cluster_id, endpoint_status, member_ids, member_roles
+from tests.cluster.etcd import (
+    EVENTS_CLIENT,
+    OPERATOR,
+    all_voters,
+    cluster_id,
+    endpoint_status,
+    member_ids,
+    member_roles,
+)
 from tests.cluster.hosts import run_command, start_times
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.monitor import HealthCheck
@@ -108,8 +116,14 @@ def test_other_version_keeps_the_events(play, settings, api, eventsctl, availabl
 
 
 def test_status_warns_before_its_database_is_full(play, hosts, eventsctl):
-    run_command(hosts["m1"], f"for n in $(seq 12); do head -c 700000 /dev/zero | tr '\\0' a | {EVENTS_CLIENT} {OPERATOR} put /filler; done")
-    unit, restart = "/etc/systemd/system/etcd-events.service", "systemctl daemon-reload && systemctl restart etcd-events"
+    run_command(
+        hosts["m1"],
+        f"for n in $(seq 12); do head -c 700000 /dev/zero | tr '\\0' a | {EVENTS_CLIENT} {OPERATOR} put /filler; done",
+    )
+    unit, restart = (
+        "/etc/systemd/system/etcd-events.service",
+        "systemctl daemon-reload && systemctl restart etcd-events",
+    )
     assert "of its maximum size" not in play("status", status_wait=60).flat_output
     quota = int(endpoint_status(eventsctl, "m2")["dbSize"] / 0.85)
     run_command(hosts["m2"], f"sed -i.saved -E 's/(quota-backend-bytes=)[0-9]+/\\1{quota}/' {unit} && {restart}")

@@ -27,10 +27,19 @@ def test_kill_run_after_the_start_of_the_first_member(
 ) -> None:
     first, *others = group_hosts("etcd")
     kill_playbook_at(
-        "site", "--forks=1", inventory=inventory, task="Start the members of the new cluster", line=rf"(changed|ok): \[{first}\]"
+        "site",
+        "--forks=1",
+        inventory=inventory,
+        task="Start the members of the new cluster",
+        line=rf"(changed|ok): \[{first}\]",
     )
-    etcd = run_parallel(lambda name: service_properties(hosts[name]).get("etcd.service", {}).get("ActiveState", "absent"), [first, *others])
+    etcd = run_parallel(
+        lambda name: service_properties(hosts[name]).get("etcd.service", {}).get("ActiveState", "absent"),
+        [first, *others],
+    )
     assert etcd[first] in ("activating", "active")
     # The test is valid only if not all members have started.
-    running = run_parallel(lambda name: [process["program"] for process in run_script(hosts[name], "processes")], others)
+    running = run_parallel(
+        lambda name: [process["program"] for process in run_script(hosts[name], "processes")], others
+    )
     assert [name for name in others if "etcd" not in running[name]], json.dumps(etcd)

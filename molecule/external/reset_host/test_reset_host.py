@@ -12,7 +12,15 @@ from testinfra.host import Host
 
 from tests.cluster.api import Api
 from tests.cluster.etcd import member_ids
-from tests.cluster.hosts import MANAGED_FOLDERS, leftovers, run_command, run_parallel, run_script, service_properties, start_times
+from tests.cluster.hosts import (
+    MANAGED_FOLDERS,
+    leftovers,
+    run_command,
+    run_parallel,
+    run_script,
+    service_properties,
+    start_times,
+)
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until
 
@@ -22,7 +30,9 @@ WORKER = "w1"
 
 # The scenario single resets a whole cluster in the short run too.
 @pytest.mark.long
-def test_reset_worker_has_no_leftovers(inventory: Path, api: Api, hosts: Mapping[str, Host], fresh_state_file: Path) -> None:
+def test_reset_worker_has_no_leftovers(
+    inventory: Path, api: Api, hosts: Mapping[str, Host], fresh_state_file: Path
+) -> None:
     state_before, other_hosts = json.loads(fresh_state_file.read_text(encoding="utf-8")), sorted(set(hosts) - {WORKER})
     before = run_parallel(lambda name: start_times(hosts[name]), other_hosts)
     run = assert_ok(run_playbook("reset", f"--limit={WORKER}", CONFIRM, inventory=inventory))
@@ -48,7 +58,9 @@ def test_member_cannot_be_reset_while_another_is_down(
     run_command(hosts[stopped], "systemctl stop etcd")
     try:
         wait_until(
-            "a leader of two members", lambda: run_parallel(lambda name: etcdctl(name, "endpoint", "health"), [first, second]), within=30
+            "a leader of two members",
+            lambda: run_parallel(lambda name: etcdctl(name, "endpoint", "health"), [first, second]),
+            within=30,
         )
         run = run_playbook("reset", f"--limit={first}", CONFIRM, inventory=inventory)
     finally:

@@ -33,7 +33,9 @@ def moved_inventory(inventory: Path, hosts: Mapping[str, Host], tmp_path: Path) 
         folder = link_inventory(inventory, tmp_path / "-".join(["moved", *names]))
         (folder / "host_vars").mkdir()
         for name in names:
-            (folder / "host_vars" / f"{name}.yml").write_text(f"node_address: {NEW_ADDRESSES[name]}\n", encoding="utf-8")
+            (folder / "host_vars" / f"{name}.yml").write_text(
+                f"node_address: {NEW_ADDRESSES[name]}\n", encoding="utf-8"
+            )
         return folder
 
     return create
@@ -48,16 +50,23 @@ def test_changing_two_addresses_at_once_is_refused(
     moved_inventory: Callable[..., Path], hosts: Mapping[str, Host], etcdctl: Callable[..., str]
 ) -> None:
     before = (
-        run_parallel(lambda name: (start_times(hosts[name]), run_command(hosts[name], "cat /etc/etcd/pki/peer.crt")), NEW_ADDRESSES),
+        run_parallel(
+            lambda name: (start_times(hosts[name]), run_command(hosts[name], "cat /etc/etcd/pki/peer.crt")),
+            NEW_ADDRESSES,
+        ),
         peer_urls(etcdctl),
     )
     run = run_playbook("site", inventory=moved_inventory("e2", "e3"))
     assert run.code != 0, run.last_lines
-    assert "The addresses of 2 etcd members would change at once: e2 (192.168.77.32 to 192.168.77.62), e3" in run.flat_output, (
-        run.last_lines
-    )
     assert (
-        run_parallel(lambda name: (start_times(hosts[name]), run_command(hosts[name], "cat /etc/etcd/pki/peer.crt")), NEW_ADDRESSES),
+        "The addresses of 2 etcd members would change at once: e2 (192.168.77.32 to 192.168.77.62), e3"
+        in run.flat_output
+    ), run.last_lines
+    assert (
+        run_parallel(
+            lambda name: (start_times(hosts[name]), run_command(hosts[name], "cat /etc/etcd/pki/peer.crt")),
+            NEW_ADDRESSES,
+        ),
         peer_urls(etcdctl),
     ) == before
 

@@ -30,7 +30,9 @@ with open("/var/lib/etcd/member/snap/db", "r+b") as file, mmap.mmap(file.fileno(
 
 
 @pytest.fixture
-def corrupt_member(hosts: Mapping[str, Host], etcdctl: Callable[..., str], group_hosts: Callable[[str], list[str]]) -> Iterator[str]:
+def corrupt_member(
+    hosts: Mapping[str, Host], etcdctl: Callable[..., str], group_hosts: Callable[[str], list[str]]
+) -> Iterator[str]:
     """A member with altered data, after etcd has raised the alarm CORRUPT.
 
     After a compaction, etcd compares the data of its members once a minute.
@@ -49,7 +51,11 @@ def corrupt_member(hosts: Mapping[str, Host], etcdctl: Callable[..., str], group
 
 
 def test_corrupt_member_is_backed_up_and_joins_again(
-    corrupt_member: str, inventory: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str], group_hosts: Callable[[str], list[str]]
+    corrupt_member: str,
+    inventory: Path,
+    hosts: Mapping[str, Host],
+    etcdctl: Callable[..., str],
+    group_hosts: Callable[[str], list[str]],
 ) -> None:
     old_member_id = etcd.member_ids(etcdctl, HEALTHY_MEMBER)[corrupt_member]
     remaining = [name for name in group_hosts("etcd") if name != corrupt_member]
@@ -58,7 +64,9 @@ def test_corrupt_member_is_backed_up_and_joins_again(
     assert run_without_name.code != 0, run_without_name.last_lines
     assert f"etcd_corrupt_member={corrupt_member}" in run_without_name.flat_output, run_without_name.last_lines
     for limit in ("all", remaining[0]):
-        refused = run_playbook("maintain_etcd", f"--extra-vars=etcd_corrupt_member={remaining[0]}", f"--limit={limit}", inventory=inventory)
+        refused = run_playbook(
+            "maintain_etcd", f"--extra-vars=etcd_corrupt_member={remaining[0]}", f"--limit={limit}", inventory=inventory
+        )
         assert "of which etcd has no alarm CORRUPT" in refused.flat_output, refused.last_lines
     assert etcd.member_roles(etcdctl, HEALTHY_MEMBER) == etcd.all_voters(group_hosts("etcd"))
 

@@ -32,14 +32,20 @@ def etcdctl_as_flannel(
     files["cacert"].write_text(run_command(hosts[worker], "cat /etc/kubernetes/pki/etcd-ca.crt"), encoding="utf-8")
 
     def run(*arguments: str) -> subprocess.CompletedProcess[str]:
-        command = [str(find_program("etcd", "etcdctl")), f"--endpoints=https://{addresses[member]}:2379", "--command-timeout=10s"]
+        command = [
+            str(find_program("etcd", "etcdctl")),
+            f"--endpoints=https://{addresses[member]}:2379",
+            "--command-timeout=10s",
+        ]
         command += [f"--{option}={path}" for option, path in files.items()]
         return subprocess.run([*command, *arguments], capture_output=True, text=True, check=False, cwd=tmp_path)
 
     return run
 
 
-def test_flannel_can_read_its_network(etcdctl_as_flannel: Callable[..., subprocess.CompletedProcess[str]], node_names: list[str]) -> None:
+def test_flannel_can_read_its_network(
+    etcdctl_as_flannel: Callable[..., subprocess.CompletedProcess[str]], node_names: list[str]
+) -> None:
     done = etcdctl_as_flannel("get", "--prefix", "--write-out=json", PREFIX)
     assert done.returncode == 0, done.stderr
     config = etcdctl_as_flannel("get", "--print-value-only", f"{PREFIX}config")
@@ -71,15 +77,20 @@ def test_flannel_has_no_other_permissions(
     assert "permission denied" in done.stderr
 
 
-def test_only_etcd_hosts_have_etcd_configuration(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
+def test_only_etcd_hosts_have_etcd_configuration(
+    hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]
+) -> None:
     other_hosts = sorted(set(hosts) - set(group_hosts("etcd")))
     found = run_parallel(lambda name: hosts[name].file("/etc/etcd").exists, other_hosts)
     assert found == dict.fromkeys(other_hosts, False)
 
 
-def test_etcd_hosts_run_no_kubernetes_components(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
+def test_etcd_hosts_run_no_kubernetes_components(
+    hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]
+) -> None:
     programs = {"kubelet", "containerd", "kube-proxy", "flanneld", "kube-apiserver"}
     found = run_parallel(
-        lambda name: programs & {process["program"] for process in run_script(hosts[name], "processes")}, group_hosts("etcd")
+        lambda name: programs & {process["program"] for process in run_script(hosts[name], "processes")},
+        group_hosts("etcd"),
     )
     assert found == {name: set() for name in group_hosts("etcd")}

@@ -43,11 +43,15 @@ def test_logs_arrive_also_after_the_endpoint_was_unreachable(
     def missing(text: str) -> set[str]:
         entries = sink.with_text(text)
         journals = {
-            str(entry.resource["k8s.node.name"]) for entry in entries if entry.attributes.get("syslog.identifier") == "quorate-test"
+            str(entry.resource["k8s.node.name"])
+            for entry in entries
+            if entry.attributes.get("syslog.identifier") == "quorate-test"
         }
         others = {
             "pod": [entry for entry in entries if entry.resource.get("k8s.pod.name") == pod],
-            "audit log": [entry for entry in entries if isinstance(entry.body, dict) and entry.body.get("kind") == "Event"],
+            "audit log": [
+                entry for entry in entries if isinstance(entry.body, dict) and entry.body.get("kind") == "Event"
+            ],
         }
         return ({*hosts} - journals) | {name for name, found in others.items() if not found}
 

@@ -53,12 +53,21 @@ def prometheus(files: Path, hosts: Mapping[str, Host], tmp_path_factory: pytest.
     folder = tmp_path_factory.mktemp("prometheus")
     # The paths of certificates in the file are relative. A shorter interval makes the test shorter.
     configuration = files / "prometheus-test.yml"
-    configuration.write_text((files / "prometheus.yml").read_text(encoding="utf-8").replace("scrape_interval: 30s", "scrape_interval: 5s"))
+    configuration.write_text(
+        (files / "prometheus.yml").read_text(encoding="utf-8").replace("scrape_interval: 30s", "scrape_interval: 5s")
+    )
     command = ["prometheus", f"--config.file={configuration}", f"--storage.tsdb.path={folder / 'data'}"]
-    with (folder / "log").open("w") as log, subprocess.Popen([*command, "--web.listen-address=127.0.0.1:19090"], stderr=log) as process:
+    with (
+        (folder / "log").open("w") as log,
+        subprocess.Popen([*command, "--web.listen-address=127.0.0.1:19090"], stderr=log) as process,
+    ):
         try:
             wait_until("all targets were read", lambda: targets() and "unknown" not in targets().values(), within=120)
-            wait_until("rates are known", lambda: query("query?query=rate(process_cpu_seconds_total[1m])")["result"], within=120)
+            wait_until(
+                "rates are known",
+                lambda: query("query?query=rate(process_cpu_seconds_total[1m])")["result"],
+                within=120,
+            )
             yield
         finally:
             process.terminate()
@@ -66,18 +75,25 @@ def prometheus(files: Path, hosts: Mapping[str, Host], tmp_path_factory: pytest.
 
 
 def targets() -> Mapping[str, str]:
-    return {f"{one['scrapeUrl']} {one['lastError']}": one["health"] for one in query("targets?state=active")["activeTargets"]}
+    return {
+        f"{one['scrapeUrl']} {one['lastError']}": one["health"]
+        for one in query("targets?state=active")["activeTargets"]
+    }
 
 
 @pytest.mark.usefixtures("prometheus")
 def test_all_targets_are_up() -> None:
-    wait_until_empty("all targets are up", lambda: [name for name, health in targets().items() if health != "up"], within=90)
+    wait_until_empty(
+        "all targets are up", lambda: [name for name, health in targets().items() if health != "up"], within=90
+    )
 
 
 @pytest.mark.usefixtures("prometheus")
 def test_healthy_cluster_has_no_alerts() -> None:
     def alerts() -> list[Any]:
-        return [alert["labels"] for alert in query("alerts")["alerts"] if alert["labels"]["alertname"] not in IGNORED_ALERTS]
+        return [
+            alert["labels"] for alert in query("alerts")["alerts"] if alert["labels"]["alertname"] not in IGNORED_ALERTS
+        ]
 
     # An alert is pending for some minutes before it fires.
     wait_until_empty("no alert is pending", alerts, within=120)
@@ -85,8 +101,16 @@ def test_healthy_cluster_has_no_alerts() -> None:
 
 @pytest.mark.usefixtures("prometheus")
 def test_metrics_of_all_alerts_exist(files: Path) -> None:
-    rules = [rule for group in yaml.safe_load((files / "rules.yml").read_text(encoding="utf-8"))["groups"] for rule in group["rules"]]
-    named = {name for rule in rules for name in re.findall(r"\b[a-z]+_[a-z_]{6,}\b(?!\()", re.sub(r'"[^"]*"', "", rule["expr"]))}
+    rules = [
+        rule
+        for group in yaml.safe_load((files / "rules.yml").read_text(encoding="utf-8"))["groups"]
+        for rule in group["rules"]
+    ]
+    named = {
+        name
+        for rule in rules
+        for name in re.findall(r"\b[a-z]+_[a-z_]{6,}\b(?!\()", re.sub(r'"[^"]*"', "", rule["expr"]))
+    }
     labels = {"error_type", "priority_level"}
     functions = {"histogram_quantile", "min_over_time"}
     assert named - labels - functions - AFTER_AN_EVENT - set(query("label/__name__/values")) == set()
@@ -94,7 +118,12 @@ def test_metrics_of_all_alerts_exist(files: Path) -> None:
 
 @pytest.mark.parametrize("port", [2381, 9100, 10249, 10257])
 def test_only_the_certificate_of_monitoring_can_read_metrics(
-    files: Path, inventory: Path, addresses: Mapping[str, str], group_hosts: Callable[[str], list[str]], tmp_path: Path, port: int
+    files: Path,
+    inventory: Path,
+    addresses: Mapping[str, str],
+    group_hosts: Callable[[str], list[str]],
+    tmp_path: Path,
+    port: int,
 ) -> None:
     """The certificate of monitoring can read nothing else, and the proxy refuses even that of the administrator."""
     address = addresses[group_hosts("etcd" if port == 2381 else "masters")[0]]
@@ -112,7 +141,9 @@ def test_only_the_certificate_of_monitoring_can_read_metrics(
 
 @pytest.mark.long
 @pytest.mark.usefixtures("prometheus")
-def test_dead_member_is_reported_within_three_minutes(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
+def test_dead_member_is_reported_within_three_minutes(
+    hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]
+) -> None:
     def firing() -> set[str]:
         return {alert["labels"]["alertname"] for alert in query("alerts")["alerts"] if alert["state"] == "firing"}
 

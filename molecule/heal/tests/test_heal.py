@@ -73,7 +73,9 @@ def test_check_of_a_healthy_cluster_runs_one_module_per_member(inventory: Path) 
     assert module_counts() == {"m1": 1, "e1": 2, "e2": 1, "e3": 1}
 
 
-def test_short_outage_causes_no_replacement(inventory: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]) -> None:
+def test_short_outage_causes_no_replacement(
+    inventory: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]
+) -> None:
     run_command(hosts["e2"], "systemctl stop etcd")
     run = assert_ok(run_playbook("heal", WATCHER_MODE, inventory=inventory))
     assert "wait: No answer from e2 for 0 s. A member is replaced after 12 s." in run.flat_output
@@ -116,7 +118,11 @@ def test_spare_replaces_a_failed_member_despite_a_killed_run(
             "the decision to resume", lambda: reason_to_heal(inventory), within=60
         )
         kill_playbook_at(
-            "heal", WATCHER_MODE, inventory=inventory, task="Promote the learner once it has caught up", line=r"changed: \[e4\]"
+            "heal",
+            WATCHER_MODE,
+            inventory=inventory,
+            task="Promote the learner once it has caught up",
+            line=r"changed: \[e4\]",
         )
         assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
         output = wait_until("the resumed replacement", lambda: run_watcher(inventory, write_hooks(tmp_path)), within=60)
@@ -124,7 +130,9 @@ def test_spare_replaces_a_failed_member_despite_a_killed_run(
     assert hosts["e4"].file("/etc/systemd/system/etcd-snapshot.timer").exists
     assert "etcd is healed: e4 has taken the place of e2" in output
     assert "in the group etcd: remove e2, add e4" in output
-    assert hook_calls(output) == [f"{time}_host restart_api_servers {name}" for name in ("m1", "m2") for time in ("before", "after")]
+    assert hook_calls(output) == [
+        f"{time}_host restart_api_servers {name}" for name in ("m1", "m2") for time in ("before", "after")
+    ]
     assert max(module_counts(without=WITNESS).values()) <= 12
     # The modules read the facts, wait for the other API server, change this one, and read the facts again.
     assert {name: module_counts(without=WITNESS)[name] for name in ("m1", "m2")} == {"m1": 4, "m2": 4}
@@ -167,7 +175,10 @@ def test_replaced_host_does_not_rejoin(inventory: Path, hosts: Mapping[str, Host
     run = assert_ok(run_playbook("site", inventory=inventory))
     assert_unchanged(run)
     assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
-    assert "nothing: All voters (e1, e3, e4) answer" in assert_ok(run_playbook("heal", WATCHER_MODE, inventory=inventory)).flat_output
+    assert (
+        "nothing: All voters (e1, e3, e4) answer"
+        in assert_ok(run_playbook("heal", WATCHER_MODE, inventory=inventory)).flat_output
+    )
     # The output of the run recommends this reset.
     assert_ok(run_playbook("reset", "--limit=e2", "--extra-vars=reset_confirmed=true", inventory=inventory))
     assert not hosts["e2"].file("/etc/systemd/system/etcd.service").exists
@@ -182,7 +193,9 @@ def test_missing_record_comes_from_the_cluster(inventory, tmp_path):
         (outdated / "etcd_replaced.txt").unlink()
 
 
-def test_missing_record_costs_no_member(inventory: Path, tmp_path: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]) -> None:
+def test_missing_record_costs_no_member(
+    inventory: Path, tmp_path: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]
+) -> None:
     outdated = link_inventory(inventory, tmp_path / "outdated", exclude=["etcd_replaced.txt"])
     # As in a cluster whose hosts have no records yet.
     for host in hosts.values():
@@ -195,7 +208,9 @@ def test_missing_record_costs_no_member(inventory: Path, tmp_path: Path, etcdctl
     assert not hosts["e2"].file("/etc/etcd").exists
 
 
-def test_replacement_without_a_spare_is_refused(inventory: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]) -> None:
+def test_replacement_without_a_spare_is_refused(
+    inventory: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]
+) -> None:
     run_command(hosts["e3"], "systemctl stop etcd")
     run = run_playbook("heal", inventory=inventory)
     run_command(hosts["e3"], "systemctl start etcd")
@@ -210,7 +225,9 @@ def test_updated_inventory_clears_the_record(inventory: Path, tmp_path: Path) ->
     assert_unchanged(run)
     record = (updated / "etcd_replaced.txt").read_text(encoding="utf-8").splitlines()
     assert [line for line in record if not line.startswith("#")] == []
-    partly_updated = inventory_with_groups(inventory, tmp_path / "partly-updated", {"etcd": ["e1", "e2", "e3", "e4"], "etcd_spares": []})
+    partly_updated = inventory_with_groups(
+        inventory, tmp_path / "partly-updated", {"etcd": ["e1", "e2", "e3", "e4"], "etcd_spares": []}
+    )
     refused = run_playbook("site", inventory=partly_updated)
     assert refused.code != 0
     assert "e4, which is one too, has taken its place" in refused.flat_output

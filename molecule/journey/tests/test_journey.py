@@ -61,7 +61,10 @@ def wait_for_nodes(client):
             node["metadata"]["name"]
             for node in nodes
             if not node["spec"].get("unschedulable")
-            and any((condition["type"], condition["status"]) == ("Ready", "True") for condition in node["status"]["conditions"])
+            and any(
+                (condition["type"], condition["status"]) == ("Ready", "True")
+                for condition in node["status"]["conditions"]
+            )
         }
         return {*MASTERS, WORKER} - ready
 
@@ -82,7 +85,9 @@ def assert_running_version(version, hosts, etcdctl):
 
 def flags_of_api_servers(hosts):
     def flags(name):
-        [arguments] = [found["arguments"] for found in run_script(hosts[name], "processes") if found["program"] == "kube-apiserver"]
+        [arguments] = [
+            found["arguments"] for found in run_script(hosts[name], "processes") if found["program"] == "kube-apiserver"
+        ]
         return [argument for argument in arguments if argument.startswith("--event-ttl")]
 
     return run_parallel(flags, MASTERS)
@@ -99,7 +104,10 @@ def served_certificates(hosts, addresses):
             return ssl.DER_cert_to_PEM_cert(tls.getpeercert(binary_form=True))
 
     endpoints = [(addresses[name], 6443) for name in MASTERS] + [(address, 10250) for address in addresses.values()]
-    return {"kubernetes": [ssl.get_server_certificate(each, timeout=10) for each in endpoints], "etcd": list(map(of_etcd, MASTERS))}
+    return {
+        "kubernetes": [ssl.get_server_certificate(each, timeout=10) for each in endpoints],
+        "etcd": list(map(of_etcd, MASTERS)),
+    }
 
 
 def read_cas(inventory):
@@ -108,7 +116,9 @@ def read_cas(inventory):
 
 def signed_by(cas, served):
     """Whether these CAs have signed each of the certificates."""
-    return {not openssl.verify([pem], ca=cas[name], purpose="server") for name, found in served.items() for pem in found}
+    return {
+        not openssl.verify([pem], ca=cas[name], purpose="server") for name, found in served.items() for pem in found
+    }
 
 
 def boots(hosts):

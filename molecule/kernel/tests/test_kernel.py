@@ -39,7 +39,12 @@ def pod_of_worker(workload):
 def assert_host_port_answers(hosts, addresses):
     for source, address in (("m1", addresses["w1"]), ("w1", "127.0.0.1")):
         command = f"curl --silent --max-time 5 http://{address}:{HOST_PORT}/hostname"
-        wait_until(command, lambda source=source, command=command: hosts[source].run(command).stdout == "host-port", within=180, every=2)
+        wait_until(
+            command,
+            lambda source=source, command=command: hosts[source].run(command).stdout == "host-port",
+            within=180,
+            every=2,
+        )
 
 
 def test_pods_reach_each_other_across_nodes(workload):
@@ -51,7 +56,9 @@ def test_service_answers_by_its_name(workload):
     for protocol, port in SERVICE_PORTS.items():
         wait_until(
             f"a response of each pod by {protocol}",
-            lambda protocol=protocol, port=port: set(workload.dial(client, to="agnhost", port=port, protocol=protocol, tries=4)) == names,
+            lambda protocol=protocol, port=port: (
+                set(workload.dial(client, to="agnhost", port=port, protocol=protocol, tries=4)) == names
+            ),
             within=120,
             every=2,
         )
@@ -70,7 +77,11 @@ def test_flushed_rules_are_named_and_restored(workload, inventory, hosts, addres
     run_command(hosts["w1"], "nft flush ruleset; iptables --policy FORWARD DROP")
     run_playbook("status", f"--extra-vars=status_directory={tmp_path}", inventory=inventory)
     found = "\n".join(one["what"] for one in json.loads((tmp_path / "status.json").read_text())["findings"])
-    for words in ("the table ip flannel-ipv4 of nftables is missing", "hostPorts do not work on w1", "iptables drops the packets"):
+    for words in (
+        "the table ip flannel-ipv4 of nftables is missing",
+        "hostPorts do not work on w1",
+        "iptables drops the packets",
+    ):
         assert words in found
     assert_ok(run_playbook("site", inventory=inventory))
     assert_host_port_answers(hosts, addresses)
@@ -84,7 +95,9 @@ def test_selinux_has_denied_nothing_that_the_components_need(hosts):
     assert "unit=kubelet " in log, "auditd has not recorded the run"
     denials = re.findall(r"avc: +denied.*", log)
     # haproxy tries more than it needs, such as to read the CAs of the system. So do programs of the distribution.
-    assert [line for line in denials if re.search(r"scontext=\S+:(init|initrc|iptables|mount)_t:|name_(bind|connect)", line)] == []
+    assert [
+        line for line in denials if re.search(r"scontext=\S+:(init|initrc|iptables|mount)_t:|name_(bind|connect)", line)
+    ] == []
 
 
 def test_rules_of_a_host_port_end_with_its_pod(kubectl, hosts):
@@ -92,9 +105,18 @@ def test_rules_of_a_host_port_end_with_its_pod(kubectl, hosts):
     command = "nft list table ip cni_hostport"
     assert f"dport {HOST_PORT}" in run_command(hosts["w1"], command)
     kubectl("delete", "pod", "host-port", f"--namespace={NAMESPACE}", "--wait=false")
-    wait_until("the end of the rules", lambda: f"dport {HOST_PORT}" not in run_command(hosts["w1"], command), within=120, every=2)
+    wait_until(
+        "the end of the rules",
+        lambda: f"dport {HOST_PORT}" not in run_command(hosts["w1"], command),
+        within=120,
+        every=2,
+    )
 
 
 def test_reset_leaves_no_rules(inventory, hosts):
     assert_ok(run_playbook("reset", "--limit=w1", "--extra-vars=reset_confirmed=true", inventory=inventory))
-    assert not [word for word in ("flannel", "kube-", "hostport") if word in run_command(hosts["w1"], "nft list ruleset").lower()]
+    assert not [
+        word
+        for word in ("flannel", "kube-", "hostport")
+        if word in run_command(hosts["w1"], "nft list ruleset").lower()
+    ]

@@ -29,7 +29,9 @@ PODS_OF_A_SET = 250
 MASTERS = ["m1", "m2", "m3"]
 PLAYED = {"quorate-test": "played"}
 SETS = "/apis/apps/v1/namespaces/default/replicasets"
-BUCKET = re.compile(r'(?m)^apiserver_request_sli_duration_seconds_bucket\{.*scope="(\w+)".*verb="(\w+)".*le="([^"]+)"\} (\S+)')
+BUCKET = re.compile(
+    r'(?m)^apiserver_request_sli_duration_seconds_bucket\{.*scope="(\w+)".*verb="(\w+)".*le="([^"]+)"\} (\S+)'
+)
 
 
 def observe(inventory, folder) -> dict:
@@ -45,7 +47,12 @@ def observe(inventory, folder) -> dict:
         {"hosts": "all", "gather_facts": False, "tasks": [{**save, "delegate_to": "localhost"}]},
     ]
     (folder / "observe.yml").write_text(yaml.safe_dump(plays))
-    subprocess.run(["ansible-playbook", "-i", inventory, folder / "observe.yml"], env=environment(), check=True, stdin=subprocess.DEVNULL)
+    subprocess.run(
+        ["ansible-playbook", "-i", inventory, folder / "observe.yml"],
+        env=environment(),
+        check=True,
+        stdin=subprocess.DEVNULL,
+    )
     return {name: json.loads((folder / name).read_text()) for name in ("m1", "w2")}
 
 
@@ -56,7 +63,11 @@ def essence(observation) -> dict:
         "artifacts": observation["artifacts"],
         "certificates": {path: (one["key"], one["authority"]) for path, one in observation["certificates"].items()},
         "components": {
-            name: {**one, "named_keys": None, "unit": {key: one["unit"][key] for key in ("active", "process", "inputs")}}
+            name: {
+                **one,
+                "named_keys": None,
+                "unit": {key: one["unit"][key] for key in ("active", "process", "inputs")},
+            }
             for name, one in observation["components"].items()
         },
         "files": {
@@ -72,7 +83,10 @@ def test_played_host_of_the_benchmark_is_like_a_real_one(inventory, variables, a
     played = Cluster(tmp_path / "played", masters=0)
     shutil.copytree(inventory / "pki", played.inventory / "pki", ignore=shutil.ignore_patterns(".cluster.json"))
     connection = {name: value for name, value in played.variables.items() if name.startswith("ansible_")}
-    played.variables = {**{name: value for name, value in variables["m1"].items() if not name.startswith("ansible_")}, **connection}
+    played.variables = {
+        **{name: value for name, value in variables["m1"].items() if not name.startswith("ansible_")},
+        **connection,
+    }
     for name, address in addresses.items():
         played.add("masters" if name in MASTERS else "workers", name, address)
     calls = played.playbook("site").ok().calls
@@ -88,7 +102,9 @@ def test_programs_run_with_the_settings_for_the_size(api, hosts):
     assert "--goaway-chance=0.001" in run_command(hosts["m1"], "ps -ww -o args -C kube-apiserver")
     assert "--kube-api-qps=500" in run_command(hosts["m1"], "ps -ww -o args -C kube-controller-manager")
     assert f"--quota-backend-bytes={8 * 2**30}" in run_command(hosts["m1"], "ps -ww -o args -C etcd")
-    assert f"--quota-backend-bytes={8 * 2**30}" in run_command(hosts["m1"], "systemctl is-active etcd-events && systemctl cat etcd-events")
+    assert f"--quota-backend-bytes={8 * 2**30}" in run_command(
+        hosts["m1"], "systemctl is-active etcd-events && systemctl cat etcd-events"
+    )
     assert api.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns")["spec"]["replicas"] == 2
 
 
@@ -133,7 +149,13 @@ def latencies(api, addresses) -> str:
             api.at_server(f"https://{addresses[name]}:6443", timeout=60).request("/metrics").text
         ):
             if verb not in ("WATCH", "CONNECT"):
-                kind = "lists" if verb == "LIST" and scope != "resource" else "reads" if verb in ("GET", "LIST") else "writes"
+                kind = (
+                    "lists"
+                    if verb == "LIST" and scope != "resource"
+                    else "reads"
+                    if verb in ("GET", "LIST")
+                    else "writes"
+                )
                 counts[kind][float(bound)] += float(count)
     assert counts.keys() == {"lists", "reads", "writes"}
     return ", ".join(
@@ -145,20 +167,33 @@ def latencies(api, addresses) -> str:
 @pytest.mark.usefixtures("kwok")
 def test_pods_run_on_played_nodes(api, addresses, report):
     room = {"cpu": "8", "memory": "32Gi", "pods": "110"}
-    node = {"spec": {"taints": [{"key": "played", "effect": "NoSchedule"}]}, "status": {"allocatable": room, "capacity": room}}
+    node = {
+        "spec": {"taints": [{"key": "played", "effect": "NoSchedule"}]},
+        "status": {"allocatable": room, "capacity": room},
+    }
     # KWOK has one queue for all leases. Behind hundreds of new ones, a renewal comes too late, and the pods of that node never get ready again.
     for first in range(0, NODES, NODES_AT_ONCE):
         names = [f"played-{number}" for number in range(first, min(first + NODES_AT_ONCE, NODES))]
-        run_parallel(lambda name: create(api, "/api/v1/nodes", {"metadata": {"name": name, "labels": PLAYED}, **node}), names)
-        wait_until("the nodes", lambda names=names: all(is_ready(api, name) for name in reversed(names)), within=120, every=1)
+        run_parallel(
+            lambda name: create(api, "/api/v1/nodes", {"metadata": {"name": name, "labels": PLAYED}, **node}), names
+        )
+        wait_until(
+            "the nodes", lambda names=names: all(is_ready(api, name) for name in reversed(names)), within=120, every=1
+        )
     began, pod = time.monotonic(), {"nodeSelector": PLAYED, "tolerations": [{"key": "played", "operator": "Exists"}]}
     pod.update(containers=[{"name": "main", "image": "played"}], automountServiceAccountToken=False)
     for number, first in enumerate(range(0, NODES * PODS_OF_A_NODE, PODS_OF_A_SET)):
         labels, replicas = {"set": str(number)}, min(PODS_OF_A_SET, NODES * PODS_OF_A_NODE - first)
-        spec = {"replicas": replicas, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod}}
+        spec = {
+            "replicas": replicas,
+            "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": pod},
+        }
         create(api, SETS, {"metadata": {"name": f"played-{number}"}, "spec": spec})
         wait_until("the pods", lambda wanted=first + replicas: running(api) == wanted, within=300, every=1)
-    report(f"{NODES} nodes, {running(api)} pods after {time.monotonic() - began:.0f} s. p99: {latencies(api, addresses)}")
+    report(
+        f"{NODES} nodes, {running(api)} pods after {time.monotonic() - began:.0f} s. p99: {latencies(api, addresses)}"
+    )
     nodes = api.get("/api/v1/nodes", query={"labelSelector": "quorate-test=played"})["items"]
     assert len({one["spec"]["podCIDR"] for one in nodes}) == NODES
 
@@ -179,8 +214,14 @@ def test_no_request_fails_while_the_masters_restart(inventory, api, addresses, r
             statuses.append((run_playbook("status", inventory=inventory), time.monotonic() - began))
             time.sleep(20)
     output = assert_ok(site.result()).flat_output
-    report(f"status took at most {max(seconds for _run, seconds in statuses):.0f} s. p99 since the restarts: {latencies(api, addresses)}")
+    report(
+        f"status took at most {max(seconds for _run, seconds in statuses):.0f} s. p99 since the restarts: {latencies(api, addresses)}"
+    )
     assert [name for name in MASTERS if not re.search(rf"{name}: restart kube-apiserver", output)] == []
     # A component that restarts is a finding.
-    assert [run.last_lines for run, _seconds in statuses if not re.search(r"(HEALTHY|WARNING|BROKEN) +kubernetes", run.output)] == []
+    assert [
+        run.last_lines
+        for run, _seconds in statuses
+        if not re.search(r"(HEALTHY|WARNING|BROKEN) +kubernetes", run.output)
+    ] == []
     assert running(api) == NODES * PODS_OF_A_NODE

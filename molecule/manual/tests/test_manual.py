@@ -69,7 +69,11 @@ def reader(inventory, addresses, find_program):
     }
     path = [tools.directory(), find_program("kubernetes", "kubectl").parent, os.environ["PATH"]]
     # The first page tells readers to export KUBECONFIG.
-    shell = {"PATH": os.pathsep.join(map(str, path)), "KUBECONFIG": str(inventory / "admin.kubeconfig"), "no_proxy": "*"}
+    shell = {
+        "PATH": os.pathsep.join(map(str, path)),
+        "KUBECONFIG": str(inventory / "admin.kubeconfig"),
+        "no_proxy": "*",
+    }
     reader = Reader(inventory.parent, real, shell)
     if not reader.variables():
         reader.set(**yaml.safe_load(lab_inventory.SETTINGS.read_text(encoding="utf-8")))
@@ -89,7 +93,10 @@ def assert_no_restart(hosts):
     def observe():
         # Timers start their services at any time.
         started = run_parallel(lambda name: start_times(hosts[name]), NODES)
-        return {name: {unit: at for unit, at in units.items() if not unit.startswith("kubernetes-")} for name, units in started.items()}
+        return {
+            name: {unit: at for unit, at in units.items() if not unit.startswith("kubernetes-")}
+            for name, units in started.items()
+        }
 
     before = observe()
     yield
@@ -104,7 +111,9 @@ def assert_served(task, api, addresses, report):
     results = {"the load balancer of w1": probes["w1"].result, "HAProxy": outside.result}
     for way, result in results.items():
         counts = f"{result.reads} reads, {len(result.acknowledged_writes)} writes, {len(result.failed)} failed, {len(result.lost)} lost"
-        report(f"{task}, through {way}: {counts}, {len(result.retried)} retried, longest gap {result.longest_gap:.2f} s")
+        report(
+            f"{task}, through {way}: {counts}, {len(result.retried)} retried, longest gap {result.longest_gap:.2f} s"
+        )
     for way, result in results.items():
         assert min(result.reads, len(result.acknowledged_writes)) > 0, way
         assert (result.failed, result.lost) == ([], []), way
@@ -117,7 +126,9 @@ def ready_nodes(api):
         node["metadata"]["name"]: node["status"]["nodeInfo"]["kubeletVersion"].removeprefix("v")
         for node in api.get("/api/v1/nodes")["items"]
         if not node["spec"].get("unschedulable")
-        and any((condition["type"], condition["status"]) == ("Ready", "True") for condition in node["status"]["conditions"])
+        and any(
+            (condition["type"], condition["status"]) == ("Ready", "True") for condition in node["status"]["conditions"]
+        )
     }
 
 
@@ -185,7 +196,11 @@ def test_other_pod_network_is_refused(reader, hosts):
     reader.sees("change-network", run, first=f"{REFUSAL}.* because of these errors")
     for each in (run, real_run):
         assert all(network in each.output for network in (wanted, before["cluster_pod_network"])), each.last_lines
-    assert [name for name in NODES if hosts[name].run("grep -rF %s /etc/kubernetes /etc/systemd/system /run/flannel", wanted).stdout] == []
+    assert [
+        name
+        for name in NODES
+        if hosts[name].run("grep -rF %s /etc/kubernetes /etc/systemd/system /run/flannel", wanted).stdout
+    ] == []
 
 
 def test_backup_saves_a_snapshot_and_the_keys(reader, inventory):
@@ -230,13 +245,19 @@ def test_smoke_test_passes_and_cleans_up(reader, api):
     reader.sees("smoke-test", run, first=r"(?<=\n\n)passed")
     assert set(smoke_test_results(run)) == {"passed"}, run.last_lines
     selector = {"labelSelector": "quorate.io/smoke-test"}
-    wait_until_empty("the namespace of the test is deleted", lambda: api.get("/api/v1/namespaces", query=selector)["items"], within=60)
+    wait_until_empty(
+        "the namespace of the test is deleted",
+        lambda: api.get("/api/v1/namespaces", query=selector)["items"],
+        within=60,
+    )
 
 
 def test_history_lists_the_runs(reader):
     run = reader.follow("history")
     reader.sees("history", run, first=MESSAGE)
-    assert [name for name in ("site", "upgrade") if not re.search(rf"^.*\d\d:\d\d.* {name}\b", run.output, re.M)] == [], run.last_lines
+    assert [
+        name for name in ("site", "upgrade") if not re.search(rf"^.*\d\d:\d\d.* {name}\b", run.output, re.M)
+    ] == [], run.last_lines
 
 
 def test_expiry_is_that_of_the_certificates(reader, inventory):
@@ -262,7 +283,9 @@ def shop_pod(kubectl):
 def in_shop(hosts, command):
     """Run a command on w1 as the user of the application, in its volume as its container sees it. The image has no shell."""
     [pid] = run_command(hosts["w1"], "pgrep --full '^[^ ]*agnhost pause'").split()
-    return run_command(hosts["w1"], f"cd /proc/{pid}/root/data && setpriv --reuid=1000 --regid=1000 --clear-groups sh -c %s", command)
+    return run_command(
+        hosts["w1"], f"cd /proc/{pid}/root/data && setpriv --reuid=1000 --regid=1000 --clear-groups sh -c %s", command
+    )
 
 
 @pytest.mark.usefixtures("image_on_workers")
@@ -278,8 +301,14 @@ def test_own_manifests_run_an_application_with_a_volume(reader, kubectl, hosts):
 
 def runc_of_pods(hosts):
     """What the runc says that containerd has noted for each container."""
-    command = "for runc in $(awk 1 /run/containerd/io.containerd.runtime.v2.task/k8s.io/*/runtime); do $runc --version; done"
-    return {version for name in NODES for version in re.findall(r"^runc version (\S+)", run_command(hosts[name], command), re.M)}
+    command = (
+        "for runc in $(awk 1 /run/containerd/io.containerd.runtime.v2.task/k8s.io/*/runtime); do $runc --version; done"
+    )
+    return {
+        version
+        for name in NODES
+        for version in re.findall(r"^runc version (\S+)", run_command(hosts[name], command), re.M)
+    }
 
 
 def test_fix_of_runc_reaches_all_pods(reader, api, kubectl, hosts):
@@ -294,7 +323,9 @@ def test_fix_of_runc_reaches_all_pods(reader, api, kubectl, hosts):
 
 def load_haproxy(hosts, text):
     [path] = [block.path for block in blocks("load-balancer") if block.language == "haproxy"]
-    run_command(hosts["api"], "printf %%s %s >%s && systemctl unmask haproxy && systemctl reload-or-restart haproxy", text, path)
+    run_command(
+        hosts["api"], "printf %%s %s >%s && systemctl unmask haproxy && systemctl reload-or-restart haproxy", text, path
+    )
 
 
 def test_api_behind_haproxy_survives_a_stopped_api_server(reader, inventory, hosts, addresses, report):
@@ -311,7 +342,11 @@ def test_api_behind_haproxy_survives_a_stopped_api_server(reader, inventory, hos
                 assert sorted(ready_nodes(api)) == NODES
     finally:
         run_command(hosts["m1"], "systemctl start kube-apiserver")
-    wait_until("the API server of m1", lambda: api.at_server(f"https://{addresses['m1']}:6443").request("/readyz").status == 200, within=90)
+    wait_until(
+        "the API server of m1",
+        lambda: api.at_server(f"https://{addresses['m1']}:6443").request("/readyz").status == 200,
+        within=90,
+    )
 
 
 def test_login_by_oidc_gives_the_role_of_the_group(reader, inventory, api, addresses, report, tmp_path):
@@ -343,7 +378,9 @@ def test_login_by_oidc_gives_the_role_of_the_group(reader, inventory, api, addre
         assert "Forbidden" in anna.type("kubectl get secrets --namespace=kube-system", fails=True).output
 
         assert "oidc:ben@example.com" in ben.follow("oidc-login").output
-        assert 'User "oidc:ben@example.com" cannot list resource "pods"' in ben.type("kubectl get pods", fails=True).output
+        assert (
+            'User "oidc:ben@example.com" cannot list resource "pods"' in ben.type("kubectl get pods", fails=True).output
+        )
 
 
 def test_full_database_is_cured(reader, inventory, api, etcdctl):

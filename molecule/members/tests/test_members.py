@@ -13,7 +13,15 @@ from testinfra.host import Host
 
 from tests.cluster.api import Api
 from tests.cluster.availability import assert_available
-from tests.cluster.etcd import all_voters, client_urls, cluster_id, configured_endpoints, liveness_checks, member_ids, member_roles
+from tests.cluster.etcd import (
+    all_voters,
+    client_urls,
+    cluster_id,
+    configured_endpoints,
+    liveness_checks,
+    member_ids,
+    member_roles,
+)
 from tests.cluster.hosts import run_command, run_parallel, start_times
 from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
@@ -77,16 +85,21 @@ def test_member_without_data_is_replaced(
 
 
 @pytest.mark.long
-def test_data_directory_stays_on_its_own_disk(three_members: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]) -> None:
+def test_data_directory_stays_on_its_own_disk(
+    three_members: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]
+) -> None:
     run_command(
-        hosts["m1"], "systemctl stop etcd && mv /var/lib/etcd /var/lib/disk && mkdir /var/lib/disk/lost+found && ln -s disk /var/lib/etcd"
+        hosts["m1"],
+        "systemctl stop etcd && mv /var/lib/etcd /var/lib/disk && mkdir /var/lib/disk/lost+found && ln -s disk /var/lib/etcd",
     )
     assert_ok(run_playbook("site", "--check", inventory=three_members))
     assert_ok(run_playbook("site", inventory=three_members))
     assert_ok(run_playbook("reset", "--limit=m1", "--extra-vars=reset_confirmed=true", inventory=three_members))
     assert_ok(run_playbook("site", inventory=three_members))
     assert member_roles(etcdctl, "m1") == all_voters(THREE)
-    run_command(hosts["m1"], "test -L /var/lib/etcd && cd /var/lib/disk && ls -d lost+found member/wal etcd.backup-*/member/wal")
+    run_command(
+        hosts["m1"], "test -L /var/lib/etcd && cd /var/lib/disk && ls -d lost+found member/wal etcd.backup-*/member/wal"
+    )
 
 
 def test_first_host_of_all_groups_is_replaced_by_an_empty_one(
@@ -100,7 +113,12 @@ def test_first_host_of_all_groups_is_replaced_by_an_empty_one(
     before, old_cluster_id = member_ids(etcdctl, "m2"), cluster_id(etcdctl, "m2")
     ca = (three_members / "pki/etcd/ca.crt").read_bytes()
     with assert_available(
-        api.at_server(f"https://{addresses['m2']}:{api.port}"), addresses, through="w1", servers=["m2"], etcd=liveness, host_killed=True
+        api.at_server(f"https://{addresses['m2']}:{api.port}"),
+        addresses,
+        through="w1",
+        servers=["m2"],
+        etcd=liveness,
+        host_killed=True,
     ):
         run_lab_command("replace", "m1")
         assert_ok(run_playbook("site", inventory=three_members))
@@ -127,17 +145,24 @@ def test_no_member_is_restarted_or_removed_while_another_is_down(
     before = etcd_start_times(hosts, ["m2", "w1"])
     flags = json.dumps({"etcd_flags": {"snapshot-count": 20000}})
     with assert_available(
-        api.at_server(f"https://{addresses['m2']}:{api.port}"), addresses, through="w1", servers=["m2"], etcd=liveness, host_killed=True
+        api.at_server(f"https://{addresses['m2']}:{api.port}"),
+        addresses,
+        through="w1",
+        servers=["m2"],
+        etcd=liveness,
+        host_killed=True,
     ):
         run_lab_command("kill", "m1")
         change_run = run_playbook("site", f"--extra-vars={flags}", inventory=three_members)
         assert change_run.code != 0
-        assert re.search(r"without (m2|w1) 1 remains. Bring back m1 first", change_run.flat_output), change_run.last_lines
+        assert re.search(r"without (m2|w1) 1 remains. Bring back m1 first", change_run.flat_output), (
+            change_run.last_lines
+        )
         removal_run = run_playbook("remove", "--extra-vars=remove_members=m2", inventory=three_members)
         assert removal_run.code != 0
-        assert "of the 2 left 1 would be healthy, and their quorum is 2. Bring back m1 first" in removal_run.flat_output, (
-            removal_run.last_lines
-        )
+        assert (
+            "of the 2 left 1 would be healthy, and their quorum is 2. Bring back m1 first" in removal_run.flat_output
+        ), removal_run.last_lines
     assert etcd_start_times(hosts, ["m2", "w1"]) == before
     assert member_roles(etcdctl, "m2") == all_voters(THREE)
 
@@ -152,8 +177,12 @@ def test_unreachable_first_host_can_be_removed(
 ) -> None:
     """The only remaining API server restarts for the new member list, so clients have to retry their requests meanwhile."""
     other_api = api.at_server(f"https://{addresses['m2']}:{api.port}")
-    with assert_available(other_api, addresses, through="w1", servers=["m2"], etcd=liveness, host_killed=True, retry_seconds=60):
-        check_run = assert_ok(run_playbook("remove", "--check", "--extra-vars=remove_hosts=m1", inventory=three_members))
+    with assert_available(
+        other_api, addresses, through="w1", servers=["m2"], etcd=liveness, host_killed=True, retry_seconds=60
+    ):
+        check_run = assert_ok(
+            run_playbook("remove", "--check", "--extra-vars=remove_hosts=m1", inventory=three_members)
+        )
         assert "the host itself is not reachable" in check_run.flat_output
         assert member_roles(etcdctl, "m2") == all_voters(THREE)
         run = assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=m1", inventory=three_members))

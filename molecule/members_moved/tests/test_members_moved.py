@@ -30,7 +30,9 @@ def altered_inventory(inventory: Path, tmp_path: Path) -> Callable[..., Path]:
 
     def create(*names: str, spares: tuple[str, ...] = (), workers: tuple[str, ...] = ("m2",)) -> Path:
         groups = {"masters": MASTERS, "workers": workers, "etcd": names, "etcd_spares": spares}
-        return inventory_with_groups(inventory, tmp_path / "-".join(names), {group: list(hosts) for group, hosts in groups.items()})
+        return inventory_with_groups(
+            inventory, tmp_path / "-".join(names), {group: list(hosts) for group, hosts in groups.items()}
+        )
 
     return create
 
@@ -42,11 +44,17 @@ def test_replaced_etcd_group_bootstraps_no_second_cluster(
     assert run.code != 0
     assert "The inventory does not have m1 (192.168.77.11) as etcd members" in run.flat_output, run.last_lines
     assert member_roles(etcdctl, "m1") == all_voters(["m1"])
-    assert run_parallel(lambda name: hosts[name].file("/var/lib/etcd/member").exists, ETCD_HOSTS) == dict.fromkeys(ETCD_HOSTS, False)
+    assert run_parallel(lambda name: hosts[name].file("/var/lib/etcd/member").exists, ETCD_HOSTS) == dict.fromkeys(
+        ETCD_HOSTS, False
+    )
 
 
 def test_cluster_grows_to_two_masters_and_five_members(
-    altered_inventory: Callable[..., Path], api: Api, hosts: Mapping[str, Host], addresses: Mapping[str, str], etcdctl: Callable[..., str]
+    altered_inventory: Callable[..., Path],
+    api: Api,
+    hosts: Mapping[str, Host],
+    addresses: Mapping[str, str],
+    etcdctl: Callable[..., str],
 ) -> None:
     """The first API server restarts for the new members. By then the load balancers use the second one."""
     old_cluster_id = cluster_id(etcdctl, "m1")
@@ -63,7 +71,11 @@ def test_all_members_are_defragmented(
     inventory = altered_inventory(*MASTERS, *ETCD_HOSTS)
     liveness = liveness_checks(addresses, [*MASTERS, *ETCD_HOSTS], client=etcd_client)
     with assert_available(api, addresses, through="m2", servers=MASTERS, etcd=liveness):
-        run = assert_ok(run_playbook("maintain_etcd", "--extra-vars=etcd_compact=always etcd_defragment=always", inventory=inventory))
+        run = assert_ok(
+            run_playbook(
+                "maintain_etcd", "--extra-vars=etcd_compact=always etcd_defragment=always", inventory=inventory
+            )
+        )
     assert sum(run.changed.values()) == 1, run.output
     assert sorted(set(re.findall(r"Defragment (\w+)\.", run.output))) == sorted([*MASTERS, *ETCD_HOSTS])
     second_run = assert_ok(run_playbook("maintain_etcd", inventory=inventory))
@@ -83,14 +95,20 @@ def test_etcd_moves_to_dedicated_hosts(
     # Monitor only the members that stay. Both others stop in the end.
     liveness = liveness_checks(addresses, ETCD_HOSTS, client=etcd_client)
     with assert_available(api, addresses, through="m2", servers=MASTERS, etcd=liveness):
-        assert_ok(run_playbook("remove", "--extra-vars=remove_members=m1,m2", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)))
+        assert_ok(
+            run_playbook(
+                "remove", "--extra-vars=remove_members=m1,m2", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)
+            )
+        )
     assert member_roles(etcdctl, "e1") == all_voters(ETCD_HOSTS)
     assert cluster_id(etcdctl, "e1") == old_cluster_id
     assert run_parallel(lambda name: configured_endpoints(hosts, name), MASTERS) == dict.fromkeys(
         MASTERS, client_urls(addresses, ETCD_HOSTS)
     )
     assert run_parallel(lambda name: hosts[name].file("/etc/etcd").exists, MASTERS) == dict.fromkeys(MASTERS, False)
-    running = run_parallel(lambda name: {process["program"] for process in run_script(hosts[name], "processes")}, MASTERS)
+    running = run_parallel(
+        lambda name: {process["program"] for process in run_script(hosts[name], "processes")}, MASTERS
+    )
     assert [name for name in MASTERS if "etcd" in running[name]] == []
     assert run_command(hosts["m1"], "ls -d /var/lib/etcd/member.backup-*").strip()
     inventory = altered_inventory(*ETCD_HOSTS)
@@ -100,11 +118,19 @@ def test_etcd_moves_to_dedicated_hosts(
 
 
 def test_etcd_moves_back_to_the_masters(
-    altered_inventory: Callable[..., Path], api: Api, hosts: Mapping[str, Host], addresses: Mapping[str, str], etcdctl: Callable[..., str]
+    altered_inventory: Callable[..., Path],
+    api: Api,
+    hosts: Mapping[str, Host],
+    addresses: Mapping[str, str],
+    etcdctl: Callable[..., str],
 ) -> None:
     with assert_available(api, addresses, through="m2", servers=MASTERS):
         assert_ok(run_playbook("site", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)))
-        assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=e2,e3", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS, "m1")))
+        assert_ok(
+            run_playbook(
+                "remove", "--extra-vars=remove_hosts=e2,e3", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS, "m1")
+            )
+        )
     assert member_roles(etcdctl, "m1") == all_voters(["m1", "m2", "e1"])
     assert configured_endpoints(hosts, "m1") == client_urls(addresses, ["m1", "m2", "e1"])
 
@@ -117,7 +143,11 @@ def test_removed_hosts_have_no_leftovers(hosts: Mapping[str, Host]) -> None:
 
 
 def test_spare_replaces_the_member_on_a_failed_master(
-    altered_inventory: Callable[..., Path], api: Api, hosts: Mapping[str, Host], addresses: Mapping[str, str], etcdctl: Callable[..., str]
+    altered_inventory: Callable[..., Path],
+    api: Api,
+    hosts: Mapping[str, Host],
+    addresses: Mapping[str, str],
+    etcdctl: Callable[..., str],
 ) -> None:
     old_cluster_id = cluster_id(etcdctl, "m1")
     inventory = altered_inventory("m1", "m2", "e1", spares=("e2",))
@@ -142,7 +172,11 @@ def test_spare_replaces_the_member_on_a_failed_master(
 
 
 def test_removed_master_has_no_leftovers(
-    altered_inventory: Callable[..., Path], api: Api, hosts: Mapping[str, Host], addresses: Mapping[str, str], kubectl: Callable[..., str]
+    altered_inventory: Callable[..., Path],
+    api: Api,
+    hosts: Mapping[str, Host],
+    addresses: Mapping[str, str],
+    kubectl: Callable[..., str],
 ) -> None:
     # The cluster needs a worker after the removal.
     inventory = altered_inventory("m1", "e1", "e2", workers=("m1", "m2"))

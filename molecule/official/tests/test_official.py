@@ -62,7 +62,9 @@ def read_program(find_program: Callable[..., Path], package: str, name: str) -> 
 @pytest.fixture(scope="module")
 def upstream(tmp_path_factory: pytest.TempPathFactory, find_program: Callable[..., Path]) -> Iterator[Upstream]:
     server = Upstream(tmp_path_factory.mktemp("upstream"))
-    server.publish(lambda package, name: read_program(find_program, package, name), versions=DEFAULTS, architecture=ARCHITECTURE)
+    server.publish(
+        lambda package, name: read_program(find_program, package, name), versions=DEFAULTS, architecture=ARCHITECTURE
+    )
     yield server
     server.stop()
 
@@ -78,10 +80,14 @@ def site(
     folder = tmp_path_factory.mktemp("official")
     # Only the files that the collection has a digest of get one here.
     shipped = (ROOT / "roles/artifacts/files/digests.txt").read_text(encoding="utf-8").split()
-    (folder / "digests.txt").write_text("".join(f"{digest}  {name}\n" for name, digest in upstream.digests.items() if name in shipped))
+    (folder / "digests.txt").write_text(
+        "".join(f"{digest}  {name}\n" for name, digest in upstream.digests.items() if name in shipped)
+    )
     with registry.run_registry(folder, login=False) as images:
         archives = {name: find_program(name, f"{name}.tar") for name in ("pause", "coredns")}
-        digests = {name: images.push(archive, image_name(archive).partition("/")[2]) for name, archive in archives.items()}
+        digests = {
+            name: images.push(archive, image_name(archive).partition("/")[2]) for name, archive in archives.items()
+        }
         for address in addresses.values():
             for certificate in (upstream.certificate, folder / "registry.crt"):
                 pipe_file(address, file=certificate, command="cat >>/etc/ssl/certs/ca-certificates.crt")
@@ -125,7 +131,11 @@ def installed(site: Site, upstream: Upstream) -> Run:
 
 
 def test_retries_and_progress_are_shown(installed: Run) -> None:
-    for text in (f"{FLANNEL_CNI}: the connection ended after", "kubelet: HTTP 503", "HTTP 429 Too Many Requests; attempt 2 of 5 in 2 s"):
+    for text in (
+        f"{FLANNEL_CNI}: the connection ended after",
+        "kubelet: HTTP 503",
+        "HTTP 429 Too Many Requests; attempt 2 of 5 in 2 s",
+    ):
         assert text in installed.flat_output
     assert [line for line in installed.output.splitlines() if "/kube-proxy: " in line and line.endswith(" MB")]
 
@@ -134,11 +144,17 @@ def test_retries_and_progress_are_shown(installed: Run) -> None:
 def test_hosts_and_the_lock_file_have_the_whole_programs(
     hosts: Mapping[str, Host], inventory: Path, find_program: Callable[..., Path]
 ) -> None:
-    lock = {key: digest for digest, key in map(str.split, (inventory / "artifacts.lock.txt").read_text(encoding="utf-8").splitlines()[1:])}
+    lock = {
+        key: digest
+        for digest, key in map(
+            str.split, (inventory / "artifacts.lock.txt").read_text(encoding="utf-8").splitlines()[1:]
+        )
+    }
     found = set()
     for host in hosts.values():
         for digest, path in map(
-            str.split, run_command(host, "cd /opt/quorate && find */*/* ! -name crictl.yaml | xargs sha256sum").splitlines()
+            str.split,
+            run_command(host, "cd /opt/quorate && find */*/* ! -name crictl.yaml | xargs sha256sum").splitlines(),
         ):
             package, version, name = path.split("/")
             assert version == DEFAULTS[package]
@@ -149,9 +165,18 @@ def test_hosts_and_the_lock_file_have_the_whole_programs(
 
 @pytest.mark.usefixtures("installed")
 def test_pods_run_images_of_the_registry(upstream: Upstream, kubectl: Callable[..., str]) -> None:
-    kubectl("wait", "--namespace=kube-system", "--for=condition=Ready", "pod", "--selector=k8s-app=kube-dns", "--timeout=100s")
+    kubectl(
+        "wait",
+        "--namespace=kube-system",
+        "--for=condition=Ready",
+        "pod",
+        "--selector=k8s-app=kube-dns",
+        "--timeout=100s",
+    )
     for image in ("pause", "coredns/coredns"):
-        assert [request for request in upstream.requests if request.startswith(f"GET {IMAGES}/v2/{image}/blobs/")], image
+        assert [request for request in upstream.requests if request.startswith(f"GET {IMAGES}/v2/{image}/blobs/")], (
+            image
+        )
 
 
 @pytest.mark.usefixtures("installed")
@@ -162,7 +187,9 @@ def test_all_pods_reach_each_other(request: pytest.FixtureRequest) -> None:
 
 
 @pytest.mark.usefixtures("installed")
-def test_files_without_known_digests_are_verified_with_published_checksums(site: Site, upstream: Upstream, tmp_path: Path) -> None:
+def test_files_without_known_digests_are_verified_with_published_checksums(
+    site: Site, upstream: Upstream, tmp_path: Path
+) -> None:
     """The run has no digests and no cache, so it downloads everything again. It finds the same files, and changes nothing."""
     (tmp_path / "digests.txt").touch()
     upstream.requests.clear()
@@ -175,7 +202,9 @@ def test_files_without_known_digests_are_verified_with_published_checksums(site:
     )
     assert_unchanged(assert_ok(run))
     assert {f"GET {key}" for key in upstream.files} <= set(upstream.requests)
-    assert (tmp_path / "lock.txt").read_bytes() == (site.inventory / "artifacts.lock.txt").read_bytes().partition(b"\n")[2]
+    assert (tmp_path / "lock.txt").read_bytes() == (site.inventory / "artifacts.lock.txt").read_bytes().partition(
+        b"\n"
+    )[2]
 
 
 @pytest.mark.usefixtures("installed")

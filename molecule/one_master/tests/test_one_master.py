@@ -15,7 +15,9 @@ from tests.cluster.wait import wait_until, wait_until_empty
 from tests.cluster.workload import Workload
 
 
-def test_pods_reach_each_other_without_the_master(inventory: Path, api: Api, hosts: Mapping[str, Host], workload: Workload) -> None:
+def test_pods_reach_each_other_without_the_master(
+    inventory: Path, api: Api, hosts: Mapping[str, Host], workload: Workload
+) -> None:
     workload.wait_until_ready(within=60)
     address = next(pod.address for pod in workload.pods() if pod.node == "w2")
     name = run_command(hosts["w1"], "curl --silent --fail http://%s:8080/hostname", address)

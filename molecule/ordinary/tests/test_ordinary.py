@@ -76,7 +76,9 @@ def findings(play, company):
     """What status reports, without the missing backup."""
     play("status")
     report = json.loads((company / "status/status.json").read_text())
-    return [f"{one['state']} {one['category']}: {one['what']}" for one in report["findings"] if one["category"] != "backups"]
+    return [
+        f"{one['state']} {one['category']}: {one['what']}" for one in report["findings"] if one["category"] != "backups"
+    ]
 
 
 def test_preflight_reports_everything_at_once(play, hosts):
@@ -90,7 +92,9 @@ def test_preflight_reports_everything_at_once(play, hosts):
         meanwhile(hosts["m2"], "ln -s /mnt/ssd/etcd /var/lib/etcd", "rm /var/lib/etcd"),
         meanwhile(hosts["m3"], resolver, "cat /run/resolv.conf >/etc/resolv.conf"),
         meanwhile(hosts["w1"], filtering, "iptables -P INPUT ACCEPT && iptables -F INPUT"),
-        meanwhile(hosts["w1"], "mkdir -p /etc/cni/net.d && echo {} >/etc/cni/net.d/10-calico.conflist", "rm -r /etc/cni"),
+        meanwhile(
+            hosts["w1"], "mkdir -p /etc/cni/net.d && echo {} >/etc/cni/net.d/10-calico.conflist", "rm -r /etc/cni"
+        ),
     ):
         run = play("site")
     assert run.code, run.last_lines
@@ -116,7 +120,10 @@ def test_site_finds_names_and_addresses(play, company, hosts, addresses):
     assert_ok(play("site"))
     api = connect(company / "admin.kubeconfig")
     assert api.host == PUBLIC
-    found = {node["metadata"]["name"]: node["status"]["addresses"][0]["address"] for node in api.get("/api/v1/nodes")["items"]}
+    found = {
+        node["metadata"]["name"]: node["status"]["addresses"][0]["address"]
+        for node in api.get("/api/v1/nodes")["items"]
+    }
     assert found == {node: addresses[name] for node, name in NODES.items()}
 
 
@@ -138,7 +145,9 @@ def test_addresses_stay_without_the_record(play, company, hosts):
 
 
 def test_swapped_machines_are_refused_by_every_playbook(play, company, addresses, tmp_path):
-    swapped = HOSTS.replace(f"{W1}\n", f"{W1} ansible_host={addresses['m3']}\n").replace(f"{M3}\n", f"{M3} ansible_host={W1}\n")
+    swapped = HOSTS.replace(f"{W1}\n", f"{W1} ansible_host={addresses['m3']}\n").replace(
+        f"{M3}\n", f"{M3} ansible_host={W1}\n"
+    )
     other = with_hosts(company, tmp_path, swapped)
     # The records of the cluster show the first mistake. A node_address overrides them, so only the machine shows the second.
     for hosts, expected in (
@@ -172,7 +181,10 @@ def test_moved_data_keeps_its_member(play, company, hosts, etcdctl):
 def test_site_restores_what_status_reports(play, company, hosts, outside):
     run_command(hosts["m1"], "sysctl -w net.ipv4.ip_forward=0")
     run_command(hosts["m2"], "ip link set flannel.1 down && ip link set flannel.1 up")
-    run_command(hosts["m3"], "ctr -n k8s.io images remove $(ctr -n k8s.io images list -q | grep coredns) && rm /opt/cni/bin/bridge")
+    run_command(
+        hosts["m3"],
+        "ctr -n k8s.io images remove $(ctr -n k8s.io images list -q | grep coredns) && rm /opt/cni/bin/bridge",
+    )
     assert outside.request(f"/api/v1/nodes/{WORKER}", method="DELETE").status == 200
     found = "\n".join(findings(play, company))
     for expected in (
@@ -196,7 +208,9 @@ def test_node_with_another_subnet_is_repaired(play, company, hosts, outside):
     assert outside.request(f"/api/v1/nodes/{WORKER}", method="DELETE").status == 200
     run_command(hosts["w1"], "systemctl restart kubelet")
     assert wait_until("the node has a subnet", subnet, within=60) != before
-    assert f"broken network: pods on {W1} are cut off: its subnet has changed from {before} to {subnet()}" in findings(play, company)
+    assert f"broken network: pods on {W1} are cut off: its subnet has changed from {before} to {subnet()}" in findings(
+        play, company
+    )
     assert_ok(play("site", f"--limit={W1}"))
 
 
@@ -209,7 +223,9 @@ def test_status_names_the_node_behind_a_firewall(play, company, hosts):
 
 def test_status_notices_that_only_pods_are_cut_off(play, company, hosts, outside):
     pods = outside.get("/api/v1/namespaces/kube-system/pods?fieldSelector=status.phase=Running")["items"]
-    with meanwhile(hosts[NODES[pods[0]["spec"]["nodeName"]]], "iptables -I FORWARD -j DROP", "iptables -D FORWARD -j DROP"):
+    with meanwhile(
+        hosts[NODES[pods[0]["spec"]["nodeName"]]], "iptables -I FORWARD -j DROP", "iptables -D FORWARD -j DROP"
+    ):
         [found] = [one for one in findings(play, company) if " network: " in one]
     assert "a firewall may drop forwarded packets" in found
 
@@ -218,7 +234,9 @@ def test_pods_work_with_the_plugin_of_an_addon(play, hosts):
     configuration = json.loads(hosts["w1"].file("/etc/cni/net.d/10-flannel.conflist").content)
     configuration["plugins"].append({"type": "addon"})
     run_command(
-        hosts["w1"], "cp /opt/cni/bin/portmap /opt/cni/bin/addon && echo %s >/etc/cni/net.d/00-addon.conflist", json.dumps(configuration)
+        hosts["w1"],
+        "cp /opt/cni/bin/portmap /opt/cni/bin/addon && echo %s >/etc/cni/net.d/00-addon.conflist",
+        json.dumps(configuration),
     )
     assert_ok(play("smoke_test"))
 
@@ -226,12 +244,20 @@ def test_pods_work_with_the_plugin_of_an_addon(play, hosts):
 def test_hosts_leave_under_their_names_in_kubernetes(play, company, hosts, outside, etcdctl, tmp_path):
     (company / "more.ini").write_text(f"[workers]\n{M1}\n")
     credentials = tmp_path / "kubelet.pem"
-    credentials.write_text(run_command(hosts["w1"], "cat /etc/kubernetes/kubelet/client.crt /etc/kubernetes/kubelet/client.key"))
+    credentials.write_text(
+        run_command(hosts["w1"], "cat /etc/kubernetes/kubelet/client.crt /etc/kubernetes/kubelet/client.key")
+    )
     assert_ok(play("remove", f"--extra-vars=remove_hosts={W1}", "--extra-vars=remove_compromised=true"))
     ask = ["curl", "--silent", "--output", "/dev/null", "--write-out", "%{http_code}", "--cert", credentials]
     trusted = ["--cacert", company / "pki/kubernetes/trusted.crt", f"https://{PUBLIC}:6443/api/v1/services"]
     assert subprocess.run([*ask, *trusted], capture_output=True, text=True, check=True).stdout in ("403", "500")
     (company / "hosts.ini").write_text((company / "hosts.ini").read_text().replace(f"{W1}\n", ""))
     assert_ok(play("remove", f"--extra-vars=remove_hosts={M2}"))
-    assert {node["metadata"]["name"] for node in outside.get("/api/v1/nodes")["items"]} == {"k8s-master-1", "k8s-m3.example.com"}
-    assert {member["name"] for member in json.loads(etcdctl("m1", "member", "list", "-w", "json"))["members"]} == {M1, M3}
+    assert {node["metadata"]["name"] for node in outside.get("/api/v1/nodes")["items"]} == {
+        "k8s-master-1",
+        "k8s-m3.example.com",
+    }
+    assert {member["name"] for member in json.loads(etcdctl("m1", "member", "list", "-w", "json"))["members"]} == {
+        M1,
+        M3,
+    }

@@ -24,7 +24,9 @@ def nodes():
     request = urllib.request.Request(
         "https://127.0.0.1:7443/api/v1/nodes", headers={"Authorization": f"Bearer {(ACCOUNT / 'token').read_text()}"}
     )
-    with urllib.request.urlopen(request, context=ssl.create_default_context(cafile=ACCOUNT / "ca.crt"), timeout=5) as response:  # noqa: S310
+    with urllib.request.urlopen(  # noqa: S310
+        request, context=ssl.create_default_context(cafile=ACCOUNT / "ca.crt"), timeout=5
+    ) as response:
         return json.load(response)["items"]
 
 
@@ -33,8 +35,16 @@ def connect(node):
     if node["metadata"]["name"] != os.environ["NODE"]:
         subprocess.run(["ip", "route", "replace", subnet, "via", node["status"]["addresses"][0]["address"]], check=True)
         return
-    bridge = {"type": "bridge", "isDefaultGateway": True, "hairpinMode": True, "ipam": {"type": "host-local", "subnet": subnet}}
-    text, path = json.dumps({"name": "routed", "cniVersion": "1.0.0", "plugins": [bridge]}), Path("/etc/cni/net.d/05-routed.conflist")
+    bridge = {
+        "type": "bridge",
+        "isDefaultGateway": True,
+        "hairpinMode": True,
+        "ipam": {"type": "host-local", "subnet": subnet},
+    }
+    text, path = (
+        json.dumps({"name": "routed", "cniVersion": "1.0.0", "plugins": [bridge]}),
+        Path("/etc/cni/net.d/05-routed.conflist"),
+    )
     if not path.exists() or path.read_text() != text:
         path.write_text(text)
 

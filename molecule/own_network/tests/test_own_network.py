@@ -47,7 +47,10 @@ def assert_pods_talk(workload):
 
 def test_nodes_wait_for_their_network(api, hosts, run):
     assert readiness(api) == {"m1": False, "w1": False}
-    assert run_command(hosts["w1"], "find /etc /opt -name '*flannel*' -o -name '*kube-proxy*' -o -path '/etc/cni/net.d/*'") == ""
+    assert (
+        run_command(hosts["w1"], "find /etc /opt -name '*flannel*' -o -name '*kube-proxy*' -o -path '/etc/cni/net.d/*'")
+        == ""
+    )
     assert "NetworkPluginNotReady" in run("status").flat_output
 
 
@@ -81,12 +84,17 @@ def test_machine_of_a_pool_gets_the_network(inventory, api, run, kubectl, hosts,
         wait_until("a ready node of the pool", lambda: readiness(api)["web-1"], within=180)
         [address] = [one["address"] for one in cloud.machines() if one["name"] == "web-1"]
         machine = testinfra.get_host(
-            f"ssh://root@{address}", ssh_identity_file=str(paths.cache().key), ssh_extra_args=SSH_OPTIONS, controlpersist=0
+            f"ssh://root@{address}",
+            ssh_identity_file=str(paths.cache().key),
+            ssh_extra_args=SSH_OPTIONS,
+            controlpersist=0,
         )
         workload.remove()
         together = {**hosts, "web-1": machine}
         archives = dict.fromkeys(together, find_program("agnhost", "agnhost.tar"))
-        everywhere = Workload(api=api, kubectl=kubectl, hosts=together, addresses={**addresses, "web-1": address}, archives=archives)
+        everywhere = Workload(
+            api=api, kubectl=kubectl, hosts=together, addresses={**addresses, "web-1": address}, archives=archives
+        )
         everywhere.deploy()
         assert_pods_talk(everywhere)
         assert_ok(run("remove", "-eremove_hosts=web-1"))
@@ -111,7 +119,9 @@ def test_reboot(run, hosts, workload):
 def test_backup_and_restore(inventory, api, run, kubectl, workload):
     assert_ok(run("backup", pki_archive_passphrase=TEST_SECRET))
     kubectl("create", "configmap", "later")
-    assert_ok(run("restore", f"-erestore_snapshot={max(inventory.glob('snapshots/*.db'))}", "-erestore_confirmed=kubernetes"))
+    assert_ok(
+        run("restore", f"-erestore_snapshot={max(inventory.glob('snapshots/*.db'))}", "-erestore_confirmed=kubernetes")
+    )
     assert api.request("/api/v1/namespaces/default/configmaps/later").status == 404
     assert_pods_talk(workload)
 
@@ -119,7 +129,10 @@ def test_backup_and_restore(inventory, api, run, kubectl, workload):
 def test_kube_proxy_can_be_added_but_not_removed(run):
     assert_ok(run("site", cluster_kube_proxy=True))
     assert_ok(run("smoke_test"))
-    assert "It runs kube-proxy" in assert_unchanged(run("site", "-e", json.dumps({"cluster_kube_proxy": False}))).flat_output
+    assert (
+        "It runs kube-proxy"
+        in assert_unchanged(run("site", "-e", json.dumps({"cluster_kube_proxy": False}))).flat_output
+    )
 
 
 def test_deleted_node_registers_again(api, run, kubectl):
@@ -139,7 +152,10 @@ def test_new_cluster_gets_its_network_in_one_run(run, hosts, workload):
 
 def test_rotation_waits_for_a_restart_of_the_cni(inventory, run, kubectl):
     before = (inventory / "pki/kubernetes/ca.crt").read_text()
-    assert "kube-system/daemonset/routed, quorate-test/daemonset/agnhost" in run("rotate_ca", "-erotate_only=kubernetes").flat_output
+    assert (
+        "kube-system/daemonset/routed, quorate-test/daemonset/agnhost"
+        in run("rotate_ca", "-erotate_only=kubernetes").flat_output
+    )
     for namespace, name in (("kube-system", "routed"), ("quorate-test", "agnhost")):
         for verb in ("restart", "status"):
             kubectl("rollout", verb, f"daemonset/{name}", f"--namespace={namespace}")

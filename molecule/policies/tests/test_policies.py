@@ -22,7 +22,9 @@ from tests.cluster.workload import image_name, is_ready
 
 ENGINE = "kube-network-policies"
 PODS = {"server": ("shop", "w1"), "near": ("shop", "w1"), "far": ("shop", "w2"), "stranger": ("other", "w2")}
-PATHS = {(client, "server", port) for client in ("near", "far", "stranger") for port in (8080, 8081)} | {("far", "near", 8080)}
+PATHS = {(client, "server", port) for client in ("near", "far", "stranger") for port in (8080, 8081)} | {
+    ("far", "near", 8080)
+}
 UNSELECTED = {("far", "near", 8080)}
 SERVER = {"matchLabels": {"app": "server"}}
 FROM_FAR = {"podSelector": SERVER, "ingress": [{"from": [{"podSelector": {"matchLabels": {"app": "far"}}}]}]}
@@ -78,7 +80,14 @@ class Shop:
             self.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})
             self._kubectl("wait", "--for=create", f"--namespace={namespace}", "serviceaccount/default")
             metadata = {"name": name, "namespace": namespace, "labels": {"app": name}}
-            self.apply({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {"nodeName": node, "containers": [container]}})
+            self.apply(
+                {
+                    "apiVersion": "v1",
+                    "kind": "Pod",
+                    "metadata": metadata,
+                    "spec": {"nodeName": node, "containers": [container]},
+                }
+            )
 
     def set_policy(self, spec):
         metadata = {"name": "rules", "namespace": "shop"}
@@ -135,7 +144,9 @@ def engine_down(host, *, kill):
 def test_policy_tells_sctp_from_tcp(shop):
     for port in (8080, 8081):
         shop.run("server", f"setsid --fork timeout 300 python3 -c %s {port} >/dev/null 2>&1", SCTP_SERVER)
-    wait_until("two servers of SCTP", lambda: shop.run("server", "ss -Hln --sctp").stdout.count("LISTEN") == 2, within=60)
+    wait_until(
+        "two servers of SCTP", lambda: shop.run("server", "ss -Hln --sctp").stdout.count("LISTEN") == 2, within=60
+    )
     paths = PATHS - UNSELECTED
     assert {path for path in paths if shop.connects(path, sctp=True)} == paths
     shop.set_policy({"podSelector": SERVER, "ingress": [{"ports": [{"protocol": "SCTP", "port": 8081}]}]})
@@ -161,7 +172,10 @@ def test_egress_rule_for_dns(shop, api, ports, expected):
     shop.set_policy({"podSelector": {}, "policyTypes": ["Egress"], "egress": [rule]})
     # Without a policy, DNS would answer too.
     shop.assert_open(of("stranger"))
-    server, asked = dns_address(api), [(pod, protocol) for pod in ("near", "far", "stranger") for protocol in ("udp", "tcp")]
+    server, asked = (
+        dns_address(api),
+        [(pod, protocol) for pod in ("near", "far", "stranger") for protocol in ("udp", "tcp")],
+    )
 
     def resolves(question):
         done = shop.run(question[0], "python3 -c %s %s %s", QUERY, server, question[1])
@@ -170,7 +184,9 @@ def test_egress_rule_for_dns(shop, api, ports, expected):
 
     wanted = {(pod, protocol) for pod, protocol in asked if pod == "stranger" or protocol in expected}
     wait_until_empty(
-        "the expected answers", lambda: {one for one, found in run_parallel(resolves, asked).items() if found} ^ wanted, within=120
+        "the expected answers",
+        lambda: {one for one, found in run_parallel(resolves, asked).items() if found} ^ wanted,
+        within=120,
     )
 
 
@@ -179,18 +195,24 @@ def test_egress_rule_for_dns(shop, api, ports, expected):
     [
         pytest.param({"podSelector": SERVER}, UNSELECTED, id="deny"),
         pytest.param(
-            {"podSelector": SERVER, "ingress": [{"ports": [{"port": "web"}]}]}, {path for path in PATHS if path[2] == 8080}, id="named port"
+            {"podSelector": SERVER, "ingress": [{"ports": [{"port": "web"}]}]},
+            {path for path in PATHS if path[2] == 8080},
+            id="named port",
         ),
         pytest.param(
             {
                 "podSelector": SERVER,
-                "ingress": [{"from": [{"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "other"}}}]}],
+                "ingress": [
+                    {"from": [{"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "other"}}}]}
+                ],
             },
             of("stranger") | UNSELECTED,
             id="namespace",
         ),
         pytest.param(
-            {"podSelector": {}, "policyTypes": ["Egress"], "egress": [{"to": [{"podSelector": SERVER}]}]}, PATHS - UNSELECTED, id="egress"
+            {"podSelector": {}, "policyTypes": ["Egress"], "egress": [{"to": [{"podSelector": SERVER}]}]},
+            PATHS - UNSELECTED,
+            id="egress",
         ),
         pytest.param(FROM_FAR, of("far"), id="allow"),
     ],
@@ -208,7 +230,11 @@ def test_metrics_count_dropped_packets(hosts):
 def test_engine_may_read_only_what_it_needs(hosts, resource, status):
     identity = f"--cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/{ENGINE}/client.crt --key /etc/kubernetes/{ENGINE}/client.key"
     assert (
-        run_command(hosts["w1"], f"curl -sS -o /dev/null -w %s {identity} https://127.0.0.1:7443/api/v1/{resource}", "%{http_code}")
+        run_command(
+            hosts["w1"],
+            f"curl -sS -o /dev/null -w %s {identity} https://127.0.0.1:7443/api/v1/{resource}",
+            "%{http_code}",
+        )
         == status
     )
 
@@ -243,7 +269,10 @@ def test_without_the_engine_site_and_status_warn(shop, inventory):
 
 def test_running_cluster_gets_an_engine_that_fails_open(shop, hosts, inventory):
     settings = "-ecluster_network_policy=enforce cluster_network_policy_failure=open"
-    assert "enforced on w1, w2: shop/rules" in assert_ok(run_playbook("site", settings, "--check", inventory=inventory)).flat_output
+    assert (
+        "enforced on w1, w2: shop/rules"
+        in assert_ok(run_playbook("site", settings, "--check", inventory=inventory)).flat_output
+    )
     shop.assert_open(PATHS)
     assert_ok(run_playbook("site", settings, inventory=inventory))
     shop.assert_open(of("far"))

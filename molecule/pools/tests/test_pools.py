@@ -37,7 +37,12 @@ class Site(Pools):
     def __init__(self, folder, *, cloud, lab):
         super().__init__(folder, cloud=cloud)
         self.lab = lab
-        self.web = {"network": f"{NETWORK}.0/24", "maximum": 4, "labels": {"tier": "front"}, "architectures": [platform.architecture()]}
+        self.web = {
+            "network": f"{NETWORK}.0/24",
+            "maximum": 4,
+            "labels": {"tier": "front"},
+            "architectures": [platform.architecture()],
+        }
         full = {**self.web, "maximum": 0}
         self.variables = {"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": self.web, "full": full}}
 
@@ -61,7 +66,11 @@ def workload_on(site, kubectl, find_program):
     def on(*names):
         archives = dict.fromkeys(names, find_program("agnhost", "agnhost.tar"))
         return Workload(
-            api=site.api, kubectl=kubectl, hosts={name: site.host(name) for name in names}, addresses=site.addresses(), archives=archives
+            api=site.api,
+            kubectl=kubectl,
+            hosts={name: site.host(name) for name in names},
+            addresses=site.addresses(),
+            archives=archives,
         )
 
     return on
@@ -81,7 +90,9 @@ def test_running_cluster_gets_pools(site, hosts):
     assert_unchanged(assert_ok(site.run("user_data")))
     assert max(len(site.user_data(kind=kind)) for kind in ("cloud-init", "script")) < 16000
     keys = {name: (site.folder / f"pki/{name}/ca.key").read_text() for name in ("kubernetes", "pools")}
-    assert secrets_in_text(run_command(hosts["m1"], "find /etc/kubernetes -type f -exec cat {} +"), keys) & keys.keys() == {"pools"}
+    assert secrets_in_text(
+        run_command(hosts["m1"], "find /etc/kubernetes -type f -exec cat {} +"), keys
+    ) & keys.keys() == {"pools"}
 
 
 def test_machines_join_without_a_run(site, workload_on, kubectl, report):
@@ -95,14 +106,18 @@ def test_machines_join_without_a_run(site, workload_on, kubectl, report):
     pod = next(pod.name for pod in workload.pods() if pod.node == "web-1")
     assert kubectl("exec", f"--namespace={NAMESPACE}", pod, "--", "/agnhost", "--version")
     wait_until("the metrics of the node", lambda: site.api.get("/apis/metrics.k8s.io/v1beta1/nodes/web-1"), within=120)
-    memory = run_command(site.host("web-1"), "grep VmRSS /proc/$(systemctl show --value --property=MainPID pool-agent)/status")
+    memory = run_command(
+        site.host("web-1"), "grep VmRSS /proc/$(systemctl show --value --property=MainPID pool-agent)/status"
+    )
     report(f"The idle agent: {int(memory.split()[1]) / 1024:.1f} MiB")
     assert run_command(site.host("web-1"), "cloud-id").strip() == "nocloud"
 
 
 def test_machine_has_the_files_of_any_worker(site):
     files = f"cat {KUBELET} /etc/kubernetes/kube-proxy/config.yaml /etc/containerd/config.toml /etc/kubernetes/load-balancer/haproxy.cfg"
-    units = " ".join(f"/etc/systemd/system/{name}.service" for name in ("kubelet", "kube-proxy", "flanneld", "containerd"))
+    units = " ".join(
+        f"/etc/systemd/system/{name}.service" for name in ("kubelet", "kube-proxy", "flanneld", "containerd")
+    )
     of_pool = (
         run_command(site.host("web-1"), f"{files} {units}")
         .replace("'", "")
@@ -136,8 +151,12 @@ def test_status_and_inventory_know_the_nodes(site, tmp_path):
     assert "the pool full has its maximum of 1 nodes" in output
     assert "not in the inventory" not in output
     source = tmp_path / "machines.pools.yml"
-    source.write_text(yaml.safe_dump({"plugin": "quorate.kubernetes.pools", "kubeconfig": str(site.folder / "admin.kubeconfig")}))
-    listed = json.loads(subprocess.run(["ansible-inventory", "-i", source, "--list"], capture_output=True, text=True, check=True).stdout)
+    source.write_text(
+        yaml.safe_dump({"plugin": "quorate.kubernetes.pools", "kubeconfig": str(site.folder / "admin.kubeconfig")})
+    )
+    listed = json.loads(
+        subprocess.run(["ansible-inventory", "-i", source, "--list"], capture_output=True, text=True, check=True).stdout
+    )
     assert (listed["pool_web"]["hosts"], listed["pool_full"]["hosts"]) == (["web-1", "web-2"], ["full-1"])
     assert site.addresses()["web-2"] in str(listed["_meta"]["hostvars"]["web-2"]["ansible_host"])
 
@@ -177,9 +196,10 @@ def test_upgrade_drains_one_node_after_the_other(site, workload_on):
     output = assert_ok(site.run("upgrade")).output
     steps = ["Drain web-1", "Release the revision to web-1", "Drain web-2", "Release the revision to web-2"]
     assert sorted(steps, key=output.index) == steps
-    assert {(node["status"]["nodeInfo"]["kubeletVersion"], node["spec"].get("unschedulable")) for node in site.nodes().values()} == {
-        (f"v{NEWEST['kubernetes']}", None)
-    }
+    assert {
+        (node["status"]["nodeInfo"]["kubeletVersion"], node["spec"].get("unschedulable"))
+        for node in site.nodes().values()
+    } == {(f"v{NEWEST['kubernetes']}", None)}
     assert_pods_talk(workload_on("m1", "web-1", "web-2"))
 
 
@@ -196,11 +216,19 @@ def test_release_that_a_restore_brings_back_is_ignored(site):
     path = f"/api/v1/namespaces/kube-system/secrets/{_model.secret_name('web')}"
     definition = json.loads(base64.b64decode(site.api.get(path)["data"]["definition.json"]))
     earlier = base64.b64encode(json.dumps({**definition, "revision": "earlier"}).encode()).decode()
-    assert site.api.request(path, method="PATCH", body={"data": {"definition.json": earlier}}, headers=MERGE).status == 200
+    assert (
+        site.api.request(path, method="PATCH", body={"data": {"definition.json": earlier}}, headers=MERGE).status == 200
+    )
     # The agent corrects this annotation after it has decided on the release.
     metadata = {"labels": {_model.RELEASE: "earlier", _model.RELEASED_AT: "1"}, "annotations": {_model.REVISION: None}}
-    assert site.api.request("/api/v1/nodes/web-1", method="PATCH", body={"metadata": metadata}, headers=MERGE).status == 200
-    assert wait_until("the report", lambda: _model.annotation(site.nodes()["web-1"], _model.REVISION), within=60) == revision
+    assert (
+        site.api.request("/api/v1/nodes/web-1", method="PATCH", body={"metadata": metadata}, headers=MERGE).status
+        == 200
+    )
+    assert (
+        wait_until("the report", lambda: _model.annotation(site.nodes()["web-1"], _model.REVISION), within=60)
+        == revision
+    )
 
 
 def test_node_renews_its_certificates(site):
@@ -215,9 +243,14 @@ def test_compromised_node_is_expelled_and_its_token_replaced(site):
     stolen = site.join_file()["token"]
     site.variables["pools_forget_after"] = 30
     site.web["token_version"] = 2
-    assert "token_version" in assert_ok(site.run("remove", "-eremove_hosts=web-2", "-eremove_compromised=true")).flat_output
+    assert (
+        "token_version"
+        in assert_ok(site.run("remove", "-eremove_hosts=web-2", "-eremove_compromised=true")).flat_output
+    )
     # API servers answer the users of an expelled host with this status.
-    wait_until("the refusal", lambda: re.search(r"GET \S+/nodes/web-2 failed: .*HTTP 500", site.journal("web-2")), within=120)
+    wait_until(
+        "the refusal", lambda: re.search(r"GET \S+/nodes/web-2 failed: .*HTTP 500", site.journal("web-2")), within=120
+    )
     assert sorted(site.nodes()) == ["web-1"]
     site.lab.delete("web-2")
     assert_ok(site.run("user_data"))
@@ -245,7 +278,13 @@ def test_rotation_of_both_cas_keeps_the_nodes(site, workload_on, kubectl):
     workload = workload_on("m1", "web-1")
     pod = next(pod.name for pod in workload.pods() if pod.node == "web-1")
     assert kubectl(
-        f"--kubeconfig={site.folder / 'admin.kubeconfig'}", "exec", f"--namespace={NAMESPACE}", pod, "--", "/agnhost", "--version"
+        f"--kubeconfig={site.folder / 'admin.kubeconfig'}",
+        "exec",
+        f"--namespace={NAMESPACE}",
+        pod,
+        "--",
+        "/agnhost",
+        "--version",
     )
 
 

@@ -12,8 +12,14 @@ LOAD_SECONDS = 120
 # Guaranteed pods have the lowest OOM score that a pod can get.
 GUARANTEED = {"limits": {"cpu": "100m", "memory": "200Mi"}}
 GREEDY_PODS = {
-    "cpu": ("for i in 1 2 3 4 5 6 7 8; do (while true; do :; done) & done; wait", {"requests": {"cpu": "1", "memory": "32Mi"}}),
-    "disk": ("while true; do dd if=/dev/zero of=/srv/load bs=1M count=200 conv=fsync status=none; done", {"requests": {"memory": "64Mi"}}),
+    "cpu": (
+        "for i in 1 2 3 4 5 6 7 8; do (while true; do :; done) & done; wait",
+        {"requests": {"cpu": "1", "memory": "32Mi"}},
+    ),
+    "disk": (
+        "while true; do dd if=/dev/zero of=/srv/load bs=1M count=200 conv=fsync status=none; done",
+        {"requests": {"memory": "64Mi"}},
+    ),
     "guaranteed": ("tail /dev/zero", GUARANTEED),
     "memory": ("tail /dev/zero", {}),
 }
@@ -86,5 +92,10 @@ def test_units_return_after_a_full_disk_and_a_wrong_clock(api, hosts):
     assert host.run("systemctl is-active kube-apiserver").rc != 0
     run_command(host, f"rm /srv/filler && date --set=@{time.time():.0f}")
     wait_until("a write", lambda: write_object(api) == 201, within=900, every=5)
-    wait_until("all units", lambda: set(run_command(host, f"systemctl is-active {running}").split()) == {"active"}, within=900, every=5)
+    wait_until(
+        "all units",
+        lambda: set(run_command(host, f"systemctl is-active {running}").split()) == {"active"},
+        within=900,
+        every=5,
+    )
     wait_until("kubelet", lambda: api.request("/api/v1/nodes/m1/proxy/healthz").status == 200, within=900, every=5)

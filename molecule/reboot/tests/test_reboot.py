@@ -70,7 +70,10 @@ def test_hosts_reboot_while_the_cluster_serves(
             healings.append(run_playbook("heal", inventory=inventory).flat_output)
 
     liveness = liveness_checks(addresses, MASTERS, client=etcd_client)
-    with assert_available(api, addresses, through="w3", servers=MASTERS, etcd=liveness), PowerSupply(MASTERS + WORKERS, while_off=heal):
+    with (
+        assert_available(api, addresses, through="w3", servers=MASTERS, etcd=liveness),
+        PowerSupply(MASTERS + WORKERS, while_off=heal),
+    ):
         run = assert_ok(run_playbook("reboot", "--limit=all:!w3", ALL, inventory=inventory))
     order = rebooted(before, boots())
     assert set(order[:2]) == {*MASTERS} - {leader}, run.output
@@ -89,7 +92,11 @@ def test_same_command_continues_after_a_kill(
     before = boots()
     with assert_available(api, addresses, through="m1", servers=MASTERS), PowerSupply(WORKERS):
         kill_playbook_at(
-            "reboot", *arguments, inventory=inventory, task="Wait until all components are ready that ran before", line=r"ok: \[w1\]"
+            "reboot",
+            *arguments,
+            inventory=inventory,
+            task="Wait until all components are ready that ran before",
+            line=r"ok: \[w1\]",
         )
         between = boots()
         assert rebooted(before, between) == ["w1"]
@@ -105,14 +112,20 @@ def test_no_host_reboots_twice_after_a_kill_at_the_last_host(
     arguments = ("--limit=w3", ALL, write_hooks(tmp_path))
     with PowerSupply(WORKERS):
         kill_playbook_at(
-            "reboot", *arguments, inventory=inventory, task="Wait until all components are ready that ran before", line=r"ok: \[w3\]"
+            "reboot",
+            *arguments,
+            inventory=inventory,
+            task="Wait until all components are ready that ran before",
+            line=r"ok: \[w3\]",
         )
         between = boots()
         run = assert_ok(run_playbook("reboot", *arguments, inventory=inventory))
     assert boots() == between
     assert "after_host reboot_hosts w3" in hook_calls(run.flat_output)
     assert cordoned(api) == []
-    assert "w3: reboot host" in assert_ok(run_playbook("reboot", "--check", *arguments, inventory=inventory)).flat_output
+    assert (
+        "w3: reboot host" in assert_ok(run_playbook("reboot", "--check", *arguments, inventory=inventory)).flat_output
+    )
 
 
 def test_cluster_still_matches_the_inventory(inventory: Path) -> None:

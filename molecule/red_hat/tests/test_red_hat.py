@@ -34,7 +34,9 @@ def lab():
 
 @pytest.fixture(scope="module")
 def pools(lab, inventory, variables):
-    with Cloud(lab, inventory=inventory).served(port=urllib.parse.urlsplit(variables["m1"]["artifacts_mirror"]).port) as cloud:
+    with Cloud(lab, inventory=inventory).served(
+        port=urllib.parse.urlsplit(variables["m1"]["artifacts_mirror"]).port
+    ) as cloud:
         yield Pools(inventory, cloud=cloud)
 
 
@@ -42,8 +44,12 @@ def pools(lab, inventory, variables):
 def run(inventory, variables, tmp_path_factory):
     """A function that runs a playbook without the mistake in the settings of the pool."""
     path = tmp_path_factory.mktemp("pools") / "pools.yml"
-    path.write_text(yaml.safe_dump({"cluster_pools": {"web": {**variables["m1"]["cluster_pools"]["web"], "settings": {}}}}))
-    return lambda playbook, *arguments: assert_ok(run_playbook(playbook, f"--extra-vars=@{path}", *arguments, inventory=inventory))
+    path.write_text(
+        yaml.safe_dump({"cluster_pools": {"web": {**variables["m1"]["cluster_pools"]["web"], "settings": {}}}})
+    )
+    return lambda playbook, *arguments: assert_ok(
+        run_playbook(playbook, f"--extra-vars=@{path}", *arguments, inventory=inventory)
+    )
 
 
 @pytest.fixture(scope="module")
@@ -57,7 +63,10 @@ def workload(pools, kubectl, find_program):
 
 
 def installed(host):
-    return dict(line.split() for line in run_command(host, "rpm --query --all --queryformat '%{NAME} %{VERSION}\\n'").splitlines())
+    return dict(
+        line.split()
+        for line in run_command(host, "rpm --query --all --queryformat '%{NAME} %{VERSION}\\n'").splitlines()
+    )
 
 
 def program_of(host, unit):
@@ -96,7 +105,9 @@ def test_machine_opens_its_firewall_and_joins_with_the_setting(pools, run):
     machine = pools.host(MACHINE.name)
     assert installed(machine).keys() >= PACKAGES
     assert program_of(machine, "pool-agent") == PYTHON
-    wait_until("the end of the report", lambda: not _model.annotation(pools.nodes()[MACHINE.name], _model.PROBLEM), within=60)
+    wait_until(
+        "the end of the report", lambda: not _model.annotation(pools.nodes()[MACHINE.name], _model.PROBLEM), within=60
+    )
 
 
 def test_pods_talk_through_firewalld_also_after_a_reload(pools, workload):

@@ -59,7 +59,15 @@ def test_backup_contains_encrypted_ca_keys(snapshot: Path, inventory: Path, tmp_
     (tmp_path / "passphrase").write_text("only a test of passphrases", encoding="ascii")
     opened = tmp_path / "pki.tar.gz"
     subprocess.run(
-        ["ansible-vault", "decrypt", "--vault-password-file", str(tmp_path / "passphrase"), "--output", str(opened), str(archive)],
+        [
+            "ansible-vault",
+            "decrypt",
+            "--vault-password-file",
+            str(tmp_path / "passphrase"),
+            "--output",
+            str(opened),
+            str(archive),
+        ],
         check=True,
         capture_output=True,
     )
@@ -79,14 +87,18 @@ def test_restore_requires_confirmation_and_reports_the_data_loss(
     assert start_times_on(hosts, "m1") == before
 
 
-def test_damaged_snapshot_is_refused(snapshot: Path, inventory: Path, hosts: Mapping[str, Host], tmp_path: Path) -> None:
+def test_damaged_snapshot_is_refused(
+    snapshot: Path, inventory: Path, hosts: Mapping[str, Host], tmp_path: Path
+) -> None:
     before = start_times_on(hosts, "m1")
     damaged = tmp_path / "damaged.db"
     shutil.copy(snapshot, damaged)
     with damaged.open("r+b") as file:
         file.seek(damaged.stat().st_size // 2)
         file.write(b"damage")
-    run = run_playbook("restore", f"--extra-vars=restore_snapshot={damaged} restore_confirmed=kubernetes", inventory=inventory)
+    run = run_playbook(
+        "restore", f"--extra-vars=restore_snapshot={damaged} restore_confirmed=kubernetes", inventory=inventory
+    )
     assert run.code != 0
     assert "does not match the checksum at its end" in run.flat_output, run.last_lines
     assert start_times_on(hosts, "m1") == before
@@ -97,17 +109,26 @@ def test_restore_is_refused_while_members_are_unreachable(
 ) -> None:
     assert old_cluster_id
     run_lab_command("kill", "e2", "e3")
-    run = run_playbook("restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=inventory)
+    run = run_playbook(
+        "restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=inventory
+    )
     assert run.code != 0
     assert "e2, e3 cannot be reached" in run.flat_output, run.last_lines
     assert service_properties(hosts["m1"])["kube-apiserver.service"]["ActiveState"] != "inactive"
 
 
-def test_check_mode_works_without_quorum_and_on_empty_hosts(snapshot: Path, inventory: Path, hosts: Mapping[str, Host]) -> None:
+def test_check_mode_works_without_quorum_and_on_empty_hosts(
+    snapshot: Path, inventory: Path, hosts: Mapping[str, Host]
+) -> None:
     run_lab_command("replace", "e2", "e3")
     before = start_times_on(hosts, "m1")
     run = assert_ok(
-        run_playbook("restore", "--check", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=inventory)
+        run_playbook(
+            "restore",
+            "--check",
+            f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes",
+            inventory=inventory,
+        )
     )
     assert "The snapshot would be in its place here" in run.flat_output
     assert start_times_on(hosts, "m1") == before
@@ -138,7 +159,9 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
     before = start_times(hosts["m1"])
     assert_ok(
         run_playbook(
-            "restore", f"--extra-vars=restore_snapshot=snapshots/{snapshot.name} restore_confirmed=kubernetes", inventory=inventory
+            "restore",
+            f"--extra-vars=restore_snapshot=snapshots/{snapshot.name} restore_confirmed=kubernetes",
+            inventory=inventory,
         )
     )
     # Only components that cache cluster data were restarted.
@@ -172,7 +195,9 @@ def test_flannel_has_its_permissions_and_its_network(etcdctl: Callable[..., str]
     def not_ready() -> list[str]:
         nodes = api.get("/api/v1/nodes")["items"]
         states = {
-            node["metadata"]["name"]: {condition["type"]: condition["status"] for condition in node["status"]["conditions"]}["Ready"]
+            node["metadata"]["name"]: {
+                condition["type"]: condition["status"] for condition in node["status"]["conditions"]
+            }["Ready"]
             for node in nodes
         }
         return [name for name in ["m1"] if states.get(name) != "True"]
@@ -191,7 +216,11 @@ def test_restore_works_with_fewer_members(
     """Both hosts fail again, and are not replaced."""
     run_lab_command("kill", "e2", "e3")
     single_member = inventory_with_groups(inventory, tmp_path / "single-member", {"etcd": ["m1"]})
-    assert_ok(run_playbook("restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=single_member))
+    assert_ok(
+        run_playbook(
+            "restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=single_member
+        )
+    )
     assert member_roles(etcdctl, "m1") == all_voters(["m1"])
     assert api.request(f"{CONFIG_MAPS}/before").status == 200
     assert len(run_command(hosts["m1"], "ls -d /var/lib/etcd/member.backup-*").split()) == 2

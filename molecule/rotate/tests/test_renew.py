@@ -22,15 +22,21 @@ GetCertificates = Callable[[], Mapping[str, str]]
 def served_certificates(addresses: Mapping[str, str], group_hosts: Callable[[str], list[str]]) -> GetCertificates:
     """A function that returns the serving certificates of all components, by address and port."""
     group_ports = {"masters": (2379, 2380, 6443, 10250), "workers": (10250,)}
-    endpoints = [(addresses[name], port) for group, ports in group_ports.items() for name in group_hosts(group) for port in ports]
-    return lambda: {f"{address}:{port}": ssl.get_server_certificate((address, port), timeout=10) for address, port in endpoints}
+    endpoints = [
+        (addresses[name], port) for group, ports in group_ports.items() for name in group_hosts(group) for port in ports
+    ]
+    return lambda: {
+        f"{address}:{port}": ssl.get_server_certificate((address, port), timeout=10) for address, port in endpoints
+    }
 
 
 def test_renewal_of_one_component_restarts_nothing(
     inventory: Path, hosts: Mapping[str, Host], served_certificates: GetCertificates
 ) -> None:
     before, start_times_before = served_certificates(), run_parallel(lambda name: start_times(hosts[name]), hosts)
-    check_run = run_playbook("renew_certificates", "--check", "--diff", "--extra-vars=pki_renew=kubelet", inventory=inventory)
+    check_run = run_playbook(
+        "renew_certificates", "--check", "--diff", "--extra-vars=pki_renew=kubelet", inventory=inventory
+    )
     assert "renew /etc/kubernetes/kubelet/serving.crt: its renewal was requested" in assert_ok(check_run).flat_output
     assert served_certificates() == before
     assert_ok(run_playbook("renew_certificates", "--extra-vars=pki_renew=kubelet", inventory=inventory))
@@ -42,7 +48,9 @@ def test_renewal_of_one_component_restarts_nothing(
     assert_unchanged(assert_ok(run_playbook("renew_certificates", inventory=inventory)))
 
 
-def test_shorter_lifetime_renews_all_certificates(inventory: Path, hosts: Mapping[str, Host], served_certificates: GetCertificates) -> None:
+def test_shorter_lifetime_renews_all_certificates(
+    inventory: Path, hosts: Mapping[str, Host], served_certificates: GetCertificates
+) -> None:
     before, start_times_before = served_certificates(), run_parallel(lambda name: start_times(hosts[name]), hosts)
     shorter = "--extra-vars=pki_certificate_days=30"
     # The timer must not apply a change of the inventory that was not rolled out.
@@ -57,12 +65,19 @@ def test_shorter_lifetime_renews_all_certificates(inventory: Path, hosts: Mappin
     assert_unchanged(assert_ok(run_playbook("site", shorter, inventory=inventory)))
 
 
-def test_one_run_recovers_a_cluster_with_expired_certificates(inventory: Path, hosts: Mapping[str, Host], api: Api) -> None:
+def test_one_run_recovers_a_cluster_with_expired_certificates(
+    inventory: Path, hosts: Mapping[str, Host], api: Api
+) -> None:
     expire_certificates(hosts, inventory)
     run_parallel(lambda name: run_lab_command("restart", name), hosts)
     with pytest.raises(OSError, match=r"refused|certificate has expired|timed out"):
         api.get("/api/v1/nodes")
     assert_ok(run_playbook("site", inventory=inventory))
     nodes = api.get("/api/v1/nodes")["items"]
-    ready = [condition["status"] for node in nodes for condition in node["status"]["conditions"] if condition["type"] == "Ready"]
+    ready = [
+        condition["status"]
+        for node in nodes
+        for condition in node["status"]["conditions"]
+        if condition["type"] == "Ready"
+    ]
     assert ready == ["True"] * len(hosts)

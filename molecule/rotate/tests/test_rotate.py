@@ -27,7 +27,11 @@ ENDLESS_TOKEN = {
     "apiVersion": "v1",
     "kind": "Secret",
     "type": "kubernetes.io/service-account-token",
-    "metadata": {"name": "endless", "namespace": "default", "annotations": {"kubernetes.io/service-account.name": "default"}},
+    "metadata": {
+        "name": "endless",
+        "namespace": "default",
+        "annotations": {"kubernetes.io/service-account.name": "default"},
+    },
 }
 
 
@@ -52,7 +56,9 @@ def available(
     def assert_available_to(client: Api) -> AbstractContextManager[None]:
         # Read the client certificate now, because the rotation replaces it.
         etcd = liveness_checks(addresses, group_hosts("etcd"), client=operator_context(hosts["m1"]))
-        return assert_available(client, addresses, through=group_hosts("workers")[0], servers=group_hosts("masters"), etcd=etcd, writes=5)
+        return assert_available(
+            client, addresses, through=group_hosts("workers")[0], servers=group_hosts("masters"), etcd=etcd, writes=5
+        )
 
     return assert_available_to
 
@@ -74,7 +80,13 @@ def test_old_clients_work_during_the_first_stages(
     alone = "--extra-vars=rotate_only=kubernetes"
     with available(old_client):
         for stage in ("add", "use"):
-            kill_playbook_at("rotate_ca", alone, inventory=inventory, task=f"Change the files on the control node: {stage}", line="changed")
+            kill_playbook_at(
+                "rotate_ca",
+                alone,
+                inventory=inventory,
+                task=f"Change the files on the control node: {stage}",
+                line="changed",
+            )
             kill_playbook_at("rotate_ca", alone, inventory=inventory, task="Restart the API server", line="changed")
         assert_ok(run_playbook("rotate_ca", "--extra-vars=rotate_until=use", inventory=inventory))
 
@@ -82,9 +94,10 @@ def test_old_clients_work_during_the_first_stages(
 def test_old_ca_is_kept_while_pods_trust_only_the_old_ca(inventory: Path, old_client: Api, client_pod: str) -> None:
     run = run_playbook("rotate_ca", inventory=inventory)
     assert run.code != 0
-    assert f"The old CA was not dropped, because pods have started before they were given the new one: {client_pod}" in run.flat_output, (
-        run.last_lines
-    )
+    assert (
+        f"The old CA was not dropped, because pods have started before they were given the new one: {client_pod}"
+        in run.flat_output
+    ), run.last_lines
     assert "coredns" not in run.flat_output.partition("The old CA was not dropped")[2]
     assert old_client.get("/api/v1/nodes")
 
@@ -95,14 +108,22 @@ def test_old_clients_are_rejected_after_the_last_stage(
     new_client = connect(inventory / "admin.kubeconfig")
     extra_vars = "--extra-vars=rotate_ignore_outdated_clients=true"
     with available(new_client):
-        kill_playbook_at("rotate_ca", extra_vars, inventory=inventory, task="Change the files on the control node: drop", line="changed")
+        kill_playbook_at(
+            "rotate_ca",
+            extra_vars,
+            inventory=inventory,
+            task="Change the files on the control node: drop",
+            line="changed",
+        )
         assert_ok(run_playbook("rotate_ca", extra_vars, inventory=inventory))
     with pytest.raises(ssl.SSLCertVerificationError):
         old_client.get("/api/v1/nodes")
     assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
 
 
-def test_nothing_uses_the_old_cas(hosts: Mapping[str, Host], old_cas: Mapping[str, str], kubectl: Callable[..., str]) -> None:
+def test_nothing_uses_the_old_cas(
+    hosts: Mapping[str, Host], old_cas: Mapping[str, str], kubectl: Callable[..., str]
+) -> None:
     """No host has a certificate that an old CA signed, and no CA bundle contains an old CA."""
     files = run_parallel(lambda name: run_script(hosts[name], "certificates"), hosts)
     old_subjects = {openssl.read_certificate(pem).subject for pem in old_cas.values()}
@@ -118,7 +139,9 @@ def test_nothing_uses_the_old_cas(hosts: Mapping[str, Host], old_cas: Mapping[st
     }
     assert found == set()
     bundles = json.loads(
-        kubectl("get", "configmaps", "--all-namespaces", "--field-selector=metadata.name=kube-root-ca.crt", "--output=json")
+        kubectl(
+            "get", "configmaps", "--all-namespaces", "--field-selector=metadata.name=kube-root-ca.crt", "--output=json"
+        )
     )
     bundle_texts = {entry["data"]["ca.crt"] for entry in bundles["items"]}
     assert [pem for pem in old_cas.values() if any(pem.strip() in text for text in bundle_texts)] == []
@@ -160,7 +183,12 @@ def test_rotation_replaces_encryption_and_token_keys(
     old_keys = encryption_keys_in_use(etcdctl, "m1")
     with available(api):
         for stage in ("add", "use", "drop"):
-            kill_playbook_at("rotate_keys", inventory=inventory, task=f"Change the files on the control node: {stage}", line="changed")
+            kill_playbook_at(
+                "rotate_keys",
+                inventory=inventory,
+                task=f"Change the files on the control node: {stage}",
+                line="changed",
+            )
         run = assert_ok(run_playbook("rotate_keys", inventory=inventory))
     assert "these Secrets have tokens that it signed, which never expire: default/endless." in run.flat_output
     kubectl("patch", "secret", "endless", "--type=json", '--patch=[{"op": "remove", "path": "/data/token"}]')
@@ -169,9 +197,15 @@ def test_rotation_replaces_encryption_and_token_keys(
     new_keys = encryption_keys_in_use(etcdctl, "m1")
     assert len(new_keys) == 1
     assert not old_keys & new_keys
-    assert_ok(run_playbook("rotate_keys", "--extra-vars=rotate_only=service_account rotate_token_seconds=0", inventory=inventory))
+    assert_ok(
+        run_playbook(
+            "rotate_keys", "--extra-vars=rotate_only=service_account rotate_token_seconds=0", inventory=inventory
+        )
+    )
     assert {status_with_token(api, token, addresses[name]) for name in ("m1", "m2", "m3")} == {401}
-    renewed = base64.b64decode(json.loads(kubectl("get", "secret", "endless", "--output=json"))["data"]["token"]).decode()
+    renewed = base64.b64decode(
+        json.loads(kubectl("get", "secret", "endless", "--output=json"))["data"]["token"]
+    ).decode()
     assert status_with_token(api, renewed, addresses["m1"]) == 403
     assert kept_secret() == {"a": "a2VwdA=="}
     encryption_config = run_command(hosts["m1"], "cat /etc/kubernetes/kube-apiserver/encryption.yaml")
@@ -189,14 +223,20 @@ def test_encryption_can_be_changed_without_a_failed_request(
     def apply(**variables: Any) -> None:
         assert_ok(run_playbook("site", f"--extra-vars={json.dumps(variables)}", inventory=inventory))
         assert_ok(
-            run_playbook("rotate_keys", f"--extra-vars={json.dumps({**variables, 'rotate_only': 'encryption'})}", inventory=inventory)
+            run_playbook(
+                "rotate_keys",
+                f"--extra-vars={json.dumps({**variables, 'rotate_only': 'encryption'})}",
+                inventory=inventory,
+            )
         )
 
     with available(connect(inventory / "admin.kubeconfig")):
         apply(masters_encryption=False)
         assert encryption_keys_in_use(etcdctl, "m1") == set()
         apply(masters_encrypted_resources=["secrets", "configmaps"])
-        assert len(encryption_keys_in_use(etcdctl, "m1")) == len(encryption_keys_in_use(etcdctl, "m1", "configmaps")) == 1
+        assert (
+            len(encryption_keys_in_use(etcdctl, "m1")) == len(encryption_keys_in_use(etcdctl, "m1", "configmaps")) == 1
+        )
         apply(masters_encrypted_resources=["secrets"])
         assert len(encryption_keys_in_use(etcdctl, "m1")) == 1
         assert encryption_keys_in_use(etcdctl, "m1", "configmaps") == set()

@@ -16,10 +16,15 @@ SCHEDULE_COMMAND = f"{control_node.VIRTUAL_ENVIRONMENT}/bin/ansible-playbook --i
 REPORT_UNIT = "[Service]\nType=oneshot\nExecStart=/usr/bin/touch /run/reported\n"
 
 
-def test_timer_renews_certificates_and_reports_failures(inventory: Path, tmp_path: Path, addresses: Mapping[str, str]) -> None:
+def test_timer_renews_certificates_and_reports_failures(
+    inventory: Path, tmp_path: Path, addresses: Mapping[str, str]
+) -> None:
     control_node.create(tmp_path, inventory=link_inventory(inventory, tmp_path / "inventory"), programs=[])
     control_node.run_command(f"printf '{REPORT_UNIT}' > /etc/systemd/system/report.service")
-    variables = {"pki_renewal_arguments": ["--extra-vars=pki_renew=kubelet"], "pki_renewal_failure_unit": "report.service"}
+    variables = {
+        "pki_renewal_arguments": ["--extra-vars=pki_renew=kubelet"],
+        "pki_renewal_failure_unit": "report.service",
+    }
     control_node.run_command(f"{SCHEDULE_COMMAND} --extra-vars='{json.dumps(variables)}'")
     assert "quorate-renew.timer" in control_node.run_command("systemctl list-timers")
 
@@ -36,6 +41,8 @@ def test_timer_renews_certificates_and_reports_failures(inventory: Path, tmp_pat
     assert "Nothing was changed" in control_node.run_command("journalctl --unit=quorate-renew --output=cat")
     control_node.run_command("test -e /run/reported")
 
-    control_node.run_command(f"mv /srv/pki-backup {control_node.INVENTORY}/pki; {SCHEDULE_COMMAND} --extra-vars=pki_renewal_timer=false")
+    control_node.run_command(
+        f"mv /srv/pki-backup {control_node.INVENTORY}/pki; {SCHEDULE_COMMAND} --extra-vars=pki_renewal_timer=false"
+    )
     assert "quorate-renew" not in control_node.run_command("ls /etc/systemd/system; systemctl list-timers --all")
     control_node.remove(tmp_path)

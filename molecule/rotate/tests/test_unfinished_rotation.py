@@ -24,13 +24,23 @@ def rotate_without_restarts(inventory: Path) -> None:
     for stage in _rotation.STAGES:
         rotation.carry_out(CA_NAMES, stage)
     rotation.end(CA_NAMES)
-    command = ["ansible-playbook", f"--inventory={inventory}", str(Path(__file__).with_name("install_certificates.yml"))]
-    done = subprocess.run(command, env=environment(), stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    command = [
+        "ansible-playbook",
+        f"--inventory={inventory}",
+        str(Path(__file__).with_name("install_certificates.yml")),
+    ]
+    done = subprocess.run(
+        command, env=environment(), stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     assert done.returncode == 0, done.stdout + done.stderr
 
 
 def ca_files(inventory: Path) -> Mapping[str, bytes]:
-    return {f"{name}/{file}": (inventory / "pki" / name / file).read_bytes() for name in CA_NAMES[:2] for file in ("ca.crt", "trusted.crt")}
+    return {
+        f"{name}/{file}": (inventory / "pki" / name / file).read_bytes()
+        for name in CA_NAMES[:2]
+        for file in ("ca.crt", "trusted.crt")
+    }
 
 
 def test_cluster_whose_certificates_are_ahead_of_etcd_is_repaired(

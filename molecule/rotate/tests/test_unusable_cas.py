@@ -35,6 +35,11 @@ def test_expired_cas_are_replaced(inventory: Path, hosts: Mapping[str, Host]) ->
     assert "Replace it with the playbook rotate_ca" in run_playbook("site", inventory=inventory).flat_output
     assert_ok(run_playbook("rotate_ca", "--extra-vars=rotate_ignore_outdated_clients=true", inventory=inventory))
     nodes = connect(inventory / "admin.kubeconfig").get("/api/v1/nodes")["items"]
-    ready = [condition["status"] for node in nodes for condition in node["status"]["conditions"] if condition["type"] == "Ready"]
+    ready = [
+        condition["status"]
+        for node in nodes
+        for condition in node["status"]["conditions"]
+        if condition["type"] == "Ready"
+    ]
     assert ready == ["True"] * len(hosts)
     assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))

@@ -57,7 +57,10 @@ def services(host: Host) -> dict[str, bool]:
 def runtime_of_nodes(api: Api) -> dict[str, str]:
     """The name of the container runtime that each node reports."""
     nodes = api.get("/api/v1/nodes")["items"]
-    return {node["metadata"]["name"]: node["status"]["nodeInfo"]["containerRuntimeVersion"].partition(":")[0] for node in nodes}
+    return {
+        node["metadata"]["name"]: node["status"]["nodeInfo"]["containerRuntimeVersion"].partition(":")[0]
+        for node in nodes
+    }
 
 
 @pytest.fixture(scope="module")
@@ -88,7 +91,9 @@ def change_runtimes(workload: Workload, *arguments: str, inventory: Path) -> Run
 
 
 @pytest.fixture(scope="module")
-def changed(settings: str, inventory: Path, addresses: Mapping[str, str], workload: Workload, find_program: Callable[..., Path]) -> Run:
+def changed(
+    settings: str, inventory: Path, addresses: Mapping[str, str], workload: Workload, find_program: Callable[..., Path]
+) -> Run:
     """The run that changed the runtimes of two nodes."""
     programs = {
         "/usr/local/bin/runc.sh": SCENARIO / "runc.sh",
@@ -103,7 +108,9 @@ def changed(settings: str, inventory: Path, addresses: Mapping[str, str], worklo
 
 def test_two_nodes_change_their_runtime(changed: Run, api: Api, hosts: Mapping[str, Host]) -> None:
     assert "before, its pods have moved" in changed.flat_output, "site drains a node only if its runtime changes"
-    assert {name: services(host) for name, host in hosts.items()} == {name: running for name, (_reported, running) in EXPECTED.items()}
+    assert {name: services(host) for name, host in hosts.items()} == {
+        name: running for name, (_reported, running) in EXPECTED.items()
+    }
     assert runtime_of_nodes(api) == {name: reported for name, (reported, _running) in EXPECTED.items()}
     assert not hosts["w1"].file("/etc/systemd/system/containerd.service").exists
 
@@ -131,9 +138,13 @@ def test_coredns_binds_port_53_with_all_runtimes(api: Api, kubectl: Callable[...
     assert dns_ports(api) == {53}
     spec = api.get(DNS_DEPLOYMENT)["spec"]["template"]["spec"]
     pods = [
-        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": f"dns-{node}"}, "spec": {**spec, "nodeName": node}} for node in EXPECTED
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": f"dns-{node}"}, "spec": {**spec, "nodeName": node}}
+        for node in EXPECTED
     ]
-    options, text = ("--namespace=kube-system", "--filename=-"), json.dumps({"apiVersion": "v1", "kind": "List", "items": pods})
+    options, text = (
+        ("--namespace=kube-system", "--filename=-"),
+        json.dumps({"apiVersion": "v1", "kind": "List", "items": pods}),
+    )
     try:
         kubectl("create", "--validate=false", *options, stdin=text)
         kubectl("wait", "--for=condition=Ready", "--timeout=100s", *options, stdin=text)
@@ -147,7 +158,9 @@ def test_pods_of_all_runtimes_have_ipv6(api: Api, workload: Workload) -> None:
     for node in EXPECTED:
         assert [ipaddress.ip_address(one).version for one in found[node]] == [4, 6], node
         for pod in workload.pods():
-            assert workload.dial(pod, to=found[node][1], port=PORTS["http"], protocol="http", tries=4), f"{pod.node} to {node}"
+            assert workload.dial(pod, to=found[node][1], port=PORTS["http"], protocol="http", tries=4), (
+                f"{pod.node} to {node}"
+            )
 
 
 @pytest.mark.usefixtures("changed")
@@ -170,11 +183,15 @@ def test_pods_survive_a_restart_of_the_runtime(workload: Workload, hosts: Mappin
 
 @pytest.mark.usefixtures("changed")
 @pytest.mark.parametrize("node", ["m1", "w1"], ids=["containerd", "crio"])
-def test_pod_runs_with_its_runtime_class(node: str, workload: Workload, hosts: Mapping[str, Host], kubectl: Callable[..., str]) -> None:
+def test_pod_runs_with_its_runtime_class(
+    node: str, workload: Workload, hosts: Mapping[str, Host], kubectl: Callable[..., str]
+) -> None:
     workload.apply(RUNTIME_CLASS.replace("NODE", node))
     pod = (f"--namespace={NAMESPACE}", f"pod/class-{node}")
     kubectl("wait", *pod, "--for=condition=Ready", "--timeout=60s")
-    container = kubectl("get", *pod, "--output=jsonpath={.status.containerStatuses[0].containerID}").strip().partition("://")[2]
+    container = (
+        kubectl("get", *pod, "--output=jsonpath={.status.containerStatuses[0].containerID}").strip().partition("://")[2]
+    )
     assert f"start {container}" in hosts[node].file("/run/class.log").content_string
     kubectl("delete", *pod)
 

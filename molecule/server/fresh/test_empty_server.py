@@ -21,14 +21,18 @@ def installed_programs(host: Host) -> list[str]:
 def test_check_mode_installs_nothing(inventory: Path, hosts: Mapping[str, Host]) -> None:
     for host in hosts.values():
         assert installed_programs(host) == []
-        assert len(run_command(host, "cat /proc/swaps").splitlines()) == 2, "the server must have swap before the first run"
+        assert len(run_command(host, "cat /proc/swaps").splitlines()) == 2, (
+            "the server must have swap before the first run"
+        )
     run = assert_ok(run_playbook("site", "--check", "--diff", inventory=inventory))
     for name, host in hosts.items():
         assert run.changed[name]
         assert installed_programs(host) == []
 
 
-def test_first_run_installs_packages_and_pulls_images(inventory: Path, hosts: Mapping[str, Host], registry: Registry) -> None:
+def test_first_run_installs_packages_and_pulls_images(
+    inventory: Path, hosts: Mapping[str, Host], registry: Registry
+) -> None:
     # As on a hardened image. Later tests check that the setting of the collection wins.
     run_command(hosts["w1"], "echo net.ipv4.ip_forward=0 >>/etc/sysctl.conf")
     assert_ok(run_playbook("site", inventory=inventory))

@@ -77,7 +77,12 @@ def test_service_with_sctp(workload: Workload, api: Api, node: str) -> None:
     workload.apply(SCTP)
     address = service_address(api, "sctp")
     client = next(pod for pod in workload.pods() if pod.node == node)
-    wait_until("a response by SCTP", lambda: workload.dial(client, to=address, port=82, protocol="sctp") == ["sctp"], within=120, every=2)
+    wait_until(
+        "a response by SCTP",
+        lambda: workload.dial(client, to=address, port=82, protocol="sctp") == ["sctp"],
+        within=120,
+        every=2,
+    )
 
 
 def reboot_by_playbook(name: str, server: Host, inventory: Path) -> None:
@@ -94,7 +99,11 @@ def cut_power(name: str, _server: Host, _inventory: Path) -> None:
 
 @pytest.mark.parametrize(("name", "interrupt"), [("w1", reboot_by_playbook), ("m1", cut_power)])
 def test_server_recovers(
-    workload: Workload, hosts: Mapping[str, Host], inventory: Path, name: str, interrupt: Callable[[str, Host, Path], None]
+    workload: Workload,
+    hosts: Mapping[str, Host],
+    inventory: Path,
+    name: str,
+    interrupt: Callable[[str, Host, Path], None],
 ) -> None:
     server = hosts[name]
     boot_id = run_command(server, "cat /proc/sys/kernel/random/boot_id")

@@ -25,10 +25,14 @@ def before(hosts: Mapping[str, Host], fresh_state_file: Path) -> Mapping[str, An
 
 
 @pytest.fixture(scope="module")
-def check_run(inventory: Path, before: Mapping[str, Any], check_mode_output_file: Path, tmp_path_factory: pytest.TempPathFactory) -> Run:
+def check_run(
+    inventory: Path, before: Mapping[str, Any], check_mode_output_file: Path, tmp_path_factory: pytest.TempPathFactory
+) -> Run:
     """The run in check mode. Only -v shows the files of new hosts. Later tests read its output from the file."""
     assert before
-    done = run_playbook("site", "--check", "--diff", "-v", write_hooks(tmp_path_factory.mktemp("hooks")), inventory=inventory)
+    done = run_playbook(
+        "site", "--check", "--diff", "-v", write_hooks(tmp_path_factory.mktemp("hooks")), inventory=inventory
+    )
     check_mode_output_file.write_text(done.output, encoding="utf-8")
     return done
 
@@ -84,7 +88,12 @@ def test_check_mode_shows_the_whole_plan(check_run: Run, node_names: list[str]) 
     files += ["/etc/cni/net.d/10-flannel.conflist", "/etc/sysctl.d/99-zz-kubernetes.conf"]
     packages = ["kubernetes", "etcd", "containerd", "runc", "cni_plugins", "flannel", "flannel_cni", "coredns", "pause"]
     programs = [f"+ /opt/quorate/{package}/" for package in packages]
-    authorities = ["pki/kubernetes/ca.key", "pki/etcd/ca.key", "pki/front_proxy/ca.key", "admin.kubeconfig: it is missing"]
+    authorities = [
+        "pki/kubernetes/ca.key",
+        "pki/etcd/ca.key",
+        "pki/front_proxy/ca.key",
+        "admin.kubeconfig: it is missing",
+    ]
     objects = ["ClusterRoleBinding quorate:admins", "ClusterRole quorate:node-operators", "ClusterRole quorate:coredns"]
     objects += [f"{kind} kube-system/coredns" for kind in ("ConfigMap", "Deployment", "PodDisruptionBudget")]
     objects += ["Service kube-system/kube-dns", *(f"Node {name}" for name in node_names)]

@@ -29,7 +29,9 @@ def test_ansible_has_its_defaults():
     changed = json.loads(subprocess.run(command, capture_output=True, text=True, check=True).stdout)
     # The shared configuration turns INJECT_INVOCATION on, and the scenario turns it off again.
     names = {
-        setting["name"] for setting in changed if "name" in setting and (setting["name"], setting["value"]) != ("INJECT_INVOCATION", False)
+        setting["name"]
+        for setting in changed
+        if "name" in setting and (setting["name"], setting["value"]) != ("INJECT_INVOCATION", False)
     }
     assert names - OWN_SETTINGS - SETTINGS_OF_THE_SHELL == set()
 

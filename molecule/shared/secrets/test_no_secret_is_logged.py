@@ -42,8 +42,15 @@ def search(inventory: Path, hosts: Mapping[str, Host], variables: Mapping[str, M
     """A function that searches for all secrets of the cluster. It hides them from pytest, which prints the values of fixtures."""
     # Some scenarios stop hosts. Start them again.
     of_lab = Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory")
-    subprocess.run([sys.executable, "-m", "lab", "hosts", f"--inventory={of_lab}"], cwd=ROOT, check=True, capture_output=True)
-    passphrases = {name: str(value) for values in variables.values() for name, value in values.items() if name.endswith("passphrase")}
+    subprocess.run(
+        [sys.executable, "-m", "lab", "hosts", f"--inventory={of_lab}"], cwd=ROOT, check=True, capture_output=True
+    )
+    passphrases = {
+        name: str(value)
+        for values in variables.values()
+        for name, value in values.items()
+        if name.endswith("passphrase")
+    }
     on_control_node = control_node_secrets(inventory, passphrase=passphrases.get("pki_passphrase", ""))
     secrets = {**host_secrets(hosts), **on_control_node, **passphrases, "the secret of the tests": TEST_SECRET}
     names = search_patterns(secrets) | EXPECTED_STRINGS
@@ -55,7 +62,10 @@ def search(inventory: Path, hosts: Mapping[str, Host], variables: Mapping[str, M
 def fail_on_leaks(places: Mapping[str, set[tuple[str, str]]]) -> None:
     """Fail with the places and names of the secrets, if there are any."""
     if leaks := [
-        f"{machine}, {place}: {name}" for machine, matches in places.items() for place, name in sorted(matches) if name != EXPECTED
+        f"{machine}, {place}: {name}"
+        for machine, matches in places.items()
+        for place, name in sorted(matches)
+        if name != EXPECTED
     ]:
         pytest.fail("\n".join(["Logs contain secrets:", *leaks]), pytrace=False)
 

@@ -44,13 +44,19 @@ class ExpectedCertificate:
 
 def ipv6_names(address: str | None) -> set[str]:
     """The IPv6 address of a host, if it has one, as OpenSSL prints it."""
-    return {":".join(f"{int(group, 16):X}" for group in ipaddress.IPv6Address(address).exploded.split(":"))} if address else set()
+    return (
+        {":".join(f"{int(group, 16):X}" for group in ipaddress.IPv6Address(address).exploded.split(":"))}
+        if address
+        else set()
+    )
 
 
 def etcd_certificates(name: str, address: str) -> dict[str, ExpectedCertificate]:
     own = {name, address}
     return {
-        "/etc/etcd/pki/server.crt": ExpectedCertificate("etcd", f"CN={name}", BOTH, frozenset({*own, "localhost", "127.0.0.1"}), "etcd"),
+        "/etc/etcd/pki/server.crt": ExpectedCertificate(
+            "etcd", f"CN={name}", BOTH, frozenset({*own, "localhost", "127.0.0.1"}), "etcd"
+        ),
         "/etc/etcd/pki/peer.crt": ExpectedCertificate("etcd", "CN=etcd-peer", BOTH, frozenset(own), "etcd"),
         "/etc/etcd/pki/operator.crt": ExpectedCertificate("etcd", "CN=root", CLIENT),
     }
@@ -59,12 +65,18 @@ def etcd_certificates(name: str, address: str) -> dict[str, ExpectedCertificate]
 def master_certificates(own: set[str]) -> dict[str, ExpectedCertificate]:
     local = frozenset({"localhost", "127.0.0.1"})
     certificates = {
-        "kube-apiserver/serving": ExpectedCertificate("kubernetes", "CN=kube-apiserver", SERVER, frozenset(own | API_NAMES)),
+        "kube-apiserver/serving": ExpectedCertificate(
+            "kubernetes", "CN=kube-apiserver", SERVER, frozenset(own | API_NAMES)
+        ),
         "kube-apiserver/etcd-client": ExpectedCertificate("etcd", "CN=kube-apiserver", CLIENT),
         "kube-apiserver/kubelet-client": ExpectedCertificate("kubernetes", "CN=kube-apiserver-kubelet-client", CLIENT),
         "kube-apiserver/front-proxy-client": ExpectedCertificate("front_proxy", "CN=front-proxy-client", CLIENT),
-        "kube-controller-manager/client": ExpectedCertificate("kubernetes", "CN=system:kube-controller-manager", CLIENT),
-        "kube-controller-manager/serving": ExpectedCertificate("kubernetes", "CN=kube-controller-manager", SERVER, local),
+        "kube-controller-manager/client": ExpectedCertificate(
+            "kubernetes", "CN=system:kube-controller-manager", CLIENT
+        ),
+        "kube-controller-manager/serving": ExpectedCertificate(
+            "kubernetes", "CN=kube-controller-manager", SERVER, local
+        ),
         "kube-scheduler/client": ExpectedCertificate("kubernetes", "CN=system:kube-scheduler", CLIENT),
         "kube-scheduler/serving": ExpectedCertificate("kubernetes", "CN=kube-scheduler", SERVER, local),
     }
@@ -92,7 +104,10 @@ def metrics_certificates(name: str, address: str) -> dict[str, ExpectedCertifica
 def node_certificates(name: str, own: set[str], *, store: str) -> dict[str, ExpectedCertificate]:
     node = f"CN=system:node:{name},O=system:nodes"
     flannel = {
-        "kubernetes": ("client", ExpectedCertificate("kubernetes", f"CN=system:flannel:{name},O=quorate:flannel", CLIENT)),
+        "kubernetes": (
+            "client",
+            ExpectedCertificate("kubernetes", f"CN=system:flannel:{name},O=quorate:flannel", CLIENT),
+        ),
         "etcd": ("pki/etcd-client", ExpectedCertificate("etcd", f"CN=flannel-{name}", CLIENT)),
     }[store]
     return {
@@ -123,11 +138,15 @@ def expected(
         own = {name, address, *ipv6_names(variables[name].get("node_address_ipv6"))}
         certificates = etcd_certificates(name, address) if name in group_hosts("etcd") else {}
         certificates |= master_certificates(own) if name in group_hosts("masters") else {}
-        certificates |= METRICS_SERVER if name in group_hosts("masters") and variables[name].get("addons_metrics_server") else {}
+        certificates |= (
+            METRICS_SERVER if name in group_hosts("masters") and variables[name].get("addons_metrics_server") else {}
+        )
         certificates |= metrics_certificates(name, address) if variables[name].get("node_metrics") else {}
         if can_enforce and name in node_names and "cluster_network_policy" not in variables[name]:
             subject = f"CN=system:netpol:{name},O=quorate:network-policies"
-            certificates["/etc/kubernetes/kube-network-policies/client.crt"] = ExpectedCertificate("kubernetes", subject, CLIENT)
+            certificates["/etc/kubernetes/kube-network-policies/client.crt"] = ExpectedCertificate(
+                "kubernetes", subject, CLIENT
+            )
         store = variables[name].get("flannel_store", "kubernetes")
         return certificates | (node_certificates(name, own, store=store) if name in node_names else {})
 
@@ -143,30 +162,44 @@ def files_with_keys(hosts: Mapping[str, Host]) -> Mapping[str, Mapping[str, Mapp
 @pytest.fixture(scope="module")
 def ca_certificates(inventory: Path) -> Mapping[str, str]:
     """The CA certificates on the control node, by name of the CA."""
-    return {name: (inventory / f"pki/{name}/ca.crt").read_text(encoding="utf-8") for name in ("kubernetes", "etcd", "front_proxy")}
+    return {
+        name: (inventory / f"pki/{name}/ca.crt").read_text(encoding="utf-8")
+        for name in ("kubernetes", "etcd", "front_proxy")
+    }
 
 
 @pytest.fixture(scope="module")
-def leaf_certificates(files_with_keys: Mapping[str, Mapping[str, Mapping[str, list[str]]]]) -> Mapping[str, Mapping[str, Certificate]]:
+def leaf_certificates(
+    files_with_keys: Mapping[str, Mapping[str, Mapping[str, list[str]]]],
+) -> Mapping[str, Mapping[str, Certificate]]:
     """The first certificate of each file, by host and path, without CA certificates."""
 
     def read_leaf_certificates(files: Mapping[str, Mapping[str, list[str]]]) -> dict[str, Certificate]:
-        certificates = {path: openssl.read_certificate(entry["certificates"][0]) for path, entry in files.items() if entry["certificates"]}
+        certificates = {
+            path: openssl.read_certificate(entry["certificates"][0])
+            for path, entry in files.items()
+            if entry["certificates"]
+        }
         return {path: certificate for path, certificate in certificates.items() if not certificate.is_ca}
 
     return {name: read_leaf_certificates(files) for name, files in files_with_keys.items()}
 
 
 def test_hosts_have_only_the_expected_certificates(
-    leaf_certificates: Mapping[str, Mapping[str, Certificate]], expected: Mapping[str, Mapping[str, ExpectedCertificate]]
+    leaf_certificates: Mapping[str, Mapping[str, Certificate]],
+    expected: Mapping[str, Mapping[str, ExpectedCertificate]],
 ) -> None:
     # Records of the collection contain copies of certificates, but no keys.
-    found = {name: sorted(path for path in files if not path.startswith("/var/lib/quorate/")) for name, files in leaf_certificates.items()}
+    found = {
+        name: sorted(path for path in files if not path.startswith("/var/lib/quorate/"))
+        for name, files in leaf_certificates.items()
+    }
     assert found == {name: sorted(files) for name, files in expected.items()}
 
 
 def test_certificates_have_expected_subject_names_and_usages(
-    leaf_certificates: Mapping[str, Mapping[str, Certificate]], expected: Mapping[str, Mapping[str, ExpectedCertificate]]
+    leaf_certificates: Mapping[str, Mapping[str, Certificate]],
+    expected: Mapping[str, Mapping[str, ExpectedCertificate]],
 ) -> None:
     wrong = {
         (name, path): (
@@ -176,7 +209,11 @@ def test_certificates_have_expected_subject_names_and_usages(
         )
         for name, files in expected.items()
         for path, certificate in files.items()
-        if (leaf_certificates[name][path].subject, leaf_certificates[name][path].names, leaf_certificates[name][path].usages)
+        if (
+            leaf_certificates[name][path].subject,
+            leaf_certificates[name][path].names,
+            leaf_certificates[name][path].usages,
+        )
         != (certificate.subject, certificate.names, certificate.usages)
     }
     assert wrong == {}
@@ -201,7 +238,11 @@ def test_certificates_are_signed_by_the_right_ca(
     if certificates:
         assert openssl.verify(certificates, ca=ca_certificates[ca], purpose=purpose) == ""
         other_cas = [name for name in ca_certificates if name != ca]
-        assert [name for name in other_cas if openssl.verify(certificates[:1], ca=ca_certificates[name], purpose=purpose) == ""] == []
+        assert [
+            name
+            for name in other_cas
+            if openssl.verify(certificates[:1], ca=ca_certificates[name], purpose=purpose) == ""
+        ] == []
 
 
 def test_each_certificate_has_its_own_key(
@@ -215,7 +256,8 @@ def test_each_certificate_has_its_own_key(
         (name, path)
         for name, files in expected.items()
         for path in files
-        if files_with_keys[name].get(path.replace(".crt", ".key"), {}).get("keys") != [leaf_certificates[name][path].public_key]
+        if files_with_keys[name].get(path.replace(".crt", ".key"), {}).get("keys")
+        != [leaf_certificates[name][path].public_key]
     ]
     assert unmatched == []
 
@@ -226,7 +268,9 @@ def test_private_keys_exist_only_in_their_files(
     group_hosts: Callable[[str], list[str]],
 ) -> None:
     """There are no copies in kubeconfigs, records, backups or temporary files."""
-    service_account_keys = {f"/etc/kubernetes/{program}/service-account.key" for program in ("kube-apiserver", "kube-controller-manager")}
+    service_account_keys = {
+        f"/etc/kubernetes/{program}/service-account.key" for program in ("kube-apiserver", "kube-controller-manager")
+    }
     for name, files in files_with_keys.items():
         expected_keys = {path.replace(".crt", ".key") for path in expected[name]} | (
             service_account_keys if name in group_hosts("masters") else set()
@@ -241,12 +285,19 @@ def public_keys(certificates: Iterable[str]) -> set[str]:
 def test_no_host_has_a_ca_key(
     files_with_keys: Mapping[str, Mapping[str, Mapping[str, list[str]]]], ca_certificates: Mapping[str, str]
 ) -> None:
-    certificates = {pem for files in files_with_keys.values() for entry in files.values() for pem in entry["certificates"]}
+    certificates = {
+        pem for files in files_with_keys.values() for entry in files.values() for pem in entry["certificates"]
+    }
     ca_keys = public_keys(ca_certificates.values()) | {
         certificate.public_key for certificate in map(openssl.read_certificate, certificates) if certificate.is_ca
     }
     assert len(ca_keys) == len(ca_certificates)
-    leaks = {(name, path) for name, files in files_with_keys.items() for path, entry in files.items() if ca_keys & set(entry["keys"])}
+    leaks = {
+        (name, path)
+        for name, files in files_with_keys.items()
+        for path, entry in files.items()
+        if ca_keys & set(entry["keys"])
+    }
     assert leaks == set()
 
 
@@ -264,7 +315,9 @@ def test_certificate_and_key_files_have_owner_and_mode(
     assert wrong == {}
 
 
-def test_no_host_has_a_certificate_of_system_masters(leaf_certificates: Mapping[str, Mapping[str, Certificate]]) -> None:
+def test_no_host_has_a_certificate_of_system_masters(
+    leaf_certificates: Mapping[str, Mapping[str, Certificate]],
+) -> None:
     """Permissions of the group system:masters cannot be revoked, so no host may have such a certificate."""
     found = {
         (name, path)

@@ -10,8 +10,12 @@ from tests.cluster import cis
 from tests.cluster.hosts import run_parallel, run_script
 
 
-def test_hosts_pass_the_cis_checks(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]], node_names: list[str]) -> None:
-    settings = run_parallel(lambda name: cis.Host(**run_script(hosts[name], "settings", *cis.PROGRAMS, "--", *cis.FOLDERS)), hosts)
+def test_hosts_pass_the_cis_checks(
+    hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]], node_names: list[str]
+) -> None:
+    settings = run_parallel(
+        lambda name: cis.Host(**run_script(hosts[name], "settings", *cis.PROGRAMS, "--", *cis.FOLDERS)), hosts
+    )
     groups = {"masters": group_hosts("masters"), "etcd": group_hosts("etcd"), "nodes": node_names}
     problems = {(name, check.problem(settings[name])) for check in cis.CHECKS for name in groups[check.group]}
     assert [(name, problem) for name, problem in sorted(problems) if problem] == []

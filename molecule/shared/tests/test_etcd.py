@@ -23,11 +23,21 @@ def statuses(etcdctl: Callable[..., str], group_hosts: Callable[[str], list[str]
     return run_parallel(lambda name: etcd.endpoint_status(etcdctl, name), group_hosts("etcd"))
 
 
-def test_all_members_are_voters(etcdctl: Callable[..., str], group_hosts: Callable[[str], list[str]], addresses: Mapping[str, str]) -> None:
-    member_lists = run_parallel(lambda name: json.loads(etcdctl(name, "member", "list", "-w", "json"))["members"], group_hosts("etcd"))
-    expected = {name: ([f"https://{addresses[name]}:2380"], [f"https://{addresses[name]}:2379"], False) for name in group_hosts("etcd")}
+def test_all_members_are_voters(
+    etcdctl: Callable[..., str], group_hosts: Callable[[str], list[str]], addresses: Mapping[str, str]
+) -> None:
+    member_lists = run_parallel(
+        lambda name: json.loads(etcdctl(name, "member", "list", "-w", "json"))["members"], group_hosts("etcd")
+    )
+    expected = {
+        name: ([f"https://{addresses[name]}:2380"], [f"https://{addresses[name]}:2379"], False)
+        for name in group_hosts("etcd")
+    }
     for name, members in member_lists.items():
-        found = {member["name"]: (member["peerURLs"], member["clientURLs"], member.get("isLearner", False)) for member in members}
+        found = {
+            member["name"]: (member["peerURLs"], member["clientURLs"], member.get("isLearner", False))
+            for member in members
+        }
         assert found == expected, f"member list of {name}"
 
 
@@ -41,35 +51,53 @@ def test_members_form_one_cluster(statuses: Mapping[str, Any]) -> None:
 
 def test_all_members_are_healthy(etcdctl: Callable[..., str], group_hosts: Callable[[str], list[str]]) -> None:
     # Query each member on its own host. The health check is a linearizable read.
-    healthy = run_parallel(lambda name: json.loads(etcdctl(name, "endpoint", "health", "-w", "json"))[0]["health"], group_hosts("etcd"))
+    healthy = run_parallel(
+        lambda name: json.loads(etcdctl(name, "endpoint", "health", "-w", "json"))[0]["health"], group_hosts("etcd")
+    )
     assert healthy == dict.fromkeys(group_hosts("etcd"), True)
 
 
-def test_restarted_members_do_not_bootstrap_again(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
-    texts = run_parallel(lambda name: run_command(hosts[name], "cat /etc/etcd/bootstrap.env").splitlines(), group_hosts("etcd"))
-    assert {name: "ETCD_INITIAL_CLUSTER_STATE=existing" in lines for name, lines in texts.items()} == dict.fromkeys(texts, True)
+def test_restarted_members_do_not_bootstrap_again(
+    hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]
+) -> None:
+    texts = run_parallel(
+        lambda name: run_command(hosts[name], "cat /etc/etcd/bootstrap.env").splitlines(), group_hosts("etcd")
+    )
+    assert {name: "ETCD_INITIAL_CLUSTER_STATE=existing" in lines for name, lines in texts.items()} == dict.fromkeys(
+        texts, True
+    )
 
 
 def test_corruption_checks_are_enabled(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
     def gates(name: str) -> str:
-        arguments = next(process["arguments"] for process in run_script(hosts[name], "processes") if process["program"] == "etcd")
+        arguments = next(
+            process["arguments"] for process in run_script(hosts[name], "processes") if process["program"] == "etcd"
+        )
         return next(word.partition("=")[2] for word in arguments if word.startswith("--feature-gates="))
 
     found = run_parallel(lambda name: ",".join(sorted(gates(name).split(","))), group_hosts("etcd"))
     assert found == dict.fromkeys(group_hosts("etcd"), "CompactHashCheck=true,InitialCorruptCheck=true")
 
 
-def test_systemd_kills_a_member_long_before_a_run_gives_up(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
+def test_systemd_kills_a_member_long_before_a_run_gives_up(
+    hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]
+) -> None:
     """The wait for a restart includes the stop. With the 90 s of systemd, a slow stop would use up etcd_ready_timeout and cause a rollback."""
     command = "systemctl show --property=TimeoutStopUSec --value etcd"
-    assert set(run_parallel(lambda name: run_command(hosts[name], command).strip(), group_hosts("etcd")).values()) == {"30s"}
+    assert set(run_parallel(lambda name: run_command(hosts[name], command).strip(), group_hosts("etcd")).values()) == {
+        "30s"
+    }
 
 
 def test_etcd_runs_only_on_its_hosts(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
-    running = run_parallel(lambda name: any(found["program"] == "etcd" for found in run_script(hosts[name], "processes")), hosts)
+    running = run_parallel(
+        lambda name: any(found["program"] == "etcd" for found in run_script(hosts[name], "processes")), hosts
+    )
     assert running == {name: name in group_hosts("etcd") for name in hosts}
     other_hosts = set(hosts) - set(group_hosts("etcd"))
-    assert {name for name in other_hosts if hosts[name].file("/var/lib/etcd").exists or hosts[name].file("/etc/etcd").exists} == set()
+    assert {
+        name for name in other_hosts if hosts[name].file("/var/lib/etcd").exists or hosts[name].file("/etc/etcd").exists
+    } == set()
 
 
 def copy_key_pairs(host: Host, folder: Path) -> dict[str, dict[str, Path]]:
@@ -99,9 +127,15 @@ def list_keys(
     ca_file.write_text(run_command(hosts[member], "cat /etc/etcd/pki/ca.crt"), encoding="utf-8")
 
     def get_keys(files: Mapping[str, Path], key: str) -> str:
-        command = [str(find_program("etcd", "etcdctl")), f"--endpoints=https://{addresses[member]}:2379", "--dial-timeout=10s"]
+        command = [
+            str(find_program("etcd", "etcdctl")),
+            f"--endpoints=https://{addresses[member]}:2379",
+            "--dial-timeout=10s",
+        ]
         command += [f"--cacert={ca_file}", f"--cert={files['cert']}", f"--key={files['key']}", "--command-timeout=10s"]
-        done = subprocess.run([*command, "get", "--prefix", "--keys-only", "--limit=3", key], capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [*command, "get", "--prefix", "--keys-only", "--limit=3", key], capture_output=True, text=True, check=False
+        )
         return done.stdout
 
     return get_keys
@@ -149,7 +183,9 @@ def test_secrets_are_encrypted_in_etcd(
         assert TEST_SECRET not in secret
         # A ConfigMap is stored in plain text. This proves that the test would find an unencrypted value.
         assert public in etcdctl(member, "get", "--print-value-only", f"/registry/configmaps/default/{name}")
-        stored = wait_until("the Secret through the API", lambda: json.loads(kubectl("get", "secret", name, "--output=json")), within=60)
+        stored = wait_until(
+            "the Secret through the API", lambda: json.loads(kubectl("get", "secret", name, "--output=json")), within=60
+        )
         assert list(stored["data"]) == ["word"]
     finally:
         for kind in ("secret", "configmap"):

@@ -18,13 +18,19 @@ from tests.cluster.workload import NAMESPACE, SERVICE_PORTS, Pod, Workload
 
 
 def test_each_node_has_its_own_pod_network(
-    workload: Workload, api: Api, hosts: Mapping[str, Host], node_names: list[str], variables: Mapping[str, Mapping[str, Any]]
+    workload: Workload,
+    api: Api,
+    hosts: Mapping[str, Host],
+    node_names: list[str],
+    variables: Mapping[str, Mapping[str, Any]],
 ) -> None:
     texts = run_parallel(lambda name: run_command(hosts[name], "cat /run/flannel/subnet.env"), node_names)
     leases = {name: dict(line.split("=", 1) for line in text.splitlines()) for name, text in texts.items()}
     networks = {name: ipaddress.IPv4Interface(lease["FLANNEL_SUBNET"]).network for name, lease in leases.items()}
     assert len(set(networks.values())) == len(node_names)
-    assert {name for name, network in networks.items() if not network.subnet_of(ipaddress.IPv4Network("10.244.0.0/14"))} == set()
+    assert {
+        name for name, network in networks.items() if not network.subnet_of(ipaddress.IPv4Network("10.244.0.0/14"))
+    } == set()
     pods = {pod.node: ipaddress.IPv4Address(pod.address) for pod in workload.pods()}
     assert {name for name in node_names if pods[name] not in networks[name]} == set()
     if all(variables[name].get("flannel_store", "kubernetes") == "kubernetes" for name in node_names):
@@ -40,7 +46,9 @@ def test_all_pods_reach_each_other(workload: Workload) -> None:
 @pytest.mark.parametrize("target", ["its address", "its name", "its short name"])
 def test_services_are_reachable_from_every_node(workload: Workload, api: Api, protocol: str, target: str) -> None:
     address = api.get(f"/api/v1/namespaces/{NAMESPACE}/services/agnhost")["spec"]["clusterIP"]
-    host = {"its address": address, "its name": f"agnhost.{NAMESPACE}.svc.cluster.local", "its short name": "agnhost"}[target]
+    host = {"its address": address, "its name": f"agnhost.{NAMESPACE}.svc.cluster.local", "its short name": "agnhost"}[
+        target
+    ]
     pods = workload.pods()
 
     def responses_to(pod: Pod) -> list[str]:
@@ -76,12 +84,16 @@ def hostname_by_http(address: str) -> str:
         return str(response.read().decode())
 
 
-@pytest.mark.parametrize("get_hostname", [pytest.param(hostname_by_http, id="tcp"), pytest.param(hostname_by_udp, id="udp")])
+@pytest.mark.parametrize(
+    "get_hostname", [pytest.param(hostname_by_http, id="tcp"), pytest.param(hostname_by_udp, id="udp")]
+)
 def test_node_port_works_on_every_node(
     workload: Workload, addresses: Mapping[str, str], node_names: list[str], get_hostname: Callable[[str], str]
 ) -> None:
     names = {pod.name for pod in workload.pods()}
-    found = run_parallel(lambda node: wait_until(f"a response from {node}", lambda: get_hostname(addresses[node]), within=60), node_names)
+    found = run_parallel(
+        lambda node: wait_until(f"a response from {node}", lambda: get_hostname(addresses[node]), within=60), node_names
+    )
     assert {node: hostname in names for node, hostname in found.items()} == dict.fromkeys(node_names, True)
 
 
@@ -92,7 +104,9 @@ def test_kubectl_logs_works_on_every_node(workload: Workload, kubectl: Callable[
 
 def test_kubectl_exec_works_on_every_node(workload: Workload, kubectl: Callable[..., str]) -> None:
     def run(pod: Pod) -> str:
-        return kubectl("exec", f"--namespace={NAMESPACE}", pod.name, "--", "/agnhost", "entrypoint-tester", f"in-{pod.node}")
+        return kubectl(
+            "exec", f"--namespace={NAMESPACE}", pod.name, "--", "/agnhost", "entrypoint-tester", f"in-{pod.node}"
+        )
 
     outputs = run_parallel(run, workload.pods())
     assert {pod.node for pod, text in outputs.items() if f"in-{pod.node}" not in text} == set()

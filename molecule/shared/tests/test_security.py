@@ -53,12 +53,20 @@ def unexpected_listeners(
     listeners: Mapping[str, list[Mapping[str, Any]]], is_allowed: Callable[[Mapping[str, Any]], bool]
 ) -> list[tuple[Any, ...]]:
     """The listeners that are not allowed, as readable tuples."""
-    return [(name, *listener.values()) for name, found in listeners.items() for listener in found if not is_allowed(listener)]
+    return [
+        (name, *listener.values())
+        for name, found in listeners.items()
+        for listener in found
+        if not is_allowed(listener)
+    ]
 
 
 def test_plain_http_is_only_on_loopback(listeners: Mapping[str, list[Mapping[str, Any]]]) -> None:
     def is_allowed(listener: Mapping[str, Any]) -> bool:
-        known = (listener["process"], listener["port"]) in PLAIN_HTTP_LISTENERS or (listener["process"], None) in PLAIN_HTTP_LISTENERS
+        known = (listener["process"], listener["port"]) in PLAIN_HTTP_LISTENERS or (
+            listener["process"],
+            None,
+        ) in PLAIN_HTTP_LISTENERS
         return listener["plain"] != "http" or (listener["address"] in LOOPBACK and known)
 
     assert unexpected_listeners(listeners, is_allowed) == []
@@ -69,14 +77,17 @@ def test_metrics_require_a_client_certificate(listeners: Mapping[str, list[Mappi
 
 
 def test_etcd_requires_client_certificates(
-    listeners: Mapping[str, list[Mapping[str, Any]]], group_hosts: Callable[[str], list[str]], addresses: Mapping[str, str]
+    listeners: Mapping[str, list[Mapping[str, Any]]],
+    group_hosts: Callable[[str], list[str]],
+    addresses: Mapping[str, str],
 ) -> None:
     found = {
         name: {(listener["address"], listener["port"]) for listener in entries if listener["process"] == "etcd"}
         for name, entries in listeners.items()
     }
     expected = {
-        name: {("127.0.0.1", 2379), ("127.0.0.1", 2381), (addresses[name], 2379), (addresses[name], 2380)} for name in group_hosts("etcd")
+        name: {("127.0.0.1", 2379), ("127.0.0.1", 2381), (addresses[name], 2379), (addresses[name], 2380)}
+        for name in group_hosts("etcd")
     }
     assert {name: ports for name, ports in found.items() if ports} == expected
 
@@ -113,13 +124,19 @@ def test_peer_port_of_etcd_accepts_only_members(
         pytest.skip("no host of this scenario has such a certificate")
     options = "--silent --http1.1 --insecure --max-time 30 --output /dev/null --write-out '%{http_code}'"
     command = f"curl {options} --cert {certificate}.crt --key {certificate}.key"
-    found = {name: hosts[host].run(f"{command} https://{addresses[name]}:2380/version").stdout for name in group_hosts("etcd")}
+    found = {
+        name: hosts[host].run(f"{command} https://{addresses[name]}:2380/version").stdout
+        for name in group_hosts("etcd")
+    }
     assert found == dict.fromkeys(group_hosts("etcd"), status)
 
 
 def test_old_tls_versions_are_disabled(listeners: Mapping[str, list[Mapping[str, Any]]]) -> None:
     assert (
-        unexpected_listeners(listeners, lambda listener: listener["old tls"] == "no tls" or "PROTOCOL_VERSION" in listener["old tls"]) == []
+        unexpected_listeners(
+            listeners, lambda listener: listener["old tls"] == "no tls" or "PROTOCOL_VERSION" in listener["old tls"]
+        )
+        == []
     )
 
 
@@ -128,7 +145,9 @@ def test_controllers_listen_on_loopback_only(listeners: Mapping[str, list[Mappin
 
     def is_allowed(listener: Mapping[str, Any]) -> bool:
         # With node_metrics, a proxy listens too. It requires a certificate, or forwards TLS to the controllers, which require one.
-        proxy = listener["process"] == "haproxy" and ("CERTIFICATE" in listener["tls"] or listener["port"] in (10257, 10259))
+        proxy = listener["process"] == "haproxy" and (
+            "CERTIFICATE" in listener["tls"] or listener["port"] in (10257, 10259)
+        )
         return listener["process"] not in local or listener["address"] in LOOPBACK or proxy
 
     assert unexpected_listeners(listeners, is_allowed) == []
@@ -136,7 +155,9 @@ def test_controllers_listen_on_loopback_only(listeners: Mapping[str, list[Mappin
 
 @pytest.mark.parametrize("path", ["/pods", "/metrics", "/configz", "/logs/", "/run/kube-system/x/y", "/healthz"])
 def test_kubelets_reject_anonymous_requests(addresses: Mapping[str, str], node_names: list[str], path: str) -> None:
-    assert {name: tls.http_status(addresses[name], port=10250, path=path) for name in node_names} == dict.fromkeys(node_names, "401")
+    assert {name: tls.http_status(addresses[name], port=10250, path=path) for name in node_names} == dict.fromkeys(
+        node_names, "401"
+    )
 
 
 @pytest.mark.parametrize(
@@ -205,7 +226,9 @@ def unit_properties(host: Host, unit: str, names: Iterable[str]) -> dict[str, st
 
 
 @pytest.mark.parametrize("unit", [*CONTROL_PLANE, "api-load-balancer"])
-def test_units_are_sandboxed(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]], node_names: list[str], unit: str) -> None:
+def test_units_are_sandboxed(
+    hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]], node_names: list[str], unit: str
+) -> None:
     names = {"etcd": group_hosts("etcd"), "api-load-balancer": node_names}.get(unit, group_hosts("masters"))
     expected = {
         "NoNewPrivileges": "yes",
@@ -248,10 +271,19 @@ REQUIRED_FLAGS = {
         "kubelet-certificate-authority": "/etc/kubernetes/pki/ca.crt",
         "etcd-cafile": "/etc/kubernetes/pki/etcd-ca.crt",
     },
-    "kube-controller-manager": {"profiling": "false", "bind-address": "127.0.0.1", "use-service-account-credentials": "true"},
+    "kube-controller-manager": {
+        "profiling": "false",
+        "bind-address": "127.0.0.1",
+        "use-service-account-credentials": "true",
+    },
     # The configuration file overrides this flag, but the CIS benchmark checks the flag.
     "kube-scheduler": {"profiling": "false", "bind-address": "127.0.0.1"},
-    "etcd": {"client-cert-auth": "true", "peer-client-cert-auth": "true", "peer-cert-allowed-cn": "etcd-peer", "tls-min-version": "TLS1.2"},
+    "etcd": {
+        "client-cert-auth": "true",
+        "peer-client-cert-auth": "true",
+        "peer-cert-allowed-cn": "etcd-peer",
+        "tls-min-version": "TLS1.2",
+    },
 }
 # All cipher suites of TLS 1.2 with forward secrecy and authenticated encryption.
 STRONG_CIPHER_SUITES = {
@@ -272,7 +304,12 @@ FORBIDDEN_FLAGS = {
 
 @pytest.mark.parametrize("program", sorted(REQUIRED_FLAGS))
 def test_services_have_the_required_flags(processes: Mapping[str, list[Mapping[str, Any]]], program: str) -> None:
-    running = [(name, process["arguments"]) for name, found in processes.items() for process in found if process["program"] == program]
+    running = [
+        (name, process["arguments"])
+        for name, found in processes.items()
+        for process in found
+        if process["program"] == program
+    ]
     assert running
     for name, arguments in running:
         flags = dict(word.removeprefix("--").partition("=")[::2] for word in arguments)
@@ -312,9 +349,13 @@ def test_kubelets_have_the_required_settings(api: Api, node_names: list[str]) ->
     assert run_parallel(settings, node_names) == dict.fromkeys(node_names, expected)
 
 
-def test_profiling_of_api_servers_is_disabled(api: Api, addresses: Mapping[str, str], group_hosts: Callable[[str], list[str]]) -> None:
+def test_profiling_of_api_servers_is_disabled(
+    api: Api, addresses: Mapping[str, str], group_hosts: Callable[[str], list[str]]
+) -> None:
     servers = [api.at_server(f"https://{addresses[name]}:{api.port}") for name in group_hosts("masters")]
-    assert {server.host: server.request("/debug/pprof/").status for server in servers} == {server.host: 404 for server in servers}
+    assert {server.host: server.request("/debug/pprof/").status for server in servers} == {
+        server.host: 404 for server in servers
+    }
 
 
 @pytest.mark.parametrize("port", [pytest.param(10257, id="controller manager"), pytest.param(10259, id="scheduler")])
@@ -363,7 +404,10 @@ FOLDER_OWNERS = {
 
 def test_only_the_owner_can_read_the_configuration(hosts: Mapping[str, Host]) -> None:
     found = run_parallel(
-        lambda name: insecure_modes(run_script(hosts[name], "files", *CONFIGURATION_FOLDERS), public=(".crt", ".pub", ".prom")), hosts
+        lambda name: insecure_modes(
+            run_script(hosts[name], "files", *CONFIGURATION_FOLDERS), public=(".crt", ".pub", ".prom")
+        ),
+        hosts,
     )
     assert found == {name: {} for name in hosts}
 
@@ -373,21 +417,36 @@ def test_configuration_belongs_to_root_or_its_service(hosts: Mapping[str, Host])
 
     def wrong(name: str) -> dict[str, str]:
         found = {
-            path: f"{file['owner']}:{file['group']}" for path, file in run_script(hosts[name], "files", *CONFIGURATION_FOLDERS).items()
+            path: f"{file['owner']}:{file['group']}"
+            for path, file in run_script(hosts[name], "files", *CONFIGURATION_FOLDERS).items()
         }
         assert [path for path in found if path.endswith((".key", "/kubeconfig"))], name
-        users = {path: next((user for folder, user in FOLDER_OWNERS.items() if path.startswith(folder)), "root") for path in found}
-        return {path: owner for path, owner in found.items() if owner not in ("root:root", f"{users[path]}:{users[path]}")}
+        users = {
+            path: next((user for folder, user in FOLDER_OWNERS.items() if path.startswith(folder)), "root")
+            for path in found
+        }
+        return {
+            path: owner for path, owner in found.items() if owner not in ("root:root", f"{users[path]}:{users[path]}")
+        }
 
     assert run_parallel(wrong, hosts) == {name: {} for name in hosts}
 
 
 def test_unit_files_belong_to_root(hosts: Mapping[str, Host]) -> None:
-    prefixes = ("etcd", "kube", "container-images.", *(f"{component.name}." for component in _component_table.components()))
+    prefixes = (
+        "etcd",
+        "kube",
+        "container-images.",
+        *(f"{component.name}." for component in _component_table.components()),
+    )
 
     def wrong(name: str) -> dict[str, Mapping[str, Any]]:
         files = run_script(hosts[name], "files", "/etc/systemd/system")
-        unit_files = {path: file for path, file in files.items() if path.split("/")[4:5] and path.split("/")[4].startswith(prefixes)}
+        unit_files = {
+            path: file
+            for path, file in files.items()
+            if path.split("/")[4:5] and path.split("/")[4].startswith(prefixes)
+        }
         assert [path for path in unit_files if path.endswith(".service")], name
         return {
             path: file
@@ -409,7 +468,9 @@ def test_programs_belong_to_root(hosts: Mapping[str, Host]) -> None:
     assert run_parallel(wrong, hosts) == {name: [] for name in hosts}
 
 
-def test_only_the_owner_can_read_data_and_logs(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
+def test_only_the_owner_can_read_data_and_logs(
+    hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]
+) -> None:
     def mode_and_owner(name: str, path: str) -> tuple[str, str]:
         folder = hosts[name].file(path)
         return f"{folder.mode:04o}", str(folder.user)
@@ -436,7 +497,10 @@ def test_requests_are_in_the_audit_log(
 
     def entries() -> list[dict[str, Any]]:
         outputs = run_parallel(
-            lambda master: run_command(hosts[master], f"grep -h -F '{name}' /var/log/kubernetes/kube-apiserver/audit.log; true"), masters
+            lambda master: run_command(
+                hosts[master], f"grep -h -F '{name}' /var/log/kubernetes/kube-apiserver/audit.log; true"
+            ),
+            masters,
         )
         return [json.loads(line) for text in outputs.values() for line in text.splitlines()]
 
@@ -474,7 +538,12 @@ def test_admin_kubeconfig_uses_a_revocable_group(inventory: Path, kubectl: Calla
     [
         pytest.param("kubelet", "/api/v1/nodes/{name}", "200", id="kubelet, its node"),
         pytest.param("kubelet", "/api/v1/secrets", "403", id="kubelet, all secrets"),
-        pytest.param("kubelet", "/api/v1/namespaces/kube-system/secrets/x", "403", id="kubelet, a Secret that none of its pods uses"),
+        pytest.param(
+            "kubelet",
+            "/api/v1/namespaces/kube-system/secrets/x",
+            "403",
+            id="kubelet, a Secret that none of its pods uses",
+        ),
         pytest.param("kube-proxy/pki", "/api/v1/services", "200", id="kube-proxy, services"),
         pytest.param("kube-proxy/pki", "/api/v1/secrets", "403", id="kube-proxy, secrets"),
         pytest.param("flanneld", "/api/v1/nodes", "200", id="flannel, nodes"),
@@ -483,14 +552,27 @@ def test_admin_kubeconfig_uses_a_revocable_group(inventory: Path, kubectl: Calla
     ],
 )
 def test_node_components_have_minimal_permissions(
-    hosts: Mapping[str, Host], node_names: list[str], variables: Mapping[str, Mapping[str, Any]], user: str, path: str, status: str
+    hosts: Mapping[str, Host],
+    node_names: list[str],
+    variables: Mapping[str, Mapping[str, Any]],
+    user: str,
+    path: str,
+    status: str,
 ) -> None:
-    names = [name for name in node_names if user != "flanneld" or variables[name].get("flannel_store", "kubernetes") == "kubernetes"]
+    names = [
+        name
+        for name in node_names
+        if user != "flanneld" or variables[name].get("flannel_store", "kubernetes") == "kubernetes"
+    ]
 
     def request_status(name: str) -> str:
         folder = f"/etc/kubernetes/{user}"
         arguments = f"--cacert /etc/kubernetes/pki/ca.crt --cert {folder}/client.crt --key {folder}/client.key --output /dev/null"
-        return run_command(hosts[name], f"curl --silent --show-error --max-time 30 --write-out '%%{{http_code}}' {arguments} %s", url(name))
+        return run_command(
+            hosts[name],
+            f"curl --silent --show-error --max-time 30 --write-out '%%{{http_code}}' {arguments} %s",
+            url(name),
+        )
 
     def url(name: str) -> str:
         # Use the load balancer of the host, as these components do.
@@ -502,9 +584,7 @@ def test_node_components_have_minimal_permissions(
 def patch_node(host: Host, program: str, path: str, body: Mapping[str, Any]) -> str:
     """Send a dry-run PATCH for a node with the client certificate of a component, and return the HTTP status."""
     folder = f"/etc/kubernetes/{program}"
-    arguments = (
-        f"--cacert /etc/kubernetes/pki/ca.crt --cert {folder}/client.crt --key {folder}/client.key --output /dev/null --request PATCH"
-    )
+    arguments = f"--cacert /etc/kubernetes/pki/ca.crt --cert {folder}/client.crt --key {folder}/client.key --output /dev/null --request PATCH"
     command = f"curl --silent --max-time 30 --write-out '%%{{http_code}}' {arguments} --header %s --data %s %s"
     url = f"https://127.0.0.1:7443/api/v1/nodes/{path}?dryRun=All"
     return run_command(host, command, "Content-Type: application/strategic-merge-patch+json", json.dumps(body), url)
@@ -545,7 +625,10 @@ def test_flannel_can_change_only_its_own_subnet(
 
 @pytest.mark.parametrize(("namespace", "status"), [("default", 403), ("kube-system", 201)])
 def test_privileged_pods_are_allowed_only_in_kube_system(api: Api, namespace: str, status: int) -> None:
-    spec = {"hostNetwork": True, "containers": [{"name": "agent", "image": "agent", "securityContext": {"privileged": True}}]}
+    spec = {
+        "hostNetwork": True,
+        "containers": [{"name": "agent", "image": "agent", "securityContext": {"privileged": True}}],
+    }
     pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "quorate-test-agent"}, "spec": spec}
     response = api.request(f"/api/v1/namespaces/{namespace}/pods", method="POST", query={"dryRun": "All"}, body=pod)
     assert response.status == status, response.text

@@ -22,7 +22,14 @@ from tests.cluster.api import Api
 from tests.cluster.availability import UPGRADE_LOAD, readiness_checks, run_probes
 from tests.cluster.etcd import endpoint_status, find_leader, liveness_checks
 from tests.cluster.hooks import hook_calls, write_hooks
-from tests.cluster.hosts import changed_items, count_starts, managed_state, run_parallel, service_properties, start_times
+from tests.cluster.hosts import (
+    changed_items,
+    count_starts,
+    managed_state,
+    run_parallel,
+    service_properties,
+    start_times,
+)
 from tests.cluster.monitor import AvailabilityMonitor
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, module_counts, run_playbook
 from tests.cluster.probe import ProbeProcess, is_leader_change
@@ -67,14 +74,21 @@ Versions = Callable[[], Mapping[str, set[str]]]
 
 
 @pytest.fixture(scope="module")
-def versions(api: Api, addresses: Mapping[str, str], group_hosts: Callable[[str], list[str]], etcdctl: Callable[..., str]) -> Versions:
+def versions(
+    api: Api, addresses: Mapping[str, str], group_hosts: Callable[[str], list[str]], etcdctl: Callable[..., str]
+) -> Versions:
     """A function that returns the running versions of kubelets, API servers and etcd."""
 
     def running_versions() -> dict[str, set[str]]:
-        servers = [api.at_server(f"https://{addresses[name]}:{api.port}").get("/version")["gitVersion"] for name in group_hosts("masters")]
+        servers = [
+            api.at_server(f"https://{addresses[name]}:{api.port}").get("/version")["gitVersion"]
+            for name in group_hosts("masters")
+        ]
         members = [endpoint_status(etcdctl, name)["version"] for name in group_hosts("etcd")]
         return {
-            "kubelets": {node["status"]["nodeInfo"]["kubeletVersion"].lstrip("v") for node in api.get("/api/v1/nodes")["items"]},
+            "kubelets": {
+                node["status"]["nodeInfo"]["kubeletVersion"].lstrip("v") for node in api.get("/api/v1/nodes")["items"]
+            },
             "API servers": {version.lstrip("v") for version in servers},
             "etcd members": set(members),
         }
@@ -85,7 +99,9 @@ def versions(api: Api, addresses: Mapping[str, str], group_hosts: Callable[[str]
 def lease_transitions(api: Api) -> dict[str, int]:
     """How often the lease of each controller has changed its holder."""
     path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/"
-    return {name: api.get(path + name)["spec"]["leaseTransitions"] for name in ("kube-controller-manager", "kube-scheduler")}
+    return {
+        name: api.get(path + name)["spec"]["leaseTransitions"] for name in ("kube-controller-manager", "kube-scheduler")
+    }
 
 
 def restarted_components(step: Mapping[str, Any]) -> list[str]:
@@ -95,7 +111,10 @@ def restarted_components(step: Mapping[str, Any]) -> list[str]:
 
 @pytest.fixture(scope="module")
 def planned_steps(
-    inventory: Path, hosts: Mapping[str, Host], apps: applications.Applications, tmp_path_factory: pytest.TempPathFactory
+    inventory: Path,
+    hosts: Mapping[str, Host],
+    apps: applications.Applications,
+    tmp_path_factory: pytest.TempPathFactory,
 ) -> list[dict[str, Any]]:
     """The steps that check mode plans. Check mode changes nothing, and shows no secret."""
     apps.wait_until_ready(within=60)
@@ -159,7 +178,9 @@ def measured(
     assert versions()["etcd members"] != {ETCD}
     old_transitions, old_start_times, start_timestamp = lease_transitions(api), service_start_times(hosts), time.time()
     old_leader = find_leader(etcdctl, group_hosts("etcd"))
-    counted_services = [(name, "etcd") for name in group_hosts("etcd")] + [(name, "kube-apiserver") for name in group_hosts("masters")]
+    counted_services = [(name, "etcd") for name in group_hosts("etcd")] + [
+        (name, "kube-apiserver") for name in group_hosts("masters")
+    ]
     with run_probes(api, addresses, node_names, **UPGRADE_LOAD) as probes, contextlib.ExitStack() as stack:
         through = probes[group_hosts("workers")[0]].api
         application_monitor = AvailabilityMonitor(
@@ -192,7 +213,10 @@ def measured(
         probes=probes,
         monitors=monitors,
         application_monitor=application_monitor,
-        restarted={name: {unit: at for unit, at in after[name].items() if at != old_start_times[name].get(unit)} for name in after},
+        restarted={
+            name: {unit: at for unit, at in after[name].items() if at != old_start_times[name].get(unit)}
+            for name in after
+        },
         start_counts=run_parallel(
             lambda service: count_starts(hosts[service[0]], f"{service[1]}.service", start_timestamp), counted_services
         ),
@@ -212,7 +236,11 @@ def test_coredns_has_the_new_version(api: Api) -> None:
     deployment = api.get(applications.DNS_DEPLOYMENT)
     images = [container["image"] for container in deployment["spec"]["template"]["spec"]["containers"]]
     assert images == [f"registry.k8s.io/coredns/coredns:v{lab_versions.COREDNS[lab_versions.minor(KUBERNETES)]}"]
-    assert deployment["status"]["updatedReplicas"] == deployment["status"]["readyReplicas"] == deployment["spec"]["replicas"]
+    assert (
+        deployment["status"]["updatedReplicas"]
+        == deployment["status"]["readyReplicas"]
+        == deployment["spec"]["replicas"]
+    )
 
 
 def test_snapshot_is_saved_before_the_first_restart(inventory: Path, measured: Measurements) -> None:
@@ -223,19 +251,26 @@ def test_snapshot_is_saved_before_the_first_restart(inventory: Path, measured: M
 
 def test_no_request_fails_and_no_write_is_lost(measured: Measurements) -> None:
     failed = {
-        name: [problem for problem in probe.result.retried if not is_leader_change(problem)] for name, probe in measured.probes.items()
+        name: [problem for problem in probe.result.retried if not is_leader_change(problem)]
+        for name, probe in measured.probes.items()
     }
     assert {name: problems for name, problems in failed.items() if problems} == {}
     # During the change of the etcd leader, etcd drops writes in progress and returns an error at once or after 7 s. Clients then retry.
     # The leader changes once, so each node may have at most one such error.
     assert [problem for probe in measured.probes.values() for problem in probe.result.failed] == []
-    assert {name: probe.result.retried for name, probe in measured.probes.items() if len(probe.result.retried) > 1} == {}
+    assert {
+        name: probe.result.retried for name, probe in measured.probes.items() if len(probe.result.retried) > 1
+    } == {}
     assert {name: probe.result.lost for name, probe in measured.probes.items() if probe.result.lost} == {}
 
 
 def test_at_most_one_server_is_unavailable_at_a_time(measured: Measurements) -> None:
     assert all(number > 100 for monitor in measured.monitors.values() for number in monitor.samples.values())
-    assert {name: monitor.most_unavailable for name, monitor in measured.monitors.items() if len(monitor.most_unavailable) > 1} == {}
+    assert {
+        name: monitor.most_unavailable
+        for name, monitor in measured.monitors.items()
+        if len(monitor.most_unavailable) > 1
+    } == {}
 
 
 @pytest.mark.long
@@ -256,7 +291,9 @@ def test_etcd_and_api_servers_start_only_once(measured: Measurements) -> None:
 
 
 def test_output_shows_each_wait_and_its_duration(measured: Measurements) -> None:
-    before = re.search(r"^m2: kube-apiserver is restarted, then waited for: \S+/readyz \(\d+ s at most\)$", measured.run.output, re.M)
+    before = re.search(
+        r"^m2: kube-apiserver is restarted, then waited for: \S+/readyz \(\d+ s at most\)$", measured.run.output, re.M
+    )
     after = re.search(r"^m2: kube-apiserver is ready again after \d+\.\d s$", measured.run.output, re.M)
     assert before, measured.run.output
     assert after, measured.run.output
@@ -271,34 +308,55 @@ def test_applications_and_dns_stay_available(measured: Measurements, apps: appli
 
 def test_upgrade_follows_the_plan_of_check_mode(measured: Measurements, planned_steps: list[dict[str, Any]]) -> None:
     planned = {
-        name: {unit for step in planned_steps if step["host"] == name for unit in restarted_components(step)} for name in measured.restarted
+        name: {unit for step in planned_steps if step["host"] == name for unit in restarted_components(step)}
+        for name in measured.restarted
     }
-    found = {name: set(restarted) - (measured.restarted_by_systemd[name] - planned[name]) for name, restarted in measured.restarted.items()}
+    found = {
+        name: set(restarted) - (measured.restarted_by_systemd[name] - planned[name])
+        for name, restarted in measured.restarted.items()
+    }
     assert found == planned
     # Each step ends before a step of the next batch starts. The etcd leader is last. It may have changed since check mode.
     etcd = sorted(
         (step for step in planned_steps if step["stage"] == "restart_etcd"),
         key=lambda step: (step["host"] == measured.leader, step["host"]),
     )
-    steps = [*etcd, *(step for step in planned_steps if step["stage"] != "restart_etcd" and "controllers" not in step["stage"])]
+    steps = [
+        *etcd,
+        *(step for step in planned_steps if step["stage"] != "restart_etcd" and "controllers" not in step["stage"]),
+    ]
     restart_times = [[measured.restarted[step["host"]][unit] for unit in restarted_components(step)] for step in steps]
-    assert all(max(earlier) < min(later) for earlier, later in zip(restart_times, restart_times[1:])), list(zip(steps, restart_times))
+    assert all(max(earlier) < min(later) for earlier, later in zip(restart_times, restart_times[1:])), list(
+        zip(steps, restart_times)
+    )
 
 
-def test_hooks_run_around_the_upgrade_and_its_steps(measured: Measurements, planned_steps: list[dict[str, Any]]) -> None:
+def test_hooks_run_around_the_upgrade_and_its_steps(
+    measured: Measurements, planned_steps: list[dict[str, Any]]
+) -> None:
     calls = hook_calls(measured.run.output)
-    assert [call.split()[0] for call in (*calls[:2], *calls[-2:])] == ["before_run", "before_upgrade", "after_upgrade", "after_run"]
+    assert [call.split()[0] for call in (*calls[:2], *calls[-2:])] == [
+        "before_run",
+        "before_upgrade",
+        "after_upgrade",
+        "after_run",
+    ]
     of_hosts = [call for call in calls if call.startswith(("before_host", "after_host"))]
     steps = [f"{step['stage']} {step['host']}" for step in planned_steps if "controllers" not in step["stage"]]
-    assert sorted(zip(of_hosts[::2], of_hosts[1::2])) == sorted((f"before_host {step}", f"after_host {step}") for step in steps)
+    assert sorted(zip(of_hosts[::2], of_hosts[1::2])) == sorted(
+        (f"before_host {step}", f"after_host {step}") for step in steps
+    )
 
 
 def test_summary_reports_unavailable_api_servers(measured: Measurements) -> None:
     found = re.search(
-        r"kube-apiserver: restarted on ([\w, ]+); not ready for \d+\.\d s at most \(\w+\), 1 at a time", measured.run.flat_output
+        r"kube-apiserver: restarted on ([\w, ]+); not ready for \d+\.\d s at most \(\w+\), 1 at a time",
+        measured.run.flat_output,
     )
     assert found, measured.run.last_lines
-    assert sorted(found[1].split(", ")) == sorted(name for name, unit in measured.start_counts if unit == "kube-apiserver")
+    assert sorted(found[1].split(", ")) == sorted(
+        name for name, unit in measured.start_counts if unit == "kube-apiserver"
+    )
 
 
 @pytest.mark.usefixtures("measured")
@@ -308,5 +366,7 @@ def test_upgrade_runs_few_modules() -> None:
 
 def test_second_upgrade_changes_nothing(inventory: Path, hosts: Mapping[str, Host]) -> None:
     before = run_parallel(lambda name: service_properties(hosts[name]), hosts)
-    assert_unchanged(assert_ok(run_playbook("upgrade", f"--extra-vars=cluster_version={KUBERNETES}", inventory=inventory)))
+    assert_unchanged(
+        assert_ok(run_playbook("upgrade", f"--extra-vars=cluster_version={KUBERNETES}", inventory=inventory))
+    )
     assert run_parallel(lambda name: service_properties(hosts[name]), hosts) == before

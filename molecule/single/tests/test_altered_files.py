@@ -22,7 +22,10 @@ def digests(host: Host, paths: list[str]) -> dict[str, str]:
 
 
 def attributes(host: Host, paths: list[str]) -> dict[str, str]:
-    return dict(line.split(maxsplit=1)[::-1] for line in run_command(host, f"stat --format='%a:%U:%G %n' {' '.join(paths)}").splitlines())
+    return dict(
+        line.split(maxsplit=1)[::-1]
+        for line in run_command(host, f"stat --format='%a:%U:%G %n' {' '.join(paths)}").splitlines()
+    )
 
 
 def service_start_times(host: Host) -> dict[str, str]:

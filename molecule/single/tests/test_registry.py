@@ -21,18 +21,28 @@ IMAGE = "tests/metrics-server:1"
 
 
 def test_image_comes_from_a_mirror_with_a_login(
-    tmp_path: Path, inventory: Path, kubectl: Callable[..., str], node_names: list[str], find_program: Callable[[str, str], Path]
+    tmp_path: Path,
+    inventory: Path,
+    kubectl: Callable[..., str],
+    node_names: list[str],
+    find_program: Callable[[str, str], Path],
 ) -> None:
     settings = tmp_path / "settings.json"
     name = "quorate-test-registry"
     with run_registry(tmp_path) as registry:
         registry.push(find_program("metrics_server", "metrics_server.tar"), IMAGE)
-        settings.write_text(json.dumps({"container_runtime_registries": registry.as_mirror_of(REGISTRY)}), encoding="utf-8")
+        settings.write_text(
+            json.dumps({"container_runtime_registries": registry.as_mirror_of(REGISTRY)}), encoding="utf-8"
+        )
         try:
             assert_ok(run_playbook("site", f"--extra-vars=@{settings}", inventory=inventory))
             assert_unchanged(assert_ok(run_playbook("site", f"--extra-vars=@{settings}", inventory=inventory)))
             kubectl("run", name, f"--image={REGISTRY}/{IMAGE}", "--restart=Never", "--", "--help")
-            wait_until("the image", lambda: kubectl("get", "pod", name, "--output=jsonpath={.status.phase}") == "Succeeded", within=60)
+            wait_until(
+                "the image",
+                lambda: kubectl("get", "pod", name, "--output=jsonpath={.status.phase}") == "Succeeded",
+                within=60,
+            )
             assert "GET /v2/tests/metrics-server/blobs/" in registry.requests()
         finally:
             kubectl("delete", "pod", name, "--ignore-not-found", "--grace-period=0", "--force")

@@ -108,7 +108,11 @@ def assert_healthy(built: Built, inventory: Path) -> None:
 
 def assert_restored(built: Built, snapshot: Path | str, *, inventory: Path, etcdctl: Callable[..., str]) -> None:
     create_secret(built.api, "last")
-    assert_ok(built.run("restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=inventory))
+    assert_ok(
+        built.run(
+            "restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=inventory
+        )
+    )
     assert member_roles(etcdctl, "m1") == all_voters(MEMBERS)
     assert built.api.get(f"{SECRETS}/before")["data"] == {"key": "dmFsdWU="}
     assert [built.api.request(f"{SECRETS}/{name}").status for name in ("after", "last")] == [404, 404]
@@ -159,11 +163,16 @@ def test_run_is_refused_while_the_release_holds_the_lock(with_remote: Built, inv
         finally:
             (tmp_path / "go").touch()
     assert_ok(former.result())
-    assert (refused.code != 0, "Another run is at work on this cluster" in refused.flat_output) == (True, True), refused.last_lines
+    assert (refused.code != 0, "Another run is at work on this cluster" in refused.flat_output) == (True, True), (
+        refused.last_lines
+    )
 
 
 def read_main_pids(hosts):
-    return {name: {unit: shown["MainPID"] for unit, shown in service_properties(host).items()} for name, host in hosts.items()}
+    return {
+        name: {unit: shown["MainPID"] for unit, shown in service_properties(host).items()}
+        for name, host in hosts.items()
+    }
 
 
 def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts, addresses):
@@ -181,7 +190,9 @@ def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts
     assert "workers_reserve_resources" in [note.get("setting") for note in status(built, inventory)[1]["notes"]]
 
 
-def test_site_keeps_the_cluster_and_its_data(built: Built, inventory: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]) -> None:
+def test_site_keeps_the_cluster_and_its_data(
+    built: Built, inventory: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]
+) -> None:
     before, versions = cluster_id(etcdctl, "m1"), versions_in_use(hosts)
     run = assert_ok(built.run("site", inventory=inventory))
     assert {"kubernetes", "etcd", "containerd", "runc", "flannel"} <= versions.keys()
@@ -190,14 +201,21 @@ def test_site_keeps_the_cluster_and_its_data(built: Built, inventory: Path, etcd
     assert [built.api.get(f"{SECRETS}/{name}")["data"] for name in ("before", "after")] == [{"key": "dmFsdWU="}] * 2
     assert dns_ports(built.api) == {built.dns_port}, "the policies of its users may name this port"
     assert "etcd_snapshot_spread is deprecated" in run.flat_output
-    assert run_command(hosts["e2"], "systemctl show --value --property=RandomizedDelayUSec etcd-snapshot.timer").strip() == "1min 17s"
+    assert (
+        run_command(hosts["e2"], "systemctl show --value --property=RandomizedDelayUSec etcd-snapshot.timer").strip()
+        == "1min 17s"
+    )
 
 
-def test_newer_runc_is_named_and_comes_only_on_request(built: Built, inventory: Path, hosts: Mapping[str, Host]) -> None:
+def test_newer_runc_is_named_and_comes_only_on_request(
+    built: Built, inventory: Path, hosts: Mapping[str, Host]
+) -> None:
     if built.commit not in WITH_OLDER_RUNC:
         pytest.skip("one release is enough")
     before, (run, report) = versions_in_use(hosts), status(built, inventory)
-    assert any(f"runc {min(before['runc'])} -> {DEFAULT['runc']}" in one["what"] for one in report["notes"]), run.last_lines
+    assert any(f"runc {min(before['runc'])} -> {DEFAULT['runc']}" in one["what"] for one in report["notes"]), (
+        run.last_lines
+    )
     assert_ok(built.run("upgrade", "--extra-vars=upgrade_only=runc", inventory=inventory))
     assert versions_in_use(hosts) == {**before, "runc": {DEFAULT["runc"]}}
 
@@ -227,7 +245,9 @@ def test_new_control_node_restores_from_the_remote_of_the_release(
     assert_ok(with_remote.run("drill", inventory=checkout))
     assert_restored(with_remote, "latest", inventory=checkout, etcdctl=etcdctl)
     assert {path.parent.name for path in with_remote.sent} == {"snapshots", "state"}
-    assert [path for path, content in with_remote.sent.items() if not path.exists() or path.read_bytes() != content] == []
+    assert [
+        path for path, content in with_remote.sent.items() if not path.exists() or path.read_bytes() != content
+    ] == []
 
 
 def test_backup_of_the_release_is_restored(built: Built, inventory: Path, etcdctl: Callable[..., str]) -> None:

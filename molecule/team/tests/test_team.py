@@ -65,7 +65,9 @@ class ControlNode:
 
     def pause_at(self, hook, **variables):
         self.start("site", cluster_hooks={hook: str(self.folder / "pause.yml")}, **variables)
-        wait_until(f"the hook {hook}", lambda: (self.folder / "paused").exists() or self.process.poll() is not None, within=240)
+        wait_until(
+            f"the hook {hook}", lambda: (self.folder / "paused").exists() or self.process.poll() is not None, within=240
+        )
         assert self.process.poll() is None, self.result().last_lines
 
     def result(self) -> Run:
@@ -81,10 +83,16 @@ class ControlNode:
         shutil.copytree(self.folder / "inventory/group_vars", folder / "inventory/group_vars")
         shutil.copy(self.folder / "inventory/hosts.yml", folder / "inventory")
         playbook, inventory = f"- import_playbook: quorate.kubernetes.{name}", folder / "inventory/hosts.yml"
-        command, settings = prepare_job(folder, playbook, inventory=inventory, options=" ".join(options), variables=variables)
+        command, settings = prepare_job(
+            folder, playbook, inventory=inventory, options=" ".join(options), variables=variables
+        )
         settings["ANSIBLE_COLLECTIONS_PATH"] = str(install_collection(folder).parent)
-        settings.update(ANSIBLE_NOCOLOR="1", CI_PROJECT_DIR=str(folder), HOME=os.environ["HOME"], PATH=os.environ["PATH"])
-        done = subprocess.run(command, env=settings, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        settings.update(
+            ANSIBLE_NOCOLOR="1", CI_PROJECT_DIR=str(folder), HOME=os.environ["HOME"], PATH=os.environ["PATH"]
+        )
+        done = subprocess.run(
+            command, env=settings, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+        )
         return Run(done.returncode, done.stdout + done.stderr)
 
     def use(self, remote):
@@ -120,7 +128,10 @@ def claimed(hosts):
 
 
 def test_preview_names_the_flag_but_not_its_value(anna):
-    assert "m3: restart kube-apiserver (changed: flag --event-ttl)" in assert_ok(anna.run("site", "--check", **FLAGS)).output
+    assert (
+        "m3: restart kube-apiserver (changed: flag --event-ttl)"
+        in assert_ok(anna.run("site", "--check", **FLAGS)).output
+    )
 
 
 def test_one_of_two_racing_runs_changes_the_cluster(anna, bert, api, addresses, hosts):
@@ -128,13 +139,17 @@ def test_one_of_two_racing_runs_changes_the_cluster(anna, bert, api, addresses, 
         runs = {one.folder.name: one.result() for one in [anna.start("site", **FLAGS), bert.start("site", **FLAGS)]}
     winner, loser = sorted(runs, key=lambda name: runs[name].code)
     assert_ok(runs[winner])
-    assert f"Another run is at work on this cluster: site.yml of {winner} on " in runs[loser].flat_output, runs[loser].last_lines
+    assert f"Another run is at work on this cluster: site.yml of {winner} on " in runs[loser].flat_output, runs[
+        loser
+    ].last_lines
     assert claimed(hosts) == []
     report = assert_ok(bert.run("history", cluster_history_length=1)).output
     assert re.findall(r"site.yml, by (\w+)", report) == [winner]
     assert "restarted kube-apiserver on m1, m2, m3 (changed: flag --event-ttl)" in report
     assert "finished at" in report
-    assert "(changed: flag --event-ttl)" in run_command(hosts["m2"], "journalctl --unit kube-apiserver --no-pager | grep quorate")
+    assert "(changed: flag --event-ttl)" in run_command(
+        hosts["m2"], "journalctl --unit kube-apiserver --no-pager | grep quorate"
+    )
     assert "2h0m7s" not in run_command(hosts["m2"], "cat /var/lib/quorate/history/*")
 
 
@@ -189,21 +204,41 @@ def test_timer_makes_backups_and_every_control_node_learns_of_them(anna, invento
     assert "etcd-snapshot.timer" in run_command(hosts["m2"], "systemctl list-timers")
     control_node.create(tmp_path, inventory=link_inventory(inventory, tmp_path / "inventory"), programs=[])
     schedule = f"{control_node.VIRTUAL_ENVIRONMENT}/bin/ansible-playbook -i {control_node.INVENTORY} quorate.kubernetes.schedule_backup"
-    control_node.run_command(f"{schedule} --become && systemctl is-active quorate-backup.timer && systemctl start quorate-backup.service")
+    control_node.run_command(
+        f"{schedule} --become && systemctl is-active quorate-backup.timer && systemctl start quorate-backup.service"
+    )
     assert backup_findings(anna) == ["the last backup has no CAs and keys"]
-    control_node.run_command(f"echo 'pki_archive_passphrase: passphrase of the team' > {control_node.INVENTORY}/group_vars/all/keys.yml")
+    control_node.run_command(
+        f"echo 'pki_archive_passphrase: passphrase of the team' > {control_node.INVENTORY}/group_vars/all/keys.yml"
+    )
     control_node.run_command("systemctl start quorate-backup.service")
     assert backup_findings(anna) == []
-    assert "quorate-backup" not in control_node.run_command(f"{schedule} -e pki_backup_timer=false >&2 && ls /etc/systemd/system")
+    assert "quorate-backup" not in control_node.run_command(
+        f"{schedule} -e pki_backup_timer=false >&2 && ls /etc/systemd/system"
+    )
     control_node.remove(tmp_path)
 
 
 def test_sftp_server_gets_keys_and_snapshot(anna, hosts, addresses):
     run_command(hosts["m3"], "mkdir /srv/backups")
-    settings = {"type": "sftp", "host": addresses["m3"], "user": "root", "key_file": str(paths.cache().key), "known_hosts_file": "none"}
-    anna.use({"cluster_remote": "/srv/backups", "cluster_remote_settings": settings, "pki_archive_passphrase": "passphrase of the team"})
+    settings = {
+        "type": "sftp",
+        "host": addresses["m3"],
+        "user": "root",
+        "key_file": str(paths.cache().key),
+        "known_hosts_file": "none",
+    }
+    anna.use(
+        {
+            "cluster_remote": "/srv/backups",
+            "cluster_remote_settings": settings,
+            "pki_archive_passphrase": "passphrase of the team",
+        }
+    )
     assert_ok(anna.run("backup"))
-    assert re.fullmatch(r"snapshots/\w+\.db\s+state/000001-\S+\.vault\s*", run_command(hosts["m3"], "cd /srv/backups && ls */*"))
+    assert re.fullmatch(
+        r"snapshots/\w+\.db\s+state/000001-\S+\.vault\s*", run_command(hosts["m3"], "cd /srv/backups && ls */*")
+    )
     run_command(hosts["m3"], "rm -r /srv/backups")
 
 
@@ -211,7 +246,11 @@ def test_sftp_server_gets_keys_and_snapshot(anna, hosts, addresses):
 def bucket(tmp_path_factory):
     """The variables for a bucket of a real S3 server."""
     with s3_server(tmp_path_factory.mktemp("bucket")) as settings:
-        yield {"cluster_remote": "backups/lab", "cluster_remote_settings": settings, "pki_archive_passphrase": "passphrase of the team"}
+        yield {
+            "cluster_remote": "backups/lab",
+            "cluster_remote_settings": settings,
+            "pki_archive_passphrase": "passphrase of the team",
+        }
 
 
 def test_jobs_in_empty_folders_plan_and_apply(anna, bucket, hosts, tmp_path):
@@ -220,7 +259,9 @@ def test_jobs_in_empty_folders_plan_and_apply(anna, bucket, hosts, tmp_path):
     plan, flags = str(tmp_path / "plan.json"), {**FLAGS, "masters_scheduler_flags": {"v": 3}}
     run = anna.job("site", "--check", cluster_plan_json=plan, cluster_plan_fail_on_drift=True, **flags)
     assert (run.code, "Drift: a run would change m1, m2, m3" in run.output) == (2, True), run.last_lines
-    assert [(one["name"], one["hosts"]) for one in json.loads(Path(plan).read_text())["changes"]] == [("kube-scheduler", MASTERS)]
+    assert [(one["name"], one["hosts"]) for one in json.loads(Path(plan).read_text())["changes"]] == [
+        ("kube-scheduler", MASTERS)
+    ]
     assert "no longer the approved one" in anna.job("site", cluster_plan_approved=plan).output
     assert_ok(anna.job("site", cluster_plan_approved=plan, awx_user_name="carla", **flags))
     assert claimed(hosts) == []

@@ -111,7 +111,9 @@ def status_of(holder):
 @pytest.fixture
 def current_key(variables):
     """A function that returns the name of the key that encrypts Secrets, according to a control node."""
-    return lambda folder: AuthorityStore(str(folder / "pki"), variables["m1"]["pki_passphrase"]).encryption_keys()[0]["name"]
+    return lambda folder: AuthorityStore(str(folder / "pki"), variables["m1"]["pki_passphrase"]).encryption_keys()[0][
+        "name"
+    ]
 
 
 @pytest.fixture
@@ -123,7 +125,9 @@ def available(addresses):
         retry_seconds = 30 if host_killed else 0
         virtual = Probe(api=api, name="virtual", reads=1, writes=1, retry_seconds=retry_seconds)
         with (
-            assert_available(api, addresses, through=WORKER, servers=MASTERS, host_killed=host_killed, retry_seconds=retry_seconds),
+            assert_available(
+                api, addresses, through=WORKER, servers=MASTERS, host_killed=host_killed, retry_seconds=retry_seconds
+            ),
             virtual,
         ):
             yield
@@ -149,7 +153,11 @@ def assert_secret_has_current_key(etcdctl, hosts, current_key):
         assert base64.b64decode(api.get(f"{SECRETS}/survivor")["data"]["word"]).decode() == TEST_SECRET
         assert encryption_keys_in_use(etcdctl, "m1") == {current_key(folder)}
         for name in MASTERS:
-            assert not hosts[name].file("/etc/kubernetes/kube-apiserver/encryption.yaml").contains(current_key(BEFORE_ROTATION))
+            assert (
+                not hosts[name]
+                .file("/etc/kubernetes/kube-apiserver/encryption.yaml")
+                .contains(current_key(BEFORE_ROTATION))
+            )
 
     return check
 
@@ -159,14 +167,18 @@ def test_site_builds_the_cluster(inventory, variables, assert_events_are_separat
     shutil.copytree(inventory, FIRST_CONTROL_NODE)
     set_token_version(FIRST_CONTROL_NODE, 1)
     with edit(FIRST_CONTROL_NODE / SETTINGS) as settings:
-        settings["addons_extra"]["note"] = {"objects": [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "note"}}]}
+        settings["addons_extra"]["note"] = {
+            "objects": [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "note"}}]
+        }
     run(FIRST_CONTROL_NODE, "site")
     api = first_api()
     assert api.host == variables["m1"]["cluster_api_virtual_address"]
     assert ready_nodes(api) == {*MASTERS, WORKER}
     assert_events_are_separate(api)
     assert files_in(REMOTE / "state")
-    assert all(path.read_bytes().startswith(b"-----BEGIN ENCRYPTED") for path in FIRST_CONTROL_NODE.glob("pki/*/ca.key"))
+    assert all(
+        path.read_bytes().startswith(b"-----BEGIN ENCRYPTED") for path in FIRST_CONTROL_NODE.glob("pki/*/ca.key")
+    )
 
 
 def test_machine_joins_after_a_request_with_an_odd_name(cloud, variables, first_token):
@@ -186,7 +198,12 @@ def test_machine_joins_after_a_request_with_an_odd_name(cloud, variables, first_
 
 def test_backup_passes_the_drill(hosts):
     api = first_api()
-    assert api.request(SECRETS, method="POST", body={"metadata": {"name": "survivor"}, "stringData": {"word": TEST_SECRET}}).status == 201
+    assert (
+        api.request(
+            SECRETS, method="POST", body={"metadata": {"name": "survivor"}, "stringData": {"word": TEST_SECRET}}
+        ).status
+        == 201
+    )
     run(FIRST_CONTROL_NODE, "backup")
     assert len(snapshots()) == 1
     drill = assert_unchanged(run(FIRST_CONTROL_NODE, "drill"))
@@ -251,8 +268,12 @@ def is_current(_folder):
 @pytest.mark.parametrize(
     ("change", "command", "reason"),
     [
-        pytest.param(lacks_masters, ("site",), "lacks masters and etcd members that are running", id="site without two masters"),
-        pytest.param(has_old_keys, ("site", "--limit", WORKER), "is older than the cluster", id="old keys with a limit"),
+        pytest.param(
+            lacks_masters, ("site",), "lacks masters and etcd members that are running", id="site without two masters"
+        ),
+        pytest.param(
+            has_old_keys, ("site", "--limit", WORKER), "is older than the cluster", id="old keys with a limit"
+        ),
         pytest.param(has_old_keys, ("backup",), "is older than the cluster", id="backup of old keys"),
         pytest.param(
             has_lower_token_version,
@@ -260,7 +281,9 @@ def is_current(_folder):
             "has token_version 1 in the inventory, but 2",
             id="restore with a replaced token",
         ),
-        pytest.param(is_current, ("restore", *LATEST), "-e restore_confirmed=kubernetes", id="restore without a confirmation"),
+        pytest.param(
+            is_current, ("restore", *LATEST), "-e restore_confirmed=kubernetes", id="restore without a confirmation"
+        ),
     ],
 )
 def test_refused_run_changes_nothing(hosts, tmp_path, change, command, reason):
@@ -301,11 +324,16 @@ def test_cluster_comes_back_without_its_masters_and_control_node(inventory, curr
     api = connect(inventory / "admin.kubeconfig")
     assert current_key(inventory) == rotated_key
     assert_secret_has_current_key(api, inventory)
-    assert [api.request(f"{CONFIG_MAPS}/{name}").status for name in ("between-the-backups", "after-the-backups")] == [200, 404]
+    assert [api.request(f"{CONFIG_MAPS}/{name}").status for name in ("between-the-backups", "after-the-backups")] == [
+        200,
+        404,
+    ]
     assert_watch_expired(api, lost_version)
 
 
-def test_restored_cluster_has_all_its_options(inventory, api, first_token, etcdctl, eventsctl, assert_events_are_separate):
+def test_restored_cluster_has_all_its_options(
+    inventory, api, first_token, etcdctl, eventsctl, assert_events_are_separate
+):
     assert [member_roles(client, "m1") for client in (etcdctl, eventsctl)] == [all_voters(MASTERS)] * 2
     assert_events_are_separate(api)
     assert ready_nodes(api) == {*MASTERS, WORKER, MACHINE}
@@ -318,9 +346,13 @@ def test_snapshot_from_before_the_rotation_brings_no_old_key_or_token_back(
     inventory, api, hosts, first_token, current_key, assert_secret_has_current_key
 ):
     rotated_key = current_key(inventory)
-    restore = assert_ok(run_playbook("restore", "-e", f"restore_snapshot={snapshots()[0]}", *CONFIRMED, inventory=inventory))
+    restore = assert_ok(
+        run_playbook("restore", "-e", f"restore_snapshot={snapshots()[0]}", *CONFIRMED, inventory=inventory)
+    )
     # The snapshot is from before the chart.
-    assert (restore.output.count("[WARNING]"), "leaves them to site: note" in restore.flat_output) == (1, True), restore.last_lines
+    assert (restore.output.count("[WARNING]"), "leaves them to site: note" in restore.flat_output) == (1, True), (
+        restore.last_lines
+    )
     assert api.request(f"{CONFIG_MAPS}/between-the-backups").status == 404
     assert current_key(inventory) == rotated_key
     assert_secret_has_current_key(api, inventory)
@@ -334,7 +366,9 @@ def test_spare_replaces_the_member_of_a_dead_master(inventory, api, available, e
     with available(api, host_killed=True):
         run_lab_command("kill", dead)
         assert_ok(run_playbook("heal", inventory=inventory))
-    assert [member_roles(client, SPARE) for client in (etcdctl, eventsctl)] == [all_voters({*MASTERS, SPARE} - {dead})] * 2
+    assert [member_roles(client, SPARE) for client in (etcdctl, eventsctl)] == [
+        all_voters({*MASTERS, SPARE} - {dead})
+    ] * 2
 
 
 def test_token_is_in_no_log(cloud):

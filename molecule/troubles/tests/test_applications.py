@@ -39,13 +39,17 @@ def changed(host, command, *, undo):
 
 
 def test_troubles_of_applications_are_named(inventory, hosts, api, kubectl, tmp_path, report):
-    dns_node = api.get("/api/v1/namespaces/kube-system/pods", query={"labelSelector": "k8s-app=kube-dns"})["items"][0]["spec"]["nodeName"]
+    dns_node = api.get("/api/v1/namespaces/kube-system/pods", query={"labelSelector": "k8s-app=kube-dns"})["items"][0][
+        "spec"
+    ]["nodeName"]
     worker = "w1" if dns_node == "w2" else "w2"
     image = run_command(hosts[worker], """sed -n 's/^sandbox = "\\(.*\\)"/\\1/p' /etc/containerd/config.toml""").strip()
     plugin = "find /opt -type f -name host-local -exec chmod {} {{}} +"
     firewall = "for pid in $(pgrep -x coredns); do nsenter --target=$pid --net iptables --{} INPUT -p tcp --sport 443 -j DROP; done"
     with contextlib.ExitStack() as stack:
-        stack.callback(kubectl, "delete", "pod,service,validatingwebhookconfiguration", NAME, "--ignore-not-found", "--wait=false")
+        stack.callback(
+            kubectl, "delete", "pod,service,validatingwebhookconfiguration", NAME, "--ignore-not-found", "--wait=false"
+        )
         stack.enter_context(changed(hosts[worker], plugin.format("a-x"), undo=plugin.format("a+x")))
         kubectl("run", NAME, f"--image={image}", f"--overrides={json.dumps({'spec': {'nodeName': worker}})}")
         stack.enter_context(changed(hosts[dns_node], firewall.format("insert"), undo=firewall.format("delete")))
@@ -62,7 +66,9 @@ def test_troubles_of_applications_are_named(inventory, hosts, api, kubectl, tmp_
         for one in broken.values():
             report(f"{one['what']} | {one['command']}")
         assert (run.code, sorted(broken)) == (2, ["dns", "leaders", "sandboxes", "webhooks"]), run.last_lines
-        assert broken["webhooks"]["what"].endswith(f"the Service default/{NAME} has no ready endpoint. So no pod can be created")
+        assert broken["webhooks"]["what"].endswith(
+            f"the Service default/{NAME} has no ready endpoint. So no pod can be created"
+        )
         assert broken["leaders"]["what"].startswith("kube-scheduler has no working leader")
         assert f"lags behind the API: for {NAME}.default.svc" in broken["dns"]["what"]
         assert (broken["sandboxes"]["hosts"], "host-local" in broken["sandboxes"]["what"]) == ([worker], True)
@@ -73,7 +79,11 @@ def test_troubles_of_applications_are_named(inventory, hosts, api, kubectl, tmp_
     run, found = status(inventory, tmp_path, "--extra-vars=status_wait=120")
     assert_unchanged(assert_ok(run))
     assert [one for one in found["findings"] if one["category"] != "backups"] == []
-    assert (found["unchecked"], found["categories"]["admission"], found["categories"]["workloads"]) == ([], "healthy", "healthy")
+    assert (found["unchecked"], found["categories"]["admission"], found["categories"]["workloads"]) == (
+        [],
+        "healthy",
+        "healthy",
+    )
 
 
 def test_node_under_pressure_is_named(inventory, api, kubectl, variables, tmp_path, report):
@@ -83,7 +93,9 @@ def test_node_under_pressure_is_named(inventory, api, kubectl, variables, tmp_pa
         return "node.kubernetes.io/memory-pressure" in json.dumps(api.get("/api/v1/nodes/w2")["spec"])
 
     config = variables["w2"]["workers_kubelet_config"]
-    tight = {"workers_kubelet_config": {**config, "evictionHard": {**config["evictionHard"], "memory.available": "99.99%"}}}
+    tight = {
+        "workers_kubelet_config": {**config, "evictionHard": {**config["evictionHard"], "memory.available": "99.99%"}}
+    }
     try:
         assert_ok(run_playbook("site", "--limit=w2", f"--extra-vars={json.dumps(tight)}", inventory=inventory))
         wait_until("the taint", is_tainted, within=60)

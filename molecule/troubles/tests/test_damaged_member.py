@@ -36,8 +36,14 @@ def member(hosts: Mapping[str, Host], inventory: Path, etcdctl: Callable[..., st
 
 
 def break_member(host: Host, command: str) -> None:
-    run_command(host, f"systemctl stop etcd && {command} && systemctl reset-failed etcd && systemctl start --no-block etcd")
-    wait_until("a failed start", lambda: run_command(host, "systemctl show etcd -p NRestarts --value").strip() != "0", within=60)
+    run_command(
+        host, f"systemctl stop etcd && {command} && systemctl reset-failed etcd && systemctl start --no-block etcd"
+    )
+    wait_until(
+        "a failed start",
+        lambda: run_command(host, "systemctl show etcd -p NRestarts --value").strip() != "0",
+        within=60,
+    )
 
 
 def test_damaged_database_is_named_and_the_command_repairs_it(member: Host, inventory: Path) -> None:

@@ -25,7 +25,11 @@ def test_archive_has_the_cause_and_no_secret(hosts, inventory, tmp_path):
     # Not the secret of the tests, because no journal may have that.
     own = {name: uuid.uuid4().hex for name in ("environment", "file", "proxy", "variable", "mounted")}
     unit = f"[Service]\nEnvironment=A={own['environment']} ALL_PROXY=http://a:{own['proxy']}@proxy.invalid\nEnvironmentFile={DROP_IN}.env\n"
-    files = {DROP_IN: unit, f"{DROP_IN}.env": f"B={own['file']}\n", f"{VOLUME}/volumes/kubernetes.io~secret/a/key": own["mounted"]}
+    files = {
+        DROP_IN: unit,
+        f"{DROP_IN}.env": f"B={own['file']}\n",
+        f"{VOLUME}/volumes/kubernetes.io~secret/a/key": own["mounted"],
+    }
     settings = {"diagnose_hosts": "w1", "diagnose_directory": str(tmp_path), "database_password": own["variable"]}
     (tmp_path / "settings.json").write_text(json.dumps(settings))
     try:
@@ -34,12 +38,20 @@ def test_archive_has_the_cause_and_no_secret(hosts, inventory, tmp_path):
         run_command(hosts["w2"], "systemctl daemon-reload && systemctl stop kube-proxy")
         run_command(hosts["w2"], "python3 -c %s %s 'the cause' && journalctl --sync", LOG, " ".join(own.values()))
         before = start_times(hosts["w2"])
-        run = assert_unchanged(assert_ok(run_playbook("diagnose", f"--extra-vars=@{tmp_path / 'settings.json'}", inventory=inventory)))
+        run = assert_unchanged(
+            assert_ok(run_playbook("diagnose", f"--extra-vars=@{tmp_path / 'settings.json'}", inventory=inventory))
+        )
         assert start_times(hosts["w2"]) == before
     finally:
-        run_command(hosts["w2"], f"rm -rf {DROP_IN} {DROP_IN}.env {VOLUME}; systemctl daemon-reload && systemctl start kube-proxy")
+        run_command(
+            hosts["w2"],
+            f"rm -rf {DROP_IN} {DROP_IN}.env {VOLUME}; systemctl daemon-reload && systemctl start kube-proxy",
+        )
     found = texts(tmp_path)
-    assert secrets_in_text("\n".join(found.values()), {**own, **control_node_secrets(inventory), **host_secrets(hosts)}) == set()
+    assert (
+        secrets_in_text("\n".join(found.values()), {**own, **control_node_secrets(inventory), **host_secrets(hosts)})
+        == set()
+    )
     assert "It lacks" not in found["README.txt"], run.last_lines
     assert {"hosts/w1/kubelet.log", "hosts/m1/etcd.log", "history.txt", "versions.json"} <= found.keys()
     journal = found["hosts/w2/kube-proxy.log"]

@@ -16,7 +16,9 @@ def assert_restricted(kubectl, spec):
     """The strictest level of Pod Security admits the pod."""
     labels = {"pod-security.kubernetes.io/enforce": "restricted"}
     namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"generateName": "restricted-", "labels": labels}}
-    name = kubectl("create", "--validate=false", "--filename=-", "--output=jsonpath={.metadata.name}", stdin=json.dumps(namespace))
+    name = kubectl(
+        "create", "--validate=false", "--filename=-", "--output=jsonpath={.metadata.name}", stdin=json.dumps(namespace)
+    )
     try:
         kubectl("create", "serviceaccount", f"--namespace={name}", "coredns")
         pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "coredns", "namespace": name}, "spec": spec}

@@ -26,9 +26,16 @@ def pods(kubectl, hosts):
         for name in ("w1", "w2"):
             spec = {"nodeName": name, "containers": [container], "terminationGracePeriodSeconds": 1}
             pod = json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec})
-            wait_until("the pod is accepted", lambda pod=pod: kubectl("apply", "-n", "pod-network", "-f", "-", stdin=pod), within=30)
+            wait_until(
+                "the pod is accepted",
+                lambda pod=pod: kubectl("apply", "-n", "pod-network", "-f", "-", stdin=pod),
+                within=30,
+            )
         kubectl("wait", "-n", "pod-network", "--for=condition=Ready", "pods", "--all", "--timeout=60s")
-        yield {name: kubectl("get", "pod", "-n", "pod-network", name, "--output=jsonpath={.status.podIP}") for name in ("w1", "w2")}
+        yield {
+            name: kubectl("get", "pod", "-n", "pod-network", name, "--output=jsonpath={.status.podIP}")
+            for name in ("w1", "w2")
+        }
     finally:
         kubectl("delete", "namespace", "pod-network", "--wait=false")
 
@@ -51,7 +58,9 @@ def answers(host, address):
 
 def mtus(host):
     """Those of the tunnel, the bridge, and both ends of each pod."""
-    script = "ip -o link | grep -E 'flannel|cni0'; for one in /run/netns/*; do nsenter --net=$one ip -o link show eth0; done"
+    script = (
+        "ip -o link | grep -E 'flannel|cni0'; for one in /run/netns/*; do nsenter --net=$one ip -o link show eth0; done"
+    )
     return {int(line.partition(" mtu ")[2].split()[0]) for line in run_command(host, script).splitlines()}
 
 

@@ -35,7 +35,11 @@ def put(host, path, text):
 
 def findings(inventory, folder, *options):
     run_playbook("status", f"--extra-vars=status_directory={folder}", *options, inventory=inventory)
-    return [one for one in json.loads((folder / "status.json").read_text())["findings"] if one["category"] in ("hosts", "nodes")]
+    return [
+        one
+        for one in json.loads((folder / "status.json").read_text())["findings"]
+        if one["category"] in ("hosts", "nodes")
+    ]
 
 
 def test_overrides_are_refused_and_processes_get_their_definition_back(hosts, inventory, tmp_path):
@@ -48,28 +52,48 @@ def test_overrides_are_refused_and_processes_get_their_definition_back(hosts, in
     try:
         try:
             for (name, unit), (path, flag) in DROP_INS.items():
-                put(hosts[name], path, f"[Service]\nExecStart=\nExecStart={shlex.join([*before[name, unit], flag.format(secret)])}\n")
+                put(
+                    hosts[name],
+                    path,
+                    f"[Service]\nExecStart=\nExecStart={shlex.join([*before[name, unit], flag.format(secret)])}\n",
+                )
                 run_command(hosts[name], "systemctl daemon-reload && systemctl restart %s", unit)
             by_hand = shlex.join(before["w2", "kube-proxy"])
             run_command(hosts["w2"], f"systemctl stop kube-proxy && systemd-run --collect --unit=by-hand {by_hand}")
             found = str(findings(inventory, tmp_path / "overridden"))
-            refused = run_playbook("site", "-vvv", "--extra-vars", '{"workers_kubelet_flags": {"v": 1}}', inventory=inventory)
+            refused = run_playbook(
+                "site", "-vvv", "--extra-vars", '{"workers_kubelet_flags": {"v": 1}}', inventory=inventory
+            )
             assert (refused.code, sum(refused.changed.values())) == (2, 0), refused.last_lines
             for text in (found, refused.flat_output):
                 for (_name, unit), (path, _flag) in DROP_INS.items():
                     assert f"{path} replaces the command line of {unit}" in text, text[-3000:]
-                assert ("runs kube-proxy outside of its unit" in text, HARMLESS in text, secret in text) == (True, False, False)
+                assert ("runs kube-proxy outside of its unit" in text, HARMLESS in text, secret in text) == (
+                    True,
+                    False,
+                    False,
+                )
         finally:
             for (name, _unit), (path, _flag) in DROP_INS.items():
                 run_command(hosts[name], "rm -f %s", path)
             run_command(hosts["w2"], "systemctl stop by-hand || true")
-        run_command(hosts["w1"], f"ln -sf /dev/null {PROXY_UNIT} && systemctl daemon-reload && systemctl stop kube-proxy")
-        run_command(hosts["m3"], "f=%s; cp -p $f $f.x && echo >>$f.x && mv $f.x $f && systemctl restart kube-scheduler", scheduler)
+        run_command(
+            hosts["w1"], f"ln -sf /dev/null {PROXY_UNIT} && systemctl daemon-reload && systemctl stop kube-proxy"
+        )
+        run_command(
+            hosts["m3"],
+            "f=%s; cp -p $f $f.x && echo >>$f.x && mv $f.x $f && systemctl restart kube-scheduler",
+            scheduler,
+        )
         found = str(findings(inventory, tmp_path / "deviating"))
-        assert "kubelet on w2 needs a restart: it runs with another command line than its unit has: --lock-file" in found
+        assert (
+            "kubelet on w2 needs a restart: it runs with another command line than its unit has: --lock-file" in found
+        )
     finally:
         run = run_playbook("site", "--diff", inventory=inventory)
-        run_command(hosts["w1"], f"rm -rf {HARMLESS} /run/systemd/system.control/kubelet.service.d && systemctl daemon-reload")
+        run_command(
+            hosts["w1"], f"rm -rf {HARMLESS} /run/systemd/system.control/kubelet.service.d && systemctl daemon-reload"
+        )
     assert "m2: restart etcd; before, the other members have a quorum" in assert_ok(run).flat_output
     assert secret not in run.output + found
     assert {key: command(hosts[key[0]], key[1]) for key in before} == before
@@ -85,7 +109,11 @@ def test_change_that_an_included_file_overrides_is_refused(hosts, inventory, var
         "workers_kubelet_config": {**variables["w2"]["workers_kubelet_config"], "maxPods": 50},
     }
     before = start_times(hosts["w2"])
-    put(hosts["w2"], f"{folder}/a.conf", "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nmaxPods: 60\n")
+    put(
+        hosts["w2"],
+        f"{folder}/a.conf",
+        "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nmaxPods: 60\n",
+    )
     try:
         run = run_playbook("site", "--limit=w2", "--extra-vars", json.dumps(settings), inventory=inventory)
     finally:
@@ -98,10 +126,15 @@ def runc_versions(host):
     return {Path(path).parent.name for path in run_command(host, f"awk 1 {BUNDLES}/*/runtime").split()}
 
 
-def test_pods_with_a_former_runc_are_named_until_a_drain_has_replaced_them(hosts, inventory, variables, kubectl, tmp_path):
+def test_pods_with_a_former_runc_are_named_until_a_drain_has_replaced_them(
+    hosts, inventory, variables, kubectl, tmp_path
+):
     host, source = hosts["w2"], Path(variables["w2"]["artifacts_directory"]).expanduser()
     image = run_command(host, r"sed -n 's/^sandbox = //p' /etc/containerd/config.toml").strip('"\n')
-    pod = {"nodeSelector": {"kubernetes.io/hostname": "w2"}, "containers": [{"name": "a", "image": image, "imagePullPolicy": "Never"}]}
+    pod = {
+        "nodeSelector": {"kubernetes.io/hostname": "w2"},
+        "containers": [{"name": "a", "image": image, "imagePullPolicy": "Never"}],
+    }
     template = {"metadata": {"labels": {"app": "stays"}}, "spec": pod}
     spec = {"selector": {"matchLabels": {"app": "stays"}}, "template": template}
     daemon_set = {"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": "stays"}, "spec": spec}
@@ -126,7 +159,9 @@ def test_pods_with_a_former_runc_are_named_until_a_drain_has_replaced_them(hosts
         assert runc_versions(host) == {old}
         [finding] = [one for one in findings(inventory, tmp_path / "status", *options) if named in one["what"]]
         assert "w2" in finding["hosts"]
-        run = assert_ok(run_playbook("site", "--limit=w2", *options, *finding["command"].split()[-2:], inventory=inventory))
+        run = assert_ok(
+            run_playbook("site", "--limit=w2", *options, *finding["command"].split()[-2:], inventory=inventory)
+        )
         assert (runc_versions(host), is_ready(), "Not in effect" in run.output) == ({new}, True, False)
     finally:
         # One run installs a version and replaces the pods.

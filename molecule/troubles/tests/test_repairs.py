@@ -82,7 +82,9 @@ def test_nodes_whose_firewall_drops_queries_are_named(hosts, status):
     hooks = {"w1": ("output", "prerouting"), "m2": ("prerouting",)}
     try:
         for name in hooks:
-            chains = "".join(f"chain {hook} {{ type filter hook {hook} priority raw; udp dport 53 drop; }}; " for hook in hooks[name])
+            chains = "".join(
+                f"chain {hook} {{ type filter hook {hook} priority raw; udp dport 53 drop; }}; " for hook in hooks[name]
+            )
             run_command(hosts[name], f"nft 'table ip no_dns {{ {chains} }}'")
         found = [(finding["check"], finding["state"], finding["hosts"]) for finding in status()]
     finally:
@@ -94,7 +96,9 @@ def test_nodes_whose_firewall_drops_queries_are_named(hosts, status):
 def test_damaged_runtime_of_a_master_is_rebuilt(api, hosts, play, status, pod):
     host = hosts["m2"]
     options = "--limit m2 -e container_runtime_rebuild=m2"
-    files = f"{DATA}/volume/file /var/lib/kubelet/pods/{pod['metadata']['uid']}/volumes/kubernetes.io~empty-dir/memory/file"
+    files = (
+        f"{DATA}/volume/file /var/lib/kubelet/pods/{pod['metadata']['uid']}/volumes/kubernetes.io~empty-dir/memory/file"
+    )
     show_control_plane = "systemctl show --property=InvocationID etcd kube-apiserver"
     control_plane = run_command(host, show_control_plane)
     containers = set(run_command(host, "pidof pause").split())
@@ -106,7 +110,9 @@ def test_damaged_runtime_of_a_master_is_rebuilt(api, hosts, play, status, pod):
     )
     try:
         run_command(host, "systemctl start --no-block containerd")
-        assert [finding["command"].endswith(options) for finding in status() if finding["category"] == "nodes"] == [True]
+        assert [finding["command"].endswith(options) for finding in status() if finding["category"] == "nodes"] == [
+            True
+        ]
         assert options in play("site", "--limit=m2", "--extra-vars=workers_ready_timeout=15").flat_output
         assert_ok(play("site", "--check", *options.split()))
         assert containers == set(run_command(host, "pidof pause").split())

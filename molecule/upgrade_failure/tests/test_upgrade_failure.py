@@ -53,11 +53,17 @@ def upgrade(inventory: Path, tmp_path: Path) -> Upgrade:
         for host, values in variables.items():
             (linked_inventory / "host_vars" / f"{host}.yml").write_text(yaml.safe_dump(dict(values)), encoding="utf-8")
         # The paths of files that a run writes, in the original inventory.
-        file_names = {"pki_directory": "pki", "artifacts_lock_file": "artifacts.lock.txt", "etcd_snapshot_destination": "snapshots"}
+        file_names = {
+            "pki_directory": "pki",
+            "artifacts_lock_file": "artifacts.lock.txt",
+            "etcd_snapshot_destination": "snapshots",
+        }
         file_variables = {name: str(inventory / value) for name, value in file_names.items()}
         if any("artifacts_lock_file" in values for values in variables.values()):
             del file_variables["artifacts_lock_file"]
-        extra = json.dumps({**file_variables, "cluster_version": version, "pki_admin_kubeconfig": str(inventory / "admin.kubeconfig")})
+        extra = json.dumps(
+            {**file_variables, "cluster_version": version, "pki_admin_kubeconfig": str(inventory / "admin.kubeconfig")}
+        )
         return run_playbook("upgrade", f"--extra-vars={extra}", *arguments, inventory=linked_inventory)
 
     return run
@@ -98,7 +104,9 @@ def assert_refused(run: Run, *messages: str) -> None:
     assert_unchanged(run)
 
 
-def test_downgrade_to_an_older_minor_version_is_refused(upgrade: Upgrade, service_states: Callable[[], Mapping[str, Any]]) -> None:
+def test_downgrade_to_an_older_minor_version_is_refused(
+    upgrade: Upgrade, service_states: Callable[[], Mapping[str, Any]]
+) -> None:
     before = service_states()
     assert_refused(upgrade(version=OLDER), f"Kubernetes {OLD} cannot be downgraded to {OLDER}", "(on m1, m2, m3)")
     assert service_states() == before
@@ -110,7 +118,9 @@ def outdated_master(hosts: Mapping[str, Host]) -> Iterator[str]:
     name, unit = "m3", f"/etc/systemd/system/{API_SERVER}"
     folder = "/opt/quorate/kubernetes"
     restart = f"systemctl daemon-reload && systemctl restart {API_SERVER}"
-    run_command(hosts[name], f"cp -a {folder}/{OLD} {folder}/{OLDER} && sed -i s,/{OLD}/,/{OLDER}/, {unit} && {restart}")
+    run_command(
+        hosts[name], f"cp -a {folder}/{OLD} {folder}/{OLDER} && sed -i s,/{OLD}/,/{OLDER}/, {unit} && {restart}"
+    )
     yield name
     run_command(hosts[name], f"sed -i s,/{OLDER}/,/{OLD}/, {unit} && {restart} && rm -r {folder}/{OLDER}")
 
@@ -136,7 +146,12 @@ def broken_program(folder: Path, *, package: str, version: str, program: str) ->
 
 
 def test_etcd_is_rolled_back_if_its_program_is_broken(
-    api: Api, addresses: Mapping[str, str], upgrade: Upgrade, versions: Versions, etcdctl: Callable[..., str], tmp_path: Path
+    api: Api,
+    addresses: Mapping[str, str],
+    upgrade: Upgrade,
+    versions: Versions,
+    etcdctl: Callable[..., str],
+    tmp_path: Path,
 ) -> None:
     wait_until("all API servers", versions, within=60)
     with assert_no_interruption(api, addresses, "w1"):
@@ -151,7 +166,11 @@ def test_etcd_is_rolled_back_if_its_program_is_broken(
 
 
 def test_api_server_is_rolled_back_if_a_flag_is_invalid(
-    api: Api, addresses: Mapping[str, str], upgrade: Upgrade, versions: Versions, service_states: Callable[[], Mapping[str, Any]]
+    api: Api,
+    addresses: Mapping[str, str],
+    upgrade: Upgrade,
+    versions: Versions,
+    service_states: Callable[[], Mapping[str, Any]],
 ) -> None:
     wait_until("all API servers", versions, within=60)
     before = service_states()
@@ -169,7 +188,10 @@ def test_api_server_is_rolled_back_if_a_flag_is_invalid(
     assert [message for message in messages if message not in run.flat_output] == [], run.last_lines
     assert versions() == {"m1": NEW, "m2": OLD, "m3": OLD}
     after = service_states()
-    assert {name: after[name][API_SERVER] == before[name][API_SERVER] for name in ("m1", "m3")} == {"m1": False, "m3": True}
+    assert {name: after[name][API_SERVER] == before[name][API_SERVER] for name in ("m1", "m3")} == {
+        "m1": False,
+        "m3": True,
+    }
 
 
 def test_partial_upgrade_cannot_be_downgraded(upgrade: Upgrade) -> None:
@@ -188,11 +210,19 @@ def test_api_server_is_rolled_back_if_its_program_is_broken(
     with assert_no_interruption(api, addresses, "w2"):
         run = upgrade(m2=broken_program(tmp_path, package="kubernetes", version=NEW, program="kube-apiserver"))
     assert run.code != 0, run.output
-    messages = ["m2: kube-apiserver did not become ready", "it runs again", "broken by a test", "continue with this command"]
+    messages = [
+        "m2: kube-apiserver did not become ready",
+        "it runs again",
+        "broken by a test",
+        "continue with this command",
+    ]
     assert [message for message in messages if message not in run.flat_output] == [], run.last_lines
     assert versions() == {"m1": NEW, "m2": OLD, "m3": OLD}
     after = service_states()
-    assert {name: after[name][API_SERVER] == before[name][API_SERVER] for name in ("m1", "m3")} == {"m1": True, "m3": True}
+    assert {name: after[name][API_SERVER] == before[name][API_SERVER] for name in ("m1", "m3")} == {
+        "m1": True,
+        "m3": True,
+    }
 
 
 def test_next_run_repairs_a_stopped_api_server_first(
@@ -200,13 +230,17 @@ def test_next_run_repairs_a_stopped_api_server_first(
 ) -> None:
     """The control node fails while the API server of the second master stops, so nothing starts the new version."""
     kill_playbook_when(
-        "upgrade", inventory=inventory, condition=lambda: service_properties(hosts["m2"])[API_SERVER]["ActiveState"] == "deactivating"
+        "upgrade",
+        inventory=inventory,
+        condition=lambda: service_properties(hosts["m2"])[API_SERVER]["ActiveState"] == "deactivating",
     )
     run_command(hosts["m2"], f"pkill -KILL -x python3; systemctl stop {API_SERVER}")
     with pytest.raises(ConnectionRefusedError):
         tls.http_status(addresses["m2"], port=api.port, path="/readyz")
     # Kill the next run when it reaches the third master, before it changes that one.
-    kill_playbook_at("upgrade", inventory=inventory, task="Wait until all other API servers are ready", line=r"ok: \[m3\]")
+    kill_playbook_at(
+        "upgrade", inventory=inventory, task="Wait until all other API servers are ready", line=r"ok: \[m3\]"
+    )
     found = wait_until("all API servers", versions, within=90)
     assert {name: found[name] for name in ("m1", "m2")} == {"m1": NEW, "m2": NEW}
 
@@ -220,7 +254,9 @@ def crashing_api_server(hosts: Mapping[str, Host]) -> None:
         f"sed -i 's,^ExecStart=.*/kube-apiserver,& --no-such-flag,' {unit} && systemctl daemon-reload && systemctl restart --no-block {API_SERVER}",
     )
     wait_until(
-        "the crash loop of the API server", lambda: service_properties(hosts[name])[API_SERVER]["ActiveState"] != "active", within=30
+        "the crash loop of the API server",
+        lambda: service_properties(hosts[name])[API_SERVER]["ActiveState"] != "active",
+        within=30,
     )
 
 
@@ -238,7 +274,9 @@ def blocked_budget(api: Api, kubectl: Callable[..., str], workload: Workload) ->
 
 def cordoned_nodes(api: Api) -> list[str]:
     """The cordoned nodes."""
-    return sorted(node["metadata"]["name"] for node in api.get("/api/v1/nodes")["items"] if node["spec"].get("unschedulable"))
+    return sorted(
+        node["metadata"]["name"] for node in api.get("/api/v1/nodes")["items"] if node["spec"].get("unschedulable")
+    )
 
 
 def not_ready_nodes(api: Api) -> list[str]:
@@ -253,21 +291,33 @@ def not_ready_nodes(api: Api) -> list[str]:
 def old_nodes(api: Api) -> set[str]:
     """The nodes with a kubelet of the old version."""
     return {
-        node["metadata"]["name"] for node in api.get("/api/v1/nodes")["items"] if node["status"]["nodeInfo"]["kubeletVersion"] == f"v{OLD}"
+        node["metadata"]["name"]
+        for node in api.get("/api/v1/nodes")["items"]
+        if node["status"]["nodeInfo"]["kubeletVersion"] == f"v{OLD}"
     }
 
 
 @pytest.mark.usefixtures("crashing_api_server")
-def test_upgrade_stops_if_a_budget_blocks_too_many_nodes(api: Api, upgrade: Upgrade, versions: Versions, blocked_budget: str) -> None:
+def test_upgrade_stops_if_a_budget_blocks_too_many_nodes(
+    api: Api, upgrade: Upgrade, versions: Versions, blocked_budget: str
+) -> None:
     """The run first repairs the crashing API server, because the others cannot be restarted before."""
     # CoreDNS also has a disruption budget and stops slowly. It needs this time to leave the masters.
-    run = upgrade("--extra-vars=workers_drain_timeout=30", "--extra-vars=upgrade_batch=1", "--extra-vars=upgrade_max_failures=1")
+    run = upgrade(
+        "--extra-vars=workers_drain_timeout=30", "--extra-vars=upgrade_batch=1", "--extra-vars=upgrade_max_failures=1"
+    )
     assert run.code != 0, run.output
     pod = rf"{re.escape(blocked_budget)}-\S+"
-    message = rf"Pod {pod} on \w+ cannot be evicted now: PodDisruptionBudget {re.escape(blocked_budget)} allows no disruption"
+    message = (
+        rf"Pod {pod} on \w+ cannot be evicted now: PodDisruptionBudget {re.escape(blocked_budget)} allows no disruption"
+    )
     assert re.search(message, run.flat_output), run.output
-    assert re.search(rf"pod {pod}: PodDisruptionBudget {re.escape(blocked_budget)} allows no disruption", run.flat_output), run.last_lines
-    assert [name for name in WORKERS if f"{name}: The nodes could not be drained" in run.flat_output] == ["w1", "w2"], run.last_lines
+    assert re.search(
+        rf"pod {pod}: PodDisruptionBudget {re.escape(blocked_budget)} allows no disruption", run.flat_output
+    ), run.last_lines
+    assert [name for name in WORKERS if f"{name}: The nodes could not be drained" in run.flat_output] == ["w1", "w2"], (
+        run.last_lines
+    )
     assert set(versions().values()) == {NEW}
     assert old_nodes(api) == set(WORKERS)
     assert cordoned_nodes(api) == []
@@ -276,7 +326,9 @@ def test_upgrade_stops_if_a_budget_blocks_too_many_nodes(api: Api, upgrade: Upgr
 @pytest.mark.parametrize(
     ("uncordon", "cordoned", "flags", "cause"),
     [
-        pytest.param("false", ["w1"], {"no-such-flag": "1"}, "unknown flag: --no-such-flag", id="kubelet does not start"),
+        pytest.param(
+            "false", ["w1"], {"no-such-flag": "1"}, "unknown flag: --no-such-flag", id="kubelet does not start"
+        ),
         # With the kubeconfig of another component, kubelet runs but cannot update its node.
         pytest.param(
             "true",
@@ -319,7 +371,11 @@ def test_worker_that_fails_during_drain_is_reported(inventory: Path, api: Api) -
 
 def test_run_for_one_worker_uncordons_it_after_a_killed_run(inventory: Path, api: Api) -> None:
     kill_playbook_at("upgrade", "--limit=w1", inventory=inventory, task="Uncordon the node", line="TASK")
-    wait_until_empty("a ready node with the new version", lambda: [*(old_nodes(api) - {"w2", "w3"}), *not_ready_nodes(api)], within=60)
+    wait_until_empty(
+        "a ready node with the new version",
+        lambda: [*(old_nodes(api) - {"w2", "w3"}), *not_ready_nodes(api)],
+        within=60,
+    )
     assert cordoned_nodes(api) == ["w1"]
     assert_ok(run_playbook("upgrade", "--limit=w1", inventory=inventory))
     assert old_nodes(api) == {"w2", "w3"}
@@ -346,7 +402,9 @@ def test_workers_are_upgraded_in_batches_after_the_first(api: Api, upgrade: Upgr
         assert_ok(upgrade("--extra-vars=upgrade_batch=2", **dict.fromkeys(WORKERS, config)))
     assert nodes.most_unavailable == ["w2", "w3"]
     assert (web.outages, web.most_unavailable) == ([], [])
-    capacities = {node["metadata"]["name"]: node["status"]["capacity"]["pods"] for node in api.get("/api/v1/nodes")["items"]}
+    capacities = {
+        node["metadata"]["name"]: node["status"]["capacity"]["pods"] for node in api.get("/api/v1/nodes")["items"]
+    }
     assert {name: capacities[name] for name in WORKERS} == dict.fromkeys(WORKERS, "90")
     assert cordoned_nodes(api) == []
 

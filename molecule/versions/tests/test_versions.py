@@ -46,12 +46,18 @@ def running(
     """A function that returns the versions which API servers, kubelets, etcd members and the Deployment of CoreDNS report."""
 
     def ask() -> dict[str, set[str]]:
-        servers = [api.at_server(f"https://{addresses[name]}:{api.port}").get("/version")["gitVersion"] for name in group_hosts("masters")]
+        servers = [
+            api.at_server(f"https://{addresses[name]}:{api.port}").get("/version")["gitVersion"]
+            for name in group_hosts("masters")
+        ]
         kubelets = [node["status"]["nodeInfo"]["kubeletVersion"] for node in api.get("/api/v1/nodes")["items"]]
         return {
             "kubernetes": {version.removeprefix("v") for version in (*servers, *kubelets)},
             "etcd": {endpoint_status(etcdctl, name)["version"] for name in group_hosts("etcd")},
-            "coredns": {one["image"].rpartition(":v")[2] for one in api.get(DNS_DEPLOYMENT)["spec"]["template"]["spec"]["containers"]},
+            "coredns": {
+                one["image"].rpartition(":v")[2]
+                for one in api.get(DNS_DEPLOYMENT)["spec"]["template"]["spec"]["containers"]
+            },
         }
 
     return ask
@@ -90,7 +96,9 @@ def test_oldest_version_runs(running: Callable[[], dict[str, set[str]]], api: Ap
 
 @pytest.mark.parametrize("release", LATER, ids=lambda release: release["kubernetes"])
 def test_upgrade_to_a_supported_version(
-    release: Mapping[str, str], upgrade: Callable[[Mapping[str, object]], Run], running: Callable[[], dict[str, set[str]]]
+    release: Mapping[str, str],
+    upgrade: Callable[[Mapping[str, object]], Run],
+    running: Callable[[], dict[str, set[str]]],
 ) -> None:
     run = upgrade({"cluster_version": release["kubernetes"]})
     assert running() == expected(release)

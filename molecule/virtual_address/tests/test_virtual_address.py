@@ -31,7 +31,10 @@ class Holders(BackgroundThreads):
 
     def __init__(self):
         super().__init__()
-        self._tables = {name: Path(f"/proc/{podman('inspect', '--format={{.State.Pid}}', name).strip()}/net/fib_trie") for name in MASTERS}
+        self._tables = {
+            name: Path(f"/proc/{podman('inspect', '--format={{.State.Pid}}', name).strip()}/net/fib_trie")
+            for name in MASTERS
+        }
         self._threads = [threading.Thread(target=self._watch, daemon=True)]
         self.seen = set()
 
@@ -143,23 +146,35 @@ def test_upgrade_under_the_probe(api, inventory, holders, report):
 
 
 @pytest.mark.parametrize(
-    ("address", "words"), [("192.168.77.1", "is in use by the machine"), ("192.168.78.10", "is not on the Ethernet link")]
+    ("address", "words"),
+    [("192.168.77.1", "is in use by the machine"), ("192.168.78.10", "is not on the Ethernet link")],
 )
 def test_unusable_address_is_refused(inventory, address, words):
-    run = assert_unchanged(run_playbook("site", NEWEST, f"-ecluster_api_virtual_address={address}", inventory=inventory))
+    run = assert_unchanged(
+        run_playbook("site", NEWEST, f"-ecluster_api_virtual_address={address}", inventory=inventory)
+    )
     assert run.code != 0
     assert words in run.flat_output, run.last_lines
 
 
 def test_master_leaves_and_joins(api, inventory):
-    assert_ok(run_playbook("remove", NEWEST, "-eremove_hosts=m3", "-ecluster_allow_even_etcd=true", inventory=inventory))
+    assert_ok(
+        run_playbook("remove", NEWEST, "-eremove_hosts=m3", "-ecluster_allow_even_etcd=true", inventory=inventory)
+    )
     wait_until_ready(api)
     assert_ok(run_playbook("site", NEWEST, inventory=inventory))
     assert len(api.get("/api/v1/nodes")["items"]) == len(MASTERS)
 
 
 def test_address_and_preference_are_turned_off_and_on(inventory, hosts, holders):
-    assert_ok(run_playbook("site", NEWEST, '-e{"cluster_api_virtual_address": "", "cluster_etcd_preference": "none"}', inventory=inventory))
+    assert_ok(
+        run_playbook(
+            "site",
+            NEWEST,
+            '-e{"cluster_api_virtual_address": "", "cluster_etcd_preference": "none"}',
+            inventory=inventory,
+        )
+    )
     assert (holders.now(), members_in_use(hosts["m1"])) == ((), set())
     assert connect(inventory / "admin.kubeconfig").request("/readyz").status == 200
     assert_ok(run_playbook("site", NEWEST, inventory=inventory))

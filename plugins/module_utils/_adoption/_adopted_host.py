@@ -29,8 +29,12 @@ OF_PODS = ("containerd-shim-runc-v2", "runc")
 
 def read_record() -> Record | None:
     found = _files.read_json(_model.RECORD)
-    if os.path.lexists(_model.RECORD) and not (isinstance(found, dict) and found.keys() >= Record.__annotations__.keys()):
-        raise _host.HostError(f"{_model.RECORD} is damaged, so it is unknown how far this host was adopted. Bring it back from a backup.")
+    if os.path.lexists(_model.RECORD) and not (
+        isinstance(found, dict) and found.keys() >= Record.__annotations__.keys()
+    ):
+        raise _host.HostError(
+            f"{_model.RECORD} is damaged, so it is unknown how far this host was adopted. Bring it back from a backup."
+        )
     return cast("Record | None", found)
 
 
@@ -68,20 +72,31 @@ class AdoptedHost:
             "has_components": has_components,
             "down": [part for part in _model.STATIC_PODS if self._host["is_master"] and not self._pods(part).listens()],
             "expired": _credentials.expired() if record and has_components else [],
-            "missing": [_copies.DIRECTORY + path for path in (record["copied"] if record else ()) if not _copies.exists(path)],
+            "missing": [
+                _copies.DIRECTORY + path for path in (record["copied"] if record else ()) if not _copies.exists(path)
+            ],
         }
 
     def begun(self) -> Iterator[Step]:
         unheld, record = _services.unheld_packages(), read_record()
         if record is None:
             owners = dict.fromkeys(_model.PARTS if self._host["is_master"] else [_model.NODE], _model.KUBEADM)
-            new = {**self._options["admission"], "stage": _model.BEGUN, "owners": owners, "held": unheld, "masks": [], "containers": {}}
+            new = {
+                **self._options["admission"],
+                "stage": _model.BEGUN,
+                "owners": owners,
+                "held": unheld,
+                "masks": [],
+                "containers": {},
+            }
             new.update(copied=list(_copies.files_in(_copies.SHARED)), directories=_copies.directory_states())
             yield step(f"copy the configuration to {_copies.DIRECTORY}", _copies.keep, *new["copied"])
             yield step("record the adoption", _files.write_json, _model.RECORD, new)
         else:
             admission = self._options["admission"] if self._options["admission"]["fixed"] else {}
-            yield from self._note("the adoption", **admission, stage=_model.BEGUN, held=sorted({*record["held"], *unheld}))
+            yield from self._note(
+                "the adoption", **admission, stage=_model.BEGUN, held=sorted({*record["held"], *unheld})
+            )
         yield from _services.mark("hold", unheld)
 
     def staged(self) -> Iterator[Step]:
@@ -89,7 +104,9 @@ class AdoptedHost:
         if stage == _model.ADOPTED:
             self._require_owner(_model.COLLECTION)
             if self._record["stage"] != stage and (names := _containers.restarted(self._record["containers"])):
-                self.warnings.append(f"These containers have ended or restarted since their node was adopted: {', '.join(names)}.")
+                self.warnings.append(
+                    f"These containers have ended or restarted since their node was adopted: {', '.join(names)}."
+                )
         return self._note(f"the stage {stage}", stage=stage)
 
     def _require_owner(self, wanted: str) -> None:
@@ -149,7 +166,9 @@ class AdoptedHost:
     def keyless(self) -> Iterator[Step]:
         self._require_owner(_model.COLLECTION)
         paths, used = _credentials.obsolete()
-        self.warnings += [f"{path} stays, because the container {name} mounts it. Nothing renews it." for path, name in used.items()]
+        self.warnings += [
+            f"{path} stays, because the container {name} mounts it. Nothing renews it." for path, name in used.items()
+        ]
         return (step(f"delete {path}", _files.remove_file, path) for path in paths)
 
     def forgotten(self) -> Iterator[Step]:

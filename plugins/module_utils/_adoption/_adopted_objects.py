@@ -31,7 +31,12 @@ FOR_JOINS = (
     _client.CONFIG_MAPS.path(name="kubeadm-config", namespace=SYSTEM),
     *(
         BINDINGS.path(name=f"kubeadm:{name}")
-        for name in ("get-nodes", "kubelet-bootstrap", "node-autoapprove-bootstrap", "node-autoapprove-certificate-rotation")
+        for name in (
+            "get-nodes",
+            "kubelet-bootstrap",
+            "node-autoapprove-bootstrap",
+            "node-autoapprove-certificate-rotation",
+        )
     ),
 )
 
@@ -63,18 +68,24 @@ class AdoptedObjects:
 
     def _pods(self) -> dict[str, dict[str, Any]]:
         """Those on the node, by their DaemonSet."""
-        pods = self._client.collection(_client.PODS.path(), query=_client.with_field("spec.nodeName", self._options["node"]))
+        pods = self._client.collection(
+            _client.PODS.path(), query=_client.with_field("spec.nodeName", self._options["node"])
+        )
         return {name: pod for pod in pods if (name := _objects_plan.owner(pod)) in self._options["daemon_sets"]}
 
     def _nodes(self, selector: str) -> list[str]:
-        return [one["metadata"]["name"] for one in self._client.collection(NODES.path(), query={"labelSelector": selector})]
+        return [
+            one["metadata"]["name"] for one in self._client.collection(NODES.path(), query={"labelSelector": selector})
+        ]
 
     def _exclude(self, nodes: Sequence[str]) -> None:
         for name, path, found in self._daemon_sets():
             self._merge(path, _objects_plan.excluding(found), f"keep the DaemonSet {name} off adopted nodes")
         for name in nodes:
             if not _objects_plan.is_adopted(self._client.request("GET", NODES.path(name=name))):
-                self._merge(NODES.path(name=name), {"metadata": {"labels": {LABEL: "true"}}}, f"give {name} the label {LABEL}")
+                self._merge(
+                    NODES.path(name=name), {"metadata": {"labels": {LABEL: "true"}}}, f"give {name} the label {LABEL}"
+                )
 
     def vacated(self) -> list[str]:
         self._exclude([self._options["node"]])
@@ -96,7 +107,11 @@ class AdoptedObjects:
         if _objects_plan.is_adopted(node := self._client.request("GET", path)):
             self._merge(path, {"metadata": {"labels": {LABEL: None}}}, f"remove the label {LABEL}")
         staying = {name: pod for name, pod in pods.items() if not pod["metadata"].get("deletionTimestamp")}
-        waiting = [f"the DaemonSet {name} has no pod on this node" for name in self._options["daemon_sets"] if name not in staying]
+        waiting = [
+            f"the DaemonSet {name} has no pod on this node"
+            for name in self._options["daemon_sets"]
+            if name not in staying
+        ]
         waiting += _readiness.pod_problems(staying.values())
         waiting += filter(None, [_readiness.condition_problem(node, "Ready", since=self._options["since"])])
         return waiting
@@ -114,7 +129,9 @@ class AdoptedObjects:
 
     def returned(self) -> list[str]:
         if others := self._nodes(LABEL):
-            raise _client.KubernetesError(f"The nodes {show_hosts(others)} are still adopted. Add them to the inventory, or delete them")
+            raise _client.KubernetesError(
+                f"The nodes {show_hosts(others)} are still adopted. Add them to the inventory, or delete them"
+            )
         waiting = []
         for name, path, found in self._daemon_sets():
             is_changed = self._merge(path, _objects_plan.restoring(found), f"restore the DaemonSet {name}")
@@ -133,13 +150,22 @@ class AdoptedObjects:
         for _name, path, _found in self._daemon_sets():
             self._delete(path)
         query = _client.with_field("type", "bootstrap.kubernetes.io/token")
-        tokens = filter(_objects_plan.is_of_kubeadm, self._client.collection(_client.SECRETS.path(namespace=SYSTEM), query=query))
-        for path in (*FOR_JOINS, *(_client.SECRETS.path(name=one["metadata"]["name"], namespace=SYSTEM) for one in tokens)):
+        tokens = filter(
+            _objects_plan.is_of_kubeadm, self._client.collection(_client.SECRETS.path(namespace=SYSTEM), query=query)
+        )
+        for path in (
+            *FOR_JOINS,
+            *(_client.SECRETS.path(name=one["metadata"]["name"], namespace=SYSTEM) for one in tokens),
+        ):
             self._delete(path)
         if self._options["coredns"] and (deployment := self._client.get(COREDNS)):
-            self._merge(COREDNS, _objects_plan.inheriting(deployment, manager=OF_MANIFESTS), "take over the Deployment coredns")
+            self._merge(
+                COREDNS, _objects_plan.inheriting(deployment, manager=OF_MANIFESTS), "take over the Deployment coredns"
+            )
         # Without the labels, their pods would come back.
-        if left := [f"the DaemonSet {name} is still there" for name, _path, _found in self._daemon_sets() if self._apply]:
+        if left := [
+            f"the DaemonSet {name} is still there" for name, _path, _found in self._daemon_sets() if self._apply
+        ]:
             return left
         for name in self._nodes(LABEL):
             patch = {"metadata": {"labels": {LABEL: None}}}

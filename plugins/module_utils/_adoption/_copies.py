@@ -90,4 +90,6 @@ def _copy(source: str, target: str) -> None:
     if os.path.islink(source):
         _files.make_link(target, os.readlink(source))
     elif found := _files.file_state(source):
-        _files.write_file(target, _files.read_file(source) or b"", mode=found.mode, owner=found.owner, group=found.group)
+        _files.write_file(
+            target, _files.read_file(source) or b"", mode=found.mode, owner=found.owner, group=found.group
+        )

@@ -10,7 +10,12 @@ import os
 import re
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _containers, _copies, _model, _survey_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import (
+    _containers,
+    _copies,
+    _model,
+    _survey_model,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _units
 
 CONFIGURATION, PKI, KUBELET = _survey_model.DIRECTORY, _survey_model.PKI, "/var/lib/kubelet/pki"
@@ -18,10 +23,18 @@ CONFIGURATION, PKI, KUBELET = _survey_model.DIRECTORY, _survey_model.PKI, "/var/
 CA_KEYS = tuple(f"{PKI}/{name}.key" for name in _survey_model.AUTHORITIES.values())
 PAIRS = tuple(
     f"{PKI}/{name}"
-    for name in ("apiserver", "apiserver-etcd-client", "apiserver-kubelet-client", "front-proxy-client", "etcd/peer", "etcd/server")
+    for name in (
+        "apiserver",
+        "apiserver-etcd-client",
+        "apiserver-kubelet-client",
+        "front-proxy-client",
+        "etcd/peer",
+        "etcd/server",
+    )
 )
 KUBECONFIGS = tuple(
-    f"{CONFIGURATION}/{name}.conf" for name in ("bootstrap-kubelet", "controller-manager", "kubelet", "scheduler", "super-admin")
+    f"{CONFIGURATION}/{name}.conf"
+    for name in ("bootstrap-kubelet", "controller-manager", "kubelet", "scheduler", "super-admin")
 )
 """Without admin.conf, which people and kube-vip use."""
 
@@ -71,7 +84,9 @@ def lend_to_kubelet(url: str, *, timeout: int) -> Iterator[_model.Step]:
         if not _host.wait_until(lambda: _ask(url).status != 0, timeout=RELOAD_SECONDS):
             RESTART.do()
             if not _host.wait_until(lambda: _ask(url).status != 0, timeout=timeout):
-                raise _host.HostError(f"kubelet does not serve {SERVING}.crt at {url} ({_ask(url).body}). See 'journalctl --unit kubelet'.")
+                raise _host.HostError(
+                    f"kubelet does not serve {SERVING}.crt at {url} ({_ask(url).body}). See 'journalctl --unit kubelet'."
+                )
 
     if not _ask(url).status:
         yield _model.step(f"replace {SERVING}.crt and its key", replace)
@@ -101,16 +116,26 @@ def expired() -> list[str]:
     """Those that a rollback needs, and that end within an hour. Nothing renews them while the collection runs the host."""
     paths = [*(f"{pair}.crt" for pair in PAIRS), f"{KUBELET}/kubelet-client-current.pem"]
     originals = filter(os.path.exists, (_copies.DIRECTORY * _copies.exists(path) + path for path in paths))
-    return [path for path in originals if _host.run(["openssl", "x509", "-noout", "-checkend", "3600", "-in", path], check=False).code]
+    return [
+        path
+        for path in originals
+        if _host.run(["openssl", "x509", "-noout", "-checkend", "3600", "-in", path], check=False).code
+    ]
 
 
 def obsolete() -> tuple[list[str], dict[str, str]]:
     """The files to delete at the end, and those that stay, each with the container that mounts it. CA keys never stay."""
     keys = {content for path in CA_KEYS if (content := _files.read_file(path))}
     sizes = set(map(len, keys))
-    copies = [path for path in _copies.files_in([CONFIGURATION]) if os.path.getsize(path) in sizes and _files.read_file(path) in keys]
+    copies = [
+        path
+        for path in _copies.files_in([CONFIGURATION])
+        if os.path.getsize(path) in sizes and _files.read_file(path) in keys
+    ]
     # The originals go last, because the next run needs them to find the copies.
-    of_authorities = sorted({*copies, *map(os.path.realpath, copies), *CA_KEYS}, key=lambda path: (path in CA_KEYS, path))
+    of_authorities = sorted(
+        {*copies, *map(os.path.realpath, copies), *CA_KEYS}, key=lambda path: (path in CA_KEYS, path)
+    )
     # Backup jobs and monitoring often use the certificates of etcd.
     others = [
         *_files_of(*(pair for pair in PAIRS if pair != f"{PKI}/etcd/server")),

@@ -30,7 +30,9 @@ def is_adopted(node: Mapping[str, Any]) -> bool:
 def _affinity(daemon_set: Mapping[str, Any]) -> tuple[dict[str, Any], list[dict[str, Any]]]:
     """A copy of the affinity, and its terms for nodes, of which one has to match."""
     affinity = copy.deepcopy(daemon_set["spec"]["template"]["spec"].get("affinity") or {})
-    return affinity, affinity.setdefault("nodeAffinity", {}).setdefault(REQUIRED, {}).setdefault("nodeSelectorTerms", [{}])
+    return affinity, affinity.setdefault("nodeAffinity", {}).setdefault(REQUIRED, {}).setdefault(
+        "nodeSelectorTerms", [{}]
+    )
 
 
 def _patch(*, affinity: Any, strategy: str, noted: str | None) -> dict[str, Any]:
@@ -44,7 +46,11 @@ def excluding(daemon_set: Mapping[str, Any]) -> dict[str, Any] | None:
     lacking = [term for term in terms if NOT_ADOPTED not in term.setdefault("matchExpressions", [])]
     for term in lacking:
         term["matchExpressions"].append(NOT_ADOPTED)
-    return _patch(affinity=affinity, strategy="OnDelete", noted=annotation(daemon_set, STRATEGY) or strategy) if lacking else None
+    return (
+        _patch(affinity=affinity, strategy="OnDelete", noted=annotation(daemon_set, STRATEGY) or strategy)
+        if lacking
+        else None
+    )
 
 
 def restoring(daemon_set: Mapping[str, Any]) -> dict[str, Any] | None:
@@ -71,12 +77,20 @@ def inheriting(thing: Mapping[str, Any], *, manager: str) -> dict[str, Any] | No
     joined = [one for one in entries if one["manager"] in ("kubeadm", manager) and not one.get("subresource")]
     if all(one["manager"] == manager for one in joined):
         return None
-    own = {**joined[0], "manager": manager, "operation": "Apply", "fieldsV1": _union([one["fieldsV1"] for one in joined])}
+    own = {
+        **joined[0],
+        "manager": manager,
+        "operation": "Apply",
+        "fieldsV1": _union([one["fieldsV1"] for one in joined]),
+    }
     return {"metadata": {"managedFields": [own, *(one for one in entries if one not in joined)]}}
 
 
 def _union(trees: list[Mapping[str, Any]]) -> dict[str, Any]:
-    return {name: _union([one[name] for one in trees if name in one]) for name in dict.fromkeys(key for one in trees for key in one)}
+    return {
+        name: _union([one[name] for one in trees if name in one])
+        for name in dict.fromkeys(key for one in trees for key in one)
+    }
 
 
 def is_of_kubeadm(token: Mapping[str, Any]) -> bool:

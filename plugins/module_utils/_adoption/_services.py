@@ -24,7 +24,9 @@ PACKAGES = ("containerd", "containerd.io", "kubeadm", "kubelet")
 def unheld_packages() -> list[str]:
     if not shutil.which("apt-mark", path=_host.SEARCH_PATH):
         return []
-    lines = _host.run(["dpkg-query", "--show", "--showformat=${Package} ${Status}\n", *PACKAGES], check=False).out.splitlines()
+    lines = _host.run(
+        ["dpkg-query", "--show", "--showformat=${Package} ${Status}\n", *PACKAGES], check=False
+    ).out.splitlines()
     return [line.split()[0] for line in lines if line.endswith(" install ok installed")]
 
 
@@ -49,7 +51,9 @@ def masks(name: str) -> dict[str, str]:
 
 def mask(name: str) -> Iterator[_model.Step]:
     if found := masks(name):
-        yield _model.step(f"move the settings of {', '.join(found.values())} into {Component(name).unit_path}", _mask, name, found)
+        yield _model.step(
+            f"move the settings of {', '.join(found.values())} into {Component(name).unit_path}", _mask, name, found
+        )
 
 
 def _mask(name: str, found: Mapping[str, str]) -> None:
@@ -58,7 +62,9 @@ def _mask(name: str, found: Mapping[str, str]) -> None:
     _files.write_file(Component(name).unit_path, whole.encode())
     for path in found:
         _files.make_directory_of(path)
-        _files.write_file(path, b"# It hides the drop-in of this name, which would replace the command line of quorate.kubernetes.\n")
+        _files.write_file(
+            path, b"# It hides the drop-in of this name, which would replace the command line of quorate.kubernetes.\n"
+        )
     _units.systemctl("daemon-reload")
 
 
@@ -80,7 +86,9 @@ def withdraw(part: str, *, masked: Sequence[str]) -> Iterator[_model.Step]:
     if undone or records:
         yield _model.step("reload systemd", _units.systemctl, "daemon-reload")
     former = [f"{name}.service" for name in _model.SERVICES if name in records]
-    former += [name for name in map(os.path.basename, files) if _copies.exists(f"{UNIT_DIRECTORY}/timers.target.wants/{name}")]
+    former += [
+        name for name in map(os.path.basename, files) if _copies.exists(f"{UNIT_DIRECTORY}/timers.target.wants/{name}")
+    ]
     yield from (_model.step(f"start the former {unit}", _start, unit) for unit in former)
     yield from (_model.step(f"forget {name}", _forget, name, record) for name, record in records.items())
 

@@ -64,7 +64,9 @@ class StaticPods:
 
     def refuse_lost_manifests(self) -> None:
         if lost := [path for path in self._manifests if not (os.path.lexists(path) or _copies.exists(path))]:
-            raise _host.HostError(f"Nothing was stopped, because {_copies.DIRECTORY}{lost[0]} is missing. Bring it back from a backup.")
+            raise _host.HostError(
+                f"Nothing was stopped, because {_copies.DIRECTORY}{lost[0]} is missing. Bring it back from a backup."
+            )
 
     def start(self) -> Iterator[_model.Step]:
         missing = [path for path in reversed(self._manifests) if not os.path.lexists(path)]

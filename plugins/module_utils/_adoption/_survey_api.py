@@ -44,8 +44,12 @@ def observe(server: str) -> dict[str, Any]:
         "flannel": [_workload(client, item) for item in daemon_sets if _runs(item, "flanneld")],
         "dns": [_workload(client, dns)] if dns else [],
         "dns_service": one(_client.SERVICES, "kube-dns").get("spec", {}),
-        "deployments": [item["metadata"]["name"] for item in client.collection(_client.DEPLOYMENTS.path(namespace=SYSTEM))],
-        "requests": sorted({(item["spec"]["signerName"], item["spec"].get("username", "")) for item in every(_client.SIGNING_REQUESTS)}),
+        "deployments": [
+            item["metadata"]["name"] for item in client.collection(_client.DEPLOYMENTS.path(namespace=SYSTEM))
+        ],
+        "requests": sorted(
+            {(item["spec"]["signerName"], item["spec"].get("username", "")) for item in every(_client.SIGNING_REQUESTS)}
+        ),
     }
 
 
@@ -55,7 +59,9 @@ def _administrator() -> _client.Identity:
     if len(found) != 2:
         raise _host.HostError(f"{ADMIN} is missing, or has no client certificate")
     certificate, key = (base64.b64decode(found[name]).decode() for name in (b"certificate", b"key"))
-    return _client.Identity(certificate=certificate, key=key, trusted=(_files.read_file(f"{PKI}/ca.crt") or b"").decode())
+    return _client.Identity(
+        certificate=certificate, key=key, trusted=(_files.read_file(f"{PKI}/ca.crt") or b"").decode()
+    )
 
 
 def _resolved(name: str) -> list[str]:
@@ -67,7 +73,9 @@ def _resolved(name: str) -> list[str]:
 
 def _runs(workload: Mapping[str, Any], program: str) -> bool:
     containers = workload["spec"]["template"]["spec"]["containers"]
-    return any(re.search(rf"(^|[/ ]){program}( |$)", " ".join(one.get("command") or [one["name"]])) for one in containers)
+    return any(
+        re.search(rf"(^|[/ ]){program}( |$)", " ".join(one.get("command") or [one["name"]])) for one in containers
+    )
 
 
 def _marks(item: Mapping[str, Any]) -> list[str]:

@@ -31,7 +31,9 @@ def observe(prefix: str) -> dict[str, Any]:
     return {
         "version": _grpc.data(ask("Maintenance/Status"), 2).decode(),
         "members": [_member(member) for member in _grpc.values(ask("Cluster/MemberList"), 2)],
-        "alarms": [_model.ALARMS.get(_grpc.integer(alarm, 2), "UNKNOWN") for alarm in _grpc.values(ask("Maintenance/Alarm"), 2)],
+        "alarms": [
+            _model.ALARMS.get(_grpc.integer(alarm, 2), "UNKNOWN") for alarm in _grpc.values(ask("Maintenance/Alarm"), 2)
+        ],
         "authenticates": bool(_grpc.integer(ask("Auth/AuthStatus"), 2)),
         "other_keys": [*keys("\0", folder), *keys(_model.prefix_end(folder), "\0")],
     }

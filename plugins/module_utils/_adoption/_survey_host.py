@@ -13,9 +13,25 @@ import socket
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_api, _survey_etcd, _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER, DIRECTORY, ETCD, MANIFESTS, PKI
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network, _processes, _system
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import (
+    _survey_api,
+    _survey_etcd,
+    _survey_model,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
+    API_SERVER,
+    DIRECTORY,
+    ETCD,
+    MANIFESTS,
+    PKI,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
+    _files,
+    _host,
+    _network,
+    _processes,
+    _system,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 
 LARGEST_FILE = 2**20
@@ -33,7 +49,11 @@ def observe(modules: Sequence[str]) -> dict[str, Any]:
     kubelet = None if traces else _unit("kubelet", _kubelet)
     if kubelet is None:
         return {"traces": traces}
-    public = [*(f"{name}.crt" for name in _survey_model.AUTHORITIES.values()), "apiserver.crt", _survey_model.TOKEN_PUBLIC_KEY]
+    public = [
+        *(f"{name}.crt" for name in _survey_model.AUTHORITIES.values()),
+        "apiserver.crt",
+        _survey_model.TOKEN_PUBLIC_KEY,
+    ]
     processes = _static_processes()
     return {
         "traces": traces,
@@ -41,7 +61,9 @@ def observe(modules: Sequence[str]) -> dict[str, Any]:
         "kubelet": kubelet,
         "containerd": _unit("containerd", _containerd),
         # kubelet reads every file whose name does not begin with a dot.
-        "manifests": {name: _text(f"{MANIFESTS}/{name}") for name in _files.names_in(MANIFESTS) if not name.startswith(".")},
+        "manifests": {
+            name: _text(f"{MANIFESTS}/{name}") for name in _files.names_in(MANIFESTS) if not name.startswith(".")
+        },
         "processes": processes,
         "public": {name: "".join(_PUBLIC.findall(_text(f"{PKI}/{name}"))) for name in public},
         "missing_keys": [name for name in _survey_model.PRIVATE_KEYS if not os.path.isfile(f"{PKI}/{name}")],
@@ -87,15 +109,25 @@ def _unit(name: str, details: Callable[[int, Mapping[str, str]], dict[str, Any]]
     if not (pid := int(values.get("MainPID", 0))):
         return None
     arguments, environment = _processes.arguments(pid)[1:], _processes.environment(pid)
-    assigned = "\n".join([values.get("Environment", ""), *map(_text, re.findall(r"(?m)^EnvironmentFiles=(\S+)", shown))])
-    staying = "\n".join(text for text in map(_text, values.get("DropInPaths", "").split()) if not re.search(r"(?m)^\s*ExecStart\s*=", text))
+    assigned = "\n".join(
+        [values.get("Environment", ""), *map(_text, re.findall(r"(?m)^EnvironmentFiles=(\S+)", shown))]
+    )
+    staying = "\n".join(
+        text
+        for text in map(_text, values.get("DropInPaths", "").split())
+        if not re.search(r"(?m)^\s*ExecStart\s*=", text)
+    )
     lost = set(_ASSIGNED.findall(assigned)).intersection(environment).difference(_ASSIGNED.findall(staying))
     return {
         "arguments": arguments,
         "kill_mode": values.get("KillMode", ""),
         "open_files": values.get("LimitNOFILESoft", ""),
         "lost_environment": sorted(lost),
-        "proxy": {key.lower(): value for key, value in environment.items() if key.lower() in ("http_proxy", "https_proxy", "no_proxy")},
+        "proxy": {
+            key.lower(): value
+            for key, value in environment.items()
+            if key.lower() in ("http_proxy", "https_proxy", "no_proxy")
+        },
         **details(pid, _survey_model.last_values(arguments)),
     }
 
@@ -119,7 +151,11 @@ def _containerd(pid: int, flags: Mapping[str, str]) -> dict[str, Any]:
     dump = _host.run([program, "--config", path, "config", "dump"], check=False)
     if dump.code:
         raise _host.HostError(f"containerd cannot read {path}. The command containerd config dump shows why")
-    return {"config": dump.out, "default": _host.run([program, "config", "default"]).out, "is_outdated": _is_newer(path, pid)}
+    return {
+        "config": dump.out,
+        "default": _host.run([program, "config", "default"]).out,
+        "is_outdated": _is_newer(path, pid),
+    }
 
 
 def _static_processes() -> dict[str, dict[str, Any]]:
@@ -128,11 +164,19 @@ def _static_processes() -> dict[str, dict[str, Any]]:
     found = {}
     for name in _survey_model.STATIC_PODS:
         manifest = _text(f"{MANIFESTS}/{name}.yaml")
-        ranked = [(sum(one in manifest for one in own), pid) for pid, own in running.items() if os.path.basename(own[0]) == name]
+        ranked = [
+            (sum(one in manifest for one in own), pid)
+            for pid, own in running.items()
+            if os.path.basename(own[0]) == name
+        ]
         if manifest and ranked:
             pid = max(ranked)[1]
             flags = _survey_model.last_values(running[pid][1:])
-            files = {flag: _text(f"/proc/{pid}/root/{flags[flag]}") for flag in _survey_model.FILE_FLAGS.get(name, ()) if flags.get(flag)}
+            files = {
+                flag: _text(f"/proc/{pid}/root/{flags[flag]}")
+                for flag in _survey_model.FILE_FLAGS.get(name, ())
+                if flags.get(flag)
+            }
             found[name] = {"arguments": running[pid][1:], "files": files}
     return found
 

@@ -9,7 +9,12 @@ from collections.abc import Sequence
 
 DIRECTORY = "/etc/kubernetes"
 MANIFESTS, PKI = f"{DIRECTORY}/manifests", f"{DIRECTORY}/pki"
-API_SERVER, CONTROLLERS, SCHEDULER, ETCD = STATIC_PODS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd")
+API_SERVER, CONTROLLERS, SCHEDULER, ETCD = STATIC_PODS = (
+    "kube-apiserver",
+    "kube-controller-manager",
+    "kube-scheduler",
+    "etcd",
+)
 
 AUTHORITIES = {"kubernetes": "ca", "etcd": "etcd/ca", "front_proxy": "front-proxy-ca"}
 """The files of each CA below L(PKI), without their suffix."""

@@ -13,14 +13,22 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _download, _image, _observe, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import (
+    _compression,
+    _download,
+    _image,
+    _observe,
+    _plan,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform
 
 
 class ArtifactsOnHost:
     """The files and links of one task on this host."""
 
-    def __init__(self, params: Mapping[str, Any], digests: _files.Digests, *, open_url: Callable[..., Any], download_remedy: str) -> None:
+    def __init__(
+        self, params: Mapping[str, Any], digests: _files.Digests, *, open_url: Callable[..., Any], download_remedy: str
+    ) -> None:
         """Nothing is read yet. C(params) are those of the module artifacts. A file with C(member) is in the archive at its URL."""
         self._open_url = open_url
         self._download_remedy = download_remedy
@@ -91,7 +99,9 @@ class ArtifactsOnHost:
             raise _host.HostError(f"{file['path']} is not as it was when the host was observed. Run again.")
         else:
             source, remedy = "What the control node sent", "Run again"
-            found = _write(file, _unpacked(_files.read_blocks(self._bundle, offset=file["offset"], length=file["length"])))
+            found = _write(
+                file, _unpacked(_files.read_blocks(self._bundle, offset=file["offset"], length=file["length"]))
+            )
         if found != file["sha256"]:
             raise _host.HostError(
                 f"{source} for {file['path']} has SHA-256 {found}, but {file['sha256']} is expected. Nothing was installed. {remedy}."
@@ -102,10 +112,16 @@ class ArtifactsOnHost:
         try:
             with tarfile.open(self._archives[file["url"]], "r|*") as archive:
                 for entry in archive:
-                    if entry.isfile() and os.path.normpath(entry.name) == file["member"] and (content := archive.extractfile(entry)):
+                    if (
+                        entry.isfile()
+                        and os.path.normpath(entry.name) == file["member"]
+                        and (content := archive.extractfile(entry))
+                    ):
                         return _write(file, iter(functools.partial(content.read, _download.BLOCK), b""))
         except (tarfile.TarError, EOFError, OSError, zlib.error) as error:
-            raise _host.HostError(f"Unpacking {_download.shown(file['url'])} failed: {error}. Nothing was installed.") from error
+            raise _host.HostError(
+                f"Unpacking {_download.shown(file['url'])} failed: {error}. Nothing was installed."
+            ) from error
         raise _host.HostError(f"{_download.shown(file['url'])} has no file {file['member']}. Nothing was installed.")
 
     def _pull(self, file: dict[str, Any]) -> str:
@@ -114,7 +130,9 @@ class ArtifactsOnHost:
         def write(body: _download.Body) -> str:
             found = _write(file, body.blocks)
             if file["sha256"] not in ("", found) and not body.delimited:
-                raise _download.Temporary(f"the response has no length and may have ended early: its SHA-256 is not {file['sha256']}")
+                raise _download.Temporary(
+                    f"the response has no length and may have ended early: its SHA-256 is not {file['sha256']}"
+                )
             return found
 
         client, url = _download.Client(self._open_url, on_retry=self.retries.append), file["url"]
@@ -141,4 +159,6 @@ def _unpacked(blocks: Iterator[bytes]) -> Iterator[bytes]:
     try:
         yield from _compression.decompress(blocks)
     except _compression.CompressionError as error:
-        raise _host.HostError(f"Unpacking what the control node sent failed: {error}. Nothing was installed; run again.") from error
+        raise _host.HostError(
+            f"Unpacking what the control node sent failed: {error}. Nothing was installed; run again."
+        ) from error

@@ -177,7 +177,12 @@ class Client:
             use_netrc = _may_use_netrc(url, current)
             try:
                 return self._open_url(
-                    current, method=method, headers=headers, timeout=self._patience.timeout, follow_redirects="none", use_netrc=use_netrc
+                    current,
+                    method=method,
+                    headers=headers,
+                    timeout=self._patience.timeout,
+                    follow_redirects="none",
+                    use_netrc=use_netrc,
                 )
             except urllib.error.HTTPError as error:
                 location = error.headers.get("Location") if error.code in REDIRECTS else None
@@ -255,19 +260,26 @@ def _connection_error(error: Exception) -> DownloadError:
         return DownloadError("the URL is invalid; write special characters of a user or password with percent signs")
     unknown_name = isinstance(cause, socket.gaierror) and cause.errno != socket.EAI_AGAIN
     lasting = unknown_name or isinstance(cause, (ssl.SSLCertVerificationError, FileNotFoundError))
-    return (Temporary if isinstance(cause, (OSError, http.client.HTTPException)) and not lasting else DownloadError)(str(cause))
+    return (Temporary if isinstance(cause, (OSError, http.client.HTTPException)) and not lasting else DownloadError)(
+        str(cause)
+    )
 
 
 def _redirected(url: str, location: str) -> str:
     """The URL of the next request. It keeps the user and password of this one only on the same server."""
     try:
-        old, new = urllib.parse.urlsplit(url), urllib.parse.urlsplit(urllib.parse.urljoin(url, location.replace(" ", "%20")))
+        old, new = (
+            urllib.parse.urlsplit(url),
+            urllib.parse.urlsplit(urllib.parse.urljoin(url, location.replace(" ", "%20"))),
+        )
     except ValueError as error:
         raise UnsafeRedirect("redirects to an invalid address") from error
     if new.scheme not in ("https", old.scheme):
         # The query of such an address is often a token.
         address = shown(new._replace(query="").geturl())
-        raise UnsafeRedirect(f"redirects to {address}, which is {'plain HTTP' if new.scheme == 'http' else 'not HTTPS'}")
+        raise UnsafeRedirect(
+            f"redirects to {address}, which is {'plain HTTP' if new.scheme == 'http' else 'not HTTPS'}"
+        )
     if "@" in old.netloc and "@" not in new.netloc and _same_server(url, new.geturl()):
         new = new._replace(netloc=f"{old.netloc.rpartition('@')[0]}@{new.netloc}")
     return new.geturl()

@@ -20,7 +20,9 @@ def top_layer(client: _download.Client, url: str, *, architecture: str, digest: 
         manifest = _manifest(client, url, digest)
         if "manifests" in manifest:
             by_platform = {
-                (one["platform"]["os"], one["platform"]["architecture"]): one for one in manifest["manifests"] if "platform" in one
+                (one["platform"]["os"], one["platform"]["architecture"]): one
+                for one in manifest["manifests"]
+                if "platform" in one
             }
             digest = _digest(by_platform["linux", architecture])
             manifest = _manifest(client, f"{repository}/manifests/sha256:{digest}", digest)

@@ -66,7 +66,9 @@ class Artifact:
     @property
     def key(self) -> str:
         """Identifies the file in lock files, on mirrors and in artifacts_directory."""
-        return f"{self.package}/{self.version}/{self.architecture}/{self.file}" + (f".{self.build}" if self.build else "")
+        return f"{self.package}/{self.version}/{self.architecture}/{self.file}" + (
+            f".{self.build}" if self.build else ""
+        )
 
     @property
     def path(self) -> str:
@@ -126,7 +128,9 @@ def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
     """Files that a host needs, in the order of the catalogue. One exception reports all invalid entries."""
     architecture = _ALIASES.get(target.architecture, target.architecture)
     if not architecture:
-        raise ArtifactError("The host's architecture is not known. Run host_facts on it before, or give the architecture.")
+        raise ArtifactError(
+            "The host's architecture is not known. Run host_facts on it before, or give the architecture."
+        )
     if architecture not in ARCHITECTURES:
         raise ArtifactError(
             f"The host's architecture is {architecture}, but there are artifacts for {' and '.join(ARCHITECTURES)} only. "
@@ -146,11 +150,18 @@ def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
         if bad:
             wrong.append(_wrong_name(name, version, bad[0]))
             continue
-        values = {"package": name, "version": version, "architecture": ANY if package.get("control_node") else architecture}
+        values = {
+            "package": name,
+            "version": version,
+            "architecture": ANY if package.get("control_node") else architecture,
+        }
         builds = _builds(package, target.kinds)
         for file, about in needed.items():
             try:
-                artifacts += [_artifact({**package, **about, **build}, {**values, "file": file}, target.destination) for build in builds]
+                artifacts += [
+                    _artifact({**package, **about, **build}, {**values, "file": file}, target.destination)
+                    for build in builds
+                ]
             except ArtifactError as error:
                 wrong.append(str(error))
     if wrong:
@@ -246,15 +257,22 @@ def version_advice(unresolved: Iterable[Artifact], observed: Mapping[str, Any]) 
         pattern = re.compile(rf"{re.escape(posixpath.dirname(artifact.folder))}/([^/]+)/{re.escape(artifact.file)}\Z")
         versions = [found[1] for found in map(pattern.match, observed) if found]
         if versions and artifact.version not in versions:
-            kept[artifact.package] = max(versions, key=lambda version: [int(number) for number in re.findall(r"\d+", version)])
-    listed = ", ".join(f'{package}: "{version}"' for package, version in sorted(kept.items()) if package != "kubernetes")
+            kept[artifact.package] = max(
+                versions, key=lambda version: [int(number) for number in re.findall(r"\d+", version)]
+            )
+    listed = ", ".join(
+        f'{package}: "{version}"' for package, version in sorted(kept.items()) if package != "kubernetes"
+    )
     return [f"To keep the versions that the host has, add them to cluster_versions: {{{listed}}}."] if listed else []
 
 
 def links(artifacts: Iterable[Artifact], folder: str) -> tuple[Link, ...]:
     """Symbolic links for the commands, and for the plugins of CNI."""
     linked = [one for one in artifacts if one.linked and folder]
-    return tuple(Link(posixpath.join(CNI_FOLDER if one.package in CNI_PACKAGES else folder, one.file), one.path) for one in linked)
+    return tuple(
+        Link(posixpath.join(CNI_FOLDER if one.package in CNI_PACKAGES else folder, one.file), one.path)
+        for one in linked
+    )
 
 
 def is_foreign(state: str | None, destination: str) -> bool:
@@ -265,7 +283,9 @@ def is_foreign(state: str | None, destination: str) -> bool:
 def missing_links(wanted: Iterable[Link], observed: Mapping[str, Any], destination: str) -> tuple[Link, ...]:
     """Symbolic links that have to be created or changed."""
     return tuple(
-        link for link in wanted if observed.get(link.path) != f"link:{link.target}" and not is_foreign(observed.get(link.path), destination)
+        link
+        for link in wanted
+        if observed.get(link.path) != f"link:{link.target}" and not is_foreign(observed.get(link.path), destination)
     )
 
 

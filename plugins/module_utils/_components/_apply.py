@@ -69,7 +69,9 @@ class ComponentOnHost:
         component = self._component
         if component.unit and _override_plan.writes(self.steps):
             found = _overrides.of(
-                component.name, _overrides.own_texts(component.name, self.facts.recorded), _override_plan.texts(component)
+                component.name,
+                _overrides.own_texts(component.name, self.facts.recorded),
+                _override_plan.texts(component),
             )
             if refusals := _override_plan.refusals(component, found):
                 raise _host.HostError(" ".join([f"{component.name} was not changed.", *refusals]))
@@ -153,7 +155,11 @@ class ComponentOnHost:
             _files.remove_file(path)
             return
         record = _observe.record_of(component)
-        if settled := _drift.settled(component.name, record["files"]) if self.started_at else self._record.get("settled"):
+        if (
+            settled := _drift.settled(component.name, record["files"])
+            if self.started_at
+            else self._record.get("settled")
+        ):
             record["settled"] = settled
         if self.steps or self._record != record:
             _files.write_json(path, record)
@@ -280,7 +286,9 @@ class ComponentOnHost:
         restarted_at = 0.0
 
         def is_ready() -> bool:
-            return _units.unit_states([service])[service].active == "active" and not _observe.why_not_ready(ready, since=restarted_at)
+            return _units.unit_states([service])[service].active == "active" and not _observe.why_not_ready(
+                ready, since=restarted_at
+            )
 
         try:
             self._restore()
@@ -308,7 +316,9 @@ class ComponentOnHost:
             elif content is None or attributes is None:
                 _files.remove_file(path)
             else:
-                _files.write_file(path, content, mode=attributes["mode"], owner=attributes["owner"], group=attributes["group"])
+                _files.write_file(
+                    path, content, mode=attributes["mode"], owner=attributes["owner"], group=attributes["group"]
+                )
         if self._record:
             _files.write_json(_observe.record_path(self._component.name), self._record)
 
@@ -377,6 +387,10 @@ def _file_diff(file: _model.File) -> dict[str, str]:
     return {
         "before_header": file.path,
         "after_header": file.path,
-        "before": "" if before is None else "(secret, other content)\n" if file.secret else before.decode("utf-8", "replace"),
+        "before": ""
+        if before is None
+        else "(secret, other content)\n"
+        if file.secret
+        else before.decode("utf-8", "replace"),
         "after": shown,
     }

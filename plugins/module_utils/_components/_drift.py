@@ -88,8 +88,12 @@ def _table(table: str) -> list[str]:
 
 
 def _lines(files: Sequence[str], folder: str) -> list[str]:
-    texts = [(_files.read_file(path) or b"").decode("utf-8", "replace") for path in files if os.path.dirname(path) == folder]
-    return [line.strip() for text in texts for line in text.splitlines() if line.strip() and line.strip()[0] not in "#;"]
+    texts = [
+        (_files.read_file(path) or b"").decode("utf-8", "replace") for path in files if os.path.dirname(path) == folder
+    ]
+    return [
+        line.strip() for text in texts for line in text.splitlines() if line.strip() and line.strip()[0] not in "#;"
+    ]
 
 
 def kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[str]:
@@ -109,7 +113,9 @@ def kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[s
 
 
 def _modules(files: Sequence[str]) -> Iterator[str]:
-    yield from (f"the kernel module {name} is not loaded" for name in _system.unloaded(_lines(files, "/etc/modules-load.d")))
+    yield from (
+        f"the kernel module {name} is not loaded" for name in _system.unloaded(_lines(files, "/etc/modules-load.d"))
+    )
 
 
 def _swap(_files_of_component: Sequence[str]) -> Iterator[str]:
@@ -119,7 +125,9 @@ def _swap(_files_of_component: Sequence[str]) -> Iterator[str]:
 
 def _images(files: Sequence[str]) -> Iterator[str]:
     """Images that the unit has imported, and that the runtime no longer has. A node without a registry cannot pull them."""
-    commands = [line.partition("=")[2].split() for line in _lines(files, "/etc/systemd/system") if line.startswith("ExecStart=")]
+    commands = [
+        line.partition("=")[2].split() for line in _lines(files, "/etc/systemd/system") if line.startswith("ExecStart=")
+    ]
     if not commands or len(commands[0]) < 4:
         return
     listing = ["list", "--quiet"] if commands[0][0].endswith("/ctr") else ["--format", "{{.Repository}}:{{.Tag}}"]
@@ -129,7 +137,10 @@ def _images(files: Sequence[str]) -> Iterator[str]:
     except _host.HostError:
         return
     yield from (
-        f"the image {name} is missing" for command in commands for name in image_names(command[-1]) if _as_in_docker(name) not in present
+        f"the image {name} is missing"
+        for command in commands
+        for name in image_names(command[-1])
+        if _as_in_docker(name) not in present
     )
 
 
@@ -142,7 +153,9 @@ def image_names(archive: str) -> list[str]:
     try:
         with tarfile.open(archive, "r:") as content:
             manifest = content.extractfile("manifest.json")
-            names = [str(name) for image in (json.load(manifest) if manifest else []) for name in image.get("RepoTags") or []]
+            names = [
+                str(name) for image in (json.load(manifest) if manifest else []) for name in image.get("RepoTags") or []
+            ]
     except (OSError, KeyError, ValueError, tarfile.TarError):
         return []
     return [name for name in names if re.match(r"[^/]+\.[^/]+/", name)]

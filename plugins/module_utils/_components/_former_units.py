@@ -32,7 +32,9 @@ START_LIMITS = (
 """The last lines of the section [Unit] in released units."""
 
 
-def keep_installed_unit(component: _model.Component, files: Mapping[str, _host_observation.File | None]) -> _model.Component:
+def keep_installed_unit(
+    component: _model.Component, files: Mapping[str, _host_observation.File | None]
+) -> _model.Component:
     """Return the component with the unit that its host has, if that only adds a start limit. Otherwise return it unchanged."""
     installed = files.get(component.unit_path)
     if not installed or component.protection_path not in component.paths():

@@ -29,10 +29,14 @@ def observe(records: Mapping[str, Mapping[str, Any]], *, services: Iterable[str]
     unrecorded = _units.running_services([name for name in services if name not in records])
     found = _observe.observe([*records, *unrecorded], records, digests)
     unmanaged = [name for name in unrecorded if not found["components"][name]["unit"]["inputs"]]
-    return Installed({name: one for name, one in found["components"].items() if name not in unmanaged}, found["files"], unmanaged)
+    return Installed(
+        {name: one for name, one in found["components"].items() if name not in unmanaged}, found["files"], unmanaged
+    )
 
 
-def with_stale_network(components: Mapping[str, Component], *, recorded: Iterable[str], reason: str) -> dict[str, Component]:
+def with_stale_network(
+    components: Mapping[str, Component], *, recorded: Iterable[str], reason: str
+) -> dict[str, Component]:
     """If the pods of a node need new addresses, kubelet and the components of the pod network have drifted."""
     stale = {*_component_table.of_pod_network(), "kubelet"}.intersection(recorded) if reason else set()
     return {name: {**one, "drift": [reason]} if name in stale else one for name, one in components.items()}

@@ -252,7 +252,9 @@ def parse(value: Mapping[str, Any]) -> Component:
     ]
     ready = {key: setting for key, setting in (value.get("ready") or {}).items() if setting is not None}
     # Variables from the command line are strings.
-    numbers = {key: kind(ready[key]) for key, kind in (("timeout", float), ("port", int), ("status", int)) if key in ready}
+    numbers = {
+        key: kind(ready[key]) for key, kind in (("timeout", float), ("port", int), ("status", int)) if key in ready
+    }
     component = Component(
         name=name,
         unit=value.get("unit") or "",
@@ -273,10 +275,17 @@ def _check(component: Component) -> None:
     if not component.name or "/" in component.name or component.name.endswith(".service"):
         raise ComponentError(f"'{component.name}' is no component name: it is the name of a unit without '.service'.")
     paths = [file.path for file in component.written()]
-    for path in [*paths, *component.watch, *component.obsolete, *(directory.path for directory in component.directories)]:
+    for path in [
+        *paths,
+        *component.watch,
+        *component.obsolete,
+        *(directory.path for directory in component.directories),
+    ]:
         if not path.startswith("/") or "/../" in path + "/":
             raise ComponentError(f"The path '{path}' of component {component.name} is not absolute.")
-    modes = [(file.path, file.mode) for file in component.files] + [(directory.path, directory.mode) for directory in component.directories]
+    modes = [(file.path, file.mode) for file in component.files] + [
+        (directory.path, directory.mode) for directory in component.directories
+    ]
     for path, mode in modes:
         if not re.fullmatch(r"[0-7]{4}", str(mode)):
             raise ComponentError(f"The mode '{mode}' of {path} is not four octal digits in quotes, such as '0644'.")

@@ -16,8 +16,20 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _crash_loops, _drift, _model, _overrides
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _processes, _units, _users
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+    _crash_loops,
+    _drift,
+    _model,
+    _overrides,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
+    _files,
+    _host,
+    _http,
+    _processes,
+    _units,
+    _users,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 
 if TYPE_CHECKING:
@@ -90,7 +102,11 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
             "replaced": record.get("replaced", ""),
             "reloaded": record.get("reloaded", ""),
             "named_keys": named_keys(record.get("files", [])),
-            "altered": [path for path in record.get("files", []) if _is_altered(files[path], record.get("digests", {}).get(path))],
+            "altered": [
+                path
+                for path in record.get("files", [])
+                if _is_altered(files[path], record.get("digests", {}).get(path))
+            ],
             "drift": _drift.of(name, record, pid=state.pid) if is_at_work else [],
             "repairs": _drift.repairs(name, pid=state.pid) if is_at_work else [],
         }
@@ -121,10 +137,15 @@ def facts_of(component: _model.Component, digests: _files.Digests) -> _model.Fac
     """Facts about one component. They cover the files of its current definition and those of its record."""
     record = _files.read_json(record_path(component.name)) or {}
     wanted = record_of(component)
-    together = {key: list(dict.fromkeys([*record.get(key, []), *wanted[key]])) for key in ("files", "watch", "directories", "users")}
+    together = {
+        key: list(dict.fromkeys([*record.get(key, []), *wanted[key]]))
+        for key in ("files", "watch", "directories", "users")
+    }
     together["files"] += component.obsolete
     together.update({key: record.get(key, "") for key in ("replaced", "reloaded")}, settled=record.get("settled", []))
-    observation = observe([component.name], {component.name: {**together, "digests": record.get("digests", {})}}, digests)
+    observation = observe(
+        [component.name], {component.name: {**together, "digests": record.get("digests", {})}}, digests
+    )
     if observation["components"][component.name].get("program_digest"):
         observation["artifacts"] = _artifacts_observe.observe_artifacts()
     observation["components"][component.name]["recorded"] = record.get("files", [])
@@ -198,7 +219,9 @@ def _object_problem(ready: _model.Ready, since: float) -> str:
     answer = _answer(ready.object, ready)
     if answer.status != 200:
         return f"{ready.object} answers {answer.status or 'nothing'}: {answer.body.strip()[-400:]}"
-    return _readiness.condition_problem(json.loads(answer.body), ready.condition, since=since, needs_network=ready.needs_network)
+    return _readiness.condition_problem(
+        json.loads(answer.body), ready.condition, since=since, needs_network=ready.needs_network
+    )
 
 
 def _answer(url: str, ready: _model.Ready) -> _http.Answer:

@@ -46,7 +46,9 @@ def of_runtime(versions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
             continue
         # A pod may end at any time.
         with contextlib.suppress(OSError, _host.HostError):
-            reasons = [_other_version(path, versions) for path in (shim, _oci_runtime(pid, installed)) if path in installed]
+            reasons = [
+                _other_version(path, versions) for path in (shim, _oci_runtime(pid, installed)) if path in installed
+            ]
             # A shim is right if only its file was altered.
             is_replaced = not any(reasons) and _processes.is_replaced(pid, digests)
             if is_replaced and not _artifacts_observe.was_installed_with(shim, digests.of(f"/proc/{pid}/exe")):

@@ -42,7 +42,12 @@ def variables(own: Mapping[str, str]) -> dict[str, str]:
     """The environment that the unit and the drop-ins among these texts set. Others may extend PATH."""
     units = [text for path, text in sorted(own.items()) if path.startswith(_model.UNIT_DIRECTORY)]
     values = [value for text in units for name, value in _unit_file.directives(text) if name == "Environment"]
-    found = {name: text for value in values if _unit_file.is_literal(value) for name, text in _unit_file.variables(value).items()}
+    found = {
+        name: text
+        for value in values
+        if _unit_file.is_literal(value)
+        for name, text in _unit_file.variables(value).items()
+    }
     return {name: value for name, value in found.items() if name not in (_model.INPUTS_VARIABLE, "PATH")}
 
 

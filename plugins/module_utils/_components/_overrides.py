@@ -25,10 +25,18 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import OverriddenSetting, Overrides
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import (
+        OverriddenSetting,
+        Overrides,
+    )
 
 # The search path of systemd.unit, before and after the folder of the collection.
-BEFORE = ("/etc/systemd/system.control", "/run/systemd/system.control", "/run/systemd/transient", "/run/systemd/generator.early")
+BEFORE = (
+    "/etc/systemd/system.control",
+    "/run/systemd/system.control",
+    "/run/systemd/transient",
+    "/run/systemd/generator.early",
+)
 AFTER = (
     "/etc/systemd/system.attached",
     "/run/systemd/system",
@@ -56,7 +64,11 @@ def _read(path: str) -> str:
 def own_texts(name: str, paths: Iterable[str]) -> dict[str, str]:
     """Those of the files of a component that others can override, as they are on the host."""
     configuration = _override_plan.CONFIGURATIONS.get(name, ("",))[0]
-    return {path: text for path in paths if (path == configuration or path.startswith(_model.UNIT_DIRECTORY)) and (text := _read(path))}
+    return {
+        path: text
+        for path in paths
+        if (path == configuration or path.startswith(_model.UNIT_DIRECTORY)) and (text := _read(path))
+    }
 
 
 class Service:
@@ -74,7 +86,10 @@ class Service:
         names = [self._service, *("-".join(parts[:length]) + "-.service" for length in range(len(parts) - 1, 0, -1))]
         roots = (*BEFORE, _model.UNIT_DIRECTORY, *AFTER)
         found: dict[str, str] = {}
-        for folder in [*(f"{root}/{name}.d" for root in roots for name in names), *(f"{root}/service.d" for root in roots)]:
+        for folder in [
+            *(f"{root}/{name}.d" for root in roots for name in names),
+            *(f"{root}/service.d" for root in roots),
+        ]:
             listed = glob.glob(f"{glob.escape(folder)}/*.conf") if os.path.isdir(folder) else []
             for path in (*(one for one in self._own if one.startswith(f"{folder}/")), *listed):
                 found.setdefault(os.path.basename(path), path)
@@ -92,14 +107,19 @@ class Service:
         found: dict[str, tuple[str, str]] = {}
         for path, value in self._values("Environment"):
             found.update(
-                {name: (path, text) for name, text in (_unit_file.variables(value) if value else dict.fromkeys(found, "")).items()}
+                {
+                    name: (path, text)
+                    for name, text in (_unit_file.variables(value) if value else dict.fromkeys(found, "")).items()
+                }
             )
         for _path, pattern in _after_reset(self._values("EnvironmentFile")):
             for path in sorted(glob.glob(pattern.lstrip("-"))):
                 found.update({name: (path, text) for name, text in _unit_file.variables_of_file(_read(path)).items()})
         for path, value in _after_reset(self._values("UnsetEnvironment")):
             unset = set(_unit_file.words(value))
-            found.update({name: (path, "") for name, (_path, text) in found.items() if {name, f"{name}={text}"} & unset})
+            found.update(
+                {name: (path, "") for name, (_path, text) in found.items() if {name, f"{name}={text}"} & unset}
+            )
         return found
 
     def _values(self, directive: str) -> list[tuple[str, str]]:
@@ -111,8 +131,14 @@ class Service:
         return [f"{path} {does} of {self._name}. {_override_plan.REMEDY}" for path, does in found]
 
     def _replacements(self) -> Iterator[tuple[str, str]]:
-        yield from ((path, "replaces the unit") for root in BEFORE if os.path.lexists(path := f"{root}/{self._service}"))
-        hidden = {os.path.basename(path) for path in self._own if path.startswith(f"{self._unit}.d/") and path not in self._drop_ins}
+        yield from (
+            (path, "replaces the unit") for root in BEFORE if os.path.lexists(path := f"{root}/{self._service}")
+        )
+        hidden = {
+            os.path.basename(path)
+            for path in self._own
+            if path.startswith(f"{self._unit}.d/") and path not in self._drop_ins
+        }
         yield from ((path, "replaces a drop-in") for path in self._drop_ins if os.path.basename(path) in hidden)
 
     def _of_directives(self) -> Iterator[tuple[str, str]]:
@@ -150,7 +176,9 @@ class Service:
         """The files that the program merges over its configuration, in their order, and the folders in which it finds them."""
         configuration, patterns = _override_plan.CONFIGURATIONS.get(self._name, ("",))[0], []
         if self._name == "kubelet":
-            patterns = [f"{one.partition('=')[2]}/**/*.conf" for one in self.command if one.startswith("--config-dir=/")]
+            patterns = [
+                f"{one.partition('=')[2]}/**/*.conf" for one in self.command if one.startswith("--config-dir=/")
+            ]
         elif self._name == "crio":
             patterns = [f"{CRIO_DROP_INS}/**/*"]
         elif self._name == "containerd":
@@ -159,14 +187,18 @@ class Service:
             patterns = [os.path.join(os.path.dirname(configuration), one) for one in listed.split(",") if one]
         files = [path for one in patterns for path in sorted(glob.glob(one, recursive=True)) if os.path.isfile(path)]
         folders = [one.partition("*")[0] for one in patterns if "/*" in one]
-        return [path for path in files if path != configuration], [one for one in folders if os.path.dirname(configuration) + "/" != one]
+        return [path for path in files if path != configuration], [
+            one for one in folders if os.path.dirname(configuration) + "/" != one
+        ]
 
     def settings(self) -> dict[str, tuple[str, str]]:
         """The settings that a file of others decides, each with this file and the value."""
         ours = _override_plan.variables(self._own)
         found = {name: one for name, one in self.environment.items() if name in ours and one[0] not in self._own}
         for path in self.included()[0]:
-            found.update({name: (path, value) for name, value in _override_plan.configured(self._name, _read(path)).items()})
+            found.update(
+                {name: (path, value) for name, value in _override_plan.configured(self._name, _read(path)).items()}
+            )
         return found
 
 
@@ -193,10 +225,19 @@ def of(name: str, written: Mapping[str, str], wanted: Mapping[str, str] | None =
 
 def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]]) -> dict[str, Overrides]:
     """The section C(overrides) of an observation, for the units that the collection has written, and those of the named ones that it may write."""
-    recorded = {name: paths for name, record in records.items() if _model.Component(name).unit_path in (paths := record.get("files", []))}
-    texts = {name: own_texts(name, recorded.get(name, ())) for name in dict.fromkeys([*recorded, *filter(PROGRAMS.get, names)])}
+    recorded = {
+        name: paths
+        for name, record in records.items()
+        if _model.Component(name).unit_path in (paths := record.get("files", []))
+    }
+    texts = {
+        name: own_texts(name, recorded.get(name, ()))
+        for name in dict.fromkeys([*recorded, *filter(PROGRAMS.get, names)])
+    }
     found = {name: of(name, own) for name, own in texts.items()}
-    for name, pid in _started_by_hand({name: Service(name, texts[name]).command for name in recorded if not found[name]["blocking"]}):
+    for name, pid in _started_by_hand(
+        {name: Service(name, texts[name]).command for name in recorded if not found[name]["blocking"]}
+    ):
         found[name]["blocking"].append(f"The process {pid} runs {name} outside of its unit. End it, and run again.")
     return {name: one for name, one in found.items() if one["blocking"] or one["settings"]}
 
@@ -204,7 +245,11 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]]) -> d
 def _started_by_hand(commands: Mapping[str, Sequence[str]]) -> Iterator[tuple[str, int]]:
     """Such a process holds the ports of its component, and would answer its readiness checks."""
     installed = _artifacts_observe.record()
-    programs = {pid: program for pid in (_processes.every() if installed else ()) if (program := _processes.program(pid)) in installed}
+    programs = {
+        pid: program
+        for pid in (_processes.every() if installed else ())
+        if (program := _processes.program(pid)) in installed
+    }
     for pid, program in programs.items():
         names = [name for name in commands if PROGRAMS.get(name) == os.path.basename(program)]
         if not names or _is_of_unit(pid, names) or programs.get(_processes.parent(pid)) == program:
@@ -212,8 +257,15 @@ def _started_by_hand(commands: Mapping[str, Sequence[str]]) -> Iterator[tuple[st
         if time.time() - (_processes.started(pid) or time.time()) > SHORT_LIVED:
             # An etcd with other data, such as that of a drill, is another one.
             arguments = _processes.arguments(pid)
-            data = {name: [one.partition("=")[2] for one in commands[name] if one.startswith("--data-dir=")] for name in names}
-            yield from ((name, pid) for name in names if all(any(one.endswith(path) for one in arguments) for path in data[name]))
+            data = {
+                name: [one.partition("=")[2] for one in commands[name] if one.startswith("--data-dir=")]
+                for name in names
+            }
+            yield from (
+                (name, pid)
+                for name in names
+                if all(any(one.endswith(path) for one in arguments) for path in data[name])
+            )
 
 
 def _is_of_unit(pid: int, names: Iterable[str]) -> bool:
@@ -231,14 +283,20 @@ def deviations(name: str, pid: int, own: Mapping[str, str]) -> list[str]:
     if flags := _other_flags(service.command, _processes.arguments(pid)):
         found.append(f"it runs with another command line than its unit has: {', '.join(flags)}")
     running, wanted = _processes.environment(pid), _override_plan.variables(own)
-    other = [key for key, (path, value) in service.environment.items() if path in own and wanted.get(key) == value != running.get(key, "")]
+    other = [
+        key
+        for key, (path, value) in service.environment.items()
+        if path in own and wanted.get(key) == value != running.get(key, "")
+    ]
     if running and other:
         found.append(f"it runs with another environment than its unit has: {', '.join(other)}")
     # The start of a process is only known to a hundredth of a second.
     since = (_processes.started(pid) or time.time()) + 1
     files, folders = service.included()
     with contextlib.suppress(OSError):
-        changed = [path for path in (*files, *filter(os.path.isdir, folders)) if since < os.stat(path).st_ctime <= time.time()]
+        changed = [
+            path for path in (*files, *filter(os.path.isdir, folders)) if since < os.stat(path).st_ctime <= time.time()
+        ]
         found += [f"{path} has changed since its start" for path in changed[:1]]
     return found
 
@@ -275,7 +333,11 @@ def program_digest(pid: int) -> str:
     with contextlib.suppress(OSError):
         is_in_place = os.path.exists(path) and os.path.samefile(running, path)
         found = digests.of(path if is_in_place else running)
-        is_altered = not is_in_place and _artifacts_observe.was_installed_with(path, found) and _processes.is_replaced(pid, digests)
+        is_altered = (
+            not is_in_place
+            and _artifacts_observe.was_installed_with(path, found)
+            and _processes.is_replaced(pid, digests)
+        )
         digests.save()
         return "" if is_altered else found
     return ""

@@ -52,7 +52,12 @@ class ComponentStep:
     reason: str = ""
 
     def __str__(self) -> str:
-        words = {"user": "make user", "directory": "make directory", "attributes": "set owner and mode of", "inputs": "record inputs in"}
+        words = {
+            "user": "make user",
+            "directory": "make directory",
+            "attributes": "set owner and mode of",
+            "inputs": "record inputs in",
+        }
         return f"{words.get(self.verb, self.verb)} {self.target}" + (f" ({self.reason})" if self.reason else "")
 
 
@@ -123,7 +128,11 @@ def _plan_unit(component: Component, facts: Facts, digest: str) -> list[Componen
 
 def _why_reload(component: Component, facts: Facts) -> str:
     """Why a running component has to be reloaded; empty if it does not."""
-    written = [file.path for file in component.files if file.reload and _differs(file, facts.files.get(file.path)) in ("absent", "content")]
+    written = [
+        file.path
+        for file in component.files
+        if file.reload and _differs(file, facts.files.get(file.path)) in ("absent", "content")
+    ]
     if written:
         return f"changed: {', '.join(written)}"
     return "an earlier run was interrupted before it reloaded it" if facts.reloaded != reload_digest(component) else ""
@@ -143,7 +152,10 @@ def _why_restart(component: Component, facts: Facts, digest: str) -> str:
     altered = [
         file.path
         for file in component.written()
-        if file.restart and (found := facts.files.get(file.path)) and _differs(file, found) == "content" and found["changed"] < unit.started
+        if file.restart
+        and (found := facts.files.get(file.path))
+        and _differs(file, found) == "content"
+        and found["changed"] < unit.started
     ]
     if altered:
         return f"it was started with an altered {', '.join(altered)}"

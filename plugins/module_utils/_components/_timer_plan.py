@@ -53,7 +53,11 @@ def is_calendar(text: str) -> bool:
         for pattern in (_DAYS, _DATE, _TIME):
             if rest and pattern.fullmatch(rest[0]):
                 rest = rest[1:]
-    return len(rest) < len(parts) and len(rest) <= 1 and all(_ZONE.fullmatch(zone) and not _DAYS.fullmatch(zone) for zone in rest)
+    return (
+        len(rest) < len(parts)
+        and len(rest) <= 1
+        and all(_ZONE.fullmatch(zone) and not _DAYS.fullmatch(zone) for zone in rest)
+    )
 
 
 def links(timer: str, text: str) -> list[str]:

@@ -38,7 +38,12 @@ def is_literal(value: str) -> bool:
 def command(unit: str) -> list[str]:
     """The arguments that the process of a unit gets. Empty unless the text alone tells them."""
     values = [value for name, value in directives(unit) if name == "ExecStart"]
-    if len(values) != 1 or not values[0].startswith("/") or not is_literal(values[0]) or "$" in values[0].replace("$$", ""):
+    if (
+        len(values) != 1
+        or not values[0].startswith("/")
+        or not is_literal(values[0])
+        or "$" in values[0].replace("$$", "")
+    ):
         return []
     # Other than a shell, systemd reads escapes between single quotes.
     if "'" in values[0] and "\\" in re.sub(r'"(\\.|[^"\\])*"', "", values[0]):
@@ -48,7 +53,9 @@ def command(unit: str) -> list[str]:
 
 def variables(value: str) -> dict[str, str]:
     """Those of a directive Environment."""
-    return {name: text.replace("%%", "%") for name, equals, text in (word.partition("=") for word in words(value)) if equals}
+    return {
+        name: text.replace("%%", "%") for name, equals, text in (word.partition("=") for word in words(value)) if equals
+    }
 
 
 def variables_of_file(text: str) -> dict[str, str]:

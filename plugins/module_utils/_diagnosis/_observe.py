@@ -56,7 +56,11 @@ def observe(names: Iterable[str], *, lines: int) -> dict[str, Any]:
 
     recorded = (name.removesuffix(".json") for name in sorted(_files.names_in(RECORDS)) if name.endswith(".json"))
     shown = output(
-        "systemctl", "show", f"--property={_PROPERTIES}", "--", *(f"{name}.service" for name in dict.fromkeys([*names, *recorded]))
+        "systemctl",
+        "show",
+        f"--property={_PROPERTIES}",
+        "--",
+        *(f"{name}.service" for name in dict.fromkeys([*names, *recorded])),
     )
     states = {
         found[1]: one
@@ -69,11 +73,23 @@ def observe(names: Iterable[str], *, lines: int) -> dict[str, Any]:
     mounted = _mounted_secrets()
     redactor = _redaction.Redactor(itertools.chain(*map(environment_secrets, texts.values()), mounted[:MOST_SECRETS]))
     if mounted[MOST_SECRETS:]:
-        problems.append(f"The Secrets of its pods have {len(mounted)} lines. Only the {MOST_SECRETS} shortest were searched for.")
-    options = (f"--lines={lines}", "--no-pager", "--quiet", "--output=json", "--output-fields=MESSAGE,SYSLOG_IDENTIFIER,CONTAINER_ID")
-    selectors = {KERNEL: ("_TRANSPORT=kernel", "--priority=warning"), **{name: (f"--unit={name}.service",) for name in journaled}}
+        problems.append(
+            f"The Secrets of its pods have {len(mounted)} lines. Only the {MOST_SECRETS} shortest were searched for."
+        )
+    options = (
+        f"--lines={lines}",
+        "--no-pager",
+        "--quiet",
+        "--output=json",
+        "--output-fields=MESSAGE,SYSLOG_IDENTIFIER,CONTAINER_ID",
+    )
+    selectors = {
+        KERNEL: ("_TRANSPORT=kernel", "--priority=warning"),
+        **{name: (f"--unit={name}.service",) for name in journaled},
+    }
     journals = {
-        name: newest(journal_text(output("journalctl", *options, *selector)), 2 * JOURNAL_BYTES) for name, selector in selectors.items()
+        name: newest(journal_text(output("journalctl", *options, *selector)), 2 * JOURNAL_BYTES)
+        for name, selector in selectors.items()
     }
     units = [
         f"### Failed units\n{output('systemctl', 'list-units', '--failed', '--plain', '--no-legend')}",
@@ -151,9 +167,16 @@ def _assignments(text: str) -> Sequence[tuple[str, str]]:
 
 def _mounted_secrets() -> list[str]:
     """The lines of the Secrets and tokens in the pods of this node."""
-    paths = (path for pattern in MOUNTED_SECRETS for path in glob.glob(pattern) if os.path.basename(path) not in NO_SECRETS)
+    paths = (
+        path for pattern in MOUNTED_SECRETS for path in glob.glob(pattern) if os.path.basename(path) not in NO_SECRETS
+    )
     # Keys and tokens are known by their form. Projected volumes also have the names of pods and nodes.
-    texts = (text for path in paths if "~secret/" in path or _redaction.is_secret_name(os.path.basename(path)) for text in [_read(path)])
+    texts = (
+        text
+        for path in paths
+        if "~secret/" in path or _redaction.is_secret_name(os.path.basename(path))
+        for text in [_read(path)]
+    )
     lines = (line.strip() for text in texts if not text.startswith(("-----BEGIN", "eyJ")) for line in text.splitlines())
     return sorted({line for line in lines if len(line) >= _redaction.SHORTEST_PART}, key=len)
 

@@ -31,7 +31,9 @@ _HARMLESS = r"(?:file|path|dir|directory|name|names|template|seconds|version|con
 _NAME = re.compile(rf"(?:{_WORDS})", re.IGNORECASE)
 _HARMLESS_NAME = re.compile(rf"{_HARMLESS}$", re.IGNORECASE)
 
-_VALUE = r"""\\"(?:(?!\\")[^\n]){0,4096}|"(?:[^"\\\n]|\\.){0,4096}|'[^'\n]{0,4096}|(?:(?:Bearer|Basic|Token) )?[^\s"']+"""
+_VALUE = (
+    r"""\\"(?:(?!\\")[^\n]){0,4096}|"(?:[^"\\\n]|\\.){0,4096}|'[^'\n]{0,4096}|(?:(?:Bearer|Basic|Token) )?[^\s"']+"""
+)
 _SETTING = re.compile(rf"""((?:{_WORDS})[\w.-]{{0,40}})(\\?["']?[ \t]?[=:][ \t]{{0,4}})({_VALUE})""", re.IGNORECASE)
 _FLAG = re.compile(rf"""(?<!\S)(--[\w-]{{0,40}}(?:{_WORDS}))([ \t])(?!-)({_VALUE})""", re.IGNORECASE)
 _LOGIN = re.compile(r"""(?<=://)[^\s/:"]{0,256}(?::[^\s"]{0,256})?(?=@(?!sha256:)[\w\[])""")
@@ -63,16 +65,27 @@ class Redactor:
 
     def __init__(self, secrets: Iterable[str] = ()) -> None:
         values = {
-            one.strip() for secret in secrets for one in (secret, *(line for line in secret.splitlines() if len(line) >= SHORTEST_PART))
+            one.strip()
+            for secret in secrets
+            for one in (secret, *(line for line in secret.splitlines() if len(line) >= SHORTEST_PART))
         }
-        forms = {form for value in values if len(value) >= SHORTEST_WORD and value not in TRUTH_WORDS for form in _encodings(value)}
+        forms = {
+            form
+            for value in values
+            if len(value) >= SHORTEST_WORD and value not in TRUTH_WORDS
+            for form in _encodings(value)
+        }
         # The longest first, because one may contain another.
         self._forms = sorted(forms, key=lambda form: (-len(form), form))
 
     def text(self, text: str) -> str:
         for form in self._forms:
             if form in text:
-                text = text.replace(form, MASK) if len(form) >= SHORTEST_PART else re.sub(rf"(?<!\w){re.escape(form)}(?!\w)", MASK, text)
+                text = (
+                    text.replace(form, MASK)
+                    if len(form) >= SHORTEST_PART
+                    else re.sub(rf"(?<!\w){re.escape(form)}(?!\w)", MASK, text)
+                )
         text = _LOGIN.sub(MASK, _FORMS.sub(MASK, text))
         text = _FLAG.sub(_without_value, _SETTING.sub(_without_value, text))
         return _BASE64.sub(lambda found: MASK if _is_random(found[0]) else found[0], text)
@@ -80,7 +93,14 @@ class Redactor:
 
 def _encodings(value: str) -> Iterator[str]:
     escaped, raw = json.dumps(value)[1:-1], value.encode("utf-8", "replace")
-    yield from (value, escaped, json.dumps(escaped)[1:-1], value.replace("%", "%%"), urllib.parse.quote(raw, safe=""), raw.hex())
+    yield from (
+        value,
+        escaped,
+        json.dumps(escaped)[1:-1],
+        value.replace("%", "%%"),
+        urllib.parse.quote(raw, safe=""),
+        raw.hex(),
+    )
     # Within a longer text, its base64 depends on its position modulo 3. The first and the last character also encode its neighbours.
     for before in range(3):
         part = base64.b64encode(bytes(before) + raw).decode()[-(-before * 8 // 6) : (before + len(raw)) * 8 // 6]

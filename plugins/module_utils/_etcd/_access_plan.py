@@ -41,7 +41,9 @@ class Access:
         """Plain data to compare, and to show in a diff."""
         return {
             "enabled": self.enabled,
-            "roles": {name: [" ".join(entry).strip() for entry in sorted(self.roles[name])] for name in sorted(self.roles)},
+            "roles": {
+                name: [" ".join(entry).strip() for entry in sorted(self.roles[name])] for name in sorted(self.roles)
+            },
             "users": {name: sorted(self.users[name]) for name in sorted(self.users)},
         }
 
@@ -60,8 +62,15 @@ class AccessStep:
 def parse(params: Mapping[str, Any]) -> Access:
     """The wanted access control, from the options of the module."""
     return Access(
-        roles={role["name"]: frozenset(_permission(entry) for entry in role.get("permissions") or []) for role in params["roles"]},
-        users={user["name"]: frozenset(user.get("roles") or []) for user in params["users"] if user.get("state") != "absent"},
+        roles={
+            role["name"]: frozenset(_permission(entry) for entry in role.get("permissions") or [])
+            for role in params["roles"]
+        },
+        users={
+            user["name"]: frozenset(user.get("roles") or [])
+            for user in params["users"]
+            if user.get("state") != "absent"
+        },
         enabled=params["enabled"],
         absent=frozenset(user["name"] for user in params["users"] if user.get("state") == "absent"),
     )
@@ -82,9 +91,17 @@ def plan(wanted: Access, current: Access, *, own_user: str) -> list[AccessStep]:
         current: the current access control.
         own_user: the user that the certificate of this host authenticates as.
     """
-    steps = [step for name in sorted(wanted.roles) for step in _role_steps(name, wanted.roles[name], current.roles.get(name))]
-    steps += [step for name in sorted(wanted.users) for step in _user_steps(name, wanted.users[name], current.users.get(name))]
-    steps += [AccessStep(("user", "delete", name), f"Delete the user {name}.") for name in sorted(wanted.absent) if name in current.users]
+    steps = [
+        step for name in sorted(wanted.roles) for step in _role_steps(name, wanted.roles[name], current.roles.get(name))
+    ]
+    steps += [
+        step for name in sorted(wanted.users) for step in _user_steps(name, wanted.users[name], current.users.get(name))
+    ]
+    steps += [
+        AccessStep(("user", "delete", name), f"Delete the user {name}.")
+        for name in sorted(wanted.absent)
+        if name in current.users
+    ]
     if wanted.enabled is None or wanted.enabled == current.enabled:
         return steps
     if not wanted.enabled:
@@ -96,7 +113,9 @@ def plan(wanted: Access, current: Access, *, own_user: str) -> list[AccessStep]:
 
 def _refuse_to_lock_out(users: Mapping[str, frozenset[str]], own_user: str) -> None:
     if ROOT not in users.get(ROOT, frozenset()):
-        raise AccessError("etcd needs a user root with the role root before access control can be switched on: add it to the users.")
+        raise AccessError(
+            "etcd needs a user root with the role root before access control can be switched on: add it to the users."
+        )
     if ROOT not in users.get(own_user, frozenset()):
         raise AccessError(
             f"Switching access control on would lock this host out: its certificate authenticates as the user {own_user or '(none)'}, "
@@ -105,7 +124,9 @@ def _refuse_to_lock_out(users: Mapping[str, frozenset[str]], own_user: str) -> N
         )
 
 
-def _role_steps(name: str, wanted: frozenset[Permission], current: Optional[frozenset[Permission]]) -> Iterable[AccessStep]:
+def _role_steps(
+    name: str, wanted: frozenset[Permission], current: Optional[frozenset[Permission]]
+) -> Iterable[AccessStep]:
     if current is None:
         yield AccessStep(("role", "add", name), f"Add the role {name}.")
     existing = current or frozenset()
@@ -124,7 +145,9 @@ def _role_steps(name: str, wanted: frozenset[Permission], current: Optional[froz
 
 def _user_steps(name: str, wanted: frozenset[str], current: Optional[frozenset[str]]) -> Iterable[AccessStep]:
     if current is None:
-        yield AccessStep(("user", "add", name, "--no-password"), f"Add the user {name}, which authenticates by certificate only.")
+        yield AccessStep(
+            ("user", "add", name, "--no-password"), f"Add the user {name}, which authenticates by certificate only."
+        )
     existing = current or frozenset()
     for role in sorted(wanted - existing):
         yield AccessStep(("user", "grant-role", name, role), f"Give the role {role} to the user {name}.")

@@ -88,7 +88,9 @@ class Connection:
     @staticmethod
     def of_member(endpoints: Sequence[str]) -> Connection:
         """The connection of a host with a member: first to its own member, with the certificate of the operator."""
-        return Connection.of({**{name: option.get("default") for name, option in ETCD_ARGUMENTS.items()}, "endpoints": endpoints})
+        return Connection.of(
+            {**{name: option.get("default") for name, option in ETCD_ARGUMENTS.items()}, "endpoints": endpoints}
+        )
 
 
 class EtcdClient:
@@ -116,7 +118,9 @@ class EtcdClient:
                 return endpoint
             causes.append(f"{endpoint}: {_cause(answer)}")
         listed = "; ".join(causes)
-        reason = UNKNOWN_CA if "UNKNOWN_CA" in listed else "Either quorum is lost, or this host cannot reach the members."
+        reason = (
+            UNKNOWN_CA if "UNKNOWN_CA" in listed else "Either quorum is lost, or this host cannot reach the members."
+        )
         raise NoQuorumError(f"No etcd member answers through the quorum ({listed}). {reason}")
 
     def reachable(self) -> bool:
@@ -134,7 +138,9 @@ class EtcdClient:
         asked = [(member.clients[0], LIVE if member.learner else READY) for member in members if member.clients]
         answers = dict(zip(asked, self._probe(asked)))
         # Send the second request only to members that answered and are not ready, to save a round trip in a healthy cluster.
-        not_ready = [(url, LIVE) for (url, path), answer in answers.items() if path == READY and answer.status not in (0, 200)]
+        not_ready = [
+            (url, LIVE) for (url, path), answer in answers.items() if path == READY and answer.status not in (0, 200)
+        ]
         answers.update(zip(not_ready, self._probe(not_ready)))
         statuses = self.statuses(sorted({url for (url, _path), answer in answers.items() if answer.status == 200}))
         return {member.identity: _health_of(member, answers, statuses) for member in members if member.clients}
@@ -154,7 +160,10 @@ class EtcdClient:
             connection = self.connection
             self._context = _http.tls_context(ca=connection.ca, certificate=connection.certificate, key=connection.key)
         pool = concurrent.futures.ThreadPoolExecutor(max_workers=len(questions))
-        answers = pool.map(lambda question: _http.http_request("".join(question), context=self._context, timeout=PROBE_SECONDS), questions)
+        answers = pool.map(
+            lambda question: _http.http_request("".join(question), context=self._context, timeout=PROBE_SECONDS),
+            questions,
+        )
         pool.shutdown(wait=False)
         return answers
 
@@ -175,14 +184,23 @@ class EtcdClient:
 
     # --- changing ---
 
-    def control(self, arguments: Sequence[str], *, endpoints: Optional[Sequence[str]] = None, timeout: float = COMMAND_SECONDS) -> str:
+    def control(
+        self, arguments: Sequence[str], *, endpoints: Optional[Sequence[str]] = None, timeout: float = COMMAND_SECONDS
+    ) -> str:
         """Run etcdctl and return its output. Without endpoints it uses one that has quorum."""
         done = self._run(arguments, endpoints=endpoints or [self.quorum_endpoint()], timeout=timeout)
         if done.code != 0:
             raise EtcdError(f"'etcdctl {' '.join(arguments)}' failed: {cause_of(done.err)}.")
         return done.out
 
-    def retry(self, arguments: Sequence[str], *, timeout: float, done: Optional[Callable[[], bool]] = None, of_leader: bool = False) -> str:
+    def retry(
+        self,
+        arguments: Sequence[str],
+        *,
+        timeout: float,
+        done: Optional[Callable[[], bool]] = None,
+        of_leader: bool = False,
+    ) -> str:
         """Run etcdctl, and retry after transient errors.
 
         Args:
@@ -253,7 +271,13 @@ def _health_of(member: Member, answers: dict[tuple[str, str], _http.Answer], sta
     if status is not None and status.identity != member.identity:
         return Health(live=False, ready=False, cause=f"another member ({status.identity:x}) answers at {url}")
     is_ready = ready.status == 200
-    cause = "" if is_ready else "it is a learner" if member.learner and live.status == 200 else _cause(live if member.learner else ready)
+    cause = (
+        ""
+        if is_ready
+        else "it is a learner"
+        if member.learner and live.status == 200
+        else _cause(live if member.learner else ready)
+    )
     return Health(live=is_ready or live.status == 200, ready=is_ready, cause=cause, status=status)
 
 
@@ -262,12 +286,15 @@ def _without_corrupt(health: dict[int, Health], alarms: Sequence[Alarm]) -> dict
     corrupt = {alarm.member for alarm in alarms if alarm.kind == CORRUPT}
     cause = "it has the alarm CORRUPT: its data differs from that of the others"
     return {
-        identity: dataclasses.replace(one, ready=False, cause=cause) if identity in corrupt else one for identity, one in health.items()
+        identity: dataclasses.replace(one, ready=False, cause=cause) if identity in corrupt else one
+        for identity, one in health.items()
     }
 
 
 def _cause(answer: _http.Answer) -> str:
-    words = " ".join(line for line in answer.body.split("\n") if line and "excluded" not in line and not line.startswith("[+]"))
+    words = " ".join(
+        line for line in answer.body.split("\n") if line and "excluded" not in line and not line.startswith("[+]")
+    )
     return words[:300] if answer.status == 0 else f"it answers {answer.status}: {words[:300]}"
 
 

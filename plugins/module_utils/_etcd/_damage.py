@@ -51,14 +51,23 @@ def observe(unit: str, *, directory: str, log: str | None = None) -> str:
         if not state.loaded or state.active == "active":
             return ""
         start, files = _units.last_start(unit, state), _log.files(log)
-        paths = (directory, f"{directory}/member", f"{directory}/member/snap", f"{directory}/member/snap/db", log, *files)
+        paths = (
+            directory,
+            f"{directory}/member",
+            f"{directory}/member/snap",
+            f"{directory}/member/snap/db",
+            log,
+            *files,
+        )
         if state.ended and any(os.stat(path).st_ctime > start.ended for path in paths if os.path.exists(path)):
             return ""
         causes = _failure_cause.causes(start.lines)
         if files:
             return among(causes)
         # Without a log, etcd tries to join. Only a host that was told to join knows other members to ask.
-        is_lost = "cannot fetch cluster info" in "".join(causes) and "failed to get cluster response" not in "".join(start.lines)
+        is_lost = "cannot fetch cluster info" in "".join(causes) and "failed to get cluster response" not in "".join(
+            start.lines
+        )
         if is_lost and not any(_system.folder(path, user="etcd")["unmounted"] for path in (directory, log)):
             return MISSING_LOG
     return ""

@@ -10,7 +10,13 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model, _version_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import CORRUPT, NOSPACE, UNKNOWN_MEMBER, Cluster, Member
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
+    CORRUPT,
+    NOSPACE,
+    UNKNOWN_MEMBER,
+    Cluster,
+    Member,
+)
 
 NEEDED, ALWAYS, NEVER = "needed", "always", "never"
 DISARM_REMOVED, CANCEL, COMPACT, DEFRAGMENT, DISARM = "disarm_removed", "cancel", "compact", "defragment", "disarm"
@@ -79,10 +85,16 @@ def plan(cluster: Cluster, options: Options, free: Mapping[str, int]) -> list[Ma
         refuse_without_room(cluster, [step.member for step in defragmentation], free)
     removed, remaining = _alarms(cluster, removed=True), _alarms(cluster, removed=False)
     # Disarm alarms of removed members first. While there is a CORRUPT alarm, etcd does not compact, and no member is confirmed as healthy.
-    disarming_removed = [MaintenanceStep(DISARM_REMOVED, f"Disarm the alarms of removed members: {removed}.")] if removed else []
+    disarming_removed = (
+        [MaintenanceStep(DISARM_REMOVED, f"Disarm the alarms of removed members: {removed}.")] if removed else []
+    )
     disarming = [MaintenanceStep(DISARM, f"Disarm the alarms: {remaining}.")] if remaining else []
     downgrade = _unused_downgrade(cluster)
-    cancelling = [MaintenanceStep(CANCEL, f"Cancel the downgrade to {downgrade}, which no member has started.")] if downgrade else []
+    cancelling = (
+        [MaintenanceStep(CANCEL, f"Cancel the downgrade to {downgrade}, which no member has started.")]
+        if downgrade
+        else []
+    )
     return [*disarming_removed, *cancelling, *compaction, *defragmentation, *disarming]
 
 
@@ -93,7 +105,9 @@ def _unused_downgrade(cluster: Cluster) -> str:
     """
     statuses = [status for status in (health.status for health in cluster.health.values()) if status]
     target = next((status.downgrade for status in statuses if status.downgrade), "")
-    if not target or any(_version.parse(status.version).minor_version == _version.parse(target).minor_version for status in statuses):
+    if not target or any(
+        _version.parse(status.version).minor_version == _version.parse(target).minor_version for status in statuses
+    ):
         return ""
     return target
 
@@ -101,7 +115,11 @@ def _unused_downgrade(cluster: Cluster) -> str:
 def fragmented(cluster: Cluster, member: Member, options: Options) -> bool:
     """Whether the free part of a member's database is larger than the threshold."""
     status = cluster.of(member).status
-    return status is not None and status.size >= options.minimum and 100 * (status.size - status.used) >= options.threshold * status.size
+    return (
+        status is not None
+        and status.size >= options.minimum
+        and 100 * (status.size - status.used) >= options.threshold * status.size
+    )
 
 
 def refuse_without_room(cluster: Cluster, members: Sequence[int], free: Mapping[str, int]) -> None:
@@ -109,8 +127,14 @@ def refuse_without_room(cluster: Cluster, members: Sequence[int], free: Mapping[
     too_small = []
     for member in cluster.members:
         status = cluster.of(member).status
-        if member.identity in members and status and free.get(member.name, status.used + SPARE_BYTES) < status.used + SPARE_BYTES:
-            too_small.append(f"{member.label} has {free[member.name] >> 20} MiB free and needs {(status.used + SPARE_BYTES) >> 20}")
+        if (
+            member.identity in members
+            and status
+            and free.get(member.name, status.used + SPARE_BYTES) < status.used + SPARE_BYTES
+        ):
+            too_small.append(
+                f"{member.label} has {free[member.name] >> 20} MiB free and needs {(status.used + SPARE_BYTES) >> 20}"
+            )
     if too_small:
         raise MaintenanceRefused(
             f"Defragmentation needs space for a second copy of the database: {'; '.join(too_small)}. Nothing was defragmented "
@@ -121,7 +145,9 @@ def refuse_without_room(cluster: Cluster, members: Sequence[int], free: Mapping[
 def refuse_corruption(cluster: Cluster) -> None:
     """Raise an error if there is a CORRUPT alarm. Alarms of removed members do not count."""
     names = {member.identity: member.label for member in cluster.members}
-    corrupt = sorted({names[alarm.member] for alarm in cluster.alarms if alarm.kind == CORRUPT and alarm.member in names})
+    corrupt = sorted(
+        {names[alarm.member] for alarm in cluster.alarms if alarm.kind == CORRUPT and alarm.member in names}
+    )
     if corrupt:
         raise MaintenanceRefused(
             f"The data of {', '.join(corrupt)} differs from that of the others (alarm CORRUPT). Nothing is touched. Run the playbook maintain_etcd with "
@@ -144,7 +170,11 @@ def transfers_leadership(cluster: Cluster, member: Member) -> bool:
 def still_full(cluster: Cluster) -> list[str]:
     """Members whose database is so full that a NOSPACE alarm would return at once."""
     known = [(member, cluster.of(member).status) for member in cluster.members]
-    return [member.label for member, status in known if status and status.quota and 100 * status.size >= FULL_PERCENT * status.quota]
+    return [
+        member.label
+        for member, status in known
+        if status and status.quota and 100 * status.size >= FULL_PERCENT * status.quota
+    ]
 
 
 def _alarms(cluster: Cluster, *, removed: bool) -> str:
@@ -163,9 +193,13 @@ def _compaction(cluster: Cluster, options: Options) -> list[MaintenanceStep]:
         return []
     # If the database is full, keep only the latest revision, to free as much space as possible.
     retain = 0 if _is_full(cluster) else options.retain
-    newest = max((status.revision for status in (health.status for health in cluster.health.values()) if status), default=0)
+    newest = max(
+        (status.revision for status in (health.status for health in cluster.health.values()) if status), default=0
+    )
     return (
-        [MaintenanceStep(COMPACT, f"Compact the revisions before {newest - retain}.", revision=newest - retain)] if newest > retain else []
+        [MaintenanceStep(COMPACT, f"Compact the revisions before {newest - retain}.", revision=newest - retain)]
+        if newest > retain
+        else []
     )
 
 
@@ -173,14 +207,21 @@ def _defragmentation(cluster: Cluster, options: Options) -> list[MaintenanceStep
     if options.defragment == NEVER:
         return []
     all_members = options.defragment == ALWAYS or _is_full(cluster)
-    chosen = [member for member in cluster.members if member.clients and (all_members or fragmented(cluster, member, options))]
+    chosen = [
+        member for member in cluster.members if member.clients and (all_members or fragmented(cluster, member, options))
+    ]
     return [
-        MaintenanceStep(DEFRAGMENT, f"Defragment {member.label}.", member.identity) for member in _model.leader_last(chosen, cluster.leader)
+        MaintenanceStep(DEFRAGMENT, f"Defragment {member.label}.", member.identity)
+        for member in _model.leader_last(chosen, cluster.leader)
     ]
 
 
 def _refuse_during_upgrade(cluster: Cluster) -> None:
-    versions = {member.label: status.version for member, status in ((one, cluster.of(one).status) for one in cluster.members) if status}
+    versions = {
+        member.label: status.version
+        for member, status in ((one, cluster.of(one).status) for one in cluster.members)
+        if status
+    }
     if _version_plan.is_mixed(versions):
         found = ", ".join(f"{name} {version}" for name, version in sorted(versions.items()))
         raise MaintenanceRefused(

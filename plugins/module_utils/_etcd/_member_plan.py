@@ -15,7 +15,15 @@ from typing import Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, Health, Member
 
-STOP, BACK_UP, REMOVE, ADD, PROMOTE, UPDATE, MOVE_LEADER = "stop", "back_up", "remove", "add", "promote", "update", "move_leader"
+STOP, BACK_UP, REMOVE, ADD, PROMOTE, UPDATE, MOVE_LEADER = (
+    "stop",
+    "back_up",
+    "remove",
+    "add",
+    "promote",
+    "update",
+    "move_leader",
+)
 
 
 class Refused(Exception):
@@ -86,11 +94,18 @@ def entries_of(cluster: Cluster, name: str, peers: Collection[str]) -> list[Memb
 
 def member_of(cluster: Cluster, host: Host) -> Optional[Member]:
     """The entry that this host's data belongs to, or that was added for its first start; None if there is none."""
-    return next((member for member in entries_of(cluster, host.name, host.peers) if _is_own(cluster, member, host)), None)
+    return next(
+        (member for member in entries_of(cluster, host.name, host.peers) if _is_own(cluster, member, host)), None
+    )
 
 
 def join(
-    cluster: Cluster, host: Host, *, wanted: Optional[Collection[str]] = None, replaces: Collection[str] = (), spares: Collection[str] = ()
+    cluster: Cluster,
+    host: Host,
+    *,
+    wanted: Optional[Collection[str]] = None,
+    replaces: Collection[str] = (),
+    spares: Collection[str] = (),
 ) -> list[MemberStep]:
     """Plan how this host becomes a learner. There is nothing to add if it is a member already.
 
@@ -109,7 +124,10 @@ def join(
         if dead:
             return dead + join(_without(cluster, dead), host, wanted=wanted)
     steps = [
-        step for other in entries_of(cluster, host.name, host.peers) if other is not entry for step in _remove_lost(cluster, host, other)
+        step
+        for other in entries_of(cluster, host.name, host.peers)
+        if other is not entry
+        for step in _remove_lost(cluster, host, other)
     ]
     if entry is not None:
         return [*steps, *_update_peer_urls(entry, host.name, host.peers)]
@@ -127,7 +145,12 @@ def join(
 
 
 def rejoin(
-    cluster: Cluster, host: Host, *, wanted: Optional[Collection[str]] = None, replaces: Collection[str] = (), spares: Collection[str] = ()
+    cluster: Cluster,
+    host: Host,
+    *,
+    wanted: Optional[Collection[str]] = None,
+    replaces: Collection[str] = (),
+    spares: Collection[str] = (),
 ) -> list[MemberStep]:
     """Like L(join), but damaged data belongs to no member.
 
@@ -154,7 +177,9 @@ def promote(cluster: Cluster, name: str, peers: Sequence[str]) -> list[MemberSte
     if entry is None:
         names = ", ".join(member.label for member in cluster.members)
         kind = Refused if all(member.name for member in cluster.members) else NotYet
-        raise kind(f"{name} is not in the member list ({names}). Add it first, with state learner, from its own host, and start it.")
+        raise kind(
+            f"{name} is not in the member list ({names}). Add it first, with state learner, from its own host, and start it."
+        )
     steps = _update_peer_urls(entry, name, peers) if peers else []
     if entry.learner:
         steps.append(MemberStep(PROMOTE, f"Promote {name} when it has caught up with the leader.", entry.identity))
@@ -171,7 +196,10 @@ def check_mode_steps(name: str, *, learner: bool, replaces: Collection[str] = ()
     """Steps to show in check mode for a new host. It has no certificate yet, so the module cannot ask the cluster."""
     if not learner:
         return [f"Promote {name} when it has caught up with the leader."]
-    return [*(f"Remove the member {removed}, if it is still dead." for removed in replaces), f"Add {name} as a learner."]
+    return [
+        *(f"Remove the member {removed}, if it is still dead." for removed in replaces),
+        f"Add {name} as a learner.",
+    ]
 
 
 def assuming_healthy(cluster: Cluster, names: Collection[str]) -> Cluster:
@@ -180,7 +208,11 @@ def assuming_healthy(cluster: Cluster, names: Collection[str]) -> Cluster:
     # Real IDs are never negative.
     listed = [*cluster.members, *(Member(-number, name, ()) for number, name in enumerate(missing, 1))]
     members = tuple(dataclasses.replace(member, learner=False) if member.name in names else member for member in listed)
-    healthy = {one.identity: Health(live=True, ready=True, status=cluster.of(one).status) for one in members if one.name in names}
+    healthy = {
+        one.identity: Health(live=True, ready=True, status=cluster.of(one).status)
+        for one in members
+        if one.name in names
+    }
     return dataclasses.replace(cluster, members=members, health={**cluster.health, **healthy})
 
 
@@ -210,7 +242,9 @@ def transferee(cluster: Cluster, name: str) -> Optional[Member]:
     if leader is None or leader.name != name or not cluster.is_healthy(leader):
         return None
     return max(
-        (member for member in cluster.voters() if member != leader and cluster.is_healthy(member)), key=lambda one: one.name, default=None
+        (member for member in cluster.voters() if member != leader and cluster.is_healthy(member)),
+        key=lambda one: one.name,
+        default=None,
     )
 
 
@@ -221,7 +255,11 @@ def peers_of(cluster: Cluster) -> list[_quorum.Peer]:
         health = cluster.of(member)
         leader, term = (health.status.leader, health.status.term) if health.status else (0, 0)
         healthy = cluster.is_healthy(member)
-        peers.append(_quorum.Peer(member.label, learner=member.learner, healthy=healthy, cause=health.cause, leader=leader, term=term))
+        peers.append(
+            _quorum.Peer(
+                member.label, learner=member.learner, healthy=healthy, cause=health.cause, leader=leader, term=term
+            )
+        )
     return peers
 
 
@@ -283,10 +321,17 @@ def _remove_lost(cluster: Cluster, host: Host, entry: Member) -> list[MemberStep
             )
         _check(_quorum.may_restart(peers_of(cluster), entry.label))
         steps.append(MemberStep(STOP, f"Stop the member on {host.name}: it runs without its data directory."))
-    dead = [peer if peer.name != entry.label else dataclasses.replace(peer, healthy=False) for peer in peers_of(cluster)]
+    dead = [
+        peer if peer.name != entry.label else dataclasses.replace(peer, healthy=False) for peer in peers_of(cluster)
+    ]
     _check(_quorum.may_remove(dead, entry.label))
     why = "damaged" if host.damage else "no longer on this host"
-    return [*steps, MemberStep(REMOVE, f"Remove the member {entry.label} ({entry.identity:x}), whose data is {why}.", entry.identity)]
+    return [
+        *steps,
+        MemberStep(
+            REMOVE, f"Remove the member {entry.label} ({entry.identity:x}), whose data is {why}.", entry.identity
+        ),
+    ]
 
 
 def _remove_dead(cluster: Cluster, names: Collection[str]) -> list[MemberStep]:
@@ -300,7 +345,11 @@ def _remove_dead(cluster: Cluster, names: Collection[str]) -> list[MemberStep]:
             )
         _check(_quorum.may_remove(_peers_after(cluster, steps), entry.label))
         steps.append(
-            MemberStep(REMOVE, f"Remove the member {entry.label} ({entry.identity:x}), which is dead and is replaced.", entry.identity)
+            MemberStep(
+                REMOVE,
+                f"Remove the member {entry.label} ({entry.identity:x}), which is dead and is replaced.",
+                entry.identity,
+            )
         )
     return steps
 
@@ -308,7 +357,9 @@ def _remove_dead(cluster: Cluster, names: Collection[str]) -> list[MemberStep]:
 def _without(cluster: Cluster, steps: Sequence[MemberStep]) -> Cluster:
     """The cluster after these steps have removed members."""
     removed = {step.member for step in steps}
-    return dataclasses.replace(cluster, members=tuple(member for member in cluster.members if member.identity not in removed))
+    return dataclasses.replace(
+        cluster, members=tuple(member for member in cluster.members if member.identity not in removed)
+    )
 
 
 def _stop(host: Host, steps: Sequence[MemberStep]) -> list[MemberStep]:
@@ -320,7 +371,13 @@ def _stop(host: Host, steps: Sequence[MemberStep]) -> list[MemberStep]:
 def _update_peer_urls(entry: Member, name: str, peers: Sequence[str]) -> list[MemberStep]:
     if set(entry.peers) == set(peers):
         return []
-    return [MemberStep(UPDATE, f"Change the peer address of {name} from {', '.join(entry.peers)} to {', '.join(peers)}.", entry.identity)]
+    return [
+        MemberStep(
+            UPDATE,
+            f"Change the peer address of {name} from {', '.join(entry.peers)} to {', '.join(peers)}.",
+            entry.identity,
+        )
+    ]
 
 
 def _clear_learners(cluster: Cluster, own: Collection[Member], wanted: Optional[Collection[str]]) -> list[MemberStep]:
@@ -330,9 +387,17 @@ def _clear_learners(cluster: Cluster, own: Collection[Member], wanted: Optional[
         if not other.learner or other in own:
             continue
         if cluster.of(other).live and (wanted is None or other.name in wanted):
-            steps.append(MemberStep(PROMOTE, f"Promote the learner {other.label}, which an earlier run left behind.", other.identity))
+            steps.append(
+                MemberStep(
+                    PROMOTE, f"Promote the learner {other.label}, which an earlier run left behind.", other.identity
+                )
+            )
         else:
-            steps.append(MemberStep(REMOVE, f"Remove the learner {other.label}, which an earlier run left behind.", other.identity))
+            steps.append(
+                MemberStep(
+                    REMOVE, f"Remove the learner {other.label}, which an earlier run left behind.", other.identity
+                )
+            )
     return steps
 
 
@@ -340,7 +405,9 @@ def _peers_after(cluster: Cluster, steps: Sequence[MemberStep]) -> list[_quorum.
     """The members after these steps."""
     removed = {step.member for step in steps if step.verb == REMOVE}
     voting = {step.member for step in steps if step.verb == PROMOTE}
-    pairs = [(member, peer) for member, peer in zip(cluster.members, peers_of(cluster)) if member.identity not in removed]
+    pairs = [
+        (member, peer) for member, peer in zip(cluster.members, peers_of(cluster)) if member.identity not in removed
+    ]
     return [dataclasses.replace(peer, learner=peer.learner and member.identity not in voting) for member, peer in pairs]
 
 

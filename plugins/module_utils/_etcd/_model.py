@@ -141,7 +141,9 @@ class Cluster:
     @property
     def leader(self) -> Optional[Member]:
         """The leader that most members report."""
-        reported = [status.leader for status in (health.status for health in self.health.values()) if status and status.leader]
+        reported = [
+            status.leader for status in (health.status for health in self.health.values()) if status and status.leader
+        ]
         if not reported:
             return None
         return self.by_id(max(sorted(set(reported)), key=reported.count))
@@ -170,7 +172,9 @@ def parse_members(text: str) -> Cluster:
         )
         for entry in answer["members"]
     ]
-    return Cluster(int(answer["header"]["cluster_id"]), tuple(sorted(members, key=lambda member: (member.name, member.identity))))
+    return Cluster(
+        int(answer["header"]["cluster_id"]), tuple(sorted(members, key=lambda member: (member.name, member.identity)))
+    )
 
 
 def parse_statuses(text: str) -> dict[str, Status]:
@@ -191,13 +195,17 @@ def _status(entry: Mapping[str, Any]) -> Status:
         quota=int(entry.get("dbSizeQuota", 0)),
         learner=bool(entry.get("isLearner", False)),
         revision=int(entry["header"].get("revision", 0)),
-        downgrade=(entry.get("downgradeInfo") or {}).get("targetVersion", "") if (entry.get("downgradeInfo") or {}).get("enabled") else "",
+        downgrade=(entry.get("downgradeInfo") or {}).get("targetVersion", "")
+        if (entry.get("downgradeInfo") or {}).get("enabled")
+        else "",
     )
 
 
 def parse_alarms(text: str) -> tuple[Alarm, ...]:
     entries = _parse(text).get("alarms", [])
-    return tuple(Alarm(int(entry.get("memberID", 0)), ALARMS.get(int(entry.get("alarm", 0)), "UNKNOWN")) for entry in entries)
+    return tuple(
+        Alarm(int(entry.get("memberID", 0)), ALARMS.get(int(entry.get("alarm", 0)), "UNKNOWN")) for entry in entries
+    )
 
 
 def parse_value(text: str) -> Optional[bytes]:
@@ -209,7 +217,11 @@ def parse_value(text: str) -> Optional[bytes]:
 def parse_permissions(text: str) -> frozenset[tuple[str, str, str]]:
     """Permissions of a role: kind of access, first key, end of the range (empty for a single key)."""
     return frozenset(
-        (ACCESS.get(int(entry.get("permType", 0)), "unknown"), _text(entry.get("key", "")), _text(entry.get("range_end", "")))
+        (
+            ACCESS.get(int(entry.get("permType", 0)), "unknown"),
+            _text(entry.get("key", "")),
+            _text(entry.get("range_end", "")),
+        )
         for entry in _parse(text).get("perm", [])
     )
 
@@ -236,7 +248,9 @@ def _parse(text: str) -> Any:
 def cause_of(stderr: str) -> str:
     """The error message in the output of etcdctl, without its log lines."""
     lines = [line.strip() for line in stderr.splitlines() if line.strip()]
-    words = [line[len("Error: ") :] if line.startswith("Error: ") else line for line in lines if not line.startswith("{")]
+    words = [
+        line[len("Error: ") :] if line.startswith("Error: ") else line for line in lines if not line.startswith("{")
+    ]
     if words:
         return "; ".join(words[-3:])[-600:]
     return next((_logged(line) for line in reversed(lines)), "it gave no reason")
@@ -260,7 +274,10 @@ def is_transient(cause: str) -> bool:
 
 def leader_last(members: Sequence[Member], leader: Optional[Member]) -> list[Member]:
     """The order in which members are changed: followers by name, then the leader."""
-    return sorted(members, key=lambda member: (leader is not None and member.identity == leader.identity, member.name, member.identity))
+    return sorted(
+        members,
+        key=lambda member: (leader is not None and member.identity == leader.identity, member.name, member.identity),
+    )
 
 
 def prefix_end(prefix: str) -> str:

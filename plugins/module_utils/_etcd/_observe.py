@@ -24,7 +24,9 @@ WITHOUT_ALARMS = "exclude=NOSPACE&exclude=CORRUPT"
 ETCD_PKI = "/etc/etcd/pki"
 
 
-def observe(directory: str | None, log: str | None, snapshots: str | None = None, *, used: Sequence[str] = ()) -> Etcd | None:
+def observe(
+    directory: str | None, log: str | None, snapshots: str | None = None, *, used: Sequence[str] = ()
+) -> Etcd | None:
     """State of the host's etcd member, the IDs in its data, and its newest snapshot."""
     if not directory:
         return None
@@ -64,7 +66,9 @@ def percent_of_quota(url: str, pki: str = ETCD_PKI) -> float:
     """How full the database of a member is, by its metrics. 0 if they do not tell."""
     answer = _ask(url, pki)
     size, quota = (
-        float(found[1]) if answer and (found := re.search(rf"(?m)^{name} (\d+(\.\d+)?(e\+\d+)?)$", answer.body)) else 0.0
+        float(found[1])
+        if answer and (found := re.search(rf"(?m)^{name} (\d+(\.\d+)?(e\+\d+)?)$", answer.body))
+        else 0.0
         for name in ("etcd_mvcc_db_total_size_in_bytes", "etcd_server_quota_backend_bytes")
     )
     return 100 * size / quota if quota else 0.0
@@ -74,7 +78,11 @@ def data_elsewhere(used: Sequence[str], *, directory: str, log: str) -> list[str
     """Those of the directories that etcd has used, which have a database or a log that it would not find in the wanted ones."""
     wanted = {os.path.realpath(log), os.path.realpath(f"{directory}/member/snap")}
     parts = [(one, f"{one}/{part}") for one in used for part in ("member/snap", "member/wal", "wal")]
-    return list(dict.fromkeys(one for one, path in parts if _files.probe(path) == "filled" and os.path.realpath(path) not in wanted))
+    return list(
+        dict.fromkeys(
+            one for one, path in parts if _files.probe(path) == "filled" and os.path.realpath(path) not in wanted
+        )
+    )
 
 
 def newest_snapshot(directory: str | None) -> str | None:

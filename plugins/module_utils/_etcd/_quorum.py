@@ -89,14 +89,20 @@ def may_restart(peers: Sequence[Peer], name: str, *, alarms: Sequence[str] = (),
     # NOSPACE does not prevent the restart of an unhealthy member, which may repair it. CORRUPT prevents every restart.
     if [alarm for alarm in alarms if peer.healthy or alarm.startswith(_model.CORRUPT)]:
         return Decision(
-            False, after, f"{name} may not be stopped: there are alarms: {', '.join(alarms)}. Run the playbook maintain_etcd first."
+            False,
+            after,
+            f"{name} may not be stopped: there are alarms: {', '.join(alarms)}. Run the playbook maintain_etcd first.",
         )
     if healthy_without >= quorum(len(voters)):
-        return Decision(True, after, f"{name} may be stopped: {_voter_health(peers)}; without {name} {_remaining(healthy_without)}.")
+        return Decision(
+            True, after, f"{name} may be stopped: {_voter_health(peers)}; without {name} {_remaining(healthy_without)}."
+        )
     if len(voters) == 1 or (len(voters) == 2 and healthy_without == 1 and peer.healthy):
         if len(voters) <= downtime:
             return Decision(
-                True, after, f"{name} may be stopped: the cluster is down during the restart, which was accepted. {_voter_health(peers)}."
+                True,
+                after,
+                f"{name} may be stopped: the cluster is down during the restart, which was accepted. {_voter_health(peers)}.",
             )
         reason = f"{_voter_health(peers)}, so the cluster is down while {name} is. Accept the downtime explicitly, or add members first"
     else:
@@ -115,14 +121,14 @@ def may_remove(peers: Sequence[Peer], name: str, *, force: bool = False) -> Deci
     healthy = _healthy(voters) - (1 if peer.healthy else 0)
     after = _counts(peers, voters_after=left, healthy_after=healthy)
     if left == 0:
-        reason = "it is the only voter, and without it there is no cluster. To delete the cluster, run the playbook reset"
+        reason = (
+            "it is the only voter, and without it there is no cluster. To delete the cluster, run the playbook reset"
+        )
     elif healthy < quorum(left):
         others = [other for other in voters if other is not peer]
         reason = f"{_voter_health(peers)}; of the {left} left {healthy} would be healthy, and their quorum is {quorum(left)}. {_bring_back(others)}"
     elif len(voters) == 2 and not force:
-        reason = (
-            f"{_voter_health(peers)}, and if the other one fails during the change, etcd has no quorum. Add a member first, or force it"
-        )
+        reason = f"{_voter_health(peers)}, and if the other one fails during the change, etcd has no quorum. Add a member first, or force it"
     else:
         return Decision(
             True,
@@ -149,10 +155,14 @@ def may_add(peers: Sequence[Peer], name: str) -> Decision:
         return Decision(False, after, f"{name} may not be added: {reason}.")
     if learners:
         return Decision(
-            False, after, f"{name} may not be added: {_names(learners)} is still a learner, and only one member changes at a time."
+            False,
+            after,
+            f"{name} may not be added: {_names(learners)} is still a learner, and only one member changes at a time.",
         )
     return Decision(
-        True, after, f"{name} may be added: {_voter_health(peers)}. It joins as a learner, and is promoted when it has caught up."
+        True,
+        after,
+        f"{name} may be added: {_voter_health(peers)}. It joins as a learner, and is promoted when it has caught up.",
     )
 
 
@@ -176,7 +186,9 @@ def confirm(peers: Sequence[Peer], name: str, alarms: Sequence[str] = ()) -> Dec
         reason = f"there are alarms: {', '.join(alarms)}. Run the playbook maintain_etcd first"
     else:
         return _decision(
-            True, peers, f"{name} is back: {_voter_health(peers)}, and they agree on leader {peer.leader:x} in term {peer.term}."
+            True,
+            peers,
+            f"{name} is back: {_voter_health(peers)}, and they agree on leader {peer.leader:x} in term {peer.term}.",
         )
     return _decision(False, peers, f"{name} has not come back: {reason}.")
 
@@ -193,7 +205,9 @@ def _decision(allowed: bool, peers: Sequence[Peer], explanation: str) -> Decisio
     return Decision(allowed, _counts(peers), explanation)
 
 
-def _counts(peers: Sequence[Peer], *, voters_after: Optional[int] = None, healthy_after: Optional[int] = None) -> Counts:
+def _counts(
+    peers: Sequence[Peer], *, voters_after: Optional[int] = None, healthy_after: Optional[int] = None
+) -> Counts:
     voters = voters_of(peers)
     healthy = _healthy(voters)
     count = len(voters) if voters_after is None else voters_after
@@ -215,7 +229,9 @@ def _voter_health(peers: Sequence[Peer]) -> str:
         return f"the only voter ({names}) is healthy, and quorum is 1"
     if all(peer.healthy for peer in voters):
         return f"all {len(voters)} voters ({names}) are healthy, and quorum is {quorum(len(voters))}"
-    unhealthy = ", ".join(f"{peer.name} is not ({peer.cause or 'no cause given'})" for peer in voters if not peer.healthy)
+    unhealthy = ", ".join(
+        f"{peer.name} is not ({peer.cause or 'no cause given'})" for peer in voters if not peer.healthy
+    )
     healthy = _healthy(voters)
     return f"of {len(voters)} voters ({names}) {healthy} {'is' if healthy == 1 else 'are'} healthy, {unhealthy}, and quorum is {quorum(len(voters))}"
 

@@ -66,7 +66,9 @@ def source(cluster: _model.Cluster, *, preferred: Optional[int]) -> _model.Membe
         preferred: ID of the member to use if it is healthy, or None.
     """
     if any(alarm.kind == _model.CORRUPT and alarm.member == _model.UNKNOWN_MEMBER for alarm in cluster.alarms):
-        raise SnapshotError("The data of the members differ, and etcd cannot tell whose is right (alarm CORRUPT). Nothing was saved.")
+        raise SnapshotError(
+            "The data of the members differ, and etcd cannot tell whose is right (alarm CORRUPT). Nothing was saved."
+        )
     healthy = [member for member in cluster.voters() if cluster.is_healthy(member)]
     if not healthy:
         causes = "; ".join(f"{member.label}: {cluster.of(member).cause}" for member in cluster.voters())

@@ -33,15 +33,23 @@ def judge(members: Mapping[str, str], target: str) -> Verdict:
     goal = _version.parse(target)
     versions = {name: _version.parse(text) for name, text in sorted(members.items())}
     others = {name: version for name, version in versions.items() if version != goal}
-    problems = _by_reason({name: _version.etcd_upgrade_problem(current=version, target=goal) for name, version in others.items()})
+    problems = _by_reason(
+        {name: _version.etcd_upgrade_problem(current=version, target=goal) for name, version in others.items()}
+    )
     steps = {goal.minors_ahead_of(version) for version in others.values()} if not problems else set()
     if {-1, 1} <= steps:
-        problems = [f"Some members have an older and some a newer minor version than {goal}: finish the change that was started first."]
-    warnings = _by_reason({name: _version.etcd_upgrade_advice(current=version, target=goal) for name, version in others.items()})
+        problems = [
+            f"Some members have an older and some a newer minor version than {goal}: finish the change that was started first."
+        ]
+    warnings = _by_reason(
+        {name: _version.etcd_upgrade_advice(current=version, target=goal) for name, version in others.items()}
+    )
     return Verdict(_kind(others.values(), goal), tuple(problems), tuple(warnings))
 
 
-def preparation(members: Mapping[str, str], target: str, *, current_downgrade: str) -> list[tuple[tuple[str, ...], str]]:
+def preparation(
+    members: Mapping[str, str], target: str, *, current_downgrade: str
+) -> list[tuple[tuple[str, ...], str]]:
     """Calls of etcdctl that enable or cancel a downgrade, each with its description. They come before the first member gets another program.
 
     Args:
@@ -59,7 +67,10 @@ def preparation(members: Mapping[str, str], target: str, *, current_downgrade: s
     if not enabled and all(_version.parse(version).minors_ahead_of(goal) > 0 for version in members.values()):
         steps.append((("downgrade", "validate", minor), f"Check whether etcd can be downgraded to {minor}."))
         steps.append(
-            (("downgrade", "enable", minor), f"Enable the downgrade of the stored data to {minor}, so that its binaries can read it.")
+            (
+                ("downgrade", "enable", minor),
+                f"Enable the downgrade of the stored data to {minor}, so that its binaries can read it.",
+            )
         )
     return steps
 

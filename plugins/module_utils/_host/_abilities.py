@@ -46,7 +46,9 @@ def _iptables(*matches: str, **options: str) -> Needs:
     common = {"NETFILTER_XT_MARK": "xt_mark", "NETFILTER_XT_NAT": "xt_nat"}
     named = {f"NETFILTER_XT_MATCH_{name.upper()}": f"xt_{name}" for name in ("addrtype", "comment", *matches)}
     return Needs(
-        {**common, **named, **options}, "", further={"NFT_COMPAT": "nft_compat", "NETFILTER_XT_TARGET_MASQUERADE": "xt_MASQUERADE"}
+        {**common, **named, **options},
+        "",
+        further={"NFT_COMPAT": "nft_compat", "NETFILTER_XT_TARGET_MASQUERADE": "xt_MASQUERADE"},
     )
 
 
@@ -56,7 +58,8 @@ NEEDS = {
     # The modes of flannel are also those of the plugin portmap.
     FLANNEL_IPTABLES: _iptables("multiport"),
     FLANNEL_NFTABLES: Needs(
-        _modules("nf_tables", "nft_ct", "nft_fib_ipv4", "nft_masq", "nft_nat"), "ct state new fib daddr type local masquerade"
+        _modules("nf_tables", "nft_ct", "nft_fib_ipv4", "nft_masq", "nft_nat"),
+        "ct state new fib daddr type local masquerade",
     ),
     NFTABLES: Needs(
         _modules("nf_tables", "nft_ct", "nft_fib_ipv4", "nft_masq", "nft_nat", "nft_numgen", "nft_reject"),
@@ -114,7 +117,9 @@ def observe(name: str) -> str | None:
     if not configuration or os.path.exists("/run/systemd/container"):
         return _checked(needs.rules) if needs.rules else None
     options = {**needs.options, **needs.further}
-    modules = _system.unloadable(module for option, module in options.items() if f"\nCONFIG_{option}=m" in configuration)
+    modules = _system.unloadable(
+        module for option, module in options.items() if f"\nCONFIG_{option}=m" in configuration
+    )
     return UNLOADABLE + ", ".join(sorted(modules)) if modules else ""
 
 
@@ -130,7 +135,9 @@ def _configuration(release: str) -> str:
 
 def _checked(rules: str) -> str | None:
     try:
-        done = _host.run(["nft", "--check", f"table ip quorate {{ chain check {{ {rules}; }}; }}"], check=False, timeout=10)
+        done = _host.run(
+            ["nft", "--check", f"table ip quorate {{ chain check {{ {rules}; }}; }}"], check=False, timeout=10
+        )
     except _host.HostError:
         return None
     return f"it refuses the rule '{rules}' of nftables" if done.code else ""

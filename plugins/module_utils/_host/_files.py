@@ -106,7 +106,11 @@ def file_state(path: str, digests: Digests | None = None) -> FileState | None:
         return None
     if stat.S_ISLNK(status.st_mode):
         return FileState(
-            "link:" + os.readlink(path), "0777", _users.user_name(status.st_uid), _users.group_name(status.st_gid), status.st_ctime
+            "link:" + os.readlink(path),
+            "0777",
+            _users.user_name(status.st_uid),
+            _users.group_name(status.st_gid),
+            status.st_ctime,
         )
     if not stat.S_ISREG(status.st_mode):
         raise _host.HostError(f"{path} must be a regular file, but it is something else. Move it away and run again.")
@@ -156,7 +160,9 @@ def write_file(
     except OSError as error:
         with contextlib.suppress(OSError):
             os.unlink(temporary)
-        raise _host.HostError(f"Writing {path} failed: {error.strerror}. The old content, if any, is unchanged.") from error
+        raise _host.HostError(
+            f"Writing {path} failed: {error.strerror}. The old content, if any, is unchanged."
+        ) from error
 
 
 def write_blocks(path: str, blocks: Iterable[bytes], *, mode: str = "0644") -> str:
@@ -313,7 +319,9 @@ def back_up(path: str) -> str | None:
     try:
         return _back_up_content(path) if leads_elsewhere(path) else _back_up_beside(path)
     except OSError as error:
-        raise _host.HostError(f"Renaming {path} to a backup copy failed: {error.strerror}. Nothing was deleted.") from error
+        raise _host.HostError(
+            f"Renaming {path} to a backup copy failed: {error.strerror}. Nothing was deleted."
+        ) from error
 
 
 def _back_up_beside(path: str) -> str:
@@ -372,7 +380,9 @@ def read_json(path: str) -> Any:
 def write_json(path: str, value: Any, *, mode: str = "0600", temporary_name: str = "") -> None:
     if not os.path.isdir(os.path.dirname(path)):
         make_directory(os.path.dirname(path), mode="0700")
-    write_file(path, json.dumps(value, sort_keys=True, indent=1).encode() + b"\n", mode=mode, temporary_name=temporary_name)
+    write_file(
+        path, json.dumps(value, sort_keys=True, indent=1).encode() + b"\n", mode=mode, temporary_name=temporary_name
+    )
 
 
 def free_bytes(path: str) -> int:
@@ -405,7 +415,9 @@ def locked(name: str, *, timeout: float = 60.0) -> Iterator[None]:
     with open(path, "a+", encoding="utf-8") as file:
         if not _host.wait_until(lambda: try_lock(file), timeout=timeout):
             file.seek(0)
-            raise _host.HostError(f"Another run holds {path} ({file.read().strip() or 'unknown holder'}). Wait for it or stop it.")
+            raise _host.HostError(
+                f"Another run holds {path} ({file.read().strip() or 'unknown holder'}). Wait for it or stop it."
+            )
         file.seek(0)
         file.truncate()
         file.write(f"process {os.getpid()} since {time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime())}\n")

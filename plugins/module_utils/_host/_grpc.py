@@ -22,7 +22,9 @@ _END_STREAM, _ACKNOWLEDGE, _END_HEADERS = 0x1, 0x1, 0x4
 _INITIAL_WINDOW_SIZE, _WINDOW, _LARGEST_FRAME = 4, 1 << 26, 1 << 14
 
 
-def call(endpoint: str, method: str, request: bytes = b"", *, context: ssl.SSLContext | None = None, timeout: float = 5.0) -> bytes:
+def call(
+    endpoint: str, method: str, request: bytes = b"", *, context: ssl.SSLContext | None = None, timeout: float = 5.0
+) -> bytes:
     """Send a message of less than 64 KiB, and return the answer. The scheme of the endpoint is C(unix), C(http) or C(https)."""
     try:
         url = urllib.parse.urlsplit(endpoint)
@@ -111,7 +113,9 @@ def _prefix(message: bytes) -> bytes:
 def encode(*fields: tuple[int, int | bytes]) -> bytes:
     """A message, from the number and the value of each field."""
     return b"".join(
-        _varint(number << 3) + _varint(value) if isinstance(value, int) else _varint(number << 3 | 2) + _varint(len(value)) + value
+        _varint(number << 3) + _varint(value)
+        if isinstance(value, int)
+        else _varint(number << 3 | 2) + _varint(len(value)) + value
         for number, value in fields
     )
 

@@ -56,7 +56,9 @@ def run(
         raise HostError(f"'{shown}' did not finish within {timeout:g} s.") from None
     except OSError as error:
         raise HostError(f"'{shown}' cannot be run: {error.strerror}.") from error
-    completed = Completed(done.returncode, done.stdout.decode("utf-8", "replace"), done.stderr.decode("utf-8", "replace"))
+    completed = Completed(
+        done.returncode, done.stdout.decode("utf-8", "replace"), done.stderr.decode("utf-8", "replace")
+    )
     if check and completed.code != 0:
         output = (completed.err.strip() or completed.out.strip())[-2000:]
         raise HostError(f"'{shown}' failed with exit code {completed.code}: {output}")
@@ -69,7 +71,9 @@ def say(text: str) -> None:
     sys.stdout.flush()
 
 
-def wait_until(predicate: Callable[[], bool], *, timeout: float, poll: float = POLL_SECONDS, lasting: float = 0.0) -> bool:
+def wait_until(
+    predicate: Callable[[], bool], *, timeout: float, poll: float = POLL_SECONDS, lasting: float = 0.0
+) -> bool:
     """Poll a predicate until it has been true for `lasting` seconds. Returns False if that does not happen within `timeout` seconds.
 
     The predicate is called at least once.

@@ -65,7 +65,9 @@ def http_request(
         else:
             connection = http.client.HTTPConnection(parts.hostname or "", parts.port, timeout=timeout)
         with contextlib.closing(connection):
-            connection.request(method, parts.path + ("?" + parts.query if parts.query else ""), body, dict(headers or {}))
+            connection.request(
+                method, parts.path + ("?" + parts.query if parts.query else ""), body, dict(headers or {})
+            )
             response = connection.getresponse()
             return Answer(response.status, response.read().decode("utf-8", "replace"))
     # ValueError: the URL is not valid. A member of etcd announces its own.

@@ -84,9 +84,26 @@ def links() -> list[Link]:
         kind, vxlan = _text(info.get(1)), None
         if kind == "vxlan":
             own = _attributes(info.get(2, b""))
-            vxlan = Vxlan(_number(own.get(1)), int.from_bytes(own.get(15, b""), "big"), _ip(own.get(4) or own.get(17)), _number(own.get(3)))
+            vxlan = Vxlan(
+                _number(own.get(1)),
+                int.from_bytes(own.get(15, b""), "big"),
+                _ip(own.get(4) or own.get(17)),
+                _number(own.get(3)),
+            )
         mtu, master, peer = (_number(values.get(key)) for key in (_MTU, _MASTER, _PEER))
-        found.append(Link(index, _text(values[_NAME]), kind, bool(flags & _UP), mtu, values.get(_MAC, b"").hex(":"), master, peer, vxlan))
+        found.append(
+            Link(
+                index,
+                _text(values[_NAME]),
+                kind,
+                bool(flags & _UP),
+                mtu,
+                values.get(_MAC, b"").hex(":"),
+                master,
+                peer,
+                vxlan,
+            )
+        )
     return found
 
 
@@ -117,7 +134,14 @@ def forwarding_entries() -> list[Neighbour]:
 
 def known_mac(address: str) -> bytes:
     """The MAC address that the kernel has learnt for a neighbour; empty if it has none."""
-    return next((values[2] for _head, values in _dump(_GET_NEIGHBOUR, _NEIGHBOUR) if _ip(values.get(1)) == address and 2 in values), b"")
+    return next(
+        (
+            values[2]
+            for _head, values in _dump(_GET_NEIGHBOUR, _NEIGHBOUR)
+            if _ip(values.get(1)) == address and 2 in values
+        ),
+        b"",
+    )
 
 
 def _permanent(family: int) -> list[Neighbour]:
@@ -166,7 +190,9 @@ def _of(link: Link, family: int = 0) -> bytes:
 
 def _address(link: Link, address: Interface) -> bytes:
     family, flags = (socket.AF_INET, 0) if address.version == 4 else (socket.AF_INET6, _NO_DUPLICATE_DETECTION)
-    return _ADDRESS.pack(family, address.network.prefixlen, flags, 0, link.number) + _packed({1: address.packed, 2: address.packed})
+    return _ADDRESS.pack(family, address.network.prefixlen, flags, 0, link.number) + _packed(
+        {1: address.packed, 2: address.packed}
+    )
 
 
 def _change(what: str, kind: int, request: bytes, flags: int = _CHANGE) -> None:
@@ -176,7 +202,9 @@ def _change(what: str, kind: int, request: bytes, flags: int = _CHANGE) -> None:
         raise _host.HostError(f"{what} failed: {error.strerror}.") from error
 
 
-def _dump(kind: int, head: struct.Struct, family: int = socket.AF_UNSPEC) -> Iterator[tuple[tuple[int, ...], dict[int, bytes]]]:
+def _dump(
+    kind: int, head: struct.Struct, family: int = socket.AF_UNSPEC
+) -> Iterator[tuple[tuple[int, ...], dict[int, bytes]]]:
     for body in _ask(kind, _DUMP, bytes([family]).ljust(head.size, b"\0")):
         yield head.unpack_from(body), _attributes(body[head.size :])
 
@@ -208,7 +236,10 @@ def _attributes(data: bytes) -> dict[int, bytes]:
 
 
 def _packed(values: Mapping[int, bytes]) -> bytes:
-    return b"".join(_ATTRIBUTE.pack(_ATTRIBUTE.size + len(value), kind) + value + bytes(-len(value) % 4) for kind, value in values.items())
+    return b"".join(
+        _ATTRIBUTE.pack(_ATTRIBUTE.size + len(value), kind) + value + bytes(-len(value) % 4)
+        for kind, value in values.items()
+    )
 
 
 def _number(value: bytes | None) -> int:

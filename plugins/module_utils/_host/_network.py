@@ -30,17 +30,29 @@ Result = TypeVar("Result")
 
 def addresses() -> list[tuple[str, ipaddress.IPv4Interface]]:
     """All IPv4 addresses, each with the name of its interface."""
-    return [(one.label, one.address) for one in _netlink.addresses(socket.AF_INET) if isinstance(one.address, ipaddress.IPv4Interface)]
+    return [
+        (one.label, one.address)
+        for one in _netlink.addresses(socket.AF_INET)
+        if isinstance(one.address, ipaddress.IPv4Interface)
+    ]
 
 
 def ipv6_addresses() -> dict[str, str]:
     """The IPv6 addresses of global scope, each with the name of its interface."""
-    return {str(ipaddress.IPv6Address(int(row[0], 16))): row[5] for row in _table("if_inet6", heading=False) if row[3] == "00"}
+    return {
+        str(ipaddress.IPv6Address(int(row[0], 16))): row[5]
+        for row in _table("if_inet6", heading=False)
+        if row[3] == "00"
+    }
 
 
 def advertised_interfaces() -> list[str]:
     """Interfaces with a route that the kernel has from a router advertisement, and drops when it forwards IPv6."""
-    names = {row[9] for row in _table("ipv6_route", heading=False) if int(row[8], 16) & _ADVERTISED_GATEWAY == _ADVERTISED_GATEWAY}
+    names = {
+        row[9]
+        for row in _table("ipv6_route", heading=False)
+        if int(row[8], 16) & _ADVERTISED_GATEWAY == _ADVERTISED_GATEWAY
+    }
     return sorted(name for name in names if _files.read_file(f"/proc/sys/net/ipv6/conf/{name}/accept_ra") == b"1\n")
 
 
@@ -68,7 +80,10 @@ def login_address() -> str:
         while pid > 1:
             with open(f"/proc/{pid}/environ", "rb") as file:
                 for entry in file.read().split(b"\0"):
-                    if entry.startswith(b"SSH_CONNECTION=") and len(words := entry.decode("ascii", "replace").split()) == 4:
+                    if (
+                        entry.startswith(b"SSH_CONNECTION=")
+                        and len(words := entry.decode("ascii", "replace").split()) == 4
+                    ):
                         return words[2]
             with open(f"/proc/{pid}/stat", "rb") as file:
                 pid = int(file.read().rsplit(b")", 1)[1].split()[1])
@@ -92,12 +107,19 @@ def listeners(protocol: str) -> list[tuple[str, int]]:
 
 def _address(digits: str) -> str:
     """An address as /proc/net prints it: words of 32 bits in the byte order of the host."""
-    parsed = ipaddress.ip_address(b"".join(int(digits[at : at + 8], 16).to_bytes(4, sys.byteorder) for at in range(0, len(digits), 8)))
+    parsed = ipaddress.ip_address(
+        b"".join(int(digits[at : at + 8], 16).to_bytes(4, sys.byteorder) for at in range(0, len(digits), 8))
+    )
     return "0.0.0.0" if parsed.is_unspecified else str(getattr(parsed, "ipv4_mapped", None) or parsed)  # noqa: S104 - nothing is bound
 
 
 def _table(name: str, *, heading: bool = True) -> list[list[str]]:
-    return [line.split() for line in (_files.read_file(f"/proc/net/{name}") or b"").decode("utf-8", "replace").splitlines()[int(heading) :]]
+    return [
+        line.split()
+        for line in (_files.read_file(f"/proc/net/{name}") or b"")
+        .decode("utf-8", "replace")
+        .splitlines()[int(heading) :]
+    ]
 
 
 def silent(targets: Iterable[str], *, port: int, timeout: float) -> set[str]:

@@ -16,7 +16,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Kernel, Platform
 
-ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "ppc64le": "ppc64le", "s390x": "s390x", "riscv64": "riscv64"}
+ARCHITECTURES = {
+    "x86_64": "amd64",
+    "aarch64": "arm64",
+    "armv7l": "arm",
+    "ppc64le": "ppc64le",
+    "s390x": "s390x",
+    "riscv64": "riscv64",
+}
 
 
 def describe() -> Platform:
@@ -56,5 +63,7 @@ def kernel(features: list[str]) -> Kernel:
         "memory": memory,
         "memory_class": _reservations.classify_memory(memory),
         # The kernel option cgroup_disable=memory does not show it, because a later cgroup_enable=memory overrides it on a Raspberry Pi.
-        "memory_cgroup": os.path.exists("/sys/fs/cgroup/memory") if controllers is None else b"memory" in controllers.split(),
+        "memory_cgroup": os.path.exists("/sys/fs/cgroup/memory")
+        if controllers is None
+        else b"memory" in controllers.split(),
     }

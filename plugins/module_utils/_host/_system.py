@@ -20,7 +20,12 @@ from typing import TYPE_CHECKING
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Cni, Folder, Resolver, System
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import (
+        Cni,
+        Folder,
+        Resolver,
+        System,
+    )
 
 RESOLVER = "/etc/resolv.conf"
 SYSTEMD_RESOLVER = "/run/systemd/resolve/resolv.conf"
@@ -70,7 +75,9 @@ def _text(path: str) -> str:
 def widest_routes(table: str) -> list[str]:
     """The largest networks in the text of /proc/net/route. A route without an interface rejects or drops its packets."""
     rows = [row for row in map(str.split, table.splitlines()[1:]) if len(row) > 7 and row[0] != "*"]
-    found = {(bin(int(row[7], 16)).count("1"), socket.inet_ntoa(int(row[1], 16).to_bytes(4, sys.byteorder))) for row in rows}
+    found = {
+        (bin(int(row[7], 16)).count("1"), socket.inet_ntoa(int(row[1], 16).to_bytes(4, sys.byteorder))) for row in rows
+    }
     return [f"{address}/{length}" for length, address in sorted(found)[:MOST_ROUTES]]
 
 
@@ -78,15 +85,27 @@ def resolver(candidates: Iterable[str] = (RESOLVER, *UPSTREAM_RESOLVERS), system
     """The file with the name servers for pods, and its first server on the loopback address, which pods cannot reach."""
     paths = [systemd, *candidates] if os.path.exists(systemd) else [*candidates]
     servers = {path: re.findall(r"(?m)^\s*nameserver\s+(\S+)", _text(path)) for path in paths}
-    local = {path: next((one for one in found if one.startswith("127.") or one == "::1"), "") for path, found in servers.items()}
-    path = next((path for path in paths if servers[path] and not local[path]), paths[0]) if local[paths[0]] else paths[0]
+    local = {
+        path: next((one for one in found if one.startswith("127.") or one == "::1"), "")
+        for path, found in servers.items()
+    }
+    path = (
+        next((path for path in paths if servers[path] and not local[path]), paths[0]) if local[paths[0]] else paths[0]
+    )
     return {"path": path, "loopback": local[path]}
 
 
 def first_cni_configuration(directory: str = CNI_DIRECTORY) -> Cni | None:
     """The file that container runtimes use for new pods, which is the first by name, and the types of its plugins."""
     names = sorted(os.listdir(directory)) if os.path.isdir(directory) else []
-    name = next((name for name in names if name.endswith((".conf", ".conflist", ".json")) and os.path.isfile(f"{directory}/{name}")), None)
+    name = next(
+        (
+            name
+            for name in names
+            if name.endswith((".conf", ".conflist", ".json")) and os.path.isfile(f"{directory}/{name}")
+        ),
+        None,
+    )
     if name is None:
         return None
     try:
@@ -135,7 +154,11 @@ def _blocking_filter() -> str:
     """The packet filter that refuses incoming connections by default; empty if none does."""
     if re.search(r"(?m)^-P INPUT DROP|^-A INPUT -j (DROP|REJECT)", _output("iptables", "--list-rules", "INPUT")):
         return "iptables"
-    return "nftables" if re.search(r"hook (input|forward) .*policy drop", _own_chains(_output("nft", "list", "chains"))) else ""
+    return (
+        "nftables"
+        if re.search(r"hook (input|forward) .*policy drop", _own_chains(_output("nft", "list", "chains")))
+        else ""
+    )
 
 
 def _own_chains(chains: str) -> str:
@@ -152,7 +175,9 @@ def _output(*arguments: str) -> str:
 
 def _lacks_apparmor_parser() -> bool:
     # Runtimes do not use AppArmor inside a container.
-    enabled = _text("/sys/module/apparmor/parameters/enabled").startswith("Y") and not os.path.exists("/run/systemd/container")
+    enabled = _text("/sys/module/apparmor/parameters/enabled").startswith("Y") and not os.path.exists(
+        "/run/systemd/container"
+    )
     return enabled and not shutil.which("apparmor_parser", path=_host.SEARCH_PATH)
 
 

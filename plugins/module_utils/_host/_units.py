@@ -29,7 +29,9 @@ JOURNAL = "/run/systemd/journal/socket"
 
 ENDED = ("inactive", "failed")
 _STATIC = ("static", "generated", "indirect")
-_UNIT_PROPERTIES = "LoadState,ActiveState,UnitFileState,MainPID,InvocationID,NeedDaemonReload,ActiveEnterTimestampMonotonic,NRestarts"
+_UNIT_PROPERTIES = (
+    "LoadState,ActiveState,UnitFileState,MainPID,InvocationID,NeedDaemonReload,ActiveEnterTimestampMonotonic,NRestarts"
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -123,7 +125,12 @@ def apply_oom_score(unit: str) -> None:
 
 def write_to_journal(unit: str, message: str) -> None:
     """Write a line that C(journalctl --unit) shows for a unit. A host without a journal is no error."""
-    fields = {"MESSAGE": " ".join(message.split()), "PRIORITY": "5", "SYSLOG_IDENTIFIER": "quorate", "OBJECT_SYSTEMD_UNIT": unit}
+    fields = {
+        "MESSAGE": " ".join(message.split()),
+        "PRIORITY": "5",
+        "SYSLOG_IDENTIFIER": "quorate",
+        "OBJECT_SYSTEMD_UNIT": unit,
+    }
     with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as journal:
         journal.settimeout(1)
         journal.sendto("".join(f"{name}={value}\n" for name, value in fields.items()).encode(), JOURNAL)
@@ -145,7 +152,9 @@ def last_start(unit: str, state: UnitState, *, since: float = 0.0) -> Start:
     if earlier and state.restarts and is_young and not _failure_cause.causes(last.lines):
         # The rate limit of journald drops the output of later starts, if each one prints long stack traces.
         series = [one for one in reversed(earlier[-state.restarts :]) if last.began - one.ended < YOUNG_SECONDS]
-        return dataclasses.replace(next((one for one in series if _failure_cause.causes(one.lines)), earlier[-1]), ended=last.ended)
+        return dataclasses.replace(
+            next((one for one in series if _failure_cause.causes(one.lines)), earlier[-1]), ended=last.ended
+        )
     return last
 
 

@@ -98,9 +98,13 @@ class ApiPath(str):
         for segment in segments:
             # The API server decodes a path before it splits it. So quoting would not keep these from naming another object.
             if segment in ("", ".", "..") or "/" in segment:
-                problem = f"{show(segment)} is no name in the Kubernetes API, which allows neither a slash nor only dots."
+                problem = (
+                    f"{show(segment)} is no name in the Kubernetes API, which allows neither a slash nor only dots."
+                )
                 raise KubernetesError(problem, reason=UNSENT)
-        return super().__new__(cls, "".join(f"/{urllib.parse.quote(one, safe='', errors='replace')}" for one in segments))
+        return super().__new__(
+            cls, "".join(f"/{urllib.parse.quote(one, safe='', errors='replace')}" for one in segments)
+        )
 
     @classmethod
     def parse(cls, text: str) -> ApiPath:
@@ -164,7 +168,9 @@ def group_prefix(api_version: str) -> str:
 def encoded(body: Mapping[str, Any]) -> bytes:
     """JSON that is the same as YAML, which server-side apply parses. YAML refuses an emoji as two escapes, and folds some characters without one."""
     text = json.dumps(body, ensure_ascii=False, separators=(",", ":"))
-    return re.sub(r"[\x7f-\x9f\u2028\u2029\ud800-\udfff\ufeff\ufffe\uffff]", lambda found: f"\\u{ord(found[0]):04x}", text).encode()
+    return re.sub(
+        r"[\x7f-\x9f\u2028\u2029\ud800-\udfff\ufeff\ufffe\uffff]", lambda found: f"\\u{ord(found[0]):04x}", text
+    ).encode()
 
 
 def _file_in_memory() -> IO[bytes]:
@@ -307,7 +313,8 @@ class Client:
                 return
             if time.monotonic() >= end:
                 raise KubernetesError(
-                    f"The API server {self.server} did not get ready within {timeout:g} s: {_words(status, text)}", status=status
+                    f"The API server {self.server} did not get ready within {timeout:g} s: {_words(status, text)}",
+                    status=status,
                 )
             time.sleep(RETRY_SECONDS)
 
@@ -344,7 +351,9 @@ class Client:
         finally:
             self.close()
         if status.get("status") != "Success":
-            raise KubernetesError(f"{tried} failed: {status.get('message') or 'the connection ended before the command'}")
+            raise KubernetesError(
+                f"{tried} failed: {status.get('message') or 'the connection ended before the command'}"
+            )
         return output
 
     def request(
@@ -381,7 +390,9 @@ class Client:
             connection.request("GET", target, headers={"User-Agent": "quorate.kubernetes", **self._headers})
             with connection.getresponse() as response:
                 if response.status != 200:
-                    raise self._error(f"GET {self.server}{path}", response.status, response.read().decode("utf-8", "replace"))
+                    raise self._error(
+                        f"GET {self.server}{path}", response.status, response.read().decode("utf-8", "replace")
+                    )
                 response.read(1)
         except (OSError, http.client.HTTPException) as error:
             raise KubernetesError(f"Watching {self.server}{path} failed: {type(error).__name__}: {error}.") from error
@@ -447,7 +458,9 @@ class Client:
         )
 
 
-def pages(client: Client, path: ApiPath, *, size: int, query: Optional[Mapping[str, str]] = None) -> Iterator[dict[str, Any]]:
+def pages(
+    client: Client, path: ApiPath, *, size: int, query: Optional[Mapping[str, str]] = None
+) -> Iterator[dict[str, Any]]:
     """The lists of a collection, each with at most so many objects.
 
     The token for the next page expires after five minutes, since etcd is compacted then. The list then continues with newer objects.

@@ -49,10 +49,17 @@ def take_back_patch(node: Node) -> dict[str, Any]:
     if not _is_marked(node):
         return {}
     others = [taint for taint in _taints(node) if not is_tainted([taint])]
-    return {"metadata": {"annotations": {MARK: None}}, **({} if others == _taints(node) else {"spec": {"taints": others or None}})}
+    return {
+        "metadata": {"annotations": {MARK: None}},
+        **({} if others == _taints(node) else {"spec": {"taints": others or None}}),
+    }
 
 
 def uninitialized(names: Iterable[str], nodes: Mapping[str, Node]) -> list[str]:
     """The nodes that the cloud controller manager has not initialized, a line each."""
-    left = [name for name in names if name not in nodes or is_tainted(_taints(nodes[name])) or not _has_provider_id(nodes[name])]
+    left = [
+        name
+        for name in names
+        if name not in nodes or is_tainted(_taints(nodes[name])) or not _has_provider_id(nodes[name])
+    ]
     return [f"node {name}: not initialized" for name in left]

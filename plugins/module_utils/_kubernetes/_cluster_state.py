@@ -37,7 +37,9 @@ def deprecated_apis(metrics: str) -> list[dict[str, str]]:
     for match in _DEPRECATED.finditer(metrics):
         labels = dict(_LABEL.findall(match["labels"]))
         if float(match["value"]) > 0:
-            api = "/".join(part for part in (labels.get("group"), labels.get("version"), labels.get("resource")) if part)
+            api = "/".join(
+                part for part in (labels.get("group"), labels.get("version"), labels.get("resource")) if part
+            )
             found.append({"api": api, "removed_release": labels.get("removed_release", "")})
     return found
 

@@ -26,7 +26,9 @@ def await_leader(client: _client.Client) -> None:
         first = now = client.request("GET", LEASE)["spec"]
         age = max(0.0, time.time() - _seconds(first["renewTime"]))
         end = time.monotonic() + 2 * first["leaseDurationSeconds"] + START_SECONDS - age
-        while time.monotonic() < end and (now == first or _seconds(now["renewTime"]) - _seconds(now["acquireTime"]) < START_SECONDS):
+        while time.monotonic() < end and (
+            now == first or _seconds(now["renewTime"]) - _seconds(now["acquireTime"]) < START_SECONDS
+        ):
             time.sleep(POLL_SECONDS)
             now = client.request("GET", LEASE)["spec"]
 

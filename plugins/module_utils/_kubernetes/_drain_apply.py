@@ -44,7 +44,9 @@ class Draining:
         """Decide what happens to each pod on the nodes."""
         if self._daemon_sets is None:
             self._daemon_sets = frozenset(_key(entry) for entry in self._client.collection(_client.DAEMON_SETS.path()))
-        return [_drain_plan.decide(pod, options=self._options, daemon_sets=self._daemon_sets) for pod in self._pods(nodes)]
+        return [
+            _drain_plan.decide(pod, options=self._options, daemon_sets=self._daemon_sets) for pod in self._pods(nodes)
+        ]
 
     def daemonset_pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[str]:
         """Ready pods of DaemonSets on the nodes. They stay there."""
@@ -55,7 +57,9 @@ class Draining:
 
         Do not wait for evicted pods on a node that is not ready: its kubelet cannot report that they have ended.
         """
-        not_ready = {name for name, node in _by_name(nodes).items() if not _readiness.readiness({**node, "kind": "Node"}).ready}
+        not_ready = {
+            name for name, node in _by_name(nodes).items() if not _readiness.readiness({**node, "kind": "Node"}).ready
+        }
         end = time.monotonic() + timeout
         pause = POLL_SECONDS
         while True:
@@ -86,7 +90,9 @@ class Draining:
                 found.append("the evictions of other pods have taken all the time")
         return _drain_plan.remaining_pods(remaining, causes)
 
-    def _obstacles(self, nodes: Sequence[Mapping[str, Any]], decisions: Sequence[_drain_plan.Decision]) -> dict[str, list[str]]:
+    def _obstacles(
+        self, nodes: Sequence[Mapping[str, Any]], decisions: Sequence[_drain_plan.Decision]
+    ) -> dict[str, list[str]]:
         """The budgets that block the eviction of each pod, or what delays its end, by its C(namespace/name)."""
         if not decisions:
             return {}
@@ -94,13 +100,19 @@ class Draining:
         budgets = self._client.collection(_client.BUDGETS.path())
         found = {decision.pod: pods.get((decision.namespace, decision.name)) for decision in decisions}
         return {
-            name: [*_drain_plan.blocking_budgets(pod, budgets), *_drain_plan.why_terminating(pod, now=time.time())] if pod else []
+            name: [*_drain_plan.blocking_budgets(pod, budgets), *_drain_plan.why_terminating(pod, now=time.time())]
+            if pod
+            else []
             for name, pod in found.items()
         }
 
     def _evict_all(self, decisions: Iterable[_drain_plan.Decision], *, end: float) -> None:
         """Try each eviction that is due. A webhook that hangs costs many seconds for each pod, so such a failure after C(end) is the last."""
-        waiting = [decision for decision in decisions if decision.action == _drain_plan.EVICT and decision.uid not in self._accepted]
+        waiting = [
+            decision
+            for decision in decisions
+            if decision.action == _drain_plan.EVICT and decision.uid not in self._accepted
+        ]
         for decision in sorted(waiting, key=lambda one: self._attempts.get(one.uid, _Attempts()).due):
             began = time.monotonic()
             if began < self._attempts.get(decision.uid, _Attempts()).due:
@@ -115,9 +127,13 @@ class Draining:
             self._client.request("POST", path, body=_drain_plan.eviction(decision, grace_period=self._grace_period))
         except _client.KubernetesError as error:
             if _drain_plan.after_eviction_error(error.status, error.details, str(error)) == _drain_plan.FAILED:
-                raise _client.KubernetesError(f"Evicting the pod {decision.pod} failed: {error}", status=error.status) from error
+                raise _client.KubernetesError(
+                    f"Evicting the pod {decision.pod} failed: {error}", status=error.status
+                ) from error
             count = self._attempts.get(decision.uid, _Attempts()).count
-            self._attempts[decision.uid] = _Attempts(count + 1, time.monotonic() + _drain_plan.backoff(count), str(error))
+            self._attempts[decision.uid] = _Attempts(
+                count + 1, time.monotonic() + _drain_plan.backoff(count), str(error)
+            )
         else:
             self._attempts.pop(decision.uid, None)
             self._accepted[decision.uid] = decision.pod
@@ -135,7 +151,9 @@ def pods_on(client: _client.Client, names: Iterable[str]) -> list[dict[str, Any]
 
 
 def _remains(decision: _drain_plan.Decision, not_ready: set[str]) -> bool:
-    return decision.node not in not_ready if decision.action == _drain_plan.AWAIT else decision.action != _drain_plan.LEAVE
+    return (
+        decision.node not in not_ready if decision.action == _drain_plan.AWAIT else decision.action != _drain_plan.LEAVE
+    )
 
 
 def _key(thing: Mapping[str, Any]) -> tuple[str, str]:

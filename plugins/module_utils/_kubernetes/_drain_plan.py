@@ -140,7 +140,8 @@ def not_ready_again(wanted: Iterable[str], pods: Iterable[Mapping[str, Any]], *,
     return [
         f"pod {name}: it is not ready again"
         for name in wanted
-        if name in found and not (_is_ready(found[name]) and all(started >= rebooted for started in _container_starts(found[name])))
+        if name in found
+        and not (_is_ready(found[name]) and all(started >= rebooted for started in _container_starts(found[name])))
     ]
 
 
@@ -202,7 +203,9 @@ def selects(selector: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
     """Whether a label selector matches these labels. An empty selector matches everything."""
     plain = selector.get("matchLabels") or {}
     expressions = selector.get("matchExpressions") or []
-    return all(labels.get(key) == value for key, value in plain.items()) and all(_holds(item, labels) for item in expressions)
+    return all(labels.get(key) == value for key, value in plain.items()) and all(
+        _holds(item, labels) for item in expressions
+    )
 
 
 def _holds(expression: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
@@ -247,7 +250,11 @@ def after_eviction_error(status: int, details: Mapping[str, Any], message: str =
     if status in (0, 404, 408, 409, 429, 500, 502, 503, 504):
         return RETRY
     # A terminating namespace deletes its pods by itself. A budget forbids evictions while its controller lags behind.
-    return RETRY if causes & {"NamespaceTerminating", "DisruptionBudget"} or "poddisruptionbudget.policy" in message.lower() else FAILED
+    return (
+        RETRY
+        if causes & {"NamespaceTerminating", "DisruptionBudget"} or "poddisruptionbudget.policy" in message.lower()
+        else FAILED
+    )
 
 
 def why_terminating(pod: Mapping[str, Any], *, now: float) -> list[str]:
@@ -264,7 +271,9 @@ def why_terminating(pod: Mapping[str, Any], *, now: float) -> list[str]:
             "containers: check kubelet and the container runtime there"
         )
     if deadline and metadata.get("finalizers"):
-        causes.append(f"it waits for the finalizer {', '.join(metadata['finalizers'])}: check the controller that has set it")
+        causes.append(
+            f"it waits for the finalizer {', '.join(metadata['finalizers'])}: check the controller that has set it"
+        )
     return causes
 
 

@@ -65,7 +65,9 @@ def parse(value: Optional[bytes], *, ignore_damaged: bool = False) -> Optional[d
 # --- validation --------------------------------------------------------------------------------------------------------
 
 
-def problems(*, backend: Mapping[str, Any], further: Mapping[str, Any], pods: str, leases: bool) -> Iterator[tuple[str, str]]:
+def problems(
+    *, backend: Mapping[str, Any], further: Mapping[str, Any], pods: str, leases: bool
+) -> Iterator[tuple[str, str]]:
     """Errors in the wanted configuration, each with a remedy.
 
     Args:
@@ -80,10 +82,16 @@ def problems(*, backend: Mapping[str, Any], further: Mapping[str, Any], pods: st
     for name, value in further.items():
         if value is not None and not _has_type(value, KEYS.get(name, "")):
             valid = False
-            yield f"{name} in flannel_network is {show(value)}, but {KEYS[name]} is needed", f"Correct {name} in flannel_network"
+            yield (
+                f"{name} in flannel_network is {show(value)}, but {KEYS[name]} is needed",
+                f"Correct {name} in flannel_network",
+            )
         meant = closest(name, KEYS)
         if name not in KEYS and meant:
-            yield f"{show(name)} in flannel_network is no key that flannel knows", f"Did you mean {meant}? If not, remove it"
+            yield (
+                f"{show(name)} in flannel_network is no key that flannel knows",
+                f"Did you mean {meant}? If not, remove it",
+            )
     if wanted.get("Network") != pods:
         yield (
             f"Network in flannel_network is {show(further['Network'])}, but cluster_pod_network is {show(pods)}",

@@ -44,7 +44,9 @@ class Lease:
             "spec": {"holderIdentity": self._holder, "leaseDurationSeconds": SECONDS, "renewTime": stamp},
         }
         try:
-            self._client.request("PUT" if live else "POST", path if live else LEASES.path(namespace=self._namespace), body=wanted)
+            self._client.request(
+                "PUT" if live else "POST", path if live else LEASES.path(namespace=self._namespace), body=wanted
+            )
         except _client.KubernetesError as error:
             if error.status == 409:
                 return False

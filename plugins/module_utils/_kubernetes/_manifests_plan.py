@@ -40,7 +40,15 @@ _FIRST = (
 _LAST = ("APIService", "ValidatingWebhookConfiguration", "MutatingWebhookConfiguration")
 
 # Metadata that the API server sets.
-SERVER_METADATA = ("managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink", "deletionTimestamp")
+SERVER_METADATA = (
+    "managedFields",
+    "resourceVersion",
+    "generation",
+    "uid",
+    "creationTimestamp",
+    "selfLink",
+    "deletionTimestamp",
+)
 
 CREATE, UPDATE, DELETE, UNCHANGED = "created", "updated", "deleted", "unchanged"
 REPLACE = "replaced"
@@ -103,7 +111,9 @@ class Pending:
 def identity(thing: Mapping[str, Any]) -> Identity:
     """Key of an object that has been checked."""
     metadata = thing["metadata"]
-    return Identity(str(thing["apiVersion"]), str(thing["kind"]), str(metadata.get("namespace") or ""), str(metadata["name"]))
+    return Identity(
+        str(thing["apiVersion"]), str(thing["kind"]), str(metadata.get("namespace") or ""), str(metadata["name"])
+    )
 
 
 def identity_problem(thing: Mapping[str, Any]) -> str:
@@ -115,12 +125,18 @@ def identity_problem(thing: Mapping[str, Any]) -> str:
         "metadata.name": metadata.get("name") if isinstance(metadata, Mapping) else None,
     }
     missing = [name for name, value in parts.items() if not (value and isinstance(value, str))]
-    return f"{'the object' if 'kind' in missing else show_name(thing['kind'])} has no {', '.join(missing)}" if missing else ""
+    return (
+        f"{'the object' if 'kind' in missing else show_name(thing['kind'])} has no {', '.join(missing)}"
+        if missing
+        else ""
+    )
 
 
 def checked(objects: Sequence[Mapping[str, Any]]) -> Sequence[Mapping[str, Any]]:
     """The objects, if each has a key. The control node has checked more, and knows their files."""
-    if problems := [f"object {number}: {problem}" for number, thing in enumerate(objects, 1) if (problem := identity_problem(thing))]:
+    if problems := [
+        f"object {number}: {problem}" for number, thing in enumerate(objects, 1) if (problem := identity_problem(thing))
+    ]:
         raise ManifestError("These objects cannot be applied: " + "; ".join(problems) + ".")
     return objects
 
@@ -152,7 +168,13 @@ def plan_present(
     if live is None:
         return ObjectStep(name, CREATE, wanted=wanted, after=essence(result if result is not None else wanted))
     if result is None:
-        return ObjectStep(name, UNCHANGED if contains(live, wanted) else UPDATE, wanted=wanted, before=essence(live), after=essence(wanted))
+        return ObjectStep(
+            name,
+            UNCHANGED if contains(live, wanted) else UPDATE,
+            wanted=wanted,
+            before=essence(live),
+            after=essence(wanted),
+        )
     before, after = essence(live), essence(result)
     # The ownership of fields matters too: a later apply removes a field only if this manager owns it.
     same = before == after and owned_fields(live, manager) == owned_fields(result, manager)
@@ -175,7 +197,8 @@ def plan_without_server(objects: Iterable[Mapping[str, Any]], *, present: bool) 
     """Plan for check mode, if the cluster does not run yet."""
     things = in_order(objects)
     return [
-        plan_present(thing, live=None, result=None, manager="") if present else plan_absent(identity(thing), live=None) for thing in things
+        plan_present(thing, live=None, result=None, manager="") if present else plan_absent(identity(thing), live=None)
+        for thing in things
     ]
 
 
@@ -185,7 +208,9 @@ def report(steps: Sequence[ObjectStep]) -> dict[str, Any]:
     diff = []
     for step in changes:
         before, after = object_texts(step.before, step.after)
-        diff.append({"before_header": str(step.identity), "after_header": str(step.identity), "before": before, "after": after})
+        diff.append(
+            {"before_header": str(step.identity), "after_header": str(step.identity), "before": before, "after": after}
+        )
     objects = [{**dataclasses.asdict(step.identity), "action": step.action} for step in steps]
     return {"changed": bool(changes), "objects": objects, "diff": diff}
 
@@ -194,13 +219,19 @@ def waiting_failed(pending: Pending, *, present: bool, seconds: float) -> str:
     """The error message if objects did not become ready, or were not deleted, in time."""
     goal = "ready" if present else "gone"
     time_over = "and waiting longer cannot help" if pending.terminal else f"within {seconds:g} s"
-    return f"Not {goal} {time_over}: " + ". ".join(pending.causes) + ". What was applied stays; remove the cause and run again."
+    return (
+        f"Not {goal} {time_over}: "
+        + ". ".join(pending.causes)
+        + ". What was applied stays; remove the cause and run again."
+    )
 
 
 def essence(thing: Mapping[str, Any]) -> dict[str, Any]:
     """An object without its status, and without metadata of the server."""
     remaining = {key: value for key, value in thing.items() if key != "status"}
-    remaining["metadata"] = {key: value for key, value in (thing.get("metadata") or {}).items() if key not in SERVER_METADATA}
+    remaining["metadata"] = {
+        key: value for key, value in (thing.get("metadata") or {}).items() if key not in SERVER_METADATA
+    }
     return remaining
 
 
@@ -217,7 +248,9 @@ def owned_fields(thing: Mapping[str, Any], manager: str) -> list[Any]:
 def contains(live: Any, wanted: Any) -> bool:
     """Whether an object already contains all wanted fields. This replaces a dry run if a webhook does not support those."""
     if isinstance(wanted, Mapping):
-        return isinstance(live, Mapping) and all(key in live and contains(live[key], value) for key, value in wanted.items())
+        return isinstance(live, Mapping) and all(
+            key in live and contains(live[key], value) for key, value in wanted.items()
+        )
     if isinstance(wanted, (list, tuple)):
         return isinstance(live, (list, tuple)) and len(live) == len(wanted) and all(map(contains, live, wanted))
     return bool(live == wanted)

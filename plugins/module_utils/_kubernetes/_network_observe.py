@@ -25,8 +25,13 @@ ETHERNET = b"1\n"
 def observe(asked: Mapping[str, Any], *, components: Collection[str]) -> Network:
     """The section C(network) of an observation. It has only the parts that are asked for."""
     # What a host uses already is not checked again, so that no finding can prevent a repair.
-    in_use = {*modes(components, read=_files.read_file), *[_abilities.POLICIES] * (_component_table.POLICY_ENGINE in components)}
-    found: Network = {"abilities": {name: "" if name in in_use else _abilities.observe(name) for name in asked["abilities"]}}
+    in_use = {
+        *modes(components, read=_files.read_file),
+        *[_abilities.POLICIES] * (_component_table.POLICY_ENGINE in components),
+    }
+    found: Network = {
+        "abilities": {name: "" if name in in_use else _abilities.observe(name) for name in asked["abilities"]}
+    }
     if asked["ipv6"]:
         found["ipv6"] = {"addresses": _network.ipv6_addresses(), "advertised": _network.advertised_interfaces()}
     if asked["virtual_address"]:
@@ -56,7 +61,8 @@ def virtual_address(text: str) -> VirtualAddress:
     links = sorted(
         name
         for name in near
-        if _files.read_file(f"/sys/class/net/{name}/type") == ETHERNET and _files.read_file(f"/sys/class/net/{name}/operstate") != b"down\n"
+        if _files.read_file(f"/sys/class/net/{name}/type") == ETHERNET
+        and _files.read_file(f"/sys/class/net/{name}/operstate") != b"down\n"
     )
     managed = (_files.read_json(GUARD_SETTINGS) or {}).get("address") == text
     owners = (_network.owner(text, interface=name) for name in links if not managed)

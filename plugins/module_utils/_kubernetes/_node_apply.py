@@ -49,7 +49,9 @@ class Nodes:
     def changes(self, live: Mapping[str, Mapping[str, Any]], *, state: str = "") -> list[_node_plan.Change]:
         """What the state of the task needs, or another state."""
         force = self.options["force"] and not state  # after a failed drain, remove only our own cordon
-        return _node_plan.changes(state or self.options["state"], self.wanted, live, by=self.options["cordoned_by"], force=force)
+        return _node_plan.changes(
+            state or self.options["state"], self.wanted, live, by=self.options["cordoned_by"], force=force
+        )
 
     def apply(self, changes: Iterable[_node_plan.Change], *, state: str = "") -> None:
         for change in changes:
@@ -59,7 +61,10 @@ class Nodes:
                 # On a conflict, compute the change again from the current object.
                 if error.status != 409:
                     raise
-                self.apply((again for again in self.changes(self.live(), state=state) if again.name == change.name), state=state)
+                self.apply(
+                    (again for again in self.changes(self.live(), state=state) if again.name == change.name),
+                    state=state,
+                )
             else:
                 self.done.append(change)
 
@@ -112,7 +117,9 @@ class Nodes:
         try:
             self.client.wait_ready(0)
         except _client.KubernetesError as error:
-            raise _client.KubernetesError(f"The API server {self.client.server} forbids requests, and is not ready", status=503) from error
+            raise _client.KubernetesError(
+                f"The API server {self.client.server} forbids requests, and is not ready", status=503
+            ) from error
         return pending()
 
     def change_patiently(self, *, state: str = "", timeout: float | None = None) -> list[str]:

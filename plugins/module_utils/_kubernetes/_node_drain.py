@@ -52,7 +52,9 @@ def drained(nodes: _node_apply.Nodes) -> dict[str, Any]:
             nodes.apply(nodes.changes(live))
             at_start.update(left=_drain_plan.ignored_pods(decisions), daemonset_pods=daemonset_pods)
         chosen = _chosen(nodes, live)
-        return draining.why_remaining(chosen, draining.drain(chosen, timeout=min(end - time.monotonic(), ROUND_SECONDS)))
+        return draining.why_remaining(
+            chosen, draining.drain(chosen, timeout=min(end - time.monotonic(), ROUND_SECONDS))
+        )
 
     try:
         waiting = nodes.wait(pending)
@@ -63,7 +65,13 @@ def drained(nodes: _node_apply.Nodes) -> dict[str, Any]:
         raise
     if waiting and nodes.is_last_call:
         waiting = [*_uncordon_after_failure(nodes), *waiting]
-    return {**_node_plan.report(nodes.done, pods=draining.evicted), "left": [], "daemonset_pods": [], **at_start, "waiting": waiting}
+    return {
+        **_node_plan.report(nodes.done, pods=draining.evicted),
+        "left": [],
+        "daemonset_pods": [],
+        **at_start,
+        "waiting": waiting,
+    }
 
 
 def _uncordon_after_failure(nodes: _node_apply.Nodes) -> list[str]:
@@ -85,7 +93,9 @@ def _chosen(nodes: _node_apply.Nodes, live: Mapping[str, Mapping[str, Any]]) -> 
 
 
 def _draining(nodes: _node_apply.Nodes) -> _drain_apply.Draining:
-    options = _drain_plan.Options(**{field.name: nodes.options[field.name] for field in dataclasses.fields(_drain_plan.Options)})
+    options = _drain_plan.Options(
+        **{field.name: nodes.options[field.name] for field in dataclasses.fields(_drain_plan.Options)}
+    )
     return _drain_apply.Draining(nodes.client, options=options, grace_period=nodes.options["grace_period"])
 
 

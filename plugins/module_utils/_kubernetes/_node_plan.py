@@ -97,7 +97,9 @@ def _text(value: Any) -> str:
 def _taint(name: str, taint: str) -> tuple[tuple[str, str], str]:
     found = _TAINT.match(taint) if isinstance(taint, str) else None
     if not found:
-        raise NodeError(f"Node {name}: the taint {taint!r} is not key=value:effect, with an effect of {', '.join(EFFECTS)}.")
+        raise NodeError(
+            f"Node {name}: the taint {taint!r} is not key=value:effect, with an effect of {', '.join(EFFECTS)}."
+        )
     return (found["key"], found["effect"]), found["value"] or ""
 
 
@@ -116,7 +118,9 @@ def all_wanted(parameters: Mapping[str, Any]) -> list[Wanted]:
 # --- changes -----------------------------------------------------------------------------------------------------------
 
 
-def changes(state: str, wants: Iterable[Wanted], nodes: Mapping[str, Mapping[str, Any]], *, by: str, force: bool) -> list[Change]:
+def changes(
+    state: str, wants: Iterable[Wanted], nodes: Mapping[str, Mapping[str, Any]], *, by: str, force: bool
+) -> list[Change]:
     """Changes that bring nodes into a state.
 
     Args:
@@ -139,7 +143,9 @@ def changes(state: str, wants: Iterable[Wanted], nodes: Mapping[str, Mapping[str
         if state == "present":
             patch = metadata_patch(before, want)
         elif state in ("initialized", "taken_back"):
-            patch = _cloud_plan.hand_over_patch(before) if state == "initialized" else _cloud_plan.take_back_patch(before)
+            patch = (
+                _cloud_plan.hand_over_patch(before) if state == "initialized" else _cloud_plan.take_back_patch(before)
+            )
         else:
             patch = uncordon_patch(before, force=force) if state == "uncordoned" else cordon_patch(before, by=by)
         if patch or live is None:
@@ -150,7 +156,9 @@ def changes(state: str, wants: Iterable[Wanted], nodes: Mapping[str, Mapping[str
 def _guarded(patch: Mapping[str, Any], live: Optional[Mapping[str, Any]]) -> dict[str, Any]:
     # With the resource version the API refuses the patch if the node has changed since. The patch replaces the whole list of taints.
     version = ((live or {}).get("metadata") or {}).get("resourceVersion")
-    return {**patch, "metadata": {**(patch.get("metadata") or {}), "resourceVersion": version}} if version else dict(patch)
+    return (
+        {**patch, "metadata": {**(patch.get("metadata") or {}), "resourceVersion": version}} if version else dict(patch)
+    )
 
 
 def report(done: Sequence[Change], *, pods: Sequence[str] = ()) -> dict[str, Any]:
@@ -235,7 +243,9 @@ def _record(ours: Mapping[str, list[str]], want: Wanted) -> Optional[str]:
     return json.dumps(record, sort_keys=True) if record else None
 
 
-def _map_patch(live: Mapping[str, str], want: Optional[Mapping[str, str]], ours: Iterable[str]) -> dict[str, Optional[str]]:
+def _map_patch(
+    live: Mapping[str, str], want: Optional[Mapping[str, str]], ours: Iterable[str]
+) -> dict[str, Optional[str]]:
     if want is None:
         return {}
     patch: dict[str, Optional[str]] = {key: value for key, value in want.items() if live.get(key) != value}
@@ -255,7 +265,9 @@ def _taint_patch(
     if not gone and not wrong:
         return None
     kept = [dict(taint) for key, taint in have.items() if key not in gone and key not in wrong]
-    return kept + [{"key": key, "effect": effect, **({"value": value} if value else {})} for (key, effect), value in wrong.items()]
+    return kept + [
+        {"key": key, "effect": effect, **({"value": value} if value else {})} for (key, effect), value in wrong.items()
+    ]
 
 
 # --- scheduling --------------------------------------------------------------------------------------------------------
@@ -325,7 +337,9 @@ def shown(node: Mapping[str, Any]) -> dict[str, Any]:
 # --- readiness ---------------------------------------------------------------------------------------------------------
 
 
-def not_ready(names: Iterable[str], nodes: Mapping[str, Mapping[str, Any]], *, version: str = "", since: float = 0) -> list[str]:
+def not_ready(
+    names: Iterable[str], nodes: Mapping[str, Mapping[str, Any]], *, version: str = "", since: float = 0
+) -> list[str]:
     """Why nodes are not ready, a line each; empty if all are.
 
     Args:
@@ -378,5 +392,7 @@ def summary(node: Mapping[str, Any]) -> dict[str, Any]:
         "cordoned_by": (metadata.get("annotations") or {}).get(CORDONED_BY, "") if _is_ours(node) else "",
         "labels": dict(metadata.get("labels") or {}),
         "taints": list(spec.get("taints") or []),
-        "annotations": {key: value for key, value in (metadata.get("annotations") or {}).items() if key.startswith("quorate.io/")},
+        "annotations": {
+            key: value for key, value in (metadata.get("annotations") or {}).items() if key.startswith("quorate.io/")
+        },
     }

@@ -37,7 +37,9 @@ def remember(name: str, *, wanted: str, manager: str, objects: Mapping[tuple[str
         manager: the field manager.
         objects: the current objects, by the path of their collection and their name.
     """
-    rows = [[collection, thing, fingerprint(live, manager=manager)] for (collection, thing), live in sorted(objects.items())]
+    rows = [
+        [collection, thing, fingerprint(live, manager=manager)] for (collection, thing), live in sorted(objects.items())
+    ]
     record = _read()
     entry = {"wanted": wanted, "manager": manager, "objects": rows}
     if record.get(name) != entry:
@@ -58,8 +60,14 @@ def _is_unchanged(entry: Mapping[str, Any], client: _client.Client) -> bool:
     for collection, name, digest in entry["objects"]:
         # List the collection instead of a get: the user of this client may list all objects, but get only a few.
         # The collection is gone if somebody has deleted its CustomResourceDefinition.
-        found = (client.get(_client.ApiPath.parse(collection), query=_client.with_field("metadata.name", name)) or {}).get("items") or []
-        if len(found) != 1 or fingerprint(found[0], manager=entry["manager"]) != digest or _readiness.is_unavailable(found[0]):
+        found = (
+            client.get(_client.ApiPath.parse(collection), query=_client.with_field("metadata.name", name)) or {}
+        ).get("items") or []
+        if (
+            len(found) != 1
+            or fingerprint(found[0], manager=entry["manager"]) != digest
+            or _readiness.is_unavailable(found[0])
+        ):
             return False
     return True
 

@@ -37,7 +37,9 @@ def without_secrets(message: str, thing: Optional[Mapping[str, Any]]) -> str:
             with contextlib.suppress(ValueError):
                 forms.add(base64.b64decode(value).decode())
     # Shorter ones would hide the message itself.
-    lines = {" ".join(line.split()) for form in forms for line in form.splitlines() if len(line.strip()) >= SHORTEST_HIDDEN}
+    lines = {
+        " ".join(line.split()) for form in forms for line in form.splitlines() if len(line.strip()) >= SHORTEST_HIDDEN
+    }
     for line in sorted(lines, key=len, reverse=True):
         message = message.replace(line, SECRET).replace(json.dumps(line, ensure_ascii=False)[1:-1], SECRET)
     return message
@@ -97,7 +99,8 @@ def _hidden(thing: Optional[Mapping[str, Any]], former: Optional[Mapping[str, An
         if isinstance(thing.get(field), Mapping):
             known = (former or {}).get(field) or {}
             shown[field] = {
-                key: SECRET if former is None or known.get(key) == value else SECRET_CHANGED for key, value in thing[field].items()
+                key: SECRET if former is None or known.get(key) == value else SECRET_CHANGED
+                for key, value in thing[field].items()
             }
     metadata = thing.get("metadata") or {}
     if metadata.get("annotations"):

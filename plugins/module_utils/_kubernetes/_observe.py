@@ -26,14 +26,20 @@ def node(name: str | None = None, server: str | None = None) -> tuple[Node | Non
     """The host's Node object with the fields that the collection needs, and whether the API says that there is none."""
     if not name or not server:
         return None, False
-    answer = _http.ask(server + _client.NODES.path(name=name), ca=KUBERNETES_CA, certificate=KUBELET_CERTIFICATE, key=KUBELET_KEY)
+    answer = _http.ask(
+        server + _client.NODES.path(name=name), ca=KUBERNETES_CA, certificate=KUBELET_CERTIFICATE, key=KUBELET_KEY
+    )
     if answer is None or answer.status != 200:
         # A proxy in front of the API may answer 404 too.
         return None, answer is not None and answer.status == 404 and '"nodes"' in answer.body
     found = json.loads(answer.body)
     metadata, spec, status = found["metadata"], found.get("spec", {}), found.get("status", {})
     return {
-        "metadata": {"name": metadata.get("name"), "labels": metadata.get("labels"), "annotations": metadata.get("annotations")},
+        "metadata": {
+            "name": metadata.get("name"),
+            "labels": metadata.get("labels"),
+            "annotations": metadata.get("annotations"),
+        },
         "spec": {
             "podCIDR": spec.get("podCIDR"),
             "providerID": spec.get("providerID"),
@@ -66,11 +72,16 @@ def policies(server: str) -> list[str] | None:
 def node_addresses(server: str, *, selector: str, timeout: float = _http.ANSWER_SECONDS) -> dict[str, str] | None:
     """The first internal address of each Node that a label selector matches. None if no API server responds."""
     try:
-        found = as_controller(server, timeout=timeout).collection(_client.NODES.path(), query={"labelSelector": selector})
+        found = as_controller(server, timeout=timeout).collection(
+            _client.NODES.path(), query={"labelSelector": selector}
+        )
     except (_host.HostError, _client.KubernetesError):
         return None
     addresses = {one["metadata"]["name"]: one.get("status", {}).get("addresses") or () for one in found}
-    return {name: next((one["address"] for one in own if one["type"] == "InternalIP"), "") for name, own in addresses.items()}
+    return {
+        name: next((one["address"] for one in own if one["type"] == "InternalIP"), "")
+        for name, own in addresses.items()
+    }
 
 
 def as_controller(server: str, *, timeout: float = _http.ANSWER_SECONDS) -> _client.Client:

@@ -13,7 +13,12 @@ from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _network
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld, _model, _pods, _reservations
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import (
+    _flanneld,
+    _model,
+    _pods,
+    _reservations,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import Kernel
 
 if TYPE_CHECKING:
@@ -28,7 +33,9 @@ PROBE_PORTS = (9, 10250)
 PROBE_SECONDS = 1.5
 
 
-def observe(node: Node | None, *, deleted: bool, probe: bool, components: Collection[str] = (_flanneld.COMPONENT,)) -> PodNetwork | None:
+def observe(
+    node: Node | None, *, deleted: bool, probe: bool, components: Collection[str] = (_flanneld.COMPONENT,)
+) -> PodNetwork | None:
     """The section C(pod_network) of an observation. None if the host has no subnet.
 
     Args:
@@ -38,7 +45,11 @@ def observe(node: Node | None, *, deleted: bool, probe: bool, components: Collec
         components: those that the host has. Nothing is known about a CNI of the user, but a new Node gets a new subnet.
     """
     if _flanneld.COMPONENT not in components:
-        return {"subnet": "", "stale": DELETED, "silent": [], "confined": False} if deleted and "kubelet" in components else None
+        return (
+            {"subnet": "", "stale": DELETED, "silent": [], "confined": False}
+            if deleted and "kubelet" in components
+            else None
+        )
     subnets, cni = _flanneld.read_subnets(), _flanneld.read_cni()
     if subnets is None:
         return None
@@ -47,9 +58,13 @@ def observe(node: Node | None, *, deleted: bool, probe: bool, components: Collec
     assigned = node.get("spec", {}).get("podCIDR") if node and os.path.exists(_model.NODE_SETTINGS) else None
     peers = _next_peers(subnets, kernel) if probe else {}
     silent = _silent(peers)
-    stale = why_stale(own, assigned=assigned, bridges=_subnets_of_pods(subnets, cni, kernel, version=4), deleted=deleted)
+    stale = why_stale(
+        own, assigned=assigned, bridges=_subnets_of_pods(subnets, cni, kernel, version=4), deleted=deleted
+    )
     for one in own_ipv6:
-        stale = stale or why_stale(one, assigned=None, bridges=_subnets_of_pods(subnets, cni, kernel, version=6), deleted=False)
+        stale = stale or why_stale(
+            one, assigned=None, bridges=_subnets_of_pods(subnets, cni, kernel, version=6), deleted=False
+        )
     found: PodNetwork = {
         "subnet": own,
         "stale": stale,
@@ -86,7 +101,9 @@ def _subnets_of_pods(subnets: _model.Subnets, cni: _model.Cni | None, kernel: Ke
 def _next_peers(subnets: _model.Subnets, kernel: Kernel) -> dict[str, str]:
     """Address and subnet of the next nodes. So each node is probed by some others, however large the cluster is."""
     tunnels = {link.number for link in kernel.links.values() if link.vxlan}
-    peers = {route.gateway: route.network for route in _flanneld.routes_to_nodes(subnets, kernel) if route.link in tunnels}
+    peers = {
+        route.gateway: route.network for route in _flanneld.routes_to_nodes(subnets, kernel) if route.link in tunnels
+    }
     start = ipaddress.IPv4Address(subnets.gateways[0].ip)
     order = sorted(peers, key=lambda peer: (ipaddress.IPv4Address(peer) < start, ipaddress.IPv4Address(peer)))
     return {peer: peers[peer] for peer in order[:PROBED_PEERS]}
@@ -106,7 +123,10 @@ def _tunnel(subnets: _model.Subnets, kernel: Kernel, *, silent: dict[str, str]) 
         "mac": link.mac,
         "local": link.vxlan.local,
         "routes": sum(1 for _route in _flanneld.routes_to_nodes(subnets, kernel)),
-        "sends_to": {subnet: {"mac": macs.get(peer, ""), "host": hosts.get(macs.get(peer, ""), "")} for peer, subnet in silent.items()},
+        "sends_to": {
+            subnet: {"mac": macs.get(peer, ""), "host": hosts.get(macs.get(peer, ""), "")}
+            for peer, subnet in silent.items()
+        },
     }
 
 

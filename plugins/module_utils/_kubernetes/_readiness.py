@@ -44,8 +44,12 @@ def deletion_status(thing: Optional[Mapping[str, Any]]) -> Readiness:
     if thing is None:
         return READY
     finalizers = (thing["metadata"].get("finalizers") or []) + (_spec(thing).get("finalizers") or [])
-    problems = [str(entry.get("message")) for entry in _status(thing).get("conditions") or [] if entry.get("status") == "True"]
-    status_text = f"it still exists, blocked by the finalizers {', '.join(finalizers)}" if finalizers else "it still exists"
+    problems = [
+        str(entry.get("message")) for entry in _status(thing).get("conditions") or [] if entry.get("status") == "True"
+    ]
+    status_text = (
+        f"it still exists, blocked by the finalizers {', '.join(finalizers)}" if finalizers else "it still exists"
+    )
     return Readiness(False, ": ".join([status_text, *problems]) if thing.get("kind") == "Namespace" else status_text)
 
 
@@ -105,7 +109,9 @@ def lacking_pods(thing: Mapping[str, Any]) -> float:
     status = _status(thing)
     if thing["kind"] == "DaemonSet":
         wanted = status.get("desiredNumberScheduled", 0)
-        good = status.get("numberAvailable", 0) - (status.get("currentNumberScheduled", 0) - status.get("updatedNumberScheduled", 0))
+        good = status.get("numberAvailable", 0) - (
+            status.get("currentNumberScheduled", 0) - status.get("updatedNumberScheduled", 0)
+        )
     elif thing["kind"] == "Deployment":
         wanted = _replicas(thing)
         good = status.get("availableReplicas", 0) - (status.get("replicas", 0) - status.get("updatedReplicas", 0))

@@ -45,7 +45,9 @@ def find_stuck_fields(error: _client.KubernetesError, *, kind: str) -> list[str]
 
 def _is_stuck(message: str, *, kind: str) -> bool:
     # Server-side apply keeps the type, ports and IP families of somebody else, which may exclude the wanted ones.
-    if kind == "Service" and re.search(r"^Duplicate value|for ExternalName services|not configured for dual-stack", message):
+    if kind == "Service" and re.search(
+        r"^Duplicate value|for ExternalName services|not configured for dual-stack", message
+    ):
         return True
     return bool(_IMMUTABLE.search(message))
 
@@ -53,13 +55,17 @@ def _is_stuck(message: str, *, kind: str) -> bool:
 def advise(name: _manifests_plan.Identity) -> str:
     """What a user can do about an object that is not replaced."""
     if name.kind not in REPLACEABLE_KINDS:
-        return "Give the manifest the values of the existing object, or another name. Deleting the object may delete data."
+        return (
+            "Give the manifest the values of the existing object, or another name. Deleting the object may delete data."
+        )
     namespace = f" --namespace={name.namespace}" if name.namespace else ""
     command = f"kubectl{namespace} delete {name.kind.lower()} {name.name}"
     return f"Give the manifest the values of the existing object, or delete that and run again: {command}"
 
 
-def find_obstacle(client: _client.Client, resource: _client.Resource, *, wanted: Mapping[str, Any], live: Mapping[str, Any]) -> str:
+def find_obstacle(
+    client: _client.Client, resource: _client.Resource, *, wanted: Mapping[str, Any], live: Mapping[str, Any]
+) -> str:
     """Why an object must not be replaced; empty if it may be."""
     metadata = live["metadata"]
     if wanted["kind"] not in REPLACEABLE_KINDS:

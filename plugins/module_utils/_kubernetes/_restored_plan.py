@@ -22,7 +22,10 @@ CATCH_UP_SECONDS = 120
 
 def is_ready(thing: Object) -> bool:
     """Whether a Node or a pod is ready."""
-    return any(one["type"] == "Ready" and one["status"] == "True" for one in (thing.get("status") or {}).get("conditions") or ())
+    return any(
+        one["type"] == "Ready" and one["status"] == "True"
+        for one in (thing.get("status") or {}).get("conditions") or ()
+    )
 
 
 def stranded(pods: Iterable[Object], *, nodes: Collection[str]) -> list[Object]:

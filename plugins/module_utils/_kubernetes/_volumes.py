@@ -32,9 +32,13 @@ def by_node(volumes: Iterable[Object], nodes: Iterable[Object]) -> dict[str, lis
         spec = volume["spec"]
         if source := spec.get("local") or spec.get("hostPath"):
             terms = ((spec.get("nodeAffinity") or {}).get("required") or {}).get("nodeSelectorTerms") or ()
-            claim = f"{spec['claimRef'].get('namespace')}/{spec['claimRef'].get('name')}" if spec.get("claimRef") else ""
+            claim = (
+                f"{spec['claimRef'].get('namespace')}/{spec['claimRef'].get('name')}" if spec.get("claimRef") else ""
+            )
             for name in sorted({name for term in terms for name in _selected(term, by_hostname)}):
-                found.setdefault(name, []).append(Volume(name=volume["metadata"]["name"], claim=claim, path=source["path"]))
+                found.setdefault(name, []).append(
+                    Volume(name=volume["metadata"]["name"], claim=claim, path=source["path"])
+                )
     return found
 
 
@@ -59,4 +63,6 @@ def _named(requirements: Iterable[Object], key: str) -> list[str]:
 def _may_match(requirement: Object, value: str | None) -> bool:
     """Gt and Lt count as Exists, because naming one volume too many does no harm."""
     is_listed = value in (requirement.get("values") or ())
-    return {"In": is_listed, "NotIn": not is_listed, "DoesNotExist": value is None}.get(requirement["operator"], value is not None)
+    return {"In": is_listed, "NotIn": not is_listed, "DoesNotExist": value is None}.get(
+        requirement["operator"], value is not None
+    )

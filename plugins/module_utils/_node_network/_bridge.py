@@ -13,7 +13,10 @@ from typing import NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _netlink, _network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _pods, _reservations
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import Kernel, mtu_difference
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import (
+    Kernel,
+    mtu_difference,
+)
 
 LINK_LOCAL = ipaddress.IPv6Interface("fe80::1/64")
 """Without such an address the kernel cannot ask for the neighbours to which it forwards packets."""
@@ -41,13 +44,23 @@ def ports(cni: _model.Cni, kernel: Kernel) -> list[_netlink.Link]:
     return [link for link in kernel.links.values() if bridge and link.kind == "veth" and link.master == bridge.number]
 
 
-def repairs(cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel, reserved: Collection[_reservations.Address]) -> Iterator[Repair]:
+def repairs(
+    cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel, reserved: Collection[_reservations.Address]
+) -> Iterator[Repair]:
     """Without pods there is little to repair, because the plugin sets up the bridge for each new one."""
     bridge, attached = kernel.links.get(cni.bridge), ports(cni, kernel)
     if (bridge or cni.is_bridged) and len(attached) < sum(address.version == 4 for address in reserved):
-        loose = [link for link in kernel.links.values() if link.kind == "veth" and not link.master and link.name.startswith("veth")]
+        loose = [
+            link
+            for link in kernel.links.values()
+            if link.kind == "veth" and not link.master and link.name.startswith("veth")
+        ]
         for link, pod in _pods_of(loose, subnets).items():
-            text = f"running pods are not attached to the bridge {cni.bridge}" if bridge else f"the bridge {cni.bridge} is missing"
+            text = (
+                f"running pods are not attached to the bridge {cni.bridge}"
+                if bridge
+                else f"the bridge {cni.bridge} is missing"
+            )
             yield Repair(text, functools.partial(_attach, cni, link, pod, subnets.gateways[0]), link.name)
     if bridge is None:
         return
@@ -55,7 +68,9 @@ def repairs(cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel, reserved: 
         yield Repair(f"the bridge {bridge.name} is down", functools.partial(_netlink.set_up, bridge))
     for link in attached:
         if not link.up:
-            yield Repair(f"ports of the bridge {bridge.name} are down", functools.partial(_netlink.set_up, link), link.name)
+            yield Repair(
+                f"ports of the bridge {bridge.name} are down", functools.partial(_netlink.set_up, link), link.name
+            )
     for gateway in subnets.gateways if cni.is_gateway and attached and bridge.up else ():
         yield from _address(bridge, gateway, kernel, reserved)
     if attached:
@@ -77,7 +92,9 @@ def _address(
     # The plugin refuses new pods beside these.
     foreign = [one for one in present if one != gateway and (one.version == 4 or one.ip in gateway.network)]
     is_used = any(address in gateway.network for address in reserved)
-    if not is_used or any(address in one.network and address not in gateway.network for one in present for address in reserved):
+    if not is_used or any(
+        address in one.network and address not in gateway.network for one in present for address in reserved
+    ):
         return  # If pods have addresses of a former subnet, they have to start again.
 
     def replace() -> None:
@@ -93,15 +110,26 @@ def _address(
     elif not any(route.network == str(gateway.network) and route.link == bridge.number for route in kernel.routes):
         yield Repair(f"the route to {gateway.network} through the bridge {bridge.name} is missing", replace)
     elif gateway.version == 6 and not any(one.is_link_local for one in present):
-        yield Repair(f"the bridge {bridge.name} lacks a link-local address", functools.partial(_netlink.add_address, bridge, LINK_LOCAL))
+        yield Repair(
+            f"the bridge {bridge.name} lacks a link-local address",
+            functools.partial(_netlink.add_address, bridge, LINK_LOCAL),
+        )
 
 
-def _mtus(bridge: _netlink.Link, attached: Sequence[_netlink.Link], subnets: _model.Subnets, wanted: int) -> Iterator[Repair]:
+def _mtus(
+    bridge: _netlink.Link, attached: Sequence[_netlink.Link], subnets: _model.Subnets, wanted: int
+) -> Iterator[Repair]:
     if len(subnets.gateways) > 1 and wanted < _model.SMALLEST_IPV6_MTU:
         return  # The kernel would remove the IPv6 addresses of the pods.
-    plain = {link: pod for link, pod in _pods_of([link for link in attached if link.mtu != wanted], subnets).items() if pod.is_plain}
+    plain = {
+        link: pod
+        for link, pod in _pods_of([link for link in attached if link.mtu != wanted], subnets).items()
+        if pod.is_plain
+    }
     for link, pod in plain.items():
-        yield Repair(mtu_difference("running pods", link.mtu, wanted), functools.partial(_set_mtu, link, pod, wanted), link.name)
+        yield Repair(
+            mtu_difference("running pods", link.mtu, wanted), functools.partial(_set_mtu, link, pod, wanted), link.name
+        )
     # A bridge follows its smallest port, until somebody sets its MTU.
     smallest = min(link.mtu for link in attached)
     if not plain and bridge.mtu != min(smallest, wanted):
@@ -135,7 +163,9 @@ def _set_mtu(link: _netlink.Link, pod: Pod, mtu: int) -> None:
 def _attach(cni: _model.Cni, link: _netlink.Link, pod: Pod, gateway: _netlink.Interface) -> None:
     if not any(one.name == cni.bridge for one in _netlink.links()):
         # With another MAC address, pods would not reach their gateway for up to a minute.
-        _netlink.add_bridge(cni.bridge, mac=_network.inside(pod.namespace, functools.partial(_netlink.known_mac, str(gateway.ip))))
+        _netlink.add_bridge(
+            cni.bridge, mac=_network.inside(pod.namespace, functools.partial(_netlink.known_mac, str(gateway.ip)))
+        )
     bridge = next((one for one in _netlink.links() if one.name == cni.bridge), None)
     if bridge is None:
         raise _host.HostError(f"Something has deleted the bridge {cni.bridge} again.")

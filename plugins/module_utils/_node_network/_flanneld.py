@@ -17,7 +17,13 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _netlink, _processes, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
+    _files,
+    _host,
+    _netlink,
+    _processes,
+    _units,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import (
     _bridge,
     _host_ports,
@@ -78,7 +84,11 @@ class Network:
         announced = ask()
         found = compare(first, announced)
         # Only entries come after the start.
-        found = _lasting(found, lambda: compare(kernel(), announced), seconds=seconds if any(one.item for one in found) else SETTLE_SECONDS)
+        found = _lasting(
+            found,
+            lambda: compare(kernel(), announced),
+            seconds=seconds if any(one.item for one in found) else SETTLE_SECONDS,
+        )
         return _lasting(found, lambda: compare(kernel(), ask()), seconds=0)
 
     def lost_rules(self) -> list[str]:
@@ -104,7 +114,11 @@ class Network:
             return
         reserved = _reservations.read(cni)
         yield from _bridge.repairs(cni, self.subnets, now, reserved)
-        own = {address: owner for address, owner in reserved.items() if any(address in one.network for one in self.subnets.gateways)}
+        own = {
+            address: owner
+            for address, owner in reserved.items()
+            if any(address in one.network for one in self.subnets.gateways)
+        }
         # On a healthy node each pod has one port, and one address of each version.
         most = max(sum(address.version == version for address in own) for version in (4, 6))
         if most > len(_bridge.ports(cni, now)) and (lost := _reservations.leaked(cni, own)):
@@ -139,7 +153,9 @@ def _lasting(found: list[Difference], look: Callable[[], Iterable[Difference]], 
 def routes_to_nodes(subnets: _model.Subnets, now: Kernel) -> Iterator[_netlink.Route]:
     """The IPv4 routes to the pods of other nodes."""
     pods = ipaddress.ip_network(subnets.networks[4])
-    return (route for route in now.routes if route.gateway and ipaddress.ip_address(route.network.partition("/")[0]) in pods)
+    return (
+        route for route in now.routes if route.gateway and ipaddress.ip_address(route.network.partition("/")[0]) in pods
+    )
 
 
 def read_subnets() -> _model.Subnets | None:
@@ -194,7 +210,11 @@ def repairs(pid: int) -> list[str]:
 def outdated_pods() -> Iterator[tuple[str, str]]:
     """What only new pods set right. Their names are unknown."""
     subnets, cni = read_subnets(), read_cni()
-    if subnets and cni and (reason := _bridge.outdated(cni, subnets, Kernel({link.name: link for link in _netlink.links()}))):
+    if (
+        subnets
+        and cni
+        and (reason := _bridge.outdated(cni, subnets, Kernel({link.name: link for link in _netlink.links()})))
+    ):
         yield reason, ""
 
 
@@ -226,7 +246,9 @@ def repair(pid: int) -> None:
             return
         errors = [error for one in found if (error := _attempt(one))]
     if network and (left := _once(one.text for one in network.repairs())):
-        cause = errors[0] if errors else "Other software undoes the repair. Keep it from the interfaces and rules of pods."
+        cause = (
+            errors[0] if errors else "Other software undoes the repair. Keep it from the interfaces and rules of pods."
+        )
         raise _host.HostError(f"The pod network could not be repaired: {'; '.join(left)}. {cause}")
 
 

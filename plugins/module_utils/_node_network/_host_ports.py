@@ -30,7 +30,9 @@ IPTABLES, NFTABLES = "iptables", "nftables"
 
 def repairs(cni: _model.Cni, subnets: _model.Subnets) -> Iterator[Repair]:
     """The rules of a sandbox leave the former backend only when the present one has them."""
-    mapped = [(one, plugin) for one in _pods.results(cni.name) if _versions(one) and (plugin := _plugin(one, cni.portmap))]
+    mapped = [
+        (one, plugin) for one in _pods.results(cni.name) if _versions(one) and (plugin := _plugin(one, cni.portmap))
+    ]
     owners = functools.lru_cache(maxsize=None)(functools.partial(_owners, network=cni.name, subnets=subnets))
 
     def lacks_rules(one: Mapping[str, Any], plugin: Mapping[str, Any]) -> bool:
@@ -46,7 +48,11 @@ def repairs(cni: _model.Cni, subnets: _model.Subnets) -> Iterator[Repair]:
     for name, (one, plugin) in lacking.items():
         if ready.get(name):
             state = f"still in {former}" if name in left else "missing"
-            yield Repair(f"the rules for the hostPorts of running pods are {state}", functools.partial(_restore, one, plugin), name)
+            yield Repair(
+                f"the rules for the hostPorts of running pods are {state}",
+                functools.partial(_restore, one, plugin),
+                name,
+            )
     moved = {
         one["containerId"]
         for one, plugin in mapped
@@ -54,7 +60,11 @@ def repairs(cni: _model.Cni, subnets: _model.Subnets) -> Iterator[Repair]:
     }
     for name in sorted(left):
         if name in moved or not ready.get(name):
-            yield Repair(f"a rule for hostPorts is left over in {former}", functools.partial(_delete, name, cni.name, former), name)
+            yield Repair(
+                f"a rule for hostPorts is left over in {former}",
+                functools.partial(_delete, name, cni.name, former),
+                name,
+            )
 
 
 def _backend(plugin: Mapping[str, Any]) -> str:
@@ -65,14 +75,18 @@ def _owners(backend: str, version: int, *, network: str, subnets: _model.Subnets
     """The sandboxes of this network that have rules in effect; None if they cannot be read."""
     if backend == IPTABLES:
         rules = "" if _rules.lacks_jump(version, "nat", "PREROUTING", CHAIN) else _rules.listed(version, "nat", CHAIN)
-        return None if rules is None else set(re.findall(rf'name: \\?"{re.escape(network)}\\?" id: \\?"([^"\\]+)', rules))
+        return (
+            None if rules is None else set(re.findall(rf'name: \\?"{re.escape(network)}\\?" id: \\?"([^"\\]+)', rules))
+        )
     rules = _rules.listed_table(f"{_rules.FAMILIES[version]} {TABLE}")
     if rules is None:
         return None
     is_reached = all(re.search(rf"chain {chain} {{[^}}]*jump hostports", rules) for chain in ("prerouting", "output"))
     # These rules do not name their network.
     found = re.findall(r'dnat to \[?([0-9a-f.:]+?)\]?:\d+ comment "([^"]+)"', rules) if is_reached else []
-    return {name for address, name in found if any(ipaddress.ip_address(address) in one.network for one in subnets.gateways)}
+    return {
+        name for address, name in found if any(ipaddress.ip_address(address) in one.network for one in subnets.gateways)
+    }
 
 
 def _mappings(result: Mapping[str, Any]) -> list[dict[str, Any]]:
@@ -111,10 +125,20 @@ def _restore(result: Mapping[str, Any], plugin: Mapping[str, Any]) -> None:
 def _delete(name: str, network: str, backend: str) -> None:
     # portmap deletes all rules of the sandbox, but only if it gets any port.
     ports = {"portMappings": [{"hostPort": 1, "containerPort": 1, "protocol": "tcp"}]}
-    _run("DEL", name, {"type": "portmap", "name": network, "cniVersion": "0.3.1", "backend": backend, "runtimeConfig": ports})
+    _run(
+        "DEL",
+        name,
+        {"type": "portmap", "name": network, "cniVersion": "0.3.1", "backend": backend, "runtimeConfig": ports},
+    )
 
 
 def _run(command: str, name: str, given: Mapping[str, Any], *, interface: str = "eth0") -> None:
     # portmap does not enter the namespace.
-    environment = {"CNI_COMMAND": command, "CNI_CONTAINERID": name, "CNI_IFNAME": interface, "CNI_NETNS": "none", "CNI_PATH": PLUGINS}
+    environment = {
+        "CNI_COMMAND": command,
+        "CNI_CONTAINERID": name,
+        "CNI_IFNAME": interface,
+        "CNI_NETNS": "none",
+        "CNI_PATH": PLUGINS,
+    }
     _host.run([f"{PLUGINS}/portmap"], stdin=json.dumps(given).encode(), environment=environment)

@@ -52,7 +52,9 @@ class Subnets:
         prefixes = {4: "", 6: "IPV6_"} if "IPV6_SUBNET" in found else {4: ""}
         try:
             gateways = tuple(ipaddress.ip_interface(found[f"{prefix}SUBNET"]) for prefix in prefixes.values())
-            networks = {version: str(ipaddress.ip_network(found[f"{prefix}NETWORK"])) for version, prefix in prefixes.items()}
+            networks = {
+                version: str(ipaddress.ip_network(found[f"{prefix}NETWORK"])) for version, prefix in prefixes.items()
+            }
             return Subnets(gateways, networks, int(found["MTU"]), found.get("IPMASQ") == "true")
         except (KeyError, ValueError):
             return None
@@ -111,7 +113,10 @@ def ends_of_node(node: Mapping[str, Any], *, prefix: str, backend: str, versions
     if notes.get(f"{prefix}kube-subnet-manager") != "true" or notes.get(f"{prefix}backend-type") != backend:
         return []
     keys = {4: ("public-ip", "backend-data"), 6: ("public-ipv6", "backend-v6-data")}
-    parts = {version: (notes.get(prefix + keys[version][0]), parse_object(notes.get(prefix + keys[version][1]))) for version in versions}
+    parts = {
+        version: (notes.get(prefix + keys[version][0]), parse_object(notes.get(prefix + keys[version][1])))
+        for version in versions
+    }
     return _ends(subnets, parts, backend)
 
 
@@ -187,7 +192,8 @@ class Cni:
                 name=found["name"],
                 bridge=delegate.get("bridge", "cni0"),
                 is_bridged=delegate.get("type", "bridge") == "bridge",
-                is_gateway=bool(delegate.get("isGateway", True) or delegate.get("isDefaultGateway")) and not delegate.get("vlan"),
+                is_gateway=bool(delegate.get("isGateway", True) or delegate.get("isDefaultGateway"))
+                and not delegate.get("vlan"),
                 hairpin=bool(delegate.get("hairpinMode")),
                 mtu=int(delegate.get("mtu") or 0),
                 reservations=folder if ipam.get("type", "host-local") == "host-local" else "",
@@ -199,7 +205,9 @@ class Cni:
 
 def parse_flags(arguments: Sequence[str], environment: Mapping[str, str]) -> dict[str, str]:
     """The flags of flanneld. The environment has those that the command line lacks."""
-    flags = {name[9:].lower().replace("_", "-"): value for name, value in environment.items() if name.startswith("FLANNELD_")}
+    flags = {
+        name[9:].lower().replace("_", "-"): value for name, value in environment.items() if name.startswith("FLANNELD_")
+    }
     given: dict[str, str] = {}
     for word, following in zip(arguments, [*arguments[1:], "-"]):
         name, equals, value = word.lstrip("-").partition("=")

@@ -49,7 +49,10 @@ def leaked(cni: _model.Cni, reserved: Mapping[Address, str]) -> dict[Address, st
     sandboxes = _pods.sandboxes()
     if namespaces is None or sandboxes is None:
         return {}
-    used, known = {one.address.ip for namespace in namespaces for one in namespace.addresses}, {*in_plugins, *connected, *sandboxes}
+    used, known = (
+        {one.address.ip for namespace in namespaces for one in namespace.addresses},
+        {*in_plugins, *connected, *sandboxes},
+    )
     return {address: owner for address, owner in reserved.items() if owner not in known and address not in used}
 
 
@@ -59,13 +62,22 @@ def being_connected() -> set[str]:
     for pid in filter(str.isdigit, os.listdir("/proc")):
         if (_files.read_file(f"/proc/{pid}/comm") or b"").startswith(PLUGINS):
             environment = _files.read_file(f"/proc/{pid}/environ") or b""
-            found.update(one.decode("utf-8", "replace") for one in re.findall(rb"CNI_CONTAINERID=([^\0]+)", environment))
+            found.update(
+                one.decode("utf-8", "replace") for one in re.findall(rb"CNI_CONTAINERID=([^\0]+)", environment)
+            )
     return found
 
 
-def describe(cni: _model.Cni, gateways: Sequence[_netlink.Interface], reserved: Mapping[Address, str], lost: Mapping[Address, str]) -> str:
+def describe(
+    cni: _model.Cni,
+    gateways: Sequence[_netlink.Interface],
+    reserved: Mapping[Address, str],
+    lost: Mapping[Address, str],
+) -> str:
     # host-local gives out neither the first, the last nor the gateway's address.
-    is_full = any(sum(address in one.network for address in reserved) >= one.network.num_addresses - 3 for one in gateways)
+    is_full = any(
+        sum(address in one.network for address in reserved) >= one.network.num_addresses - 3 for one in gateways
+    )
     what = f"{len(lost)} leaked {'address is' if len(lost) == 1 else 'addresses are'} reserved in {cni.reservations}"
     return f"{what} for pods that no longer exist" + (", and no address is free" if is_full else "")
 
@@ -74,7 +86,9 @@ def release(cni: _model.Cni, lost: Mapping[Address, str]) -> None:
     """Delete reservations that are still leaked, while host-local waits."""
     with open(f"{cni.reservations}/lock", "ab") as lock:
         if not _host.wait_until(lambda: _files.try_lock(lock), timeout=LOCK_SECONDS):
-            raise _host.HostError(f"The plugin host-local has held {lock.name} for {LOCK_SECONDS} s. End its process, and run again.")
+            raise _host.HostError(
+                f"The plugin host-local has held {lock.name} for {LOCK_SECONDS} s. End its process, and run again."
+            )
         still = leaked(cni, {address: owner for address, owner in read(cni).items() if lost.get(address) == owner})
         if still:
             _files.write_json(RELEASED, {str(address): owner for address, owner in still.items()})

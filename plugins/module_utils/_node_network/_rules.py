@@ -41,7 +41,10 @@ def of_flannel(config: _model.Config, subnets: _model.Subnets, *, forwards: bool
                 chains = [{"masquerade": "postrtg", "forward": "forward"}[name] for name in purposes]
                 yield from _of_table(f"{FAMILIES[version]} flannel-ipv{version}", chains)
                 continue
-            jumps = {"masquerade": ("nat", "POSTROUTING", "FLANNEL-POSTRTG"), "forward": ("filter", "FORWARD", "FLANNEL-FWD")}
+            jumps = {
+                "masquerade": ("nat", "POSTROUTING", "FLANNEL-POSTRTG"),
+                "forward": ("filter", "FORWARD", "FLANNEL-FWD"),
+            }
             for name in purposes:
                 if lacks_jump(version, *jumps[name]):
                     yield f"the {name} rules of flannel are missing in {IPTABLES[version]}"

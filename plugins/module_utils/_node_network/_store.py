@@ -29,7 +29,9 @@ class Nodes:
     def config(self) -> _model.Config | None:
         return _model.Config.parse(_files.read_file(self._flags.get("net-config-path", _model.NODE_SETTINGS)))
 
-    def announcements(self, config: _model.Config, subnets: _model.Subnets, *, with_others: bool) -> _model.Announcements | None:
+    def announcements(
+        self, config: _model.Config, subnets: _model.Subnets, *, with_others: bool
+    ) -> _model.Announcements | None:
         listed = self._get(f"nodes?limit={SAMPLE + 1}").get("items") if with_others else []
         if listed is None:
             return None
@@ -53,7 +55,9 @@ class Nodes:
         if not (self._name and found.keys() >= {"server", "certificate-authority", "client-certificate", "client-key"}):
             return {}
         url = f"{found['server']}/api/v1/{path}"
-        answer = _http.ask(url, ca=found["certificate-authority"], certificate=found["client-certificate"], key=found["client-key"])
+        answer = _http.ask(
+            url, ca=found["certificate-authority"], certificate=found["client-certificate"], key=found["client-key"]
+        )
         return _model.parse_object(answer.body) if answer and answer.status == 200 else {}
 
 
@@ -67,14 +71,20 @@ class Keys(NamedTuple):
 class Etcd:
     """A client of etcd. The numbers of the fields are from its rpc.proto and kv.proto."""
 
-    def __init__(self, endpoints: Sequence[str], *, ca: str, certificate: str, key: str, timeout: float = _http.ANSWER_SECONDS) -> None:
+    def __init__(
+        self, endpoints: Sequence[str], *, ca: str, certificate: str, key: str, timeout: float = _http.ANSWER_SECONDS
+    ) -> None:
         self._endpoints = list(endpoints)
         self._tls = {"ca": ca, "certificate": certificate, "key": key}
         self._timeout = timeout
 
     def read(self, key: str, *, is_prefix: bool = False, limit: int = 0) -> Keys:
-        answer = self._call("KV/Range", _grpc.encode((1, key.encode()), (2, _end_of(key) if is_prefix else b""), (3, limit)))
-        values = {_grpc.data(pair, 1).decode("utf-8", "replace"): _grpc.data(pair, 5) for pair in _grpc.values(answer, 2)}
+        answer = self._call(
+            "KV/Range", _grpc.encode((1, key.encode()), (2, _end_of(key) if is_prefix else b""), (3, limit))
+        )
+        values = {
+            _grpc.data(pair, 1).decode("utf-8", "replace"): _grpc.data(pair, 5) for pair in _grpc.values(answer, 2)
+        }
         return Keys(values, _grpc.integer(_grpc.data(answer, 1), 3))
 
     def create(self, values: Mapping[str, bytes], *, prefix: str, since: int, seconds: int) -> bool:
@@ -82,7 +92,10 @@ class Etcd:
         lease = _grpc.integer(self._call("Lease/LeaseGrant", _grpc.encode((1, seconds))), 2)
         less, by_creation = 2, 1
         guard = _grpc.encode((1, less), (2, by_creation), (3, prefix.encode()), (5, since + 1), (64, _end_of(prefix)))
-        puts = [(2, _grpc.encode((2, _grpc.encode((1, key.encode()), (2, value), (3, lease))))) for key, value in values.items()]
+        puts = [
+            (2, _grpc.encode((2, _grpc.encode((1, key.encode()), (2, value), (3, lease)))))
+            for key, value in values.items()
+        ]
         return bool(_grpc.integer(self._call("KV/Txn", _grpc.encode((1, guard), *puts)), 2))
 
     def _call(self, method: str, request: bytes) -> bytes:
@@ -90,7 +103,9 @@ class Etcd:
         # Later calls do not wait again for a member that is down.
         while len(self._endpoints) > 1:
             with contextlib.suppress(_host.HostError):
-                return _grpc.call(self._endpoints[0], f"etcdserverpb.{method}", request, context=context, timeout=self._timeout)
+                return _grpc.call(
+                    self._endpoints[0], f"etcdserverpb.{method}", request, context=context, timeout=self._timeout
+                )
             del self._endpoints[0]
         return _grpc.call(self._endpoints[0], f"etcdserverpb.{method}", request, context=context, timeout=self._timeout)
 
@@ -114,17 +129,24 @@ class Leases:
         except _host.HostError:
             return None
 
-    def announcements(self, config: _model.Config, subnets: _model.Subnets, *, with_others: bool) -> _model.Announcements | None:
+    def announcements(
+        self, config: _model.Config, subnets: _model.Subnets, *, with_others: bool
+    ) -> _model.Announcements | None:
         own = _model.key_of_subnets(self._prefix, [str(one.network) for one in subnets.gateways])
         try:
             leases = (
-                self._etcd.read(_model.key_of_subnets(self._prefix, []), is_prefix=True, limit=SAMPLE + 1).values if with_others else {}
+                self._etcd.read(_model.key_of_subnets(self._prefix, []), is_prefix=True, limit=SAMPLE + 1).values
+                if with_others
+                else {}
             )
             if own not in leases:
                 leases.update(self._etcd.read(own).values)
         except _host.HostError:
             return None
-        ends = {key: _model.ends_of_lease(key, value, backend=config.backend, versions=subnets.networks) for key, value in leases.items()}
+        ends = {
+            key: _model.ends_of_lease(key, value, backend=config.backend, versions=subnets.networks)
+            for key, value in leases.items()
+        }
         return _model.Announcements(own=ends.pop(own, []), others=[end for found in ends.values() for end in found])
 
 

@@ -15,10 +15,21 @@ import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import Announcements, Config, End, Subnets
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
+    Announcements,
+    Config,
+    End,
+    Subnets,
+)
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host._netlink import Address, Interface, Link, Neighbour, Route
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host._netlink import (
+        Address,
+        Interface,
+        Link,
+        Neighbour,
+        Route,
+    )
 
 OVERHEAD = {"host-gw": 0, "vxlan": 50, "wireguard": 80}
 """By how many bytes flanneld makes the MTU of pods smaller than that of the uplink. Other backends are not compared."""
@@ -52,7 +63,9 @@ class Kernel:
     def uplink(self, iface: str) -> Link | None:
         """The interface that the flag iface names, by its name or by an address."""
         numbers = {one.link for one in self.addresses if str(one.address.ip) == iface}
-        return next((link for link in sorted(self.links.values()) if link.name == iface or link.number in numbers), None)
+        return next(
+            (link for link in sorted(self.links.values()) if link.name == iface or link.number in numbers), None
+        )
 
 
 def tunnel_name(config: Config, version: int) -> str:
@@ -105,7 +118,9 @@ def losses(
             yield Loss(f"the interface {name} {fault}", name)
         elif config.backend == "vxlan":
             yield from _entries(link, kernel, others)
-        elif not any(route.network == subnets.networks[gateway.version] and route.link == link.number for route in kernel.routes):
+        elif not any(
+            route.network == subnets.networks[gateway.version] and route.link == link.number for route in kernel.routes
+        ):
             yield Loss(f"routes of the interface {name} are missing")
 
 
@@ -146,7 +161,11 @@ def _vxlan_fault(link: Link, config: Config, kernel: Kernel, uplink: Link | None
             return f"has the {what} {found or 'none'} instead of {wanted}"
     if uplink and link.vxlan.parent != uplink.number:
         return f"does not use {uplink.name}"
-    return f"has the MAC address {link.mac}, but the other nodes send to {own.mac}" if own and own.mac not in ("", link.mac) else ""
+    return (
+        f"has the MAC address {link.mac}, but the other nodes send to {own.mac}"
+        if own and own.mac not in ("", link.mac)
+        else ""
+    )
 
 
 def _entries(link: Link, kernel: Kernel, others: Sequence[End]) -> Iterator[Loss]:

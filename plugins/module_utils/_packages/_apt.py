@@ -72,7 +72,9 @@ def download(names: Sequence[str], *, architecture: str, repository: Path, work:
         path = found.rename(found.with_name(found.name.replace("%3a", "_")))
         files[path.name.partition("_")[0]] = path.name
         control = _host.run(["dpkg-deb", "--field", str(path)]).out.rstrip("\n")
-        entries.append(f"{control}\nFilename: ./{path.name}\nSize: {path.stat().st_size}\nSHA256: {_files.sha256_of(str(path))}\n")
+        entries.append(
+            f"{control}\nFilename: ./{path.name}\nSize: {path.stat().st_size}\nSHA256: {_files.sha256_of(str(path))}\n"
+        )
     (repository / INDEX).write_text("\n".join(entries), encoding="utf-8")
     return files
 

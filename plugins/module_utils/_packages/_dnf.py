@@ -31,12 +31,24 @@ def download(names: Sequence[str], *, architecture: str, repository: Path, work:
     if os.path.isdir(VARIABLES):
         shutil.copytree(VARIABLES, f"{root}{VARIABLES}")
     release, pinned = _platform.os_release(), Path(VARIABLES, "releasever")
-    version = pinned.read_text(encoding="utf-8").strip() if pinned.exists() else release.get("VERSION_ID", "").partition(".")[0]
-    options = [f"--installroot={root}", f"--releasever={version}", f"--forcearch={ARCHITECTURES[architecture]}", *STRICT]
+    version = (
+        pinned.read_text(encoding="utf-8").strip()
+        if pinned.exists()
+        else release.get("VERSION_ID", "").partition(".")[0]
+    )
+    options = [
+        f"--installroot={root}",
+        f"--releasever={version}",
+        f"--forcearch={ARCHITECTURES[architecture]}",
+        *STRICT,
+    ]
     options += [f"--setopt=module_platform_id={release['PLATFORM_ID']}"] if "PLATFORM_ID" in release else []
     # dnf insists on root, although it writes only into these directories.
     as_root = ["unshare", "--map-root-user"] if os.geteuid() else []
-    _host.run([*as_root, "dnf", "--assumeyes", *options, "install", "--downloadonly", f"--destdir={repository}", *names], timeout=SECONDS)
+    _host.run(
+        [*as_root, "dnf", "--assumeyes", *options, "install", "--downloadonly", f"--destdir={repository}", *names],
+        timeout=SECONDS,
+    )
     _host.run(["createrepo_c", "--no-database", "--simple-md-filenames", str(repository)], timeout=SECONDS)
     # Without the architecture, version and release.
     return {path.name.rsplit("-", 2)[0]: path.name for path in sorted(repository.glob("*.rpm"))}
@@ -45,7 +57,9 @@ def download(names: Sequence[str], *, architecture: str, repository: Path, work:
 def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.Change]:
     """What an installation would change. It needs only the index."""
     done = _host.run(
-        [*_command(repository, work), f"--setopt=logdir={work}", "--assumeno", "install", *names], timeout=SECONDS, check=False
+        [*_command(repository, work), f"--setopt=logdir={work}", "--assumeno", "install", *names],
+        timeout=SECONDS,
+        check=False,
     )
     changes = _model.changes_of_dnf(done.out)
     # The answer no makes it fail too.

@@ -21,7 +21,13 @@ SOURCE = "quorate-bundle"
 """The name of the repository for dnf."""
 
 INSTALL, UPGRADE, DOWNGRADE, REMOVE = "install", "upgrade", "downgrade", "remove"
-DNF_SECTIONS = {"Installing": INSTALL, "Reinstalling": INSTALL, "Upgrading": UPGRADE, "Downgrading": DOWNGRADE, "Removing": REMOVE}
+DNF_SECTIONS = {
+    "Installing": INSTALL,
+    "Reinstalling": INSTALL,
+    "Upgrading": UPGRADE,
+    "Downgrading": DOWNGRADE,
+    "Removing": REMOVE,
+}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,7 +63,9 @@ def changes_of_dnf(output: str) -> list[Change]:
         # Name, architecture, version, repository and size.
         packages = re.findall(r"(?m)^ (\S+)\s+\S+\s+(\S+)\s+\S+\s+[\d.]+ ", rows)
         found += [Change(DNF_SECTIONS[heading], name, version) for name, version in packages]
-        found += [Change(REMOVE, name, version) for name, version in re.findall(r"(?m)^ +replacing +(\S+)\.\w+\s+(\S+)", rows)]
+        found += [
+            Change(REMOVE, name, version) for name, version in re.findall(r"(?m)^ +replacing +(\S+)\.\w+\s+(\S+)", rows)
+        ]
     return found
 
 

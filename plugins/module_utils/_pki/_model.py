@@ -42,7 +42,9 @@ CERTIFICATE_MODE = "0644"
 KEY_MODE = "0600"
 
 # A name of only digits and dots is not accepted: it is a mistyped address.
-_DNS_NAME = re.compile(r"(?=.{1,253}\Z)(?![0-9.]+\.[0-9]+\Z)[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?(\.[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*\Z")
+_DNS_NAME = re.compile(
+    r"(?=.{1,253}\Z)(?![0-9.]+\.[0-9]+\Z)[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?(\.[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*\Z"
+)
 _OWNER = re.compile(r"[a-z_0-9][-a-z0-9_.]{0,31}\Z")
 _PATH = re.compile(r"(/[A-Za-z0-9_][-A-Za-z0-9_.:@]*)+\Z")
 # X.520 allows 64 characters for a common name and for an organization. Libraries refuse longer ones.
@@ -123,7 +125,9 @@ def parse_certificate(entry: Mapping[str, Any]) -> Certificate:
             name=str(entry.get("name") or path),
             authority=_one_of("authority", entry.get("authority"), AUTHORITIES),
             common_name=_checked("common_name", entry.get("common_name"), _SUBJECT),
-            organizations=_unique(_checked("organizations", value, _SUBJECT) for value in entry.get("organizations") or []),
+            organizations=_unique(
+                _checked("organizations", value, _SUBJECT) for value in entry.get("organizations") or []
+            ),
             dns=names,
             addresses=addresses,
             usages=_unique(_one_of("usages", usage, USAGES) for usage in entry.get("usages") or []),
@@ -168,8 +172,12 @@ def parse(
         if not certificate.usages:
             raise CertificateError(f"Certificate {certificate.path}: usages is empty. Give server, client or both.")
         if "server" in certificate.usages and not (certificate.dns or certificate.addresses):
-            raise CertificateError(f"Certificate {certificate.path}: a server needs a name or an address in dns or addresses.")
-    for path in [path for certificate in wanted for path in (certificate.path, certificate.key)] + [b.path for b in bundles]:
+            raise CertificateError(
+                f"Certificate {certificate.path}: a server needs a name or an address in dns or addresses."
+            )
+    for path in [path for certificate in wanted for path in (certificate.path, certificate.key)] + [
+        b.path for b in bundles
+    ]:
         if path in seen:
             raise CertificateError(f"{path} is named twice. Every certificate, key and bundle needs a path of its own.")
         seen.add(path)

@@ -46,7 +46,12 @@ def observe_certificates(digests: Optional[_files.Digests] = None) -> dict[str, 
 def observe_files(digests: Optional[_files.Digests] = None) -> dict[str, Any]:
     """The section C(files) of an observation, for certificates, keys and bundles."""
     record = read_record()
-    paths = [*record["certificates"], *(entry["key"] for entry in record["certificates"].values()), *record["trust"], *record["retired"]]
+    paths = [
+        *record["certificates"],
+        *(entry["key"] for entry in record["certificates"].values()),
+        *record["trust"],
+        *record["retired"],
+    ]
     states = {path: _files.file_state(path, digests) for path in paths}
     return {path: None if state is None else dataclasses.asdict(state) for path, state in states.items()}
 

@@ -21,7 +21,13 @@ from typing import Any, NoReturn, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _machine, _model, _preparation, _request
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import (
+    _credentials,
+    _machine,
+    _model,
+    _preparation,
+    _request,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
 
 # The user data writes the first file, and its loader the next two.
@@ -110,7 +116,9 @@ class Agent:
         # The version of the list, because that of the Node may be older than what the API server remembers.
         listed = client.request("GET", _client.NODES.path(), query=query)
         if [one["metadata"]["resourceVersion"] for one in listed["items"]] == [node["metadata"]["resourceVersion"]]:
-            client.await_change(_client.NODES.path(), query=query, since=listed["metadata"]["resourceVersion"], seconds=WAKE_SECONDS)
+            client.await_change(
+                _client.NODES.path(), query=query, since=listed["metadata"]["resourceVersion"], seconds=WAKE_SECONDS
+            )
 
     # --- the API
 
@@ -163,7 +171,9 @@ class Agent:
             _files.write_json(STATE, self._state)
 
     def _claim(self, usage: str) -> _request.Claim:
-        return _request.Claim(self._join["pool"], self._state["name"], self._state["address"], _credentials.public_key(), usage)
+        return _request.Claim(
+            self._join["pool"], self._state["name"], self._state["address"], _credentials.public_key(), usage
+        )
 
     def _enter(self) -> None:
         """Get a Node and a client certificate with the token."""
@@ -173,12 +183,16 @@ class Agent:
         except _client.KubernetesError as error:
             if error.status != 401:
                 raise
-            raise _host.HostError(f"The token of the pool {self._join['pool']} is not valid. Use the current user data.") from error
+            raise _host.HostError(
+                f"The token of the pool {self._join['pool']} is not valid. Use the current user data."
+            ) from error
         _machine.install_packages(definition)
         # Until it has had a Node, because cloud-init may give the machine its name and address late.
         if "uid" not in self._state:
             self._remember(name=_machine.find_name(definition), address=_machine.find_address(definition))
-        _host.say(f"Asking to join the pool {self._join['pool']} as {self._state['name']}, with the address {self._state['address']}.")
+        _host.say(
+            f"Asking to join the pool {self._join['pool']} as {self._state['name']}, with the address {self._state['address']}."
+        )
         _credentials.obtain(client, self._claim(_request.CLIENT))
         if self._own_node()[1] is None:
             raise _host.HostError("The API server does not accept the new certificate, or the Node is gone already.")
@@ -186,7 +200,9 @@ class Agent:
     def _renew(self, client: _client.Client, definition: _machine.Definition) -> None:
         claim = self._claim(_request.CLIENT)
         if claim.address not in _machine.addresses():
-            raise _host.HostError(f"This machine no longer has the address {claim.address}, with which it joined. Replace it.")
+            raise _host.HostError(
+                f"This machine no longer has the address {claim.address}, with which it joined. Replace it."
+            )
         _machine.write(_credentials.ISSUER, definition["issuer"].encode())
         for usage in _request.SIGNERS:
             is_new = time.monotonic() - self._renewed.get(usage, float("-inf")) < RENEWAL_PAUSE
@@ -196,7 +212,9 @@ class Agent:
                 _host.say(f"Got a new {usage} certificate.")
         _machine.install_certificates(definition)
         if any(_credentials.is_due(usage, seconds=0) for usage in self._renewed):
-            raise _host.HostError("A new certificate is from another CA than the revision has, or the clock is wrong. Run site.")
+            raise _host.HostError(
+                "A new certificate is from another CA than the revision has, or the clock is wrong. Run site."
+            )
 
     def _apply(self, client: _client.Client, definition: _machine.Definition, *, released_at: int) -> NoReturn:
         _host.say(f"Applying the revision {definition['revision']}.")

@@ -66,7 +66,9 @@ def decide(request: Mapping[str, Any], *, wanted: Settings, nodes: Mapping[str, 
         return Decision("it is not a request of an agent")
     if claim.pool not in wanted.pools:
         return Decision(f"the cluster has no pool {claim.pool}")
-    has_token = claim.usage == _request.CLIENT and _model.token_group(claim.pool) in (request["spec"].get("groups") or ())
+    has_token = claim.usage == _request.CLIENT and _model.token_group(claim.pool) in (
+        request["spec"].get("groups") or ()
+    )
     if not has_token and request["spec"].get("username") != claim.user:
         return Decision(f"it comes neither from the node {claim.name}, nor with the token of the pool {claim.pool}")
     if claim.name in wanted.names:
@@ -74,7 +76,9 @@ def decide(request: Mapping[str, Any], *, wanted: Settings, nodes: Mapping[str, 
     if claim.name in nodes:
         # The same key: a renewal, or the machine was interrupted while it joined.
         return Decision(
-            "" if claim.owns(nodes[claim.name]) else f"another machine has the Node {claim.name}. If it is gone, delete the Node"
+            ""
+            if claim.owns(nodes[claim.name])
+            else f"another machine has the Node {claim.name}. If it is gone, delete the Node"
         )
     if not has_token:
         return Decision(f"the Node {claim.name} was deleted")
@@ -98,7 +102,10 @@ def _why_not_new(claim: _request.Claim, *, wanted: Settings, nodes: Collection[_
 
 
 def _addresses(node: _model.Node) -> list[str]:
-    return [_model.label(node, _model.ADDRESS), *(one["address"] for one in (node.get("status") or {}).get("addresses") or ())]
+    return [
+        _model.label(node, _model.ADDRESS),
+        *(one["address"] for one in (node.get("status") or {}).get("addresses") or ()),
+    ]
 
 
 def properties(name: str, pool: _model.Pool) -> dict[str, Any]:
@@ -115,11 +122,15 @@ def _new_node(claim: _request.Claim, wanted: Settings) -> dict[str, Any]:
         "metadata": {
             "name": claim.name,
             "labels": {**claim.labels, _model.TUNNEL: mac.replace(":", "-")},
-            "annotations": {f"{wanted.flannel_prefix}backend-data": json.dumps({"VNI": 1, "VtepMAC": mac}, separators=(",", ":"))},
+            "annotations": {
+                f"{wanted.flannel_prefix}backend-data": json.dumps({"VNI": 1, "VtepMAC": mac}, separators=(",", ":"))
+            },
         },
         "spec": {"taints": [_cloud_plan.TAINT] if wanted.has_cloud_provider else []},
     }
-    return _node_plan.patched(node, _node_plan.metadata_patch(node, _node_plan.wanted(properties(claim.name, wanted.pools[claim.pool]))))
+    return _node_plan.patched(
+        node, _node_plan.metadata_patch(node, _node_plan.wanted(properties(claim.name, wanted.pools[claim.pool])))
+    )
 
 
 def age(stamp: str, *, now: float) -> float:
@@ -138,5 +149,12 @@ def vanished(nodes: Iterable[_model.Node], *, wanted: Settings, now: float) -> l
 
 
 def _silence(node: _model.Node, *, now: float) -> float:
-    ready = next((one for one in (node.get("status") or {}).get("conditions") or () if one["type"] == "Ready"), {"status": "Unknown"})
-    return age(ready.get("lastTransitionTime") or node["metadata"]["creationTimestamp"], now=now) if ready["status"] == "Unknown" else 0
+    ready = next(
+        (one for one in (node.get("status") or {}).get("conditions") or () if one["type"] == "Ready"),
+        {"status": "Unknown"},
+    )
+    return (
+        age(ready.get("lastTransitionTime") or node["metadata"]["creationTimestamp"], now=now)
+        if ready["status"] == "Unknown"
+        else 0
+    )

@@ -41,7 +41,9 @@ def _alone(kind: str, thing: Mapping[str, Any]) -> Iterator[None]:
     try:
         yield
     except Exception as error:
-        _host.say(f"Skipped the {kind} {show_name(thing['metadata']['name'])}: {type(error).__name__}: {one_line(str(error))}")
+        _host.say(
+            f"Skipped the {kind} {show_name(thing['metadata']['name'])}: {type(error).__name__}: {one_line(str(error))}"
+        )
 
 
 class Approver:
@@ -82,7 +84,9 @@ class Approver:
         # A finalizer of its sender keeps a deleted request.
         if about["uid"] in self._tried or about.get("deletionTimestamp"):
             return False
-        return not _is_decided(request) or _approval_plan.age(about["creationTimestamp"], now=time.time()) > KEEP_SECONDS
+        return (
+            not _is_decided(request) or _approval_plan.age(about["creationTimestamp"], now=time.time()) > KEEP_SECONDS
+        )
 
     def _work_on(self, request: Request) -> None:
         if _is_decided(request):
@@ -109,7 +113,9 @@ class Approver:
             raise _client.KubernetesError("Another approver has the Lease now.")
         if decision.node:
             try:
-                nodes[decision.node["metadata"]["name"]] = self._client.request("POST", _client.NODES.path(), body=decision.node)
+                nodes[decision.node["metadata"]["name"]] = self._client.request(
+                    "POST", _client.NODES.path(), body=decision.node
+                )
             except _client.KubernetesError as error:
                 if 400 <= error.status < 500:
                     return f"its Node cannot be created: {error}"
@@ -120,16 +126,27 @@ class Approver:
 
     def _answer(self, request: Request, refusal: str) -> None:
         name = request["metadata"]["name"]
-        condition = {"type": "Denied" if refusal else "Approved", "status": "True", "reason": "PoolApprover", "message": refusal}
+        condition = {
+            "type": "Denied" if refusal else "Approved",
+            "status": "True",
+            "reason": "PoolApprover",
+            "message": refusal,
+        }
         try:
-            self._client.request("PUT", _request.PATH / name / "approval", body={**request, "status": {"conditions": [condition]}})
+            self._client.request(
+                "PUT", _request.PATH / name / "approval", body={**request, "status": {"conditions": [condition]}}
+            )
         except _client.KubernetesError as error:
             if not refusal and not 400 <= error.status < 500:
                 raise
             self._delete(request)
             _host.say(f"Deleted the request {show_name(name)}: {one_line(str(error))}")
         else:
-            _host.say(f"Denied the request {show_name(name)}: {refusal}." if refusal else f"Approved the request {show_name(name)}.")
+            _host.say(
+                f"Denied the request {show_name(name)}: {refusal}."
+                if refusal
+                else f"Approved the request {show_name(name)}."
+            )
 
     def _delete(self, request: Request) -> None:
         self._client.delete(_request.PATH / request["metadata"]["name"], uid=request["metadata"]["uid"])
@@ -152,7 +169,9 @@ def _is_decided(request: Request) -> bool:
 
 
 def main(arguments: Optional[Sequence[str]] = None) -> None:
-    parser = argparse.ArgumentParser(prog=_model.APPROVER, description="Decides which machines may join the pools of a cluster.")
+    parser = argparse.ArgumentParser(
+        prog=_model.APPROVER, description="Decides which machines may join the pools of a cluster."
+    )
     for name in ("server", "ca", "certificate", "key"):
         parser.add_argument(f"--{name}", required=True)
     given = parser.parse_args(arguments)

@@ -38,7 +38,9 @@ def _openssl(*arguments: str, stdin: bytes = b"") -> bytes:
 def public_key() -> bytes:
     """The public key in DER. The key is made if there is none."""
     if not os.path.exists(KEY):
-        _files.write_file(KEY, _openssl("genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256"), mode="0600")
+        _files.write_file(
+            KEY, _openssl("genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256"), mode="0600"
+        )
     return _openssl("pkey", "-in", KEY, "-pubout", "-outform", "DER")
 
 
@@ -65,5 +67,7 @@ def obtain(client: _client.Client, claim: _request.Claim) -> None:
             raise _host.HostError(f"The cluster has denied the request {name}: {refusal}.")
         if time.monotonic() > end:
             missing = "kube-controller-manager has not signed" if conditions else "pool-approver has not decided on"
-            raise _host.HostError(f"{missing} the request {name} within {ANSWER_SECONDS} s. Read its journal on the masters.")
+            raise _host.HostError(
+                f"{missing} the request {name} within {ANSWER_SECONDS} s. Read its journal on the masters."
+            )
         pause = min(pause * 1.5, 3)

@@ -21,7 +21,15 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _observe, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _network, _platform, _system, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
+    _files,
+    _host,
+    _http,
+    _network,
+    _platform,
+    _system,
+    _units,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _model, _request
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_plan
@@ -35,7 +43,9 @@ def find_name(definition: Definition) -> str:
     command = definition["name_command"]
     name = (_host.run(["sh", "-c", command]).out if command else socket.gethostname()).strip().lower()
     if problem := _request.name_problem(name):
-        raise _host.HostError(f"The name {name!r} of this machine {problem}. Change it, or set name_command for the pool.")
+        raise _host.HostError(
+            f"The name {name!r} of this machine {problem}. Change it, or set name_command for the pool."
+        )
     return name
 
 
@@ -47,14 +57,18 @@ def find_address(definition: Definition) -> str:
     own, network = addresses(), ipaddress.IPv4Network(definition["network"])
     if found := [address for address in own if ipaddress.IPv4Address(address) in network]:
         return found[0]
-    raise _host.HostError(f"This machine has no address in {network}, the network of its pool. It has {', '.join(own) or 'none'}.")
+    raise _host.HostError(
+        f"This machine has no address in {network}, the network of its pool. It has {', '.join(own) or 'none'}."
+    )
 
 
 def install_packages(definition: Definition) -> None:
     """Install the packages whose commands are missing."""
     manager = "dnf" if os.path.exists("/etc/redhat-release") else "apt-get"
     packages = definition["packages"][manager]
-    missing = sorted({package for command, package in packages.items() if not shutil.which(command, path=_host.SEARCH_PATH)})
+    missing = sorted(
+        {package for command, package in packages.items() if not shutil.which(command, path=_host.SEARCH_PATH)}
+    )
     if missing:
         _host.say(f"Installing {', '.join(missing)}.")
         for words in (*([["update"]] if manager == "apt-get" else []), ["install", "-y", *missing]):
@@ -91,17 +105,23 @@ def open_url(url: str, *, method: str, headers: Mapping[str, str], timeout: floa
 def install_programs(definition: Definition) -> None:
     architecture = _platform.describe()["architecture"]
     if architecture not in definition["programs"]:
-        raise _host.HostError(f"This machine has the architecture {architecture}. Add it to the architectures of its pool.")
+        raise _host.HostError(
+            f"This machine has the architecture {architecture}. Add it to the architectures of its pool."
+        )
     with _files.locked("artifacts"):
         digests = _files.Digests(_artifacts_observe.DIGESTS).load()
         remedy = "See that the machine reaches this server"
-        _artifacts_apply.ArtifactsOnHost(definition["programs"][architecture], digests, open_url=open_url, download_remedy=remedy).apply()
+        _artifacts_apply.ArtifactsOnHost(
+            definition["programs"][architecture], digests, open_url=open_url, download_remedy=remedy
+        ).apply()
         digests.save()
 
 
 def versions(definition: Definition) -> dict[str, str]:
     """The version of each package, which is the name of its folder."""
-    folders = [one["path"].split("/")[-3:-1] for one in definition["programs"][_platform.describe()["architecture"]]["files"]]
+    folders = [
+        one["path"].split("/")[-3:-1] for one in definition["programs"][_platform.describe()["architecture"]]["files"]
+    ]
     return {package: version for package, version in folders if package in _outdated_pods.PACKAGES}
 
 
@@ -127,7 +147,9 @@ def components(definition: Definition, *, name: str, address: str, resolver: str
 
 def refuse_other_runtime(definition: Definition) -> None:
     if former := _component_table.former_runtime(definition["kinds"], _observe.read_records()):
-        raise _host.HostError(f"This machine runs {former[0]}, but its pool now has another container runtime. Replace the machine.")
+        raise _host.HostError(
+            f"This machine runs {former[0]}, but its pool now has another container runtime. Replace the machine."
+        )
 
 
 def refuse_other_authority(definition: Definition, *, server: str) -> None:
@@ -147,7 +169,11 @@ def start_components(definition: Definition, claim: _request.Claim) -> None:
         write(path, text.encode())
     wanted = components(definition, name=claim.name, address=claim.address, resolver=_system.resolver()["path"])
     names = {component.name for component in wanted}
-    former = [_components_model.Component(name, state=_components_model.ABSENT) for name in _observe.read_records() if name not in names]
+    former = [
+        _components_model.Component(name, state=_components_model.ABSENT)
+        for name in _observe.read_records()
+        if name not in names
+    ]
     with _files.locked("components"):
         digests, applier = _files.Digests().load(), _apply.Applier(wait=True)
         try:
@@ -157,18 +183,27 @@ def start_components(definition: Definition, claim: _request.Claim) -> None:
         except _apply.NotReadyError as error:
             # Without the journal, which may quote a secret. Every node can read this message.
             outcome = "It runs again as before. " * error.rolled_back
-            raise _host.HostError(f"{error.component} did not become ready: {error.cause}. {outcome}Read its journal.") from error
+            raise _host.HostError(
+                f"{error.component} did not become ready: {error.cause}. {outcome}Read its journal."
+            ) from error
         digests.save()
 
 
 def restart_api_clients() -> None:
     """Begin to restart the running components that watch the API. They may not become ready before a revision tells them the new masters."""
     installed = _observe.read_records()
-    if units := [f"{one.name}.service" for one in _component_table.components() if one.identity and one.name in installed]:
+    if units := [
+        f"{one.name}.service" for one in _component_table.components() if one.identity and one.name in installed
+    ]:
         _units.systemctl("try-restart", "--no-block", *units)
 
 
 def reset(*, pods_only: bool) -> None:
-    options = {"pods_only": pods_only, "delete_data": False, "grace_period": 10, "runtime_directories": _reset_plan.RUNTIME_DIRECTORIES}
+    options = {
+        "pods_only": pods_only,
+        "delete_data": False,
+        "grace_period": 10,
+        "runtime_directories": _reset_plan.RUNTIME_DIRECTORIES,
+    }
     host = _host_reset.HostReset(options)
     host.apply(host.plan())

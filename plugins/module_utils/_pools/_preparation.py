@@ -36,8 +36,12 @@ def _problems(wanted: Mapping[str, Any], *, firewall: str) -> Iterator[str]:
     selinux, directory = {path: _text(path) for path in _selinux.FILES}, wanted["programs_directory"]
     yield from _selinux.problems(selinux, is_allowed=wanted["allows_selinux"])
     if wanted["allows_selinux"]:
-        yield from _selinux.directory_problems(selinux, directory=directory, label=_system.folder(directory, user="")["label"])
-    yield from (_abilities.problem(name, reason) for name in wanted["abilities"] if (reason := _abilities.observe(name)))
+        yield from _selinux.directory_problems(
+            selinux, directory=directory, label=_system.folder(directory, user="")["label"]
+        )
+    yield from (
+        _abilities.problem(name, reason) for name in wanted["abilities"] if (reason := _abilities.observe(name))
+    )
     yield from _kernel_modules.problems(_system.unloadable(wanted["modules"]))
 
 
@@ -48,7 +52,9 @@ def _accepts_pods(wanted: Mapping[str, Any], *, firewall: str) -> bool:
 
 def _missing_rules(wanted: Mapping[str, Any], *, firewall: str) -> list[_firewall.Rule]:
     contents = {path: _text(path) for path in _firewall.FILES}
-    return _firewall.missing_rules(firewall, hosts=wanted["firewall_networks"] or (), pods=wanted["pod_networks"], contents=contents)
+    return _firewall.missing_rules(
+        firewall, hosts=wanted["firewall_networks"] or (), pods=wanted["pod_networks"], contents=contents
+    )
 
 
 def _text(path: str) -> str:

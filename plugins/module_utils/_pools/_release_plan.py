@@ -43,6 +43,10 @@ def outdated_pods(nodes: Mapping[str, _model.Node]) -> list[str]:
 def pending(node: _model.Node, release: str) -> str:
     """What is still missing; empty if the node is there."""
     if _model.annotation(node, _model.REVISION) != release:
-        return "its agent has not reset the machine" if release == _model.LEAVE else f"its agent has not applied the revision {release}"
+        return (
+            "its agent has not reset the machine"
+            if release == _model.LEAVE
+            else f"its agent has not applied the revision {release}"
+        )
     state = _readiness.readiness({**node, "kind": "Node"})
     return "" if release == _model.LEAVE or state.ready else f"not ready: {state.reason}"

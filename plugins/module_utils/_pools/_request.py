@@ -27,7 +27,18 @@ POOL_LABEL = "quorate.io/pool"
 CLIENT, SERVER = "client", "server"
 SIGNERS = {CLIENT: "kubernetes.io/kube-apiserver-client-kubelet", SERVER: "kubernetes.io/kubelet-serving"}
 
-_INTEGER, _BITS, _OCTETS, _IDENTIFIER, _TEXT, _SEQUENCE, _SET, _ATTRIBUTES, _DNS, _IP = 2, 3, 4, 6, 12, 0x30, 0x31, 0xA0, 0x82, 0x87
+_INTEGER, _BITS, _OCTETS, _IDENTIFIER, _TEXT, _SEQUENCE, _SET, _ATTRIBUTES, _DNS, _IP = (
+    2,
+    3,
+    4,
+    6,
+    12,
+    0x30,
+    0x31,
+    0xA0,
+    0x82,
+    0x87,
+)
 _COMMON_NAME, _ORGANIZATION, _ALTERNATIVE_NAMES = "550403", "55040a", "551d11"
 _EXTENSION_REQUEST, _ECDSA_WITH_SHA256 = "2a864886f70d01090e", "2a8648ce3d040302"
 # A public key on the curve P-256, up to its point.
@@ -52,7 +63,11 @@ class Claim:
     @property
     def labels(self) -> dict[str, str]:
         """The labels that tie a Node to this machine. The value of a label has at most 63 characters."""
-        return {_model.POOL: self.pool, _model.ADDRESS: self.address, _model.KEY: hashlib.sha256(self.key).hexdigest()[:62]}
+        return {
+            _model.POOL: self.pool,
+            _model.ADDRESS: self.address,
+            _model.KEY: hashlib.sha256(self.key).hexdigest()[:62],
+        }
 
     def owns(self, node: _model.Node) -> bool:
         return all(_model.label(node, key) == value for key, value in self.labels.items())
@@ -74,15 +89,24 @@ def content(claim: Claim) -> bytes:
         _field(_SET, _typed(kind, _field(_TEXT, text.encode())))
         for kind, text in ((_ORGANIZATION, "system:nodes"), (_COMMON_NAME, claim.user))
     )
-    names = _field(_SEQUENCE, _field(_DNS, claim.name.encode()), _field(_IP, ipaddress.IPv4Address(claim.address).packed))
-    extensions = _typed(_EXTENSION_REQUEST, _field(_SET, _field(_SEQUENCE, _typed(_ALTERNATIVE_NAMES, _field(_OCTETS, names)))))
+    names = _field(
+        _SEQUENCE, _field(_DNS, claim.name.encode()), _field(_IP, ipaddress.IPv4Address(claim.address).packed)
+    )
+    extensions = _typed(
+        _EXTENSION_REQUEST, _field(_SET, _field(_SEQUENCE, _typed(_ALTERNATIVE_NAMES, _field(_OCTETS, names))))
+    )
     attributes = _field(_ATTRIBUTES, extensions if claim.usage == SERVER else b"")
     return _field(_SEQUENCE, _field(_INTEGER, b"\0"), _field(_SEQUENCE, *subject), claim.key, attributes)
 
 
 def _spec(claim: Claim, signature: bytes) -> dict[str, Any]:
     whole = _field(_SEQUENCE, content(claim), _typed(_ECDSA_WITH_SHA256), _field(_BITS, b"\0", signature))
-    lines = ["-----BEGIN CERTIFICATE REQUEST-----", *textwrap.wrap(_encoded(whole), 64), "-----END CERTIFICATE REQUEST-----", ""]
+    lines = [
+        "-----BEGIN CERTIFICATE REQUEST-----",
+        *textwrap.wrap(_encoded(whole), 64),
+        "-----END CERTIFICATE REQUEST-----",
+        "",
+    ]
     return {
         "signerName": SIGNERS[claim.usage],
         "usages": ["digital signature", f"{claim.usage} auth"],
@@ -96,7 +120,12 @@ def _encoded(data: bytes) -> str:
 
 def signing_request(claim: Claim, signature: bytes) -> dict[str, Any]:
     """The object for the API. C(signature) is that of L(content)."""
-    claimed = {"name": claim.name, "address": claim.address, "key": _encoded(claim.key), "signature": _encoded(signature)}
+    claimed = {
+        "name": claim.name,
+        "address": claim.address,
+        "key": _encoded(claim.key),
+        "signature": _encoded(signature),
+    }
     return {
         "apiVersion": "certificates.k8s.io/v1",
         "kind": "CertificateSigningRequest",
@@ -111,7 +140,9 @@ def signing_request(claim: Claim, signature: bytes) -> dict[str, Any]:
 
 def claim_of(request: Mapping[str, Any]) -> Optional[Claim]:
     """What an object claims. None unless it asks for exactly this, as L(signing_request) would."""
-    name, address, key, signature = (_model.annotation(request, f"quorate.io/{part}") for part in ("name", "address", "key", "signature"))
+    name, address, key, signature = (
+        _model.annotation(request, f"quorate.io/{part}") for part in ("name", "address", "key", "signature")
+    )
     usage = next((usage for usage, signer in SIGNERS.items() if signer == request["spec"].get("signerName")), "")
     try:
         claim = Claim(_model.label(request, POOL_LABEL), name, address, base64.b64decode(key, validate=True), usage)
@@ -119,7 +150,13 @@ def claim_of(request: Mapping[str, Any]) -> Optional[Claim]:
     except ValueError:
         return None
     is_key = len(claim.key) == _KEY_LENGTH and claim.key.startswith(_KEY_PREFIX)
-    if not usage or not is_key or len(signed) > _LONGEST_SIGNATURE or name_problem(name) or _names.address_problem(address):
+    if (
+        not usage
+        or not is_key
+        or len(signed) > _LONGEST_SIGNATURE
+        or name_problem(name)
+        or _names.address_problem(address)
+    ):
         return None
     return claim if all(request["spec"].get(field) == value for field, value in _spec(claim, signed).items()) else None
 

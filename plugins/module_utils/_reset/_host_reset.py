@@ -80,11 +80,15 @@ class HostReset:
         copy = _runtime_data.move_aside(directory, paths)
         self.backed_up[directory] = copy
         if not directory.startswith("/run/"):
-            self.warnings.append(f"The former data of the container runtime is in {copy}. Delete it when the node works again.")
+            self.warnings.append(
+                f"The former data of the container runtime is in {copy}. Delete it when the node works again."
+            )
 
     def _clear(self, directory: str, names: list[str]) -> None:
         volumes = [*self._params.get("volume_paths", ()), *(volume["path"] for volume in self.volumes)]
-        self.warnings += [f"{path} is kept, because it is a volume." for path in _reset_apply.clear(directory, names, volumes=volumes)]
+        self.warnings += [
+            f"{path} is kept, because it is a volume." for path in _reset_apply.clear(directory, names, volumes=volumes)
+        ]
 
     def _reload(self) -> None:
         """Make systemd forget the units."""

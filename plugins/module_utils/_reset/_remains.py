@@ -34,7 +34,11 @@ def mounts(mountinfo: str) -> list[Mount]:
     found = []
     for row in by_id.values():
         parent = by_id.get(row[1])
-        on_itself = parent is not None and parent[2] == row[2] and posixpath.join(parent[3], posixpath.relpath(row[4], parent[4])) == row[3]
+        on_itself = (
+            parent is not None
+            and parent[2] == row[2]
+            and posixpath.join(parent[3], posixpath.relpath(row[4], parent[4])) == row[3]
+        )
         found.append(Mount(row[4], on_itself))
     return found
 
@@ -43,14 +47,22 @@ def _rows(mountinfo: str) -> list[list[str]]:
     """ID, parent, device, root and mount point of each mount."""
     # Not splitlines: it also splits at characters that the kernel does not escape, and a subPath may have them.
     rows = [line.split(" ")[:5] for line in mountinfo.split("\n")]
-    return [[re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), field) for field in row] for row in rows if len(row) == 5]
+    return [
+        [re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), field) for field in row]
+        for row in rows
+        if len(row) == 5
+    ]
 
 
 def sources(mountinfo: str, points: Collection[str]) -> dict[str, str]:
     """The directory that is bind-mounted at each of these points, by its path in the first other mount that contains it."""
     rows, found = _rows(mountinfo), {}
     for _id, _parent, device, root, point in (row for row in rows if row[4] in points):
-        others = (row for row in rows if row[2] == device and row[4] not in points and f"{root}/".startswith(f"{row[3].rstrip('/')}/"))
+        others = (
+            row
+            for row in rows
+            if row[2] == device and row[4] not in points and f"{root}/".startswith(f"{row[3].rstrip('/')}/")
+        )
         if other := next(others, None):
             found[point] = posixpath.normpath(posixpath.join(other[4], posixpath.relpath(root, other[3])))
     return found
@@ -59,7 +71,11 @@ def sources(mountinfo: str, points: Collection[str]) -> dict[str, str]:
 def to_unmount(mounted: Sequence[Mount], roots: Collection[str]) -> list[str]:
     """Mount points inside the roots, the last one first. A root that is itself a mounted disk stays."""
     prefixes = tuple(f"{root}/" for root in roots)
-    return [mount.point for mount in reversed(mounted) if mount.point.startswith(prefixes) or (mount.on_itself and mount.point in roots)]
+    return [
+        mount.point
+        for mount in reversed(mounted)
+        if mount.point.startswith(prefixes) or (mount.on_itself and mount.point in roots)
+    ]
 
 
 def is_of_pod(cgroup: str) -> bool:
@@ -85,7 +101,10 @@ def pod_routes(routes: str) -> list[str]:
 
 def our_tables(tables: str) -> list[str]:
     """Tables of our components and of CNI from C(nft list tables), each as family and name."""
-    return [*_OUR_TABLE.findall(tables), *(one for one in _component_table.tables().values() if f"table {one}" in tables.splitlines())]
+    return [
+        *_OUR_TABLE.findall(tables),
+        *(one for one in _component_table.tables().values() if f"table {one}" in tables.splitlines()),
+    ]
 
 
 def without_our_rules(saved: str) -> tuple[str, int]:

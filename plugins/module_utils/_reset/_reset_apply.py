@@ -12,7 +12,12 @@ import signal
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _remains, _reset_observe, _reset_plan, _volumes_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import (
+    _remains,
+    _reset_observe,
+    _reset_plan,
+    _volumes_observe,
+)
 
 STOP_SECONDS = 30.0
 GONE_SECONDS = 10.0
@@ -44,7 +49,9 @@ def terminate_pod_processes(grace: float) -> None:
                 os.kill(pid, signal_number)
         if _host.wait_until(lambda: not _reset_observe.pod_processes(), timeout=seconds):
             return
-    left = ", ".join(f"{pid} ({program or 'unknown program'})" for pid, program in _reset_observe.pod_processes().items())
+    left = ", ".join(
+        f"{pid} ({program or 'unknown program'})" for pid, program in _reset_observe.pod_processes().items()
+    )
     raise _host.HostError(f"Ending the processes of pods failed: {left} did not end. Restart the host and run again.")
 
 
@@ -87,7 +94,9 @@ def remove_rules(family: str) -> None:
 def unmount(path: str) -> None:
     """Remove the topmost mount at a path."""
     # Not os.path.ismount, which misses a bind mount within one file system, such as that of a local volume.
-    if _host.run(["umount", path], check=False).code == 0 or path not in _reset_observe.mounted([os.path.dirname(path)]):
+    if _host.run(["umount", path], check=False).code == 0 or path not in _reset_observe.mounted(
+        [os.path.dirname(path)]
+    ):
         return
     # It is busy. A lazy unmount detaches it now, and ends when no process uses it any more.
     _host.run(["umount", "--lazy", path])
@@ -123,7 +132,9 @@ def _delete_entries(path: str, names: Iterable[str], *, kept: Sequence[str] = ()
             else:
                 os.unlink(inside)
     except OSError as error:
-        raise _host.HostError(f"Deleting {error.filename or path} failed: {error.strerror}. Correct this and run again.") from error
+        raise _host.HostError(
+            f"Deleting {error.filename or path} failed: {error.strerror}. Correct this and run again."
+        ) from error
 
 
 def back_up_data(path: str) -> str:

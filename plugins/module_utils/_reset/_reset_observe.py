@@ -44,7 +44,9 @@ SETTINGS = "/etc/"
 # kubelet writes it for a shutdownGracePeriod of the user.
 LOGIND_DROP_IN = "/etc/systemd/logind.conf.d/99-kubelet.conf"
 # With cgroups of version 1 there is one in each hierarchy, and systemd removes only some of them.
-POD_CGROUPS = tuple(f"/sys/fs/cgroup/{hierarchy}{name}" for hierarchy in ("", "*/") for name in ("kubepods", "kubepods.slice"))
+POD_CGROUPS = tuple(
+    f"/sys/fs/cgroup/{hierarchy}{name}" for hierarchy in ("", "*/") for name in ("kubepods", "kubepods.slice")
+)
 
 
 def observe(runtime_directories: Sequence[str]) -> _reset_plan.Observed:
@@ -57,15 +59,23 @@ def observe(runtime_directories: Sequence[str]) -> _reset_plan.Observed:
     runtime = (*runtime_directories, *_data_of_runtimes(runtime_directories)) if is_node else ()
     configured = [path for record in records.values() for path in record.get("directories", []) if path not in runtime]
     files = _possible_files(records)
-    directories = _reset_plan.own_directories(files, [*configured, *(_reset_plan.SHARED_DIRECTORIES if is_node else ())])
+    directories = _reset_plan.own_directories(
+        files, [*configured, *(_reset_plan.SHARED_DIRECTORIES if is_node else ())]
+    )
     names = _files.data_in(state)
     kept = [name for name in names if name not in RECORDS and not _reset_plan.is_leftover(name)]
     return _reset_plan.Observed(
         units=_units_of(records),
         files=tuple(path for path in files if os.path.lexists(path)),
-        entries={path: tuple(_files.names_in(path)) for path in (*directories, *without_files(directories)) if can_be_removed(path)},
+        entries={
+            path: tuple(_files.names_in(path))
+            for path in (*directories, *without_files(directories))
+            if can_be_removed(path)
+        },
         data=tuple(
-            path for path in _reset_plan.outermost(configured) if _reset_plan.is_data(path, runtime=runtime) and _files.data_in(path)
+            path
+            for path in _reset_plan.outermost(configured)
+            if _reset_plan.is_data(path, runtime=runtime) and _files.data_in(path)
         ),
         users=tuple(_users.made_users()),
         runtime=_runtime(runtime) if is_node else _reset_plan.Runtime(),
@@ -85,7 +95,13 @@ def without_files(directories: Iterable[str]) -> list[str]:
 def _data_of_runtimes(known: Sequence[str]) -> list[str]:
     """Directories of the container runtimes that the collection has installed, without those that are known already."""
     programs = {os.path.basename(path) for path in _artifacts_observe.record()}
-    return [path for program, paths in _reset_plan.RUNTIME_DATA.items() if program in programs for path in paths if path not in known]
+    return [
+        path
+        for program, paths in _reset_plan.RUNTIME_DATA.items()
+        if program in programs
+        for path in paths
+        if path not in known
+    ]
 
 
 def _possible_files(records: dict[str, dict[str, Any]]) -> list[str]:
@@ -96,7 +112,9 @@ def _possible_files(records: dict[str, dict[str, Any]]) -> list[str]:
         paths.append(LOGIND_DROP_IN)
     pairs = [path for path, entry in certificates["certificates"].items() for path in (path, entry["key"])]
     paths += [*pairs, *certificates["trust"], *certificates["retired"]]
-    paths += [path for path, mode in artifacts.items() if mode != _artifacts_observe.LINK or _is_our_link(path, artifacts)]
+    paths += [
+        path for path, mode in artifacts.items() if mode != _artifacts_observe.LINK or _is_our_link(path, artifacts)
+    ]
     # Include the temporary files that an interrupted run may have left.
     return [name for path in dict.fromkeys(paths) for name in (path, path + _pki_apply.NEW, _temporary_path(path))]
 
@@ -136,7 +154,9 @@ def can_be_removed(path: str) -> bool:
 def _runtime(directories: Sequence[str]) -> _reset_plan.Runtime:
     subnets = (_files.read_file(SUBNET_FILE) or b"").decode("utf-8", "replace")
     networks = {"-4": _remains.pod_network(subnets), "-6": _remains.pod_network(subnets, ipv6=True)}
-    routes = "\n".join(output_of("ip", family, "route", "show", "root", network) for family, network in networks.items() if network)
+    routes = "\n".join(
+        output_of("ip", family, "route", "show", "root", network) for family, network in networks.items() if network
+    )
     slices = _units.unit_states(["kubepods.slice"])
     return _reset_plan.Runtime(
         processes=len(pod_processes()),
@@ -146,18 +166,27 @@ def _runtime(directories: Sequence[str]) -> _reset_plan.Runtime:
         links=tuple(_links()),
         routes=tuple(_remains.pod_routes(routes)),
         namespaces=tuple(
-            os.path.join(_reset_plan.NAMESPACES, name) for name in _files.names_in(_reset_plan.NAMESPACES) if name.startswith("cni-")
+            os.path.join(_reset_plan.NAMESPACES, name)
+            for name in _files.names_in(_reset_plan.NAMESPACES)
+            if name.startswith("cni-")
         ),
         chains={family: _remains.without_our_rules(output_of(f"{family}-save"))[1] for family in FAMILIES},
         tables=tuple(_remains.our_tables(output_of("nft", "list", "tables"))),
-        directories=tuple(path for path in directories if (os.path.isdir(path) if can_be_removed(path) else _files.names_in(path))),
+        directories=tuple(
+            path for path in directories if (os.path.isdir(path) if can_be_removed(path) else _files.names_in(path))
+        ),
     )
 
 
 def _links() -> list[str]:
     """Network interfaces of the collection, after the veth interfaces that connect pods to them."""
     ours = sorted(name for name in os.listdir(INTERFACES) if _remains.is_our_link(name))
-    lower = [name.partition("_")[2] for link in ours for name in _files.names_in(f"{INTERFACES}/{link}") if name.startswith("lower_veth")]
+    lower = [
+        name.partition("_")[2]
+        for link in ours
+        for name in _files.names_in(f"{INTERFACES}/{link}")
+        if name.startswith("lower_veth")
+    ]
     return [*lower, *ours]
 
 

@@ -51,14 +51,25 @@ SHARED_DIRECTORIES = (NAMESPACES, "/etc/cni/net.d", "/usr/libexec/kubernetes/kub
 
 # A running kubelet would restart the pods. A program stops slowly if another one that it needs is already down, so those are stopped last.
 _STOP_FIRST = ("kubelet",)
-_STOP_LAST = ("kube-apiserver", "api-load-balancer", "etcd-load-balancer", "etcd-events", "etcd", "container-images", *RUNTIMES)
+_STOP_LAST = (
+    "kube-apiserver",
+    "api-load-balancer",
+    "etcd-load-balancer",
+    "etcd-events",
+    "etcd",
+    "container-images",
+    *RUNTIMES,
+)
 
 # Directories of every Linux system, besides those directly below the root. They stay even if they are empty.
 _STANDARD = frozenset(
     [
         *(f"/etc/{name}" for name in ("default", "modules-load.d", "ssl", "sysctl.d", "systemd", "systemd/system")),
         *(f"/etc/{name}" for name in ("NetworkManager", "NetworkManager/conf.d")),
-        *(f"/usr/{name}" for name in ("bin", "lib", "libexec", "local", "local/bin", "local/lib", "local/sbin", "sbin")),
+        *(
+            f"/usr/{name}"
+            for name in ("bin", "lib", "libexec", "local", "local/bin", "local/lib", "local/sbin", "sbin")
+        ),
         *(f"/var/{name}" for name in ("cache", "lib", "log", "spool", "tmp")),
     ]
 )
@@ -166,12 +177,17 @@ def plan(observed: Observed, *, delete_data: bool) -> list[ResetStep]:
     files = [*observed.files, *leftovers(observed.entries, observed.files)]
     steps = [*_stop(observed.units), *_remove_pod_remains(observed.runtime)]
     steps += [ResetStep("remove", path) for path in files]
-    if any(unit.stale or unit.running or unit.enabled for unit in observed.units if unit.own) or _touches_systemd(files):
+    if any(unit.stale or unit.running or unit.enabled for unit in observed.units if unit.own) or _touches_systemd(
+        files
+    ):
         steps.append(ResetStep("reload", "systemd"))
     steps += [ResetStep("clear", path) for path in observed.runtime.directories]
     data_verb = "delete" if delete_data else "back up"
     steps += [ResetStep(data_verb, path) for path in observed.data]
-    steps += [ResetStep("remove directory", path) for path in emptied(observed.entries, _removed_paths(observed, delete_data=delete_data))]
+    steps += [
+        ResetStep("remove directory", path)
+        for path in emptied(observed.entries, _removed_paths(observed, delete_data=delete_data))
+    ]
     steps += [ResetStep("remove user", name) for name in observed.users]
     if observed.records:
         steps.append(ResetStep("remove records in", observed.state_directory))
@@ -282,7 +298,9 @@ def _is_standard(path: str) -> bool:
 
 def leftovers(entries: Mapping[str, Sequence[str]], files: Collection[str]) -> list[str]:
     """Temporary files of a run that was interrupted while it wrote them."""
-    paths = [posixpath.join(directory, name) for directory, names in entries.items() for name in names if is_leftover(name)]
+    paths = [
+        posixpath.join(directory, name) for directory, names in entries.items() for name in names if is_leftover(name)
+    ]
     return [path for path in paths if path not in files]
 
 
@@ -318,4 +336,6 @@ def check_directories(paths: Iterable[str]) -> None:
     """Raise an error if a directory to clear is a standard directory of Linux."""
     for path in paths:
         if not path.startswith("/") or posixpath.normpath(path) != path or _is_standard(path):
-            raise ResetError(f"{path!r} cannot be cleared: give the absolute path of a directory that only pods use. Nothing was changed.")
+            raise ResetError(
+                f"{path!r} cannot be cleared: give the absolute path of a directory that only pods use. Nothing was changed."
+            )

@@ -19,7 +19,9 @@ OF_PODS = "pods/*/volumes/kubernetes.io~local-volume/*"
 
 def observe(runtime_directories: Iterable[str], storage_directory: str | None) -> list[Volume]:
     """The local volumes of kubelet's pods, and those of local-path-provisioner, whose directories are named VOLUME_NAMESPACE_CLAIM."""
-    points = [point for path in runtime_directories for point in glob.glob(f"{glob.escape(os.path.realpath(path))}/{OF_PODS}")]
+    points = [
+        point for path in runtime_directories for point in glob.glob(f"{glob.escape(os.path.realpath(path))}/{OF_PODS}")
+    ]
     sources = _remains.sources(_reset_observe.mountinfo(), points) if points else {}
     found = {}
     # Mounted ones come last, because only they have a path.

@@ -10,7 +10,13 @@ from collections.abc import Callable, Collection, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _cluster, _dns, _node_verdict, _objects, _web
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import (
+    _cluster,
+    _dns,
+    _node_verdict,
+    _objects,
+    _web,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import Finding, Outcome
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import BALANCED, READER, WRITER
 
@@ -46,7 +52,9 @@ class AddonChecks:
             # At once, so that deleting the namespace of a killed run is enough.
             self.cluster.discard_volumes()
             if pod["status"]["phase"] != "Succeeded":
-                return Outcome(self.nodes, f"a claim of the class {_objects.STORAGE_CLASS}", [self._storage_finding(pod)])
+                return Outcome(
+                    self.nodes, f"a claim of the class {_objects.STORAGE_CLASS}", [self._storage_finding(pod)]
+                )
         return Outcome(self.nodes, f"a claim is bound, written and read on {pod['spec']['nodeName']}")
 
     def _run(self, pod: _objects.Object) -> _objects.Object:
@@ -57,7 +65,9 @@ class AddonChecks:
     def _storage_finding(self, pod: _objects.Object) -> Finding:
         name, claim = pod["metadata"]["name"], self.objects.namespace
         if self.cluster.read("PersistentVolumeClaim", claim)["status"].get("phase") != "Bound":
-            reason = self.cluster.events(claim).get("ProvisioningFailed") or self.cluster.events(name).get("FailedScheduling")
+            reason = self.cluster.events(claim).get("ProvisioningFailed") or self.cluster.events(name).get(
+                "FailedScheduling"
+            )
             return Finding((), f"a claim is not bound: {one_line(reason or 'no volume was created')}", PROVISIONER)
         for container in pod["status"].get("containerStatuses") or ():
             if ended := container["state"].get("terminated"):

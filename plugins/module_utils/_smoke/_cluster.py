@@ -112,7 +112,9 @@ class Cluster:
                 continue
             found[name] = claim["namespace"]
             if volume["spec"]["persistentVolumeReclaimPolicy"] != "Delete":
-                self._client.merge(VOLUMES.path(name=name), {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}, manager=MANAGER)
+                self._client.merge(
+                    VOLUMES.path(name=name), {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}, manager=MANAGER
+                )
         return found
 
     def dns_servers(self) -> list[tuple[str, str, int]]:

@@ -31,7 +31,12 @@ class Server:
 def servers(slices: Iterable[Mapping[str, Any]]) -> list[Server]:
     """The servers in the EndpointSlices of a Service."""
     return [
-        Server((endpoint.get("targetRef") or {}).get("name") or address, endpoint.get("nodeName") or address, address, port["port"])
+        Server(
+            (endpoint.get("targetRef") or {}).get("name") or address,
+            endpoint.get("nodeName") or address,
+            address,
+            port["port"],
+        )
         for one in slices
         for port in one.get("ports") or []
         if port.get("protocol") == "UDP"
@@ -89,7 +94,8 @@ def has_answered(found: str) -> bool:
 
 def _exchange(query: Query, request: bytes) -> bytes:
     with socket.socket(
-        socket.AF_INET6 if ":" in query.address else socket.AF_INET, socket.SOCK_STREAM if query.tcp else socket.SOCK_DGRAM
+        socket.AF_INET6 if ":" in query.address else socket.AF_INET,
+        socket.SOCK_STREAM if query.tcp else socket.SOCK_DGRAM,
     ) as connection:
         connection.settimeout(SECONDS)
         connection.connect((query.address, query.port))

@@ -63,7 +63,9 @@ def network(results: Results) -> tuple[list[Finding], set[str]]:
     if between and all(between.values()):
         sources, blamed = {path.source for path in between}, {path.target for path in between}
         what = f"no request from {show_hosts(sources)} reaches a pod on another node{_only(between.values())}"
-        findings.append(Finding(tuple(sorted(sources | blamed)), what, _cause(between.values(), f"{BETWEEN} Or: {NODE}")))
+        findings.append(
+            Finding(tuple(sorted(sources | blamed)), what, _cause(between.values(), f"{BETWEEN} Or: {NODE}"))
+        )
     else:
         for node, (what, failed) in _broken_nodes(between).items():
             blamed.add(node)
@@ -74,7 +76,9 @@ def network(results: Results) -> tuple[list[Finding], set[str]]:
             what = f"requests from {path.source} do not reach a pod on {path.target}{_only([kinds])}"
             findings.append(Finding((path.source, path.target), what, _cause([kinds], BETWEEN)))
         else:
-            findings.append(Finding((path.source,), f"requests do not reach a pod on the same node{_only([kinds])}", BRIDGE))
+            findings.append(
+                Finding((path.source,), f"requests do not reach a pod on the same node{_only([kinds])}", BRIDGE)
+            )
     return merged(findings), blamed | {path.target for path in rest}
 
 
@@ -128,7 +132,11 @@ def services(*, any_node: Mapping[str, Collection[str]], same_node: Mapping[str,
             findings.append(Finding((node,), f"its pods do not reach a Service{_only([kinds])}", cause))
         elif same_node[node]:
             findings.append(
-                Finding((node,), f"its pods do not reach a Service's endpoint on the same node{_only([same_node[node]])}", bridge)
+                Finding(
+                    (node,),
+                    f"its pods do not reach a Service's endpoint on the same node{_only([same_node[node]])}",
+                    bridge,
+                )
             )
     return merged(findings)
 
@@ -136,7 +144,11 @@ def services(*, any_node: Mapping[str, Collection[str]], same_node: Mapping[str,
 def service_from_host(master: str, error: str) -> list[Finding]:
     """What follows from the error of a master's own request to a Service that pods reach."""
     cause = "It has no route to the Service network, or its firewall drops the packets. See docs/downloads.md#route-the-service-network."
-    return [Finding((master,), f"the host does not reach a Service, so its API server reaches no webhook: {error}", cause)] if error else []
+    return (
+        [Finding((master,), f"the host does not reach a Service, so its API server reaches no webhook: {error}", cause)]
+        if error
+        else []
+    )
 
 
 def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str]) -> list[Finding]:

@@ -26,13 +26,21 @@ POD_CAUSES = (
         ("sandbox", "NetworkNotReady", "network is not ready"),
         "The CNI plugin or the container runtime fails, for example after the pod subnet of the node has changed. Run the playbook site.",
     ),
-    (("Evicted", "Pressure"), "The node is short of memory, disk space or process IDs. kubectl describe node says which."),
-    (("probe failed",), "The kubelet does not reach a pod on its own node. Check the firewall of the host, and the bridge cni0."),
+    (
+        ("Evicted", "Pressure"),
+        "The node is short of memory, disk space or process IDs. kubectl describe node says which.",
+    ),
+    (
+        ("probe failed",),
+        "The kubelet does not reach a pod on its own node. Check the firewall of the host, and the bridge cni0.",
+    ),
 )
 POD_CAUSE = "The kubelet or the container runtime does not start the pod, or is slow. Read journalctl -u kubelet there."
 
 
-def select(nodes: Iterable[Object], *, wanted: Collection[str], runner: str, size: int, cordoned: bool, seed: str) -> Outcome:
+def select(
+    nodes: Iterable[Object], *, wanted: Collection[str], runner: str, size: int, cordoned: bool, seed: str
+) -> Outcome:
     """Judge the Node objects, and choose the nodes for the test.
 
     Args:
@@ -56,14 +64,22 @@ def select(nodes: Iterable[Object], *, wanted: Collection[str], runner: str, siz
     if len(chosen) < len(usable):
         summary += f"; the test uses a sample of {len(chosen)}"
     if left_out and not chosen:
-        findings.append(Finding(tuple(left_out), "every Ready node is cordoned", "Uncordon a node, or add -e smoke_test_cordoned=true."))
+        findings.append(
+            Finding(
+                tuple(left_out), "every Ready node is cordoned", "Uncordon a node, or add -e smoke_test_cordoned=true."
+            )
+        )
     return Outcome(chosen, summary, findings)
 
 
 def _node_finding(name: str, node: Object | None) -> list[Finding]:
     if node is None:
         return [
-            Finding((name,), "the cluster has no such Node", "The Node was deleted, or the host has never joined. Run the playbook site.")
+            Finding(
+                (name,),
+                "the cluster has no such Node",
+                "The Node was deleted, or the host has never joined. Run the playbook site.",
+            )
         ]
     ready = _readiness.condition(node, "Ready")
     if ready.get("status") == "True":
@@ -72,12 +88,16 @@ def _node_finding(name: str, node: Object | None) -> list[Finding]:
     if ready.get("status") == "False":
         return [
             Finding(
-                (name,), what, "The container runtime or the network of the node is down. See docs/troubleshooting.md#a-node-is-notready."
+                (name,),
+                what,
+                "The container runtime or the network of the node is down. See docs/troubleshooting.md#a-node-is-notready.",
             )
         ]
     return [
         Finding(
-            (name,), what, "The host or its kubelet is down, or does not reach the API. See docs/troubleshooting.md#a-node-is-notready."
+            (name,),
+            what,
+            "The host or its kubelet is down, or does not reach the API. See docs/troubleshooting.md#a-node-is-notready.",
         )
     ]
 
@@ -87,7 +107,11 @@ def _sample(nodes: Mapping[str, Object], *, runner: str, size: int, seed: str) -
     kinds: dict[tuple[Any, ...], list[str]] = {}
     for name in sorted(nodes, key=lambda name: (name != runner, hashlib.sha256(f"{seed} {name}".encode()).digest())):
         labels, info = nodes[name]["metadata"].get("labels") or {}, nodes[name]["status"].get("nodeInfo") or {}
-        kind = (labels.get("topology.kubernetes.io/zone"), info.get("architecture"), info.get("containerRuntimeVersion"))
+        kind = (
+            labels.get("topology.kubernetes.io/zone"),
+            info.get("architecture"),
+            info.get("containerRuntimeVersion"),
+        )
         kinds.setdefault(kind, []).append(name)
     in_turn = [name for names in itertools.zip_longest(*kinds.values()) for name in names if name]
     return sorted(in_turn[:size])
@@ -109,13 +133,19 @@ def found_no_room(pod: Object) -> bool:
 def pod_finding(pod: Object, *, events: Iterable[Object]) -> Finding:
     """Why a pod is not ready. Only its warning events say why a sandbox cannot be created."""
     name, node = pod["metadata"]["name"], pod["spec"].get("nodeName")
-    warnings = [str(event.get("message")) for event in events if (event.get("involvedObject") or {}).get("name") == name]
+    warnings = [
+        str(event.get("message")) for event in events if (event.get("involvedObject") or {}).get("name") == name
+    ]
     state = "".join(_readiness.pod_problems([pod])).removeprefix(f"pod {name}: ") or "it has ended"
     text = f"{(pod.get('status') or {}).get('reason', '')} {state} {' '.join(warnings)}"
     what = f"a pod does not start: {one_line(warnings[-1] if warnings else state)}"
     if not node:
-        return Finding((), what, "The scheduler finds no node, or does not run. Read journalctl -u kube-scheduler on the masters.")
-    return Finding((node,), what, next((cause for words, cause in POD_CAUSES if any(word in text for word in words)), POD_CAUSE))
+        return Finding(
+            (), what, "The scheduler finds no node, or does not run. Read journalctl -u kube-scheduler on the masters."
+        )
+    return Finding(
+        (node,), what, next((cause for words, cause in POD_CAUSES if any(word in text for word in words)), POD_CAUSE)
+    )
 
 
 def access_finding(node: str, *, logs: str, execute: str) -> list[Finding]:

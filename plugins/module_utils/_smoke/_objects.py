@@ -57,7 +57,9 @@ def pod_name(part: str, node: str) -> str:
 
 def is_own_claim(reference: Mapping[str, Any]) -> bool:
     """Whether the claimRef of a volume is that of a smoke test, of this run or an earlier one."""
-    return reference.get("name") == reference.get("namespace") and bool(re.fullmatch(f"{PREFIX}[0-9a-f]+", reference.get("name", "")))
+    return reference.get("name") == reference.get("namespace") and bool(
+        re.fullmatch(f"{PREFIX}[0-9a-f]+", reference.get("name", ""))
+    )
 
 
 def question(target: str = "", *, large: bool = False) -> str:
@@ -131,7 +133,10 @@ class Objects:
             {
                 "apiVersion": "v1",
                 "kind": "Namespace",
-                "metadata": {"name": self.namespace, "labels": {**labels, "pod-security.kubernetes.io/enforce": "restricted"}},
+                "metadata": {
+                    "name": self.namespace,
+                    "labels": {**labels, "pod-security.kubernetes.io/enforce": "restricted"},
+                },
             },
             {
                 "apiVersion": "scheduling.k8s.io/v1",
@@ -184,8 +189,17 @@ class Objects:
 
     def claim(self) -> Object:
         """It is named like its namespace. That identifies its volume after a killed run, because a volume gets no labels from its claim."""
-        spec = {"storageClassName": STORAGE_CLASS, "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}
-        return {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": self._metadata(self.namespace), "spec": spec}
+        spec = {
+            "storageClassName": STORAGE_CLASS,
+            "accessModes": ["ReadWriteOnce"],
+            "resources": {"requests": {"storage": "1Mi"}},
+        }
+        return {
+            "apiVersion": "v1",
+            "kind": "PersistentVolumeClaim",
+            "metadata": self._metadata(self.namespace),
+            "spec": spec,
+        }
 
     def volume_user(self, part: str, *, image: str, nodes: Sequence[str]) -> Object:
         """The pod that writes to the volume, or the one that reads it. The scheduler has to place it, or the claim is not bound."""
@@ -202,34 +216,56 @@ class Objects:
         )
         del spec["containers"][0]["readinessProbe"]
         spec["securityContext"]["fsGroup"] = spec["securityContext"]["runAsGroup"]
-        spec |= {"affinity": on_nodes(nodes), "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": self.namespace}}]}
+        spec |= {
+            "affinity": on_nodes(nodes),
+            "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": self.namespace}}],
+        }
         return self._pod(part, part=part, corefile="", spec=spec, requests={})
 
     def load_balancer(self) -> Object:
-        return self._service(BALANCED, selector={ENDPOINT: "true"}, type="LoadBalancer", allocateLoadBalancerNodePorts=False)
+        return self._service(
+            BALANCED, selector={ENDPOINT: "true"}, type="LoadBalancer", allocateLoadBalancerNodePorts=False
+        )
 
     def web_service(self) -> Object:
-        return self._service(WEB, selector={ENDPOINT: "true"}, ports=[{"name": "http", "protocol": "TCP", "port": HEALTH_PORT}])
+        return self._service(
+            WEB, selector={ENDPOINT: "true"}, ports=[{"name": "http", "protocol": "TCP", "port": HEALTH_PORT}]
+        )
 
     def host(self, kind: str) -> str:
         """The host name of a route. It is unique, so that the route takes no request from the user's."""
         return f"{kind.lower()}.{self.namespace}.{ZONE}"
 
     def routes(self) -> list[Object]:
-        path = {"path": "/", "pathType": "Prefix", "backend": {"service": {"name": WEB, "port": {"number": HEALTH_PORT}}}}
-        ingress = {"ingressClassName": TRAEFIK["name"], "rules": [{"host": self.host("Ingress"), "http": {"paths": [path]}}]}
+        path = {
+            "path": "/",
+            "pathType": "Prefix",
+            "backend": {"service": {"name": WEB, "port": {"number": HEALTH_PORT}}},
+        }
+        ingress = {
+            "ingressClassName": TRAEFIK["name"],
+            "rules": [{"host": self.host("Ingress"), "http": {"paths": [path]}}],
+        }
         rule = {"backendRefs": [{"name": WEB, "port": HEALTH_PORT}]}
         route = {"parentRefs": [TRAEFIK], "hostnames": [self.host("HTTPRoute")], "rules": [rule]}
         return [
             {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": self._metadata(WEB), "spec": ingress},
-            {"apiVersion": "gateway.networking.k8s.io/v1", "kind": "HTTPRoute", "metadata": self._metadata(WEB), "spec": route},
+            {
+                "apiVersion": "gateway.networking.k8s.io/v1",
+                "kind": "HTTPRoute",
+                "metadata": self._metadata(WEB),
+                "spec": route,
+            },
         ]
 
     def _metadata(self, name: str) -> Object:
         return {"name": name, "namespace": self.namespace}
 
     def _service(self, name: str, *, selector: Mapping[str, str], **spec: Any) -> Object:
-        ports = [{"name": kind.lower(), "protocol": kind, "port": SERVICE_PORT, "targetPort": PORT} for kind in ("TCP", "UDP")]
+        ports = [
+            {"name": kind.lower(), "protocol": kind, "port": SERVICE_PORT, "targetPort": PORT}
+            for kind in ("TCP", "UDP")
+        ]
         return {
             "apiVersion": "v1",
             "kind": "Service",
@@ -237,11 +273,17 @@ class Objects:
             "spec": {"selector": dict(selector), "ports": ports, **spec},
         }
 
-    def _pod(self, name: str, *, part: str, corefile: str, spec: Mapping[str, Any], requests: Mapping[str, str]) -> Object:
+    def _pod(
+        self, name: str, *, part: str, corefile: str, spec: Mapping[str, Any], requests: Mapping[str, str]
+    ) -> Object:
         return {
             "apiVersion": "v1",
             "kind": "Pod",
-            "metadata": {**self._metadata(name), "labels": {LABEL: part, "name": name}, "annotations": {"corefile": corefile}},
+            "metadata": {
+                **self._metadata(name),
+                "labels": {LABEL: part, "name": name},
+                "annotations": {"corefile": corefile},
+            },
             "spec": {
                 **self._spec(requests=requests),
                 "restartPolicy": "Never",
@@ -274,7 +316,12 @@ class Objects:
                     "args": ["-conf", "/etc/coredns/Corefile"],
                     # Nothing is reserved, so the pods fit on a full node, and take no room from others.
                     "resources": {"requests": {"memory": "0", **requests}, "limits": {"memory": "256Mi"}},
-                    "readinessProbe": {"tcpSocket": {"port": PORT}, "periodSeconds": 1, "timeoutSeconds": 5, "failureThreshold": 10},
+                    "readinessProbe": {
+                        "tcpSocket": {"port": PORT},
+                        "periodSeconds": 1,
+                        "timeoutSeconds": 5,
+                        "failureThreshold": 10,
+                    },
                     "securityContext": {
                         "allowPrivilegeEscalation": False,
                         "readOnlyRootFilesystem": True,

@@ -63,8 +63,18 @@ def cases(nodes: Mapping[str, Object]) -> list[Case]:
         Case("fits", "requests 1 MiB of memory", list(nodes), anywhere, {"memory": "1Mi"}),
         Case("too-large", "requests a million CPUs", [], anywhere, {"cpu": "1000000"}),
         Case("node-affinity", f"has a node affinity to {last}", [last], {"affinity": _objects.on_hostname(hostname)}),
-        Case("no-such-node", "has a node affinity to a label that no node has", [], {"affinity": _objects.on_hostname("no_such_node")}),
-        Case("pod-affinity", f"has an affinity to a pod on {first}", [first], {"affinity": {"podAffinity": _objects.beside_server(first)}}),
+        Case(
+            "no-such-node",
+            "has a node affinity to a label that no node has",
+            [],
+            {"affinity": _objects.on_hostname("no_such_node")},
+        ),
+        Case(
+            "pod-affinity",
+            f"has an affinity to a pod on {first}",
+            [first],
+            {"affinity": {"podAffinity": _objects.beside_server(first)}},
+        ),
         Case("anti-affinity", f"has an anti-affinity to a pod on {last}, and no other node", [], {"affinity": apart}),
     ]
     for name in tainted(nodes)[:1]:
@@ -89,7 +99,11 @@ def findings(case: Case, pod: Object) -> list[Finding]:
     scheduled = _readiness.condition(pod, "PodScheduled")
     if not scheduled:
         return [
-            Finding((), "no scheduler looks at new pods", "No kube-scheduler runs or holds the lease. Read its journal on the masters.")
+            Finding(
+                (),
+                "no scheduler looks at new pods",
+                "No kube-scheduler runs or holds the lease. Read its journal on the masters.",
+            )
         ]
     if not case.allowed and _is_refused(pod):
         return []

@@ -14,7 +14,9 @@ def problem(address: str, host: str) -> str:
     """Why a request for a host name does not get the answer of CoreDNS; empty if it does."""
     for scheme, port in PORTS.items():
         # No certificate is valid for the host name of the test, and the request has no secret.
-        answer = _http.http_request(f"{scheme}://{address}:{port}/health", headers={"Host": host}, context=_http.tls_context())
+        answer = _http.http_request(
+            f"{scheme}://{address}:{port}/health", headers={"Host": host}, context=_http.tls_context()
+        )
         # Users may redirect all requests to HTTPS.
         if not 300 <= answer.status < 400:
             break

@@ -23,7 +23,13 @@ def addons(look: Look) -> Iterator[Symptom]:
     with look.source.connect() as client:
         for name, text in look.first(MOST_ADDONS, _observe.records(client).items(), noun="add-ons"):
             if not (record := _model.parse(text)):
-                yield Symptom(name, "its record is damaged", kind="configmap", namespace=_model.NAMESPACE, name=_model.PREFIX + name)
+                yield Symptom(
+                    name,
+                    "its record is damaged",
+                    kind="configmap",
+                    namespace=_model.NAMESPACE,
+                    name=_model.PREFIX + name,
+                )
                 continue
             workloads = (_model.Sign(one) for one in record.objects if one.kind in WORKLOADS)
             for sign in dict.fromkeys([*workloads, *record.health]):
@@ -48,14 +54,20 @@ def _of_object(addon: str, sign: _model.Sign, live: Optional[dict[str, Any]]) ->
 def _of_release(addon: str, release: str, look: Look) -> Iterator[Symptom]:
     namespace, _slash, name = release.partition("/")
     with look.source.connect(headers=_reader.METADATA_ONLY) as client:
-        revisions = client.collection(_client.SECRETS.path(namespace=namespace), query={"labelSelector": f"owner=helm,name={name}"})
-    states = sorted((int(one["metadata"]["labels"].get("version", 0)), one["metadata"]["labels"].get("status")) for one in revisions)
+        revisions = client.collection(
+            _client.SECRETS.path(namespace=namespace), query={"labelSelector": f"owner=helm,name={name}"}
+        )
+    states = sorted(
+        (int(one["metadata"]["labels"].get("version", 0)), one["metadata"]["labels"].get("status")) for one in revisions
+    )
     if not states or states[-1][1] != "deployed":
         is_serious = all(state != "deployed" for _number, state in states)
         yield Symptom(addon, f"the release {release} is {states[-1][1] if states else 'not installed'}", is_serious)
     with look.source.connect() as client:
         for kind, listing in WORKLOADS.items():
-            for one in client.collection(listing.path(namespace=namespace), query={"labelSelector": "app.kubernetes.io/managed-by=Helm"}):
+            for one in client.collection(
+                listing.path(namespace=namespace), query={"labelSelector": "app.kubernetes.io/managed-by=Helm"}
+            ):
                 if field(one, "metadata", "annotations", "meta.helm.sh/release-name") == name:
                     live = {**one, "apiVersion": "apps/v1", "kind": kind}
                     yield from _of_object(addon, _model.Sign(_manifests_plan.identity(live)), live)

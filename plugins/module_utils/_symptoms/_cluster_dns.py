@@ -26,7 +26,9 @@ SUBJECT = f"the Service {SERVICE}"
 CACHE_SECONDS = 35
 """CoreDNS may keep an answer for 30 s."""
 MOST_SERVERS = 50
-POLICIES = Listing("/apis/networking.k8s.io/v1", "networkpolicies", fields=f"metadata.namespace={NAMESPACE}", metadata_only=True)
+POLICIES = Listing(
+    "/apis/networking.k8s.io/v1", "networkpolicies", fields=f"metadata.namespace={NAMESPACE}", metadata_only=True
+)
 
 
 def dns(look: Look) -> Iterator[Symptom]:
@@ -38,7 +40,9 @@ def dns(look: Look) -> Iterator[Symptom]:
         yield Symptom(SUBJECT, "does not exist", is_serious=True)
         return
     slices = look.objects(_reader.endpoint_slices([SERVICE]))
-    slices = [entry for entry in slices if entry["metadata"]["namespace"] == NAMESPACE and entry["addressType"] == "IPv4"]
+    slices = [
+        entry for entry in slices if entry["metadata"]["namespace"] == NAMESPACE and entry["addressType"] == "IPv4"
+    ]
     yield from _check_service(service["spec"], slices, address=look.dns_address)
     servers = _dns.servers(slices)
     if not servers:
@@ -54,7 +58,10 @@ def dns(look: Look) -> Iterator[Symptom]:
     created, _name, newest = max(known, key=lambda one: one[:2])
     name = f"{newest['metadata']['name']}.{newest['metadata']['namespace']}.svc.{look.domain}"
     asked = look.first(MOST_SERVERS, servers, noun="DNS servers")
-    queries = [_dns.Query(one.address, one.port, name, tcp=False, expected=newest["spec"]["clusterIP"], record=_dns.A) for one in asked]
+    queries = [
+        _dns.Query(one.address, one.port, name, tcp=False, expected=newest["spec"]["clusterIP"], record=_dns.A)
+        for one in asked
+    ]
     with ThreadPoolExecutor(len(queries)) as pool:
         problems = list(pool.map(_dns.problem, queries))
     # A policy may keep hosts away from servers that pods reach.
@@ -81,7 +88,9 @@ def _check_service(spec: Thing, slices: Sequence[Thing], *, address: str) -> Ite
         reason = f"no running pod matches its selector {selector}" if selector else "it has no selector"
         yield Symptom(SUBJECT, f"has no ready endpoint: {reason}", is_serious=True)
     elif not any(port.get("protocol") == "UDP" for entry in slices for port in entry.get("ports") or []):
-        yield Symptom(SUBJECT, f"has the targetPort {ports['UDP'].get('targetPort')}, which its pods lack", is_serious=True)
+        yield Symptom(
+            SUBJECT, f"has the targetPort {ports['UDP'].get('targetPort')}, which its pods lack", is_serious=True
+        )
     elif not _dns.servers(slices):
         yield Symptom(SUBJECT, "has no ready endpoint", True, "service", NAMESPACE, SERVICE)
     elif "TCP" not in ports:

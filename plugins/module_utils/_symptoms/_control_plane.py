@@ -8,10 +8,18 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state, _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import CLOUD_CONTROLLER, Symptom, about, field, seconds_of
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    CLOUD_CONTROLLER,
+    Symptom,
+    about,
+    field,
+    seconds_of,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, Look
 
-LEASES = Listing("/apis/coordination.k8s.io/v1", "leases", fields=f"metadata.namespace={_cluster_state.LEASE_NAMESPACE}")
+LEASES = Listing(
+    "/apis/coordination.k8s.io/v1", "leases", fields=f"metadata.namespace={_cluster_state.LEASE_NAMESPACE}"
+)
 API_SERVICES = Listing("/apis/apiregistration.k8s.io/v1", "apiservices")
 
 ELECTION_SECONDS = 10
@@ -30,8 +38,14 @@ def leaders(look: Look) -> Iterator[Symptom]:
             continue
         renewed = seconds_of(field(leases[name], "spec", "renewTime"))
         if look.now - renewed > (field(leases[name], "spec", "leaseDurationSeconds") or 0) + ELECTION_SECONDS:
-            cause = f"{holders[name]} does not renew the Lease, and no other takes it" if name in holders else "nobody takes its Lease"
-            yield about(Symptom(name, cause, is_serious=True, node=holders.get(name, ""), since=renewed), "lease", leases[name])
+            cause = (
+                f"{holders[name]} does not renew the Lease, and no other takes it"
+                if name in holders
+                else "nobody takes its Lease"
+            )
+            yield about(
+                Symptom(name, cause, is_serious=True, node=holders.get(name, ""), since=renewed), "lease", leases[name]
+            )
 
 
 def aggregated_apis(look: Look) -> Iterator[Symptom]:
@@ -40,6 +54,11 @@ def aggregated_apis(look: Look) -> Iterator[Symptom]:
         available = _readiness.condition(one, "Available")
         if field(one, "spec", "service") and available.get("status") == "False":
             since = seconds_of(available.get("lastTransitionTime"))
-            is_serious = look.now - since > START_SECONDS or available.get("reason") in ("ServiceNotFound", "ServicePortError")
-            symptom = Symptom(one["metadata"]["name"], _readiness.explanation(available, absent=""), is_serious, since=since)
+            is_serious = look.now - since > START_SECONDS or available.get("reason") in (
+                "ServiceNotFound",
+                "ServicePortError",
+            )
+            symptom = Symptom(
+                one["metadata"]["name"], _readiness.explanation(available, absent=""), is_serious, since=since
+            )
             yield about(symptom, "apiservice", one)

@@ -90,7 +90,11 @@ class Answer:
 def seconds_of(time: Any) -> float:
     """A time of the API in seconds since the epoch; 0 if there is none."""
     try:
-        return datetime.datetime.strptime(str(time)[:19], "%Y-%m-%dT%H:%M:%S").replace(tzinfo=datetime.timezone.utc).timestamp()
+        return (
+            datetime.datetime.strptime(str(time)[:19], "%Y-%m-%dT%H:%M:%S")
+            .replace(tzinfo=datetime.timezone.utc)
+            .timestamp()
+        )
     except ValueError:
         return 0.0
 
@@ -110,4 +114,6 @@ def called(thing: Thing) -> str:
 
 def about(symptom: Symptom, kind: str, thing: Thing) -> Symptom:
     """The symptom with the object that shows more."""
-    return dataclasses.replace(symptom, kind=kind, namespace=thing["metadata"].get("namespace", ""), name=thing["metadata"]["name"])
+    return dataclasses.replace(
+        symptom, kind=kind, namespace=thing["metadata"].get("namespace", ""), name=thing["metadata"]["name"]
+    )

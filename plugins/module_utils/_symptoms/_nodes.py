@@ -9,7 +9,12 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom, Thing, field, seconds_of
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    Symptom,
+    Thing,
+    field,
+    seconds_of,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Look
 
 CONDITION_TAINTS = {

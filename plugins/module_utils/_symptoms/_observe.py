@@ -69,7 +69,10 @@ def answers(source: Source, *, domain: str, nodes: Sequence[Thing], dns_address:
         return dict(
             zip(
                 QUESTIONS,
-                pool.map(lambda one: answer(one, Look(source, time.time(), domain, nodes, dns_address=dns_address)), QUESTIONS.values()),
+                pool.map(
+                    lambda one: answer(one, Look(source, time.time(), domain, nodes, dns_address=dns_address)),
+                    QUESTIONS.values(),
+                ),
             )
         )
 

@@ -29,7 +29,11 @@ POD = {
                 "name": "pause",
                 "image": _model.DRY_RUN_IMAGE,
                 "resources": {"requests": RESOURCES, "limits": RESOURCES},
-                "securityContext": {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True, "capabilities": {"drop": ["ALL"]}},
+                "securityContext": {
+                    "allowPrivilegeEscalation": False,
+                    "readOnlyRootFilesystem": True,
+                    "capabilities": {"drop": ["ALL"]},
+                },
             }
         ],
     },
@@ -49,7 +53,9 @@ def pod_creation(look: Look) -> Iterator[Symptom]:
     """The API servers that refuse pods. The subject is their master."""
     servers = list(look.source.servers)
     with ThreadPoolExecutor(len(servers)) as pool:
-        refusals = dict(zip(servers, pool.map(lambda server: _refusal(look, server, POD, namespace="default"), servers)))
+        refusals = dict(
+            zip(servers, pool.map(lambda server: _refusal(look, server, POD, namespace="default"), servers))
+        )
     denying = [server for server, refusal in refusals.items() if DENIAL.search(refusal)]
     denies_all = _denies_applications(look, denying[0]) if denying else None
     for server, refusal in refusals.items():
@@ -61,9 +67,16 @@ def pod_creation(look: Look) -> Iterator[Symptom]:
 def _refusal(look: Look, server: str, template: Thing, *, namespace: str) -> str:
     """Why an API server would not create a pod; empty if it would, or if only a quota or LimitRange of the namespace forbids it."""
     metadata = {key: field(template, "metadata", key) for key in ("labels", "annotations")}
-    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {**metadata, "generateName": f"{_model.DRY_RUN_NAME}-"}, "spec": template["spec"]}
+    pod = {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {**metadata, "generateName": f"{_model.DRY_RUN_NAME}-"},
+        "spec": template["spec"],
+    }
     try:
-        with look.source.connect(server, headers={"Impersonate-User": _model.DRY_RUN_USER}, timeout=ADMISSION_SECONDS) as client:
+        with look.source.connect(
+            server, headers={"Impersonate-User": _model.DRY_RUN_USER}, timeout=ADMISSION_SECONDS
+        ) as client:
             client.request("POST", _client.PODS.path(namespace=namespace), query={"dryRun": "All"}, body=pod)
     except _client.KubernetesError as error:
         # Admission has not seen these requests.
@@ -81,7 +94,9 @@ def _denies_applications(look: Look, server: str) -> Optional[bool]:
     A policy may be meant to deny the pod of the dry run, for its image, its labels or its namespace.
     """
     deployments = [
-        one for one in look.objects(_reader.DEPLOYMENTS) if field(one, "spec", "replicas") and not one["metadata"].get("deletionTimestamp")
+        one
+        for one in look.objects(_reader.DEPLOYMENTS)
+        if field(one, "spec", "replicas") and not one["metadata"].get("deletionTimestamp")
     ]
     # The newest are the most likely to meet today's policies.
     deployments.sort(key=lambda one: str(one["metadata"]["creationTimestamp"]))

@@ -59,7 +59,11 @@ DEFINITIONS = Listing("/apis/apiextensions.k8s.io/v1", "customresourcedefinition
 
 def endpoint_slices(services: Iterable[str]) -> Listing:
     """The EndpointSlices of the Services with these names."""
-    return Listing("/apis/discovery.k8s.io/v1", "endpointslices", labels=f"kubernetes.io/service-name in ({','.join(sorted(services))})")
+    return Listing(
+        "/apis/discovery.k8s.io/v1",
+        "endpointslices",
+        labels=f"kubernetes.io/service-name in ({','.join(sorted(services))})",
+    )
 
 
 def events(reason: str) -> Listing:
@@ -82,7 +86,9 @@ class Source:
     ) -> contextlib.closing[_client.Client]:
         """A client for the API server of a master, or for the first one."""
         url = self.servers[server or next(iter(self.servers))]
-        return contextlib.closing(_client.Client(url, context=self._context, timeout=timeout, patience=2, headers=headers))
+        return contextlib.closing(
+            _client.Client(url, context=self._context, timeout=timeout, patience=2, headers=headers)
+        )
 
     def objects(self, listing: Listing, *, fresh: bool) -> tuple[list[Thing], bool]:
         """The first objects of a list, and whether these are all."""
@@ -92,7 +98,9 @@ class Source:
             return self._lists[listing]
 
     def _read(self, listing: Listing) -> tuple[list[Thing], bool]:
-        query = {key: value for key, value in (("fieldSelector", listing.fields), ("labelSelector", listing.labels)) if value}
+        query = {
+            key: value for key, value in (("fieldSelector", listing.fields), ("labelSelector", listing.labels)) if value
+        }
         found: list[Thing] = []
         with self.connect(headers=METADATA_ONLY if listing.metadata_only else None) as client:
             pages = _client.pages(client, listing.path(), size=listing.page, query=query)

@@ -8,7 +8,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom, Thing, about, called, field, seconds_of
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    Symptom,
+    Thing,
+    about,
+    called,
+    field,
+    seconds_of,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, Look
 
 NAMESPACES = Listing("/api/v1", "namespaces", fields="status.phase=Terminating")
@@ -84,4 +91,6 @@ def _cause_of_namespace(namespace: Thing, *, seconds: float) -> str:
         return "; ".join(filter(None, [*problems.values(), content]))
     if content:
         return content if seconds > CONTENT_SECONDS else ""
-    return _waits_for([*(namespace["metadata"].get("finalizers") or []), *(field(namespace, "spec", "finalizers") or [])])
+    return _waits_for(
+        [*(namespace["metadata"].get("finalizers") or []), *(field(namespace, "spec", "finalizers") or [])]
+    )

@@ -70,10 +70,19 @@ def configured(look: Look) -> Iterator[tuple[Backend, Symptom]]:
         for configuration in look.objects(listing):
             for one in configuration.get("webhooks") or []:
                 if one.get("rules"):
-                    symptom = Symptom(one["name"], "", one.get("failurePolicy") != "Ignore", kind, name=configuration["metadata"]["name"])
+                    symptom = Symptom(
+                        one["name"],
+                        "",
+                        one.get("failurePolicy") != "Ignore",
+                        kind,
+                        name=configuration["metadata"]["name"],
+                    )
                     yield Backend.of(one["clientConfig"]), symptom
     for definition in look.objects(_reader.DEFINITIONS):
-        client, name = field(definition, "spec", "conversion", "webhook", "clientConfig"), definition["metadata"]["name"]
+        client, name = (
+            field(definition, "spec", "conversion", "webhook", "clientConfig"),
+            definition["metadata"]["name"],
+        )
         versions = {one["name"] for one in definition["spec"]["versions"] if one.get("served") or one.get("storage")}
         if client and len(versions.union(field(definition, "status", "storedVersions") or [])) > 1:
             yield Backend.of(client), Symptom(f"{name} (conversion)", "", True, DEFINITION, name=name)
@@ -82,14 +91,20 @@ def configured(look: Look) -> Iterator[tuple[Backend, Symptom]]:
 def webhooks(look: Look) -> Iterator[Symptom]:
     """Webhooks whose backend is down. It is serious if their requests fail then."""
     found = sorted(configured(look), key=lambda one: not one[1].is_serious)
-    backends = look.first(MOST_BACKENDS, dict.fromkeys(backend for backend, _symptom in found), noun="servers of webhooks")
+    backends = look.first(
+        MOST_BACKENDS, dict.fromkeys(backend for backend, _symptom in found), noun="servers of webhooks"
+    )
     served = _served(look, backends)
     with ThreadPoolExecutor(8) as pool:
         troubles = dict(zip(backends, pool.map(lambda backend: _trouble(look, backend, served=served), backends)))
     for backend, symptom in found:
         if trouble := troubles.get(backend):
-            place = ("service", backend.namespace, backend.name) if trouble.in_service else (symptom.kind, "", symptom.name)
-            yield Symptom(symptom.subject, f"{backend} {trouble.cause}", symptom.is_serious and trouble.is_certain, *place)
+            place = (
+                ("service", backend.namespace, backend.name) if trouble.in_service else (symptom.kind, "", symptom.name)
+            )
+            yield Symptom(
+                symptom.subject, f"{backend} {trouble.cause}", symptom.is_serious and trouble.is_certain, *place
+            )
 
 
 def _served(look: Look, backends: Collection[Backend]) -> Optional[set[tuple[str, str]]]:
@@ -141,7 +156,9 @@ def handshake(backend: Backend, *, address: str, name: str) -> Optional[Trouble]
         with socket.create_connection((address, backend.port), timeout=CONNECT_SECONDS) as connection:
             return _verified(context, connection, name=name)
     except (OSError, ValueError) as error:
-        return Trouble(f"does not answer ({getattr(error, 'strerror', '') or error})", in_service=bool(backend.namespace))
+        return Trouble(
+            f"does not answer ({getattr(error, 'strerror', '') or error})", in_service=bool(backend.namespace)
+        )
 
 
 def _verified(context: ssl.SSLContext, connection: socket.socket, *, name: str) -> Optional[Trouble]:
@@ -149,7 +166,10 @@ def _verified(context: ssl.SSLContext, connection: socket.socket, *, name: str) 
         context.wrap_socket(connection, server_hostname=name).close()
     except ssl.SSLCertVerificationError as error:
         if error.verify_code in (*REJECTED_BY_GO_TOO, SELF_SIGNED):
-            return Trouble(f"has a certificate that is not trusted ({error.verify_message})", is_certain=error.verify_code != SELF_SIGNED)
+            return Trouble(
+                f"has a certificate that is not trusted ({error.verify_message})",
+                is_certain=error.verify_code != SELF_SIGNED,
+            )
     except ssl.SSLError as error:
         # An alert is an answer. The server may want the client certificate of the API server.
         if "ALERT" not in str(error.reason):

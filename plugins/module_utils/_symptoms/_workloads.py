@@ -13,11 +13,20 @@ from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom, Thing, about, called, field, seconds_of
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    Symptom,
+    Thing,
+    about,
+    called,
+    field,
+    seconds_of,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, Look
 
 UNSCHEDULED = Listing("/api/v1", "pods", fields="spec.nodeName=,status.phase=Pending", page=200)
-WITHOUT_ADDRESS = Listing("/api/v1", "pods", fields="spec.nodeName!=,status.podIP=,status.phase!=Succeeded,status.phase!=Failed", page=200)
+WITHOUT_ADDRESS = Listing(
+    "/api/v1", "pods", fields="spec.nodeName!=,status.podIP=,status.phase!=Succeeded,status.phase!=Failed", page=200
+)
 """A pod gets its address with its sandbox. After a reboot it has none, although its phase is still Running."""
 
 CREATION_SECONDS = 60
@@ -29,8 +38,12 @@ EVENT_SECONDS = 360
 """kubelet reports a lasting failure only every five minutes."""
 
 NO_ROOM = re.compile(r"Insufficient (cpu|memory|ephemeral-storage)|Too many pods")
-FAULT_OF_POD = re.compile(r"sysctl|/proc/sys/|no runtime for|memory limit too low|OOM-killed|network-attachment-definition", re.IGNORECASE)
-NOISE = re.compile(r'^\(combined from similar events\): |Failed to create pod sandbox: |rpc error: code = \w+ desc = | "[0-9a-f]{64}"')
+FAULT_OF_POD = re.compile(
+    r"sysctl|/proc/sys/|no runtime for|memory limit too low|OOM-killed|network-attachment-definition", re.IGNORECASE
+)
+NOISE = re.compile(
+    r'^\(combined from similar events\): |Failed to create pod sandbox: |rpc error: code = \w+ desc = | "[0-9a-f]{64}"'
+)
 
 
 def _created(thing: Thing) -> float:
@@ -56,11 +69,19 @@ def controllers(look: Look) -> Iterator[Symptom]:
     for one in _living(look.objects(_reader.DEPLOYMENTS)):
         failure = _readiness.condition(one, "ReplicaFailure")
         since = seconds_of(failure.get("lastTransitionTime"))
-        if failure.get("status") == "True" and failure.get("reason") == "FailedCreate" and look.now - since > CREATION_SECONDS:
-            yield about(Symptom(f"Deployment {called(one)}", failure.get("message", ""), since=since), "deployment", one)
+        if (
+            failure.get("status") == "True"
+            and failure.get("reason") == "FailedCreate"
+            and look.now - since > CREATION_SECONDS
+        ):
+            yield about(
+                Symptom(f"Deployment {called(one)}", failure.get("message", ""), since=since), "deployment", one
+            )
         elif not field(one, "status", "observedGeneration") and look.now - _created(one) > QUEUE_SECONDS:
             cause = "the controller manager has not processed it"
-            yield about(Symptom(f"Deployment {called(one)}", cause, is_serious=True, since=_created(one)), "deployment", one)
+            yield about(
+                Symptom(f"Deployment {called(one)}", cause, is_serious=True, since=_created(one)), "deployment", one
+            )
     # These have no condition for it.
     lacking = [
         (kind, one)
@@ -69,7 +90,8 @@ def controllers(look: Look) -> Iterator[Symptom]:
             ("DaemonSet", _reader.DAEMON_SETS, ("status", "desiredNumberScheduled"), "currentNumberScheduled"),
         )
         for one in _living(look.objects(listing))
-        if (field(one, "status", existing) or 0) < (field(one, *wanted) or 0) or not field(one, "status", "observedGeneration")
+        if (field(one, "status", existing) or 0) < (field(one, *wanted) or 0)
+        or not field(one, "status", "observedGeneration")
     ]
     failures, successes = (_events(look, "FailedCreate"), _events(look, "SuccessfulCreate")) if lacking else ({}, {})
     for kind, one in lacking:
@@ -86,9 +108,13 @@ def scheduling(look: Look) -> Iterator[Symptom]:
         if look.now - since <= QUEUE_SECONDS:
             continue
         if not scheduled and pod["spec"].get("schedulerName") == "default-scheduler":
-            yield about(Symptom(called(pod), "the scheduler has not processed it", is_serious=True, since=since), "pod", pod)
+            yield about(
+                Symptom(called(pod), "the scheduler has not processed it", is_serious=True, since=since), "pod", pod
+            )
         elif NO_ROOM.search(scheduled.get("message", "")):
-            yield about(Symptom(called(pod), scheduled["message"].partition(" preemption: ")[0], since=since), "pod", pod)
+            yield about(
+                Symptom(called(pod), scheduled["message"].partition(" preemption: ")[0], since=since), "pod", pod
+            )
 
 
 def sandboxes(look: Look) -> Iterator[Symptom]:
@@ -96,15 +122,24 @@ def sandboxes(look: Look) -> Iterator[Symptom]:
     pods = [
         pod
         for pod in _living(look.objects(WITHOUT_ADDRESS))
-        if _readiness.condition(pod, "PodReadyToStartContainers").get("status") != "True" and look.now - _created(pod) >= SANDBOX_SECONDS
+        if _readiness.condition(pod, "PodReadyToStartContainers").get("status") != "True"
+        and look.now - _created(pod) >= SANDBOX_SECONDS
     ]
     failures = _events(look, "FailedCreatePodSandBox") if pods else {}
     failing = [(pod, *failures[pod["metadata"]["uid"]]) for pod in pods if pod["metadata"]["uid"] in failures]
     # While it pulls an image, kubelet may not report the sandbox that it has got in the end.
     pulls = _events(look, "Pulling") if failing else {}
     for pod, first, last, message in failing:
-        if last - first >= SANDBOX_SECONDS and look.now - last < EVENT_SECONDS and last > pulls.get(pod["metadata"]["uid"], (0.0, 0.0))[1]:
+        if (
+            last - first >= SANDBOX_SECONDS
+            and look.now - last < EVENT_SECONDS
+            and last > pulls.get(pod["metadata"]["uid"], (0.0, 0.0))[1]
+        ):
             symptom = Symptom(
-                called(pod), NOISE.sub("", message), not FAULT_OF_POD.search(message), node=pod["spec"]["nodeName"], since=first
+                called(pod),
+                NOISE.sub("", message),
+                not FAULT_OF_POD.search(message),
+                node=pod["spec"]["nodeName"],
+                since=first,
             )
             yield about(symptom, "pod", pod)

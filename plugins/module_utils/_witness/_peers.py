@@ -26,11 +26,19 @@ Probe = Callable[[Sequence[Target]], Iterable[bool]]
 
 def members(listed: Iterable[Member], *, expected: Mapping[str, str], probe: Probe) -> list[dict[str, Any]]:
     """Learners are left out. They have no vote, and the next run removes one whose join was interrupted."""
-    urls = {one.name or f"{one.identity:x}": urllib.parse.urlsplit(one.peers[0]) for one in listed if one.peers and not one.learner}
-    return _others({name: (url.hostname or "", url.port or 0) for name, url in urls.items()}, expected=expected, probe=probe)
+    urls = {
+        one.name or f"{one.identity:x}": urllib.parse.urlsplit(one.peers[0])
+        for one in listed
+        if one.peers and not one.learner
+    }
+    return _others(
+        {name: (url.hostname or "", url.port or 0) for name, url in urls.items()}, expected=expected, probe=probe
+    )
 
 
-def masters(nodes: Mapping[str, Target], *, balancer: str, expected: Mapping[str, str], probe: Probe) -> list[dict[str, Any]]:
+def masters(
+    nodes: Mapping[str, Target], *, balancer: str, expected: Mapping[str, str], probe: Probe
+) -> list[dict[str, Any]]:
     """The masters among the Nodes, and in the configuration of the load balancer.
 
     The API may have the Node of a master that a restore has left behind, and the load balancer a master that was reset. So one that does not run
@@ -43,10 +51,15 @@ def masters(nodes: Mapping[str, Target], *, balancer: str, expected: Mapping[str
 
 def endpoints(configuration: str, *, expected: Collection[str], probe: Probe) -> list[dict[str, Any]]:
     """The running members that an API server uses, at other addresses than the expected ones. Their names are not known."""
-    found = {address: (address, int(port)) for address, port in ENDPOINT.findall(configuration) if address not in expected}
+    found = {
+        address: (address, int(port)) for address, port in ENDPOINT.findall(configuration) if address not in expected
+    }
     return [one for one in _others(found, expected={}, probe=probe) if one["runs"]]
 
 
 def _others(found: Mapping[str, Target], *, expected: Mapping[str, str], probe: Probe) -> list[dict[str, Any]]:
     others = {name: target for name, target in found.items() if expected.get(name) != target[0]}
-    return [{"name": name, "address": others[name][0], "runs": runs} for name, runs in zip(others, probe(list(others.values())))]
+    return [
+        {"name": name, "address": others[name][0], "runs": runs}
+        for name, runs in zip(others, probe(list(others.values())))
+    ]

@@ -35,7 +35,10 @@ def members(connection: _client.Connection, *, expected: Mapping[str, str]) -> d
 def masters(*, port: int, balancer: str, expected: Mapping[str, str]) -> dict[str, Any]:
     addresses = _observe.node_addresses(f"https://127.0.0.1:{port}", selector=_peers.MASTER_LABEL)
     nodes = {name: (address, port) for name, address in (addresses or {}).items()}
-    return {"is_current": addresses is not None, "others": _peers.masters(nodes, balancer=balancer, expected=expected, probe=_probe)}
+    return {
+        "is_current": addresses is not None,
+        "others": _peers.masters(nodes, balancer=balancer, expected=expected, probe=_probe),
+    }
 
 
 def endpoints(configuration: str, *, expected: Collection[str]) -> list[dict[str, Any]]:

@@ -124,7 +124,9 @@ def limit_time(seconds: int) -> Iterator[None]:
         signal.signal(signal.SIGALRM, previous_handler)
 
 
-def run_on_connection(action: ActionBase, work: Callable[[], dict[str, Any]], *, variables: Mapping[str, Any]) -> dict[str, Any]:
+def run_on_connection(
+    action: ActionBase, work: Callable[[], dict[str, Any]], *, variables: Mapping[str, Any]
+) -> dict[str, Any]:
     """Call a function that uses the connection of an action, so that it ends within half a minute if the host dies."""
     if action._connection.transport == "ssh":
         extra_args = action._connection.get_option("ssh_extra_args") or ""

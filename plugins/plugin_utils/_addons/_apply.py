@@ -111,7 +111,9 @@ class Cluster:
     def _note(self, name: str, record: _model.Record | None) -> None:
         # Another machine may apply an approved plan.
         content = record and _model.text_of(dataclasses.replace(record, origin=""))
-        self._action.notes.add(kind=KIND, name=name, action="record" if record else "remove", content=content, host=_journal.CLUSTER)
+        self._action.notes.add(
+            kind=KIND, name=name, action="record" if record else "remove", content=content, host=_journal.CLUSTER
+        )
         self.result["changed"] = True
 
     def _on_master(self, module: str, arguments: Mapping[str, Any], *, row: Addon | None = None) -> dict[str, Any]:

@@ -63,14 +63,22 @@ class Plan:
 
 def record_of(row: Addon, objects: Iterable[Identity], *, origin: str) -> Record:
     deletable = _sorted(one for one in objects if one.kind not in KEPT)
-    return Record(deletable, _rows.releases(row), row.health, row.needs, row.prune, origin, str(row.chart.get("version", "")))
+    return Record(
+        deletable, _rows.releases(row), row.health, row.needs, row.prune, origin, str(row.chart.get("version", ""))
+    )
 
 
 def _sorted(objects: Iterable[Identity]) -> tuple[Identity, ...]:
     return tuple(sorted(objects, key=lambda one: one.key))
 
 
-def plan(wanted: Mapping[str, Record], recorded: Mapping[str, Record], *, applied: Iterable[Identity], allowed: Collection[str]) -> Plan:
+def plan(
+    wanted: Mapping[str, Record],
+    recorded: Mapping[str, Record],
+    *,
+    applied: Iterable[Identity],
+    allowed: Collection[str],
+) -> Plan:
     """C(applied) are all objects of the inventory, because one may have moved. C(allowed) are the add-ons of which something may be deleted."""
     objects, releases = {one.key for one in applied}, {one for record in wanted.values() for one in record.releases}
     records, removals, withheld = dict(wanted), list[Removal](), list[Removal]()

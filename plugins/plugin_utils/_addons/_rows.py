@@ -30,7 +30,10 @@ def _row(name: str, row: Mapping[str, Any]) -> Addon:
         chart={key: row[key] for key in _charts.KEYS if key in row},
         needs=tuple(row.get("needs", ())),
         health=tuple(
-            Sign(Identity(one["apiVersion"], one["kind"], one.get("namespace", ""), one["name"]), one.get("condition", ""))
+            Sign(
+                Identity(one["apiVersion"], one["kind"], one.get("namespace", ""), one["name"]),
+                one.get("condition", ""),
+            )
             for one in row.get("health", ())
         ),
         wait=row.get("wait", True),

@@ -87,7 +87,9 @@ class Variables:
         built_in = [row for row in BUILT_IN.values() if self._is_on(row.switch)]
         rows = _rows.in_order([*built_in, *_rows.of_user(self._read_structure(EXTRA))])
         found = arranged(
-            rows, {row.name: [*self._definitions(row), *self.objects(row)] for row in rows}, self._set(_inventory_check.SETS[-1])
+            rows,
+            {row.name: [*self._definitions(row), *self.objects(row)] for row in rows},
+            self._set(_inventory_check.SETS[-1]),
         )
         if lines := [*conflicts(found)]:
             raise _base.Refused("\n".join(["No add-on was changed, because two of them have the same object:", *lines]))
@@ -114,12 +116,16 @@ class Variables:
         return bool(_text_values.as_list(self[switch]) if is_list else boolean(self[switch], strict=False))
 
     def _definitions(self, row: Addon) -> list[Manifest]:
-        sources = [Source(name, _crd_files.fetch(self._action, self._task_vars, name).read_bytes()) for name in row.definitions]
+        sources = [
+            Source(name, _crd_files.fetch(self._action, self._task_vars, name).read_bytes()) for name in row.definitions
+        ]
         return [one for one in self._read(_reader.Given(rendered=sources)) if one["kind"] == DEFINITION]
 
     def _set(self, names: _reader.Names) -> list[Manifest]:
         objects = self._read_structure(names.objects)
-        return self._read(_reader.Given.of(objects, self[names.text], self[names.files], directory=self.directory, names=names))
+        return self._read(
+            _reader.Given.of(objects, self[names.text], self[names.files], directory=self.directory, names=names)
+        )
 
     def _read(self, given: _reader.Given) -> list[Manifest]:
         reading = _reader.read(given, loader=self._action._loader)

@@ -103,7 +103,9 @@ class Cache:
                 for part in _compression.compress(_blocks(content, verified)):
                     file.write(part)
                 if verified.hexdigest() != digest:
-                    raise _plan.ArtifactError(f"{source} changed while it was read. Run again when nothing writes to it.")
+                    raise _plan.ArtifactError(
+                        f"{source} changed while it was read. Run again when nothing writes to it."
+                    )
 
     @contextlib.contextmanager
     def bundle(self, sources: Mapping[str, str]) -> Iterator[tuple[str, list[Part]]]:
@@ -160,7 +162,10 @@ def _remove_unused(path: str) -> None:
 
 def _make_folder(path: str) -> None:
     folder = os.path.dirname(path)
-    with _explained(f"Creating the directory {folder}", "If it is the cache, set artifacts_cache to a directory that you may write to."):
+    with _explained(
+        f"Creating the directory {folder}",
+        "If it is the cache, set artifacts_cache to a directory that you may write to.",
+    ):
         os.makedirs(folder, mode=0o700, exist_ok=True)
 
 
@@ -214,8 +219,14 @@ class LockFile:
             return
         with self._cache.locked(self.path):
             known = self.read()
-            if _pins.Pins(official={}, lock=known, lock_file=self.path, accepted=()).additions(additions, where="the source"):
-                write_text(self.path, _record.with_comments(_pins.lock_text({**known, **additions}), of=self._text()), mode=0o644)
+            if _pins.Pins(official={}, lock=known, lock_file=self.path, accepted=()).additions(
+                additions, where="the source"
+            ):
+                write_text(
+                    self.path,
+                    _record.with_comments(_pins.lock_text({**known, **additions}), of=self._text()),
+                    mode=0o644,
+                )
 
     def _text(self) -> str:
         try:

@@ -72,7 +72,9 @@ def release(package: str, version: str, *, catalogue: Mapping[str, Any], archite
     if is_known_image(package, catalogue):
         return Release(package, version, ((_manifest(package, version),),))
     downloads: dict[tuple[str, str], list[Artifact]] = {}
-    for artifact in _files({package: {**catalogue[package], "version": version}}, {}, architectures=architectures, kinds=None):
+    for artifact in _files(
+        {package: {**catalogue[package], "version": version}}, {}, architectures=architectures, kinds=None
+    ):
         if artifact.url:
             downloads.setdefault((artifact.url, artifact.architecture), []).append(artifact)
     return Release(package, version, tuple(map(tuple, downloads.values())))
@@ -92,7 +94,11 @@ def named(
         else:
             version = version or _plan.version_of(package, catalogue[package], versions)
             found[package, version] = release(package, version, catalogue=catalogue, architectures=architectures)
-    wrong += [f"{one.package} has no address. Give it a url in artifacts_extra." for one in found.values() if not one.downloads]
+    wrong += [
+        f"{one.package} has no address. Give it a url in artifacts_extra."
+        for one in found.values()
+        if not one.downloads
+    ]
     if wrong:
         raise ArtifactError("\n".join(wrong))
     return list(found.values())
@@ -113,7 +119,9 @@ def missing(
         if is_known_image(artifact.package, catalogue):
             return _manifest(artifact.package, artifact.version).key in pins.lock or bool(shipped_image(artifact))
         # A mirror has the files of an archive, and a directory may have other builds.
-        is_listed = pins.of_official_file(artifact) and (source == "official" or (source == "mirror" and not artifact.member))
+        is_listed = pins.of_official_file(artifact) and (
+            source == "official" or (source == "mirror" and not artifact.member)
+        )
         return bool(is_listed or pins.of_file(artifact) or not artifact.url)
 
     needed = _files(catalogue, versions, architectures=architectures, kinds=frozenset(kinds))
@@ -123,7 +131,11 @@ def missing(
 
 def is_known_image(package: str, catalogue: Mapping[str, Any]) -> bool:
     """Whether a package is an image whose registry the collection knows."""
-    return package in _version.IMAGES and bool(catalogue[package].get("image")) and not catalogue[package].get(_plan.OF_USER)
+    return (
+        package in _version.IMAGES
+        and bool(catalogue[package].get("image"))
+        and not catalogue[package].get(_plan.OF_USER)
+    )
 
 
 def shipped_image(artifact: Artifact) -> str:
@@ -137,7 +149,11 @@ def refusals(releases: Iterable[Release], *, policy: str, tools: Collection[str]
     for one in releases:
         signature = one.signature(policy, tools)
         if policy == REQUIRED and signature != VERIFIED:
-            remedy = f"Install {one.signer.tool} on the control node" if one.signer else "Pin it with -e pin_signatures=available"
+            remedy = (
+                f"Install {one.signer.tool} on the control node"
+                if one.signer
+                else "Pin it with -e pin_signatures=available"
+            )
             yield f"{one}: pin_signatures is required, but {one.about_signature(signature).removeprefix('signature NOT verified, because ')}. {remedy}."
         addresses = [url for first, *_others in one.downloads for url in (first.url, first.checksum) if url]
         if plain := [url for url in addresses if not url.startswith("https://")]:
@@ -149,16 +165,26 @@ def _is_version(version: str, *, of: str) -> bool:
     default = _version.NEWEST.packages.get(of)
     if default is None:
         return bool(version)
-    return bool(_version.PACKAGE.fullmatch(version)) and version.partition("-")[0].count(".") >= default.partition("-")[0].count(".")
+    return bool(_version.PACKAGE.fullmatch(version)) and version.partition("-")[0].count(".") >= default.partition("-")[
+        0
+    ].count(".")
 
 
 def _files(
-    catalogue: Mapping[str, Any], versions: Mapping[str, str], *, architectures: Iterable[str], kinds: frozenset[str] | None
+    catalogue: Mapping[str, Any],
+    versions: Mapping[str, str],
+    *,
+    architectures: Iterable[str],
+    kinds: frozenset[str] | None,
 ) -> list[Artifact]:
-    targets = (_plan.Target(kinds, versions, one, destination="/", images=True, control_node=True) for one in architectures)
+    targets = (
+        _plan.Target(kinds, versions, one, destination="/", images=True, control_node=True) for one in architectures
+    )
     return list(dict.fromkeys(artifact for target in targets for artifact in _plan.expand(catalogue, target)))
 
 
 def _manifest(package: str, version: str) -> Artifact:
     url = _registry.manifest_url(_version.IMAGES[package], version)
-    return Artifact(package, version, *_pins.MANIFEST, folder="", mode="", url=url, member="", checksum="", linked=False)
+    return Artifact(
+        package, version, *_pins.MANIFEST, folder="", mode="", url=url, member="", checksum="", linked=False
+    )

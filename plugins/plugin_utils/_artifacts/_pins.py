@@ -145,7 +145,11 @@ class Pins:
 
     def download_errors(self, origins: Mapping[Artifact, Origin]) -> Iterator[str]:
         """Errors for files that may not be downloaded. Files with the same reason share one message."""
-        unpinned = [artifact for artifact, origin in origins.items() if not (self.of_file(artifact) or self.of_download(artifact, origin))]
+        unpinned = [
+            artifact
+            for artifact, origin in origins.items()
+            if not (self.of_file(artifact) or self.of_download(artifact, origin))
+        ]
         plain = [artifact for artifact in unpinned if origins[artifact].is_plain_http]
         unknown = [artifact for artifact in unpinned if artifact not in plain and not self._is_accepted(artifact)]
         by_hand = f"add the SHA-256 of each file to {self.lock_file or 'a checksum file'}"
@@ -169,7 +173,9 @@ class Pins:
         return {key: digest for key, digest in digests.items() if key not in self.lock}
 
     def _is_accepted(self, artifact: Artifact) -> bool:
-        return not {(artifact.package, None), parse_release(*_releases([artifact]))}.isdisjoint(map(parse_release, self.accepted))
+        return not {(artifact.package, None), parse_release(*_releases([artifact]))}.isdisjoint(
+            map(parse_release, self.accepted)
+        )
 
     def _pin_advice(self, artifacts: Iterable[Artifact]) -> str:
         """The command on a line of its own. Empty if it cannot help, as with the archive of an image."""

@@ -48,6 +48,8 @@ def open_with_token(open_url: Callable[..., Any], url: str, **options: Any) -> A
 
 def _token_url(challenge: str) -> str:
     """Empty unless the header WWW-Authenticate asks for a token from a server with HTTPS."""
-    fields = dict(re.findall(r'\b(realm|service|scope)="([^"]*)"', challenge)) if challenge.startswith("Bearer ") else {}
+    fields = (
+        dict(re.findall(r'\b(realm|service|scope)="([^"]*)"', challenge)) if challenge.startswith("Bearer ") else {}
+    )
     realm = fields.pop("realm", "")
     return f"{realm}?{urllib.parse.urlencode(fields)}" if realm.startswith("https://") else ""

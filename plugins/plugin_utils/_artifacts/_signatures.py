@@ -58,7 +58,9 @@ _PROMOTER = Signer("krel-trust@k8s-releng-prod.iam.gserviceaccount.com", GOOGLE)
 SIGNERS: Mapping[str, Signer] = {
     # https://kubernetes.io/docs/tasks/administer-cluster/verify-signed-artifacts/
     "kubernetes": Signer(
-        "krel-staging@k8s-releng-prod.iam.gserviceaccount.com", GOOGLE, {"signature": "{url}.sig", "certificate": "{url}.cert"}
+        "krel-staging@k8s-releng-prod.iam.gserviceaccount.com",
+        GOOGLE,
+        {"signature": "{url}.sig", "certificate": "{url}.cert"},
     ),
     # One attestation has the digests of all archives.
     "containerd": Signer(
@@ -67,7 +69,11 @@ SIGNERS: Mapping[str, Signer] = {
         {"bundle": "{directory}/containerd-{version}-attestation.intoto.jsonl"},
     ),
     "runc": Signer("runc.asc", files={"signature": "{url}.asc"}),
-    "crio": Signer("https://github.com/cri-o/packaging/.github/workflows/obs.yml@refs/heads/main", GITHUB, {"bundle": "{url}.bundle"}),
+    "crio": Signer(
+        "https://github.com/cri-o/packaging/.github/workflows/obs.yml@refs/heads/main",
+        GITHUB,
+        {"bundle": "{url}.bundle"},
+    ),
     "otelcol_contrib": Signer(
         "https://github.com/open-telemetry/opentelemetry-collector-releases/.github/workflows/base-release.yaml@refs/tags/v{version}",
         GITHUB,
@@ -95,7 +101,9 @@ def verify_file(signer: Signer, artifact: Artifact, path: Path, *, read: Callabl
     for option, template in signer.files.items():
         url = template.format(url=artifact.url, directory=posixpath.dirname(artifact.url), version=artifact.version)
         if not (content := read(url)):
-            raise ArtifactError(f"Upstream signs {artifact.package}, but {shown(url)} is missing. Try again later. {WAY_OUT}")
+            raise ArtifactError(
+                f"Upstream signs {artifact.package}, but {shown(url)} is missing. Try again later. {WAY_OUT}"
+            )
         files[option] = path.with_name(option)
         files[option].write_bytes(content)
     if signer.tool == GPGV:
@@ -132,10 +140,17 @@ def _bundle_options(path: Path, *, of: Artifact) -> list[str]:
         is_new = "mediaType" in bundle
         if not is_new:
             bundle["cert"] = _only_certificate(bundle["cert"])
-        new, old = ("mediaType", "verificationMaterial", "messageSignature", "dsseEnvelope"), ("base64Signature", "cert", "rekorBundle")
-        path.write_text(json.dumps({name: bundle[name] for name in (new if is_new else old) if name in bundle}), encoding="utf-8")
+        new, old = (
+            ("mediaType", "verificationMaterial", "messageSignature", "dsseEnvelope"),
+            ("base64Signature", "cert", "rekorBundle"),
+        )
+        path.write_text(
+            json.dumps({name: bundle[name] for name in (new if is_new else old) if name in bundle}), encoding="utf-8"
+        )
     except (LookupError, TypeError, ValueError, _x509.X509Error) as error:
-        raise ArtifactError(f"The signature of {shown(of.url)} is no Sigstore bundle with a certificate. Do not use this file.") from error
+        raise ArtifactError(
+            f"The signature of {shown(of.url)} is no Sigstore bundle with a certificate. Do not use this file."
+        ) from error
     return ["--new-bundle-format"] if is_new else []
 
 
@@ -149,13 +164,22 @@ def _only_certificate(encoded: str) -> str:
 
 def _cosign(arguments: Sequence[str], signer: Signer, *, version: str) -> str:
     """Why the signature is not valid; empty if it is."""
-    done = _run([COSIGN, *arguments, f"--certificate-identity={signer.name(version)}", f"--certificate-oidc-issuer={signer.issuer}"])
+    done = _run(
+        [
+            COSIGN,
+            *arguments,
+            f"--certificate-identity={signer.name(version)}",
+            f"--certificate-oidc-issuer={signer.issuer}",
+        ]
+    )
     return _last_line(done) if done.returncode else ""
 
 
 def _gpgv(path: Path, signature: Path, *, keys: Path) -> str:
     """Why the signature is not valid; empty if it is. gpgv reads only binary keys, and its exit code accepts expired and revoked ones."""
-    blocks = re.findall(r"^-----BEGIN PGP PUBLIC KEY BLOCK-----\n(?:.+\n)*\n([\w+/=\n]+?)\n[=-]", keys.read_text(encoding="utf-8"), re.M)
+    blocks = re.findall(
+        r"^-----BEGIN PGP PUBLIC KEY BLOCK-----\n(?:.+\n)*\n([\w+/=\n]+?)\n[=-]", keys.read_text(encoding="utf-8"), re.M
+    )
     keyring = path.with_name("keys.gpg")
     keyring.write_bytes(b"".join(map(base64.b64decode, blocks)))
     done = _run([GPGV, f"--homedir={path.parent}", f"--keyring={keyring}", "--status-fd=1", str(signature), str(path)])
@@ -167,7 +191,9 @@ def _gpgv(path: Path, signature: Path, *, keys: Path) -> str:
 
 def _run(command: Sequence[str]) -> subprocess.CompletedProcess[str]:
     # cosign takes each of its options from such a variable too, also a key.
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("COSIGN_")} | {"LC_ALL": "C"}
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("COSIGN_")} | {
+        "LC_ALL": "C"
+    }
     try:
         return subprocess.run(
             command,
@@ -180,10 +206,14 @@ def _run(command: Sequence[str]) -> subprocess.CompletedProcess[str]:
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise ArtifactError(f"{command[0]} did not finish: {error}. Check its installation, and run again. {WAY_OUT}") from error
+        raise ArtifactError(
+            f"{command[0]} did not finish: {error}. Check its installation, and run again. {WAY_OUT}"
+        ) from error
 
 
 def _last_line(done: subprocess.CompletedProcess[str]) -> str:
     # Further names of a key follow the verdict of gpgv.
-    lines = [line for line in done.stderr.splitlines() if line.strip() and " aka " not in line] or [f"exit code {done.returncode}"]
+    lines = [line for line in done.stderr.splitlines() if line.strip() and " aka " not in line] or [
+        f"exit code {done.returncode}"
+    ]
     return lines[-1].removeprefix("gpgv: ").removeprefix("error during command execution: ").strip()[:1000]

@@ -23,10 +23,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cac
 
 def require() -> None:
     if not shutil.which("skopeo"):
-        raise ArtifactError("Images are downloaded with skopeo, but this machine has none. Install it, as with 'apt install skopeo'.")
+        raise ArtifactError(
+            "Images are downloaded with skopeo, but this machine has none. Install it, as with 'apt install skopeo'."
+        )
 
 
-def archive(artifact: Artifact, *, pulled: str, tagged: str, lock_file: LockFile, cache: Cache, progress: Callable[[str], None]) -> Pinned:
+def archive(
+    artifact: Artifact, *, pulled: str, tagged: str, lock_file: LockFile, cache: Cache, progress: Callable[[str], None]
+) -> Pinned:
     """The archive of an image in the cache, which a runtime imports under the name C(tagged). It is pinned like a binary."""
     path = cache.path("images", hashlib.sha256(f"{pulled} {tagged}".encode()).hexdigest()[:16], artifact.key)
     pin = lock_file.read().get(artifact.key)
@@ -42,12 +46,16 @@ def archive(artifact: Artifact, *, pulled: str, tagged: str, lock_file: LockFile
             _copy(pulled, [*platform, "copy"], target=f"docker-archive:{partial}:{tagged}", folder=folder)
             # If an image has only one architecture, skopeo takes it without a word.
             if (found := _architecture(os.path.join(folder, partial))) != artifact.architecture:
-                raise ArtifactError(f"{pulled} exists only for {found}, but nodes have {artifact.architecture}. Choose another image.")
+                raise ArtifactError(
+                    f"{pulled} exists only for {found}, but nodes have {artifact.architecture}. Choose another image."
+                )
             os.replace(os.path.join(folder, partial), path)
         digest = cache.digests([path])[path]
         cache.record_complete(digest)
     if pin and pin != digest:
-        raise ArtifactError(_pins.lock_pin(pin, lock_file.path).mismatch(artifact.key, found=digest, where=f"the archive of {pulled}"))
+        raise ArtifactError(
+            _pins.lock_pin(pin, lock_file.path).mismatch(artifact.key, found=digest, where=f"the archive of {pulled}")
+        )
     lock_file.add({artifact.key: digest})
     return Pinned(artifact, digest, path, os.path.getsize(path))
 

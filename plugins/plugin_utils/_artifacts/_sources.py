@@ -42,13 +42,21 @@ class Resolver:
     """Finds and verifies the files of one host, and pins new ones."""
 
     def __init__(
-        self, settings: Mapping[str, Any], *, check: bool, progress: Callable[[str], None], memory: RunMemory, inventory: str = ""
+        self,
+        settings: Mapping[str, Any],
+        *,
+        check: bool,
+        progress: Callable[[str], None],
+        memory: RunMemory,
+        inventory: str = "",
     ) -> None:
         self._settings = settings
         self._source = settings["source"]
         self._bundle = Bundle(settings["unpacked_bundle"]) if settings.get("unpacked_bundle") else None
         self._directory = (
-            os.path.join(self._bundle.directory, ARTIFACTS) if self._bundle else os.path.expanduser(settings["directory"] or "")
+            os.path.join(self._bundle.directory, ARTIFACTS)
+            if self._bundle
+            else os.path.expanduser(settings["directory"] or "")
         )
         self._mirror = (settings["mirror"] or "").rstrip("/")
         self._pull = settings["delivery"] == "pull"
@@ -58,9 +66,17 @@ class Resolver:
         self._memory = memory
         self.cache = Cache(settings["cache"])
         self._lock_file = LockFile(settings["lock_file"] or "", self.cache)
-        self._pins = Pins(official={}, lock={}, lock_file=self._lock_file.path, accepted=settings["accept_unpinned"], inventory=inventory)
+        self._pins = Pins(
+            official={},
+            lock={},
+            lock_file=self._lock_file.path,
+            accepted=settings["accept_unpinned"],
+            inventory=inventory,
+        )
 
-    def resolve(self, wanted: Sequence[Artifact], *, everything: Sequence[Artifact], observed: Mapping[str, Any]) -> list[Pinned]:
+    def resolve(
+        self, wanted: Sequence[Artifact], *, everything: Sequence[Artifact], observed: Mapping[str, Any]
+    ) -> list[Pinned]:
         """Find and verify the files. Files that the host already has are skipped, except with a local directory as the source.
 
         The result lacks the optional files that the source does not offer.
@@ -70,7 +86,9 @@ class Resolver:
             everything: files that any host may need. An archive is unpacked only once for all of them.
             observed: digests of the files on the host, by path.
         """
-        problems = () if self._bundle else _plan.source_problems(self._settings, is_folder=os.path.isdir(self._directory))
+        problems = (
+            () if self._bundle else _plan.source_problems(self._settings, is_folder=os.path.isdir(self._directory))
+        )
         if wrong := [f"{what}. {remedy}." for what, remedy in problems]:
             raise ArtifactError("\n".join(wrong))
         # A local directory may contain the user's own builds, so official digests do not apply.
@@ -83,9 +101,13 @@ class Resolver:
             pinned, wrong = self._resolve_web(wanted, everything, observed)
         if wrong:
             resolved = {entry.artifact for entry in pinned}
-            raise Unresolved([*wrong, *_plan.version_advice([one for one in wanted if one not in resolved], observed)], pinned)
+            raise Unresolved(
+                [*wrong, *_plan.version_advice([one for one in wanted if one not in resolved], observed)], pinned
+            )
         if not self._check:
-            self._lock_file.add({entry.artifact.key: entry.digest for entry in pinned if entry.artifact.key not in self._pins.lock})
+            self._lock_file.add(
+                {entry.artifact.key: entry.digest for entry in pinned if entry.artifact.key not in self._pins.lock}
+            )
         return pinned
 
     def url(self, artifact: Artifact) -> str:
@@ -119,7 +141,9 @@ class Resolver:
 
     # --- local directory
 
-    def _resolve_directory(self, wanted: Sequence[Artifact], observed: Mapping[str, Any]) -> tuple[list[Pinned], list[str]]:
+    def _resolve_directory(
+        self, wanted: Sequence[Artifact], observed: Mapping[str, Any]
+    ) -> tuple[list[Pinned], list[str]]:
         paths = {artifact: os.path.join(self._directory, artifact.key) for artifact in wanted}
         digests = self.cache.digests(path for path in paths.values() if os.path.isfile(path))
         pinned, wrong = [], []
@@ -131,11 +155,15 @@ class Resolver:
             elif self._bundle and (problem := self._bundle.problem(ARTIFACTS + artifact.key, found=found)):
                 wrong.append(problem)
             elif found is None:
-                wrong.append(f"{artifact.key} is not in the directory {self._directory}. Put it there, or choose another artifacts_source.")
+                wrong.append(
+                    f"{artifact.key} is not in the directory {self._directory}. Put it there, or choose another artifacts_source."
+                )
             elif pin and pin.digest != found:
                 wrong.append(pin.mismatch(artifact.key, found=found, where=path))
             elif observed.get(artifact.path) != found and _is_cut(path):
-                wrong.append(f"{path} lacks its end. Put the whole file there, and remove its line from the checksum file if it has one.")
+                wrong.append(
+                    f"{path} lacks its end. Put the whole file there, and remove its line from the checksum file if it has one."
+                )
             else:
                 pinned.append(Pinned(artifact, found, path, os.path.getsize(path)))
         return pinned, wrong
@@ -148,7 +176,11 @@ class Resolver:
         if cut := list(self._pins_of_cut_downloads(wanted)):
             return [], cut
         known = {artifact: self._pins.digest(artifact) for artifact in wanted}
-        done = [Pinned(artifact, digest, "", 0) for artifact, digest in known.items() if digest and observed.get(artifact.path) == digest]
+        done = [
+            Pinned(artifact, digest, "", 0)
+            for artifact, digest in known.items()
+            if digest and observed.get(artifact.path) == digest
+        ]
         rest = [artifact for artifact in wanted if artifact not in {entry.artifact for entry in done}]
         origins: dict[Artifact, Origin] = {}
         wrong: list[str] = []
@@ -162,7 +194,9 @@ class Resolver:
         together: dict[str, list[Artifact]] = {}
         for artifact, origin in origins.items():
             together.setdefault(origin.url, []).append(artifact)
-        siblings = {url: [artifact for artifact in everything if artifact.member and artifact.url == url] for url in together}
+        siblings = {
+            url: [artifact for artifact in everything if artifact.member and artifact.url == url] for url in together
+        }
 
         def one(url: str) -> tuple[list[Pinned], str]:
             try:
@@ -247,13 +281,18 @@ class Resolver:
             locked = self._pins.of_file(entry.artifact)
             if published and locked and published.digest != locked.digest:
                 raise ArtifactError(locked.mismatch(entry.artifact.key, found=published.digest, where=published.source))
-        return [dataclasses.replace(entry, digest=entry.digest or (published.digest if published else "")) for entry in entries]
+        return [
+            dataclasses.replace(entry, digest=entry.digest or (published.digest if published else ""))
+            for entry in entries
+        ]
 
     def _published(self, origin: Origin) -> Pin | None:
         """The published SHA-256 of a file. None if there is none."""
         if not origin.checksum:
             return None
-        digest = self._memory.once(f"digest of {origin.url} in {origin.checksum}", lambda: self._web.published_digest(origin))
+        digest = self._memory.once(
+            f"digest of {origin.url} in {origin.checksum}", lambda: self._web.published_digest(origin)
+        )
         remedy = "Nothing was kept. Run again. If the problem persists, do not use this source."
         return Pin(digest, shown(origin.checksum), remedy) if digest else None
 
@@ -263,7 +302,9 @@ class Resolver:
         if origin.member:
             members = {one.member: Wanted(one.key, self._cached(one), [self._pins.of_file(one)]) for one in artifacts}
             url, pin = (
-                self._web.top_layer(origin.url, architecture=first.architecture, pin=pin) if is_image(origin.url) else (origin.url, pin)
+                self._web.top_layer(origin.url, architecture=first.architecture, pin=pin)
+                if is_image(origin.url)
+                else (origin.url, pin)
             )
             self._web.unpack(url, Wanted(first.key, f"{path}.archive", [pin]), members)
         else:
@@ -284,4 +325,6 @@ def official_digests(path: str | None) -> dict[str, str]:
         with open(path, encoding="utf-8") as file:
             return _pins.parse_official(file.read())
     except OSError as error:
-        raise ArtifactError(f"The list of official files {path} cannot be read: {error.strerror}. Install the collection again.") from error
+        raise ArtifactError(
+            f"The list of official files {path} cannot be read: {error.strerror}. Install the collection again."
+        ) from error

@@ -52,7 +52,11 @@ def at_github(artifact: Artifact, read: Callable[[str], bytes]) -> Iterator[tupl
         return
     url = f"https://api.github.com/repos/{found['repository']}/releases/tags/{found['tag']}"
     try:
-        digests = [asset.get("digest") or "" for asset in json.loads(read(url) or "{}").get("assets", []) if asset["name"] == found["name"]]
+        digests = [
+            asset.get("digest") or ""
+            for asset in json.loads(read(url) or "{}").get("assets", [])
+            if asset["name"] == found["name"]
+        ]
     except (AttributeError, LookupError, TypeError, ValueError) as error:
         raise ArtifactError(f"{url} describes no release.") from error
     yield from ((url, digest) for digest in re.findall(r"\bsha256:([0-9a-f]{64})\b", str(digests)))
@@ -68,7 +72,9 @@ class Upstream:
         scratch: where a download is while it is examined. By default the temporary directory of the system.
     """
 
-    def __init__(self, official: Mapping[str, str], *, keys: Path, progress: Callable[[str], None], scratch: Path | None = None) -> None:
+    def __init__(
+        self, official: Mapping[str, str], *, keys: Path, progress: Callable[[str], None], scratch: Path | None = None
+    ) -> None:
         self._pins = _pins.Pins(official=official, lock={}, lock_file="", accepted=())
         self._keys, self._progress, self._scratch = keys, progress, scratch
         self._web = _web.Web(progress)
@@ -86,13 +92,17 @@ class Upstream:
         for artifacts in release.downloads:
             with tempfile.TemporaryDirectory(dir=self._scratch) as directory:
                 examine = self._image if is_image(artifacts[0].url) else self._file
-                source, digest, of_members = examine(artifacts, Path(directory, "download"), release.signer if verify else None)
+                source, digest, of_members = examine(
+                    artifacts, Path(directory, "download"), release.signer if verify else None
+                )
             sources.add(source)
             downloads[_pins.official_name(artifacts[0])] = digest
             files.update({artifact.key: of_members.get(artifact.member, digest) for artifact in artifacts})
         return Examined(downloads, files, checksum=max(sources, key=list(_pin_plan.CHECKSUMS).index))
 
-    def _file(self, artifacts: Sequence[Artifact], path: Path, signer: _signatures.Signer | None) -> tuple[str, str, dict[str, str]]:
+    def _file(
+        self, artifacts: Sequence[Artifact], path: Path, signer: _signatures.Signer | None
+    ) -> tuple[str, str, dict[str, str]]:
         first = artifacts[0]
         source, published = self._published(first)
         shipped = self._pins.of_official_file(first)
@@ -104,7 +114,9 @@ class Upstream:
             _signatures.verify_file(signer, first, path, read=self.read, keys=self._keys)
         return "collection" if shipped else source, _sha256(path), _members(artifacts, path)
 
-    def _image(self, artifacts: Sequence[Artifact], path: Path, signer: _signatures.Signer | None) -> tuple[str, str, dict[str, str]]:
+    def _image(
+        self, artifacts: Sequence[Artifact], path: Path, signer: _signatures.Signer | None
+    ) -> tuple[str, str, dict[str, str]]:
         first = artifacts[0]
         if not (manifest := self.read(first.url)):
             raise _lacks(first, first.url)
@@ -113,13 +125,17 @@ class Upstream:
         digest, listed = hashlib.sha256(manifest).hexdigest(), self._pins.of_official_file(first)
         shipped = listed.digest if listed else _pin_plan.shipped_image(first)
         if shipped not in ("", digest):
-            raise ArtifactError(Pin(shipped, "this collection", DO_NOT_USE).mismatch(first.key, found=digest, where=shown(first.url)))
+            raise ArtifactError(
+                Pin(shipped, "this collection", DO_NOT_USE).mismatch(first.key, found=digest, where=shown(first.url))
+            )
         if signer:
             repository = shown(first.url).removeprefix("https://").replace("/v2/", "/", 1).rpartition("/manifests/")[0]
             self._progress(f"artifacts: verify the signature of {repository} with {signer.tool}")
             _signatures.verify_image(signer, f"{repository}@sha256:{digest}", version=first.version)
         if first.member:
-            url, pin = self._web.top_layer(first.url, architecture=first.architecture, pin=Pin(digest, shown(first.url), DO_NOT_USE))
+            url, pin = self._web.top_layer(
+                first.url, architecture=first.architecture, pin=Pin(digest, shown(first.url), DO_NOT_USE)
+            )
             self._web.store(url, Wanted(first.key, str(path), [pin]))
         return "collection" if shipped else "registry", digest, _members(artifacts, path)
 
@@ -146,7 +162,9 @@ def _lacks(artifact: Artifact, url: str) -> ArtifactError:
 
 def _members(artifacts: Sequence[Artifact], archive: Path) -> dict[str, str]:
     """SHA-256 of the files in an archive, by their paths in it."""
-    wanted = {one.member: Wanted(one.key, f"{archive}.{number}", []) for number, one in enumerate(artifacts) if one.member}
+    wanted = {
+        one.member: Wanted(one.key, f"{archive}.{number}", []) for number, one in enumerate(artifacts) if one.member
+    }
     if wanted:
         _web.unpack_archive(str(archive), wanted, where=shown(artifacts[0].url))
     return {member: _sha256(Path(file.path)) for member, file in wanted.items()}

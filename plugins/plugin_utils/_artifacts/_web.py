@@ -21,7 +21,12 @@ from ansible.module_utils.urls import open_url
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _image
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import Body, shown
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _completeness, _pins, _registry
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import (
+    _cache,
+    _completeness,
+    _pins,
+    _registry,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import BLOCK
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Origin, Pin
 
@@ -69,7 +74,9 @@ class Web:
         except _download.DownloadError as error:
             if str(error).startswith("HTTP 404"):
                 return b""
-            raise ArtifactError(f"{shown(url)} cannot be read: {error}. Check the network and the proxy of the control node.") from error
+            raise ArtifactError(
+                f"{shown(url)} cannot be read: {error}. Check the network and the proxy of the control node."
+            ) from error
 
     def published_digest(self, origin: Origin) -> str:
         """The SHA-256 in the checksum file of an origin. Empty if the origin may lack this file, and its server says that it does."""
@@ -78,17 +85,24 @@ class Web:
         def read(body: Body) -> str:
             digest = _pins.published_digest(_download.beginning(body).decode("utf-8", "replace"), name)
             if digest is None:
-                raise _Damaged(f"{shown(origin.checksum)} has no SHA-256 for {name}. Check the content of that URL, then run again.")
+                raise _Damaged(
+                    f"{shown(origin.checksum)} has no SHA-256 for {name}. Check the content of that URL, then run again."
+                )
             return digest
 
-        with _explained(origin.checksum), contextlib.suppress(*([] if origin.checksum_needed else [_download.Unavailable])):
+        with (
+            _explained(origin.checksum),
+            contextlib.suppress(*([] if origin.checksum_needed else [_download.Unavailable])),
+        ):
             return self._client.download(origin.checksum, functools.partial(_retrying_if_cut, read))
         return ""
 
     def top_layer(self, url: str, *, architecture: str, pin: Pin | None) -> tuple[str, Pin]:
         """URL and pin of the top layer of an image, whose manifest has this pin."""
         with _explained(url):
-            layer, digest = _image.top_layer(self._client, url, architecture=architecture, digest=pin.digest if pin else "")
+            layer, digest = _image.top_layer(
+                self._client, url, architecture=architecture, digest=pin.digest if pin else ""
+            )
         return layer, Pin(digest, shown(url), "Nothing was kept. Do not use this source.")
 
     def store(self, url: str, file: Wanted) -> None:
@@ -161,7 +175,9 @@ def _explained(url: str) -> Iterator[None]:
         ) from error
 
 
-def _store_verified(blocks: Iterable[bytes], wanted: Wanted, *, where: str, check_end: bool = False, delimited: bool = True) -> None:
+def _store_verified(
+    blocks: Iterable[bytes], wanted: Wanted, *, where: str, check_end: bool = False, delimited: bool = True
+) -> None:
     """Write a file to the cache. It gets its final name only if it has all pinned digests, and with `check_end` its end."""
     expected = [pin for pin in wanted.pins if pin]
     hashes = {kind: hashlib.new(kind) for kind in {_pins.algorithm(pin.digest) for pin in expected}}
@@ -176,7 +192,9 @@ def _store_verified(blocks: Iterable[bytes], wanted: Wanted, *, where: str, chec
                 raise _Damaged(pin.mismatch(wanted.name, found=found, where=where))
         whole = _completeness.is_whole(file) if check_end else True
         if whole is False:
-            raise _Damaged(f"{wanted.name}: {where} lacks its end. Nothing was kept. Put the whole file there, or choose another source.")
+            raise _Damaged(
+                f"{wanted.name}: {where} lacks its end. Nothing was kept. Put the whole file there, or choose another source."
+            )
         if whole is None and not delimited:
             raise ArtifactError(
                 f"{wanted.name}: {where} comes without a length and without a checksum, so it may be incomplete. Nothing was kept. Add its "
@@ -189,7 +207,9 @@ def unpack_archive(archive: str, members: Mapping[str, Wanted], *, where: str) -
     wanted = {posixpath.normpath(name): file for name, file in members.items()}
     try:
         with tarfile.open(archive) as content:
-            found = [(member, file) for member in content if (file := wanted.pop(posixpath.normpath(member.name), None))]
+            found = [
+                (member, file) for member in content if (file := wanted.pop(posixpath.normpath(member.name), None))
+            ]
             # The checksum of a compressed archive is at its very end.
             while content.fileobj and content.fileobj.read(BLOCK):
                 pass
@@ -201,7 +221,11 @@ def unpack_archive(archive: str, members: Mapping[str, Wanted], *, where: str) -
             for member, file in found:
                 stream = content.extractfile(member)
                 if stream is None:
-                    raise ArtifactError(f"{member.name} in {where} is not a file. Set the path of the file in artifacts_extra.")
+                    raise ArtifactError(
+                        f"{member.name} in {where} is not a file. Set the path of the file in artifacts_extra."
+                    )
                 _store_verified(iter(functools.partial(stream.read, BLOCK), b""), file, where=where)
     except (tarfile.TarError, EOFError, gzip.BadGzipFile, zlib.error) as error:
-        raise _Damaged(f"{where} is not a readable archive: {' '.join(str(error).split())}. Nothing was kept; run again.") from error
+        raise _Damaged(
+            f"{where} is not a readable archive: {' '.join(str(error).split())}. Nothing was kept; run again."
+        ) from error

@@ -45,8 +45,13 @@ class Backups:
         topology, sources = _cluster_topology.of(task_vars), task_vars.get("ansible_inventory_sources") or []
         return cls(
             directory=topology["directory"],
-            remote=_client.BackupStorage(topology["remote"]["path"], arguments["remote_settings"]) if topology["remote"] else None,
-            **{name: _snapshot_files.safe_folder(arguments[name], sources=sources) for name in ("snapshot_directory", "archive_directory")},
+            remote=_client.BackupStorage(topology["remote"]["path"], arguments["remote_settings"])
+            if topology["remote"]
+            else None,
+            **{
+                name: _snapshot_files.safe_folder(arguments[name], sources=sources)
+                for name in ("snapshot_directory", "archive_directory")
+            },
             **{name: arguments[name] for name in ("pki_directory", "archive_passphrase", "pki_passphrase")},
         )
 
@@ -59,7 +64,9 @@ class Backups:
             return Path(self.directory, os.path.expanduser(name))
         if self.remote is None:
             if not (newest := self.newest_local()):
-                raise _snapshot.SnapshotError(f"{self.snapshot_directory} has no snapshot, and cluster_remote is not set.")
+                raise _snapshot.SnapshotError(
+                    f"{self.snapshot_directory} has no snapshot, and cluster_remote is not set."
+                )
             return newest
         try:
             return fetch_latest(self.remote, self.snapshot_directory, apply=True)[0]
@@ -67,7 +74,10 @@ class Backups:
             raise _snapshot.SnapshotError(str(error)) from error
 
     def newest_local(self) -> Path | None:
-        return max((path for path in Path(self.snapshot_directory).glob("*") if _snapshot_plan.NAME.fullmatch(path.name)), default=None)
+        return max(
+            (path for path in Path(self.snapshot_directory).glob("*") if _snapshot_plan.NAME.fullmatch(path.name)),
+            default=None,
+        )
 
     def keys(self, needs: Sequence[_snapshot.Need], *, snapshot: Path) -> _keys.Search:
         """Search pki, then the archives of the control node, also those beside the snapshot and of replaced copies, then those of the remote."""
@@ -75,7 +85,11 @@ class Backups:
 
     def _places(self, snapshot: Path) -> Iterator[_keys.Place]:
         yield from _keys.in_directory(self.pki_directory)
-        folders = [self.archive_directory, str(snapshot.parent), os.path.join(self.directory, _state.REPLACED_DIRECTORY)]
+        folders = [
+            self.archive_directory,
+            str(snapshot.parent),
+            os.path.join(self.directory, _state.REPLACED_DIRECTORY),
+        ]
         yield from _keys.in_archives(folders, passphrase=self.archive_passphrase)
         if self.remote:
             yield from _keys.in_remote(self.remote, passphrase=self.archive_passphrase)
@@ -95,7 +109,9 @@ def fetch_latest(remote: _client.BackupStorage, folder: str, *, apply: bool) -> 
         try:
             remote.download(_remote_state.SNAPSHOTS + path.name, new)
             if problem := _snapshot_files.facts(new)["problem"]:
-                raise _client.StorageError(f"The latest snapshot in {remote.path} is damaged. Download an older one, and name it. {problem}")
+                raise _client.StorageError(
+                    f"The latest snapshot in {remote.path} is damaged. Download an older one, and name it. {problem}"
+                )
             _local.set_mode(str(new), _local.FILE_MODE)
             new.replace(path)
         finally:

@@ -110,7 +110,11 @@ def _meta_at(data: bytes | mmap.mmap, offset: int) -> _Meta | None:
     if data[end : end + 8] != _checksum(fields):
         return None
     magic, version, page_size, _flags, root, _sequence, _free, pages, transaction = _META_FIELDS.unpack(fields)
-    return _Meta(transaction, page_size, root, pages) if (magic, version) == (_MAGIC, _VERSION) and page_size in _PAGE_SIZES else None
+    return (
+        _Meta(transaction, page_size, root, pages)
+        if (magic, version) == (_MAGIC, _VERSION) and page_size in _PAGE_SIZES
+        else None
+    )
 
 
 def _checksum(fields: bytes) -> bytes:
@@ -159,7 +163,9 @@ class _Writer:
 
     def tree(self, items: Iterable[Item], *, flags: int) -> int:
         """Write a tree, and return the page of its root."""
-        level = [(group[0][0], self._leaf(group, flags=flags)) for group in self._groups(items)] or [(b"", self._leaf([], flags=flags))]
+        level = [(group[0][0], self._leaf(group, flags=flags)) for group in self._groups(items)] or [
+            (b"", self._leaf([], flags=flags))
+        ]
         while len(level) > 1:
             # bbolt needs at least two children in each branch, so they are shared evenly.
             most = max(3, (self.PAGE_SIZE - _PAGE.size) // (_ELEMENT_BYTES + max(len(key) for key, _page in level)))
@@ -173,7 +179,9 @@ class _Writer:
         self._file.seek(0)
         for number in (0, 1):
             fields = _META_FIELDS.pack(_MAGIC, _VERSION, self.PAGE_SIZE, 0, root, 0, free, self._pages, number)
-            self._file.write((_PAGE.pack(number, _META, 0, 0) + fields + _checksum(fields)).ljust(self.PAGE_SIZE, b"\0"))
+            self._file.write(
+                (_PAGE.pack(number, _META, 0, 0) + fields + _checksum(fields)).ljust(self.PAGE_SIZE, b"\0")
+            )
 
     def _groups(self, items: Iterable[Item]) -> Iterator[list[Item]]:
         """Items that fill a page. Large ones share their pages too, because a page for each would waste up to half of the quota of etcd."""

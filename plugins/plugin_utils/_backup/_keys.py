@@ -54,7 +54,9 @@ class Search:
 
 def in_directory(directory: str) -> Iterator[Place]:
     """The folder pki itself."""
-    yield Place(directory, lambda: {name: content for name in _FILES if (content := _local.read(os.path.join(directory, name)))})
+    yield Place(
+        directory, lambda: {name: content for name in _FILES if (content := _local.read(os.path.join(directory, name)))}
+    )
 
 
 def in_archives(folders: Iterable[str], *, passphrase: str) -> Iterator[Place]:

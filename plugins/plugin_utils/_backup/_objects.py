@@ -28,7 +28,9 @@ _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\\s]+)---
 
 def data(stored: bytes) -> dict[str, bytes]:
     entries = _protobuf.all_of(_object(stored), _DATA)
-    return {_protobuf.one_of(entry, _NAME).decode(errors="replace"): _protobuf.one_of(entry, _VALUE) for entry in entries}
+    return {
+        _protobuf.one_of(entry, _NAME).decode(errors="replace"): _protobuf.one_of(entry, _VALUE) for entry in entries
+    }
 
 
 def type_of(secret: bytes) -> str:
@@ -50,8 +52,12 @@ def networks(stored: bytes, field: int) -> list[Network]:
 
 def without(stored: bytes, name: str) -> bytes:
     """The object without an entry of its data."""
-    entries = [entry for entry in _protobuf.all_of(_object(stored), _DATA) if _protobuf.one_of(entry, _NAME) == name.encode()]
-    changed = _protobuf.message_of(field for field in _protobuf.fields(_object(stored)) if field[0] != _DATA or field[1] not in entries)
+    entries = [
+        entry for entry in _protobuf.all_of(_object(stored), _DATA) if _protobuf.one_of(entry, _NAME) == name.encode()
+    ]
+    changed = _protobuf.message_of(
+        field for field in _protobuf.fields(_object(stored)) if field[0] != _DATA or field[1] not in entries
+    )
     envelope = {**dict(_protobuf.fields(stored.removeprefix(PREFIX))), _OBJECT: changed}
     return PREFIX + _protobuf.message_of(envelope.items())
 

@@ -54,7 +54,9 @@ class Current:
     def encrypts(self, resource: str) -> bool:
         """Whether a resource is surely encrypted. A path does not show the group of a built-in resource, so wildcards count only for Secrets."""
         names = ["secrets" if name in ("*.", "*.*") else name for name in self.resources]
-        return any(resource in (plural, f"{group}/{plural}") for plural, _dot, group in (name.partition(".") for name in names))
+        return any(
+            resource in (plural, f"{group}/{plural}") for plural, _dot, group in (name.partition(".") for name in names)
+        )
 
 
 class Plan:
@@ -141,10 +143,17 @@ class Plan:
         is_definition = path.startswith(_POOL_DEFINITION) and "definition.json" in _objects.data(plain)
         if is_definition and path.removeprefix(_POOL_DEFINITION) not in tokens:
             return True
-        return bool(is_definition or _PUBLISHES_CAS.fullmatch(path)) and not _objects.certificates(plain) <= self._current.certificates
+        return (
+            bool(is_definition or _PUBLISHES_CAS.fullmatch(path))
+            and not _objects.certificates(plain) <= self._current.certificates
+        )
 
     def _has_dead_token(self, secret: bytes) -> bool:
-        if self._current.signing_keys is None or _objects.type_of(secret) != _tokens.SECRET_TYPE or _objects.is_immutable(secret):
+        if (
+            self._current.signing_keys is None
+            or _objects.type_of(secret) != _tokens.SECRET_TYPE
+            or _objects.is_immutable(secret)
+        ):
             return False
         signer = _tokens.key_id(_objects.data(secret).get("token", b"").decode(errors="replace"))
         return bool(signer) and signer not in self._current.signing_keys

@@ -10,7 +10,12 @@ import ipaddress
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _keys, _restore_plan, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+    _encryption,
+    _keys,
+    _restore_plan,
+    _snapshot,
+)
 
 SHOWN = 5
 OWN_SUBNETS = ("allocate-node-cidrs", "cidr-allocator-type")
@@ -20,7 +25,9 @@ OWN_SUBNETS = ("allocate-node-cidrs", "cidr-allocator-type")
 def steps(plan: _restore_plan.Plan, search: _keys.Search) -> Iterator[str]:
     """A sentence for each way in which the restored data differs from the snapshot."""
     if plan.encrypted:
-        places = "".join(f" The key {show_name(name)} of the snapshot is in {place}." for name, place in search.places.items())
+        places = "".join(
+            f" The key {show_name(name)} of the snapshot is in {place}." for name, place in search.places.items()
+        )
         yield f"The run encrypts {_count(plan.encrypted)} with the current key.{places}"
     if plan.outdated:
         yield f"These objects contain a CA or token that the cluster has dropped. They get the current one, or stay deleted: {_names(plan.outdated)}."
@@ -35,7 +42,10 @@ def missing_keys(unreadable: Mapping[str, Sequence[str]], search: _keys.Search, 
     if unreadable.keys() <= set(lost):
         return ""
     lines = ["API servers could not read these values of the snapshot, because no key that was found decrypts them:"]
-    lines += [f"- key {show_name(name)}: {_by_resource(paths)}, such as {_names(paths[:1])}" for name, paths in unreadable.items()]
+    lines += [
+        f"- key {show_name(name)}: {_by_resource(paths)}, such as {_names(paths[:1])}"
+        for name, paths in unreadable.items()
+    ]
     if search.searched:
         more = f" and {len(search.searched) - SHOWN} more archives" if len(search.searched) > SHOWN else ""
         lines.append(f"Searched: {', '.join(search.searched[:SHOWN])}{more}.")
@@ -53,20 +63,29 @@ def missing_keys(unreadable: Mapping[str, Sequence[str]], search: _keys.Search, 
 
 
 def other_networks(
-    plan: _restore_plan.Plan, *, pods: Sequence[str], services: Sequence[str], api_flags: Collection[str], controller_flags: Collection[str]
+    plan: _restore_plan.Plan,
+    *,
+    pods: Sequence[str],
+    services: Sequence[str],
+    api_flags: Collection[str],
+    controller_flags: Collection[str],
 ) -> str:
     """Why the addresses in the snapshot do not fit the networks of the inventory. Empty if they do, or if the snapshot does not tell."""
     reasons = []
     then, now = set(plan.service_networks), set(map(ipaddress.ip_network, services))
     # The flag may add an IPv6 network to that of the inventory.
     if then and not (now <= then if "service-cluster-ip-range" in api_flags else now == then):
-        reasons.append(f"Its service network is {', '.join(map(str, plan.service_networks))}, but the inventory has {', '.join(services)}.")
+        reasons.append(
+            f"Its service network is {', '.join(map(str, plan.service_networks))}, but the inventory has {', '.join(services)}."
+        )
     if plan.node_subnets and not any(flag in controller_flags for flag in OWN_SUBNETS):
         for network in map(ipaddress.ip_network, pods):
             # A snapshot has only the subnets, not their network. One Node with a wrong subnet must not prevent a restore.
             if not any(subnet.network_address in network for subnet in plan.node_subnets):
                 subnets = ", ".join(map(str, plan.node_subnets[:SHOWN]))
-                reasons.append(f"Its Nodes have pod subnets such as {subnets}, but the inventory has the pod network {network}.")
+                reasons.append(
+                    f"Its Nodes have pod subnets such as {subnets}, but the inventory has the pod network {network}."
+                )
     if not reasons:
         return ""
     return (

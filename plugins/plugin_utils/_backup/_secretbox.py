@@ -24,7 +24,9 @@ _BLOCK_BYTES, _LANE_BYTES, _WORD = 64, 8, 0xFFFFFFFF
 _CONSTANTS = struct.unpack("<4I", b"expand 32-byte k")
 _COLUMNS = ((0, 4, 8, 12), (5, 9, 13, 1), (10, 14, 2, 6), (15, 3, 7, 11))
 _ROWS = ((0, 1, 2, 3), (5, 6, 7, 4), (10, 11, 8, 9), (15, 12, 13, 14))
-_STEPS = 10 * [step for a, b, c, d in (*_COLUMNS, *_ROWS) for step in ((b, a, d, 7), (c, b, a, 9), (d, c, b, 13), (a, d, c, 18))]
+_STEPS = 10 * [
+    step for a, b, c, d in (*_COLUMNS, *_ROWS) for step in ((b, a, d, 7), (c, b, a, 9), (d, c, b, 13), (a, d, c, 18))
+]
 """The 20 rounds: which word changes, by the sum of which two words, rotated by how many bits."""
 
 

@@ -78,7 +78,9 @@ def needs(found: Iterable[Value]) -> list[Need]:
     for value in found:
         if (key := _encryption.encrypted_by(value.content)) and value.resource:
             counts[key][value.resource] += 1
-            samples[key] = min(samples.get(key, value), value, key=lambda one: (one.resource != "secrets", len(one.content)))
+            samples[key] = min(
+                samples.get(key, value), value, key=lambda one: (one.resource != "secrets", len(one.content))
+            )
     return [Need(*key, resources=dict(sorted(counts[key].items())), sample=samples[key]) for key in sorted(counts)]
 
 
@@ -95,7 +97,10 @@ def copy(source: Path, target: Path, *, change: Callable[[Value], bytes | None])
                 yield revision, _protobuf.message_of(sorted(fields.items()))
 
     with _opened(source) as database:
-        write(target, ((name, records(database) if name == RECORDS else database.items(name)) for name in database.buckets()))
+        write(
+            target,
+            ((name, records(database) if name == RECORDS else database.items(name)) for name in database.buckets()),
+        )
 
 
 def write(path: Path, buckets: Iterable[tuple[bytes, Iterable[_bolt.Item]]]) -> None:

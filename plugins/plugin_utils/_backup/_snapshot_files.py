@@ -34,7 +34,9 @@ def _digests(path: Path, size: int) -> _snapshot_plan.Digests:
         file.seek(length)
         tail = file.read()
         file.seek(0)
-        return _snapshot_plan.digests((file.read(min(BLOCK_BYTES, length - start)) for start in range(0, length, BLOCK_BYTES)), tail)
+        return _snapshot_plan.digests(
+            (file.read(min(BLOCK_BYTES, length - start)) for start in range(0, length, BLOCK_BYTES)), tail
+        )
 
 
 def facts(path: Path) -> dict[str, Any]:

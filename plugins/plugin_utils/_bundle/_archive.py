@@ -19,7 +19,12 @@ from pathlib import Path
 from typing import IO, Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import MANIFEST, SUMS, TOP, BundleError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import (
+    MANIFEST,
+    SUMS,
+    TOP,
+    BundleError,
+)
 
 _PROGRESS_BYTES = 200_000_000
 
@@ -47,7 +52,11 @@ class File:
 
 def below(directory: str | Path, *, prefix: str = "") -> dict[str, File]:
     """All files of a directory, by their names in the bundle."""
-    return {prefix + path.relative_to(directory).as_posix(): File.at(path) for path in Path(directory).rglob("*") if path.is_file()}
+    return {
+        prefix + path.relative_to(directory).as_posix(): File.at(path)
+        for path in Path(directory).rglob("*")
+        if path.is_file()
+    }
 
 
 def manifest(files: Mapping[str, File], about: Mapping[str, str]) -> dict[str, Any]:
@@ -57,7 +66,9 @@ def manifest(files: Mapping[str, File], about: Mapping[str, str]) -> dict[str, A
 def check_place(path: str) -> None:
     """Refuse to replace anything but a bundle, and a directory that cannot be written."""
     if not os.access(os.path.dirname(path), os.W_OK):
-        raise BundleError(f"The directory of {path} does not exist, or you may not write to it. Create it, or set bundle_file.")
+        raise BundleError(
+            f"The directory of {path} does not exist, or you may not write to it. Create it, or set bundle_file."
+        )
     if os.path.lexists(path):
         with contextlib.suppress(OSError), open(path, "rb") as file:
             if file.read(tarfile.BLOCKSIZE).startswith(f"{TOP}/{MANIFEST}\0".encode()):
@@ -90,10 +101,14 @@ def write(path: str, files: Mapping[str, File], *, about: Mapping[str, str], pro
                 os.fsync(file.fileno())
             progress("read the archive back")
             if problems := list(_standalone.damage(_standalone.read(partial), described)):
-                raise BundleError(f"{path} was not written, because files changed meanwhile:{_standalone.listed(problems)}Run again.")
+                raise BundleError(
+                    f"{path} was not written, because files changed meanwhile:{_standalone.listed(problems)}Run again."
+                )
             os.replace(partial, path)
     except OSError as error:
-        raise BundleError(f"Writing {path} failed: {error}. It is unchanged. Check that its disk has space, or set bundle_file.") from error
+        raise BundleError(
+            f"Writing {path} failed: {error}. It is unchanged. Check that its disk has space, or set bundle_file."
+        ) from error
 
 
 def _pack(target: IO[bytes], files: Mapping[str, File], *, progress: Callable[[str], None]) -> None:
@@ -102,7 +117,11 @@ def _pack(target: IO[bytes], files: Mapping[str, File], *, progress: Callable[[s
         for number, (name, file) in enumerate(files.items(), 1):
             with file.open() as content:
                 member = tarfile.TarInfo(f"{TOP}/{name}")
-                member.size, member.mode, member.mtime = content.seek(0, io.SEEK_END), 0o755 if file.is_program else 0o644, int(time.time())
+                member.size, member.mode, member.mtime = (
+                    content.seek(0, io.SEEK_END),
+                    0o755 if file.is_program else 0o644,
+                    int(time.time()),
+                )
                 content.seek(0)
                 archive.addfile(member, content)
             if archive.offset - reported >= _PROGRESS_BYTES:

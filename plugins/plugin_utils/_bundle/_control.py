@@ -20,12 +20,28 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _archive, _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import File
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import COLLECTION, PROGRAMS, WHEELS, BundleError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import (
+    COLLECTION,
+    PROGRAMS,
+    WHEELS,
+    BundleError,
+)
 
 ROOT = Path(__file__).resolve().parents[3]
 
 # Only these, because people keep inventories and keys in their clone.
-PARTS = ("LICENSE", "README.md", "bindep.txt", "requirements.txt", "docs", "extensions", "meta", "playbooks", "plugins", "roles")
+PARTS = (
+    "LICENSE",
+    "README.md",
+    "bindep.txt",
+    "requirements.txt",
+    "docs",
+    "extensions",
+    "meta",
+    "playbooks",
+    "plugins",
+    "roles",
+)
 CODE = tuple(f"{COLLECTION}{part}/" for part in ("playbooks", "plugins", "roles"))
 _LEFT_OUT = {"__pycache__", "group_vars", "host_vars"}
 _DESCRIPTION = ("namespace", "name", "version", "readme", "authors", "description", "license")
@@ -50,10 +66,14 @@ def collection(*, private: Sequence[str], root: Path = ROOT) -> dict[str, File]:
     files = {f"{COLLECTION}galaxy.yml": File.of(yaml.safe_dump(description(root)).encode())}
     for part in (root / name for name in PARTS):
         if inside := [directory for directory in private if Path(directory).resolve().is_relative_to(part)]:
-            raise BundleError(f"{inside[0]} is inside {part}, so its secrets would be in the bundle. Move it out of the collection.")
+            raise BundleError(
+                f"{inside[0]} is inside {part}, so its secrets would be in the bundle. Move it out of the collection."
+            )
         for path in filter(Path.is_file, [part, *part.rglob("*")]):
             name = path.relative_to(root)
-            if not (name.is_relative_to("docs/site") or any(one in _LEFT_OUT or one.startswith(".") for one in name.parts)):
+            if not (
+                name.is_relative_to("docs/site") or any(one in _LEFT_OUT or one.startswith(".") for one in name.parts)
+            ):
                 files[COLLECTION + name.as_posix()] = File.at(path)
     return {**files, _standalone.SCRIPT: File.at(_standalone.__file__)}
 
@@ -68,7 +88,9 @@ def programs(paths: Sequence[str], *, needs_rclone: bool, architecture: str, hel
     if needs_rclone and "rclone" not in found:
         found["rclone"] = shutil.which("rclone") or ""
         if not found["rclone"]:
-            raise BundleError("cluster_remote needs rclone, but this machine has none. Install it, or add its path to bundle_programs.")
+            raise BundleError(
+                "cluster_remote needs rclone, but this machine has none. Install it, or add its path to bundle_programs."
+            )
     for name, path in found.items():
         if not os.path.isfile(path):
             raise BundleError(f"bundle_programs names {path}, which is no file on this machine. Correct the path.")
@@ -77,7 +99,9 @@ def programs(paths: Sequence[str], *, needs_rclone: bool, architecture: str, hel
         is_fit = start.startswith(b"\x7fELF") and int.from_bytes(start[18:], "little") == _MACHINES[architecture][1]
         # An rclone or a Helm that is a script only starts the real one, which would stay behind.
         if not (is_fit or (start.startswith(b"#!") and name != "rclone" and path != helm)):
-            raise BundleError(f"{path} is no binary for Linux on {architecture}. Download one, and name it in bundle_programs.")
+            raise BundleError(
+                f"{path} is no binary for Linux on {architecture}. Download one, and name it in bundle_programs."
+            )
     return {PROGRAMS + name: File.at(path) for name, path in found.items()}
 
 
@@ -92,7 +116,14 @@ def pip() -> list[str]:
 def wheels(directory: Path, *, ansible: str, python: str, architecture: str) -> dict[str, File]:
     """Download ansible-core and the requirements. It is the version C(ansible), or the newest before it that runs on that Python."""
     oldest = yaml.safe_load((ROOT / "meta/runtime.yml").read_bytes())["requires_ansible"]
-    words = ["download", "--quiet", "--disable-pip-version-check", "--no-input", "--only-binary=:all:", f"--dest={directory}"]
+    words = [
+        "download",
+        "--quiet",
+        "--disable-pip-version-check",
+        "--no-input",
+        "--only-binary=:all:",
+        f"--dest={directory}",
+    ]
     words += ["--implementation=cp", f"--python-version={python}"]
     words += [f"--platform={platform}_{_MACHINES[architecture][0]}" for platform in reversed(_PLATFORMS)]
     words += [f"ansible-core{oldest},<={ansible}", f"--requirement={ROOT / 'requirements.txt'}"]

@@ -47,7 +47,11 @@ def repositories(files: Collection[str], read: Callable[[str], bytes | str]) -> 
         if place := _DESCRIPTION.fullmatch(name):
             try:
                 content = json.loads(read(name))
-                found.append(Repository(place[1], place[2], *(content[key] for key in ("manager", "requested", "index", "packages"))))
+                found.append(
+                    Repository(
+                        place[1], place[2], *(content[key] for key in ("manager", "requested", "index", "packages"))
+                    )
+                )
             except (ValueError, KeyError, TypeError) as error:
                 raise ArtifactError(f"{name} of the bundle cannot be read ({error!r}). Make a new bundle.") from None
     return found
@@ -62,7 +66,10 @@ def summary(files: Collection[str]) -> str:
 
 def announced(staging: Path) -> list[str]:
     """In check mode the repositories are empty directories. Returns the file that each would have for certain."""
-    return [f"{path.relative_to(staging).as_posix()}/{_model.DESCRIPTION}" for path in sorted(staging.glob(f"{DIRECTORY}/*/*"))]
+    return [
+        f"{path.relative_to(staging).as_posix()}/{_model.DESCRIPTION}"
+        for path in sorted(staging.glob(f"{DIRECTORY}/*/*"))
+    ]
 
 
 def is_dropped(name: str, files: Collection[str]) -> bool:
@@ -74,7 +81,11 @@ def share(machine: str, machines: Sequence[Mapping[str, str]], *, architectures:
     """The architectures that one machine downloads. Each distribution gets all of them, from a machine that has this architecture if there is one."""
     distribution = next(one["distribution"] for one in machines if one["machine"] == machine)
     alike = [one for one in machines if one["distribution"] == distribution]
-    return [name for name in architectures if next((one for one in alike if one["architecture"] == name), alike[0])["machine"] == machine]
+    return [
+        name
+        for name in architectures
+        if next((one for one in alike if one["architecture"] == name), alike[0])["machine"] == machine
+    ]
 
 
 def unpack(archive: Path, directory: Path) -> None:
@@ -89,7 +100,9 @@ def unpack(archive: Path, directory: Path) -> None:
                 shutil.copyfileobj(content, file)
 
 
-def problems(found: Sequence[Repository], *, names: Mapping[str, Sequence[str]], architectures: Sequence[str]) -> Iterator[str]:
+def problems(
+    found: Sequence[Repository], *, names: Mapping[str, Sequence[str]], architectures: Sequence[str]
+) -> Iterator[str]:
     """What the repositories of a bundle lack for an inventory. C(names) has its packages for apt and for dnf."""
     if not names:
         return

@@ -32,14 +32,22 @@ FORMAT = 1
 """Rises only if an older collection would misread a bundle. Another kind of content is just another directory."""
 
 TOP, MANIFEST, SUMS, SCRIPT = "bundle", "manifest.json", "SHA256SUMS", "install.py"
-ARTIFACTS, IMAGES, COLLECTION, WHEELS, PROGRAMS = "artifacts/", "images/", "control/collection/", "control/python/", "control/bin/"
+ARTIFACTS, IMAGES, COLLECTION, WHEELS, PROGRAMS = (
+    "artifacts/",
+    "images/",
+    "control/collection/",
+    "control/python/",
+    "control/bin/",
+)
 MARK = "installed-from-a-bundle"
 AGAIN = "Copy the bundle again, and unpack it into an empty directory. If that does not help, write a new one."
 
 _NAME = re.compile(r"[A-Za-z0-9._+~%:@=,^-]+")
 _LARGEST_DOCUMENT = 64 << 20
 _SHOWN = 20
-_LAUNCHER = '#!{python}\nimport sys\nfrom {module} import {function}\nif __name__ == "__main__":\n    sys.exit({function}())\n'
+_LAUNCHER = (
+    '#!{python}\nimport sys\nfrom {module} import {function}\nif __name__ == "__main__":\n    sys.exit({function}())\n'
+)
 
 
 class BundleError(Exception):
@@ -123,7 +131,9 @@ def read(path: str) -> Contents:
     except OSError as error:
         raise BundleError(f"Reading {error.filename or path} failed: {error.strerror or error}.") from error
     except tarfile.TarError as error:
-        raise BundleError(f"{path} is no complete tar archive: {error}. Copy it again, or write a new bundle.") from error
+        raise BundleError(
+            f"{path} is no complete tar archive: {error}. Copy it again, or write a new bundle."
+        ) from error
 
 
 def _read_directory(top: Path) -> Contents:
@@ -165,7 +175,11 @@ def damage(contents: Contents, manifest: Mapping[str, Any]) -> Iterator[str]:
         elif name not in wanted:
             yield f"{name!r} is not in the manifest"
         elif wanted[name] != contents.digests[name]:
-            yield f"{SUMS} and {MANIFEST} disagree" if name == SUMS else f"{name} has another checksum than in the manifest"
+            yield (
+                f"{SUMS} and {MANIFEST} disagree"
+                if name == SUMS
+                else f"{name} has another checksum than in the manifest"
+            )
 
 
 def listed(problems: Sequence[str]) -> str:
@@ -198,7 +212,9 @@ def install(top: Path, manifest: Mapping[str, Any], *, into: Path) -> None:
     former = into.with_name(f"{into.name}.former")
     for path in (into, former):
         if path.exists() and not (path / MARK).exists() and any(path.iterdir()):
-            raise BundleError(f"{path} exists, and is not from a bundle. Move it away, or choose another directory with --into.")
+            raise BundleError(
+                f"{path} exists, and is not from a bundle. Move it away, or choose another directory with --into."
+            )
     is_replaced = into.exists()
     if is_replaced:
         shutil.rmtree(former, ignore_errors=True)
@@ -237,7 +253,9 @@ def _unpack_wheel(wheel: Path, *, libraries: Path, python: Path) -> None:
     with zipfile.ZipFile(wheel) as archive:
         for member in archive.infolist():
             if re.match(r"[^/]+\.data/", member.filename):
-                raise BundleError(f"{wheel.name} has files outside its package, which only pip can install. Use pip with --find-links.")
+                raise BundleError(
+                    f"{wheel.name} has files outside its package, which only pip can install. Use pip with --find-links."
+                )
             path = Path(archive.extract(member, libraries))
             if member.external_attr >> 16 & 0o100:
                 path.chmod(0o755)
@@ -245,7 +263,9 @@ def _unpack_wheel(wheel: Path, *, libraries: Path, python: Path) -> None:
                 commands.read(path, encoding="utf-8")
     for name, target in commands.items("console_scripts") if commands.has_section("console_scripts") else ():
         module, _colon, function = target.split()[0].partition(":")
-        python.with_name(name).write_text(_LAUNCHER.format(python=python, module=module, function=function), encoding="utf-8")
+        python.with_name(name).write_text(
+            _LAUNCHER.format(python=python, module=module, function=function), encoding="utf-8"
+        )
         python.with_name(name).chmod(0o755)
 
 
@@ -261,7 +281,9 @@ def _run(*words: str | Path) -> str:
 def main(words: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(description="Checks this bundle, and installs Ansible and the collection from it.")
     parser.add_argument("--check", action="store_true", help="only check the bundle")
-    parser.add_argument("--into", default="~/ansible", metavar="DIRECTORY", help="the virtual environment (default: %(default)s)")
+    parser.add_argument(
+        "--into", default="~/ansible", metavar="DIRECTORY", help="the virtual environment (default: %(default)s)"
+    )
     arguments = parser.parse_args(words)
     top, into = Path(__file__).resolve().parent, Path(arguments.into).expanduser().resolve()
     try:
@@ -275,7 +297,10 @@ def main(words: Sequence[str] | None = None) -> int:
         print(error, file=sys.stderr)
         return 1
     if not shutil.which("ssh"):
-        print("Warning: this machine has no ssh, which Ansible needs. Install the SSH client of its distribution.", file=sys.stderr)
+        print(
+            "Warning: this machine has no ssh, which Ansible needs. Install the SSH client of its distribution.",
+            file=sys.stderr,
+        )
     print(f"quorate.kubernetes {manifest['collection']} is installed. Next:\n  . {into}/bin/activate")
     print(f"  and in the inventory: artifacts_bundle: {top}")
     return 0

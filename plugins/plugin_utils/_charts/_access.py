@@ -30,19 +30,27 @@ class Unreachable(ChartError):
 def servers(topology: Topology) -> list[str]:
     """The endpoint, and then each master by each of its addresses."""
     api = topology["api"]
-    outside = [f"https://{name}:{api['port']}" for master in topology["masters"] if (name := topology["hosts"][master]["outside"])]
+    outside = [
+        f"https://{name}:{api['port']}"
+        for master in topology["masters"]
+        if (name := topology["hosts"][master]["outside"])
+    ]
     return list(dict.fromkeys(map(str, [api["endpoint"], *outside, *api["servers"].values()])))
 
 
 def connect(candidates: Sequence[str], *, store: _authority.AuthorityStore, helm: Helm, minutes: int) -> _client.Client:
     """A client of the first server that is ready. Helm then uses the same one."""
-    pair = store.issue(authority=AUTHORITY, common_name=_api.INSTALLER, organizations=[_api.INSTALLER_GROUP], minutes=minutes)
+    pair = store.issue(
+        authority=AUTHORITY, common_name=_api.INSTALLER, organizations=[_api.INSTALLER_GROUP], minutes=minutes
+    )
     context = _context(pair, str(helm.folder / "identity.pem"))
     server = _first_ready(candidates, context)
     config = _kubeconfig.Kubeconfig(
         cluster="cluster", server=server, others=(), common_name=_api.INSTALLER, organizations=(), trusted=pair.trusted
     )
-    _local.write_private(helm.environment["KUBECONFIG"], _kubeconfig.render(config, certificate=pair.certificate, key=pair.key).encode())
+    _local.write_private(
+        helm.environment["KUBECONFIG"], _kubeconfig.render(config, certificate=pair.certificate, key=pair.key).encode()
+    )
     # The proxy of the user is for downloads.
     direct = helm.environment.get("NO_PROXY") or helm.environment.get("no_proxy", "")
     helm.environment["NO_PROXY"] = f"{direct},{urllib.parse.urlsplit(server).hostname}"

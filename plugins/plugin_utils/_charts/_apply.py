@@ -54,19 +54,29 @@ class Operator:
         if not rendering.postponed:
             self._delete_leftovers(rendering, cluster, history)
         words = [*wanted.command(history.action), f"--labels={history.labels(wanted.content.digest, wanted.marks)}"]
-        words += ["--replace", *self._apply_flags(None)] if history.action == "install" else self._apply_flags(history.last)
+        words += (
+            ["--replace", *self._apply_flags(None)] if history.action == "install" else self._apply_flags(history.last)
+        )
         if failure := self._run(words, cluster, [*rendering.hooks, *rendering.objects], stdin=wanted.stdin):
-            raise ChartError(f"The {history.action} failed: {failure}. {self._recover(history)} Remove the cause, and run again.")
+            raise ChartError(
+                f"The {history.action} failed: {failure}. {self._recover(history)} Remove the cause, and run again."
+            )
 
     def uninstall(self, last: Revision, doomed: Sequence[_objects.Thing], *, cluster: Cluster) -> None:
         """Helm deletes what the last revision lists, whatever annotations the objects have by now. So that list is replaced first."""
-        cluster.amend(last, last.patch(_history.UNINSTALLING, "Removed from the inventory", manifest=_objects.manifest(doomed)))
-        if failure := self._run(["uninstall", self.chart.release, f"--namespace={self.chart.namespace}"], cluster, doomed):
+        cluster.amend(
+            last, last.patch(_history.UNINSTALLING, "Removed from the inventory", manifest=_objects.manifest(doomed))
+        )
+        if failure := self._run(
+            ["uninstall", self.chart.release, f"--namespace={self.chart.namespace}"], cluster, doomed
+        ):
             raise ChartError(f"The uninstall failed: {failure}. Remove the cause, and run again.")
 
     def _delete_leftovers(self, rendering: Rendering, cluster: Cluster, history: History) -> None:
         """Helm forgets the objects that only a failed revision had."""
-        known = _objects.by_key([*rendering.objects, *(history.deployed.objects if history.deployed else ())], self.chart.namespace)
+        known = _objects.by_key(
+            [*rendering.objects, *(history.deployed.objects if history.deployed else ())], self.chart.namespace
+        )
         for thing, live in cluster.owned(one for one in history.in_effect if one is not history.deployed):
             if not _objects.is_kept(live) and known.keys().isdisjoint(_objects.by_key([thing], self.chart.namespace)):
                 cluster.delete(live)
@@ -84,17 +94,28 @@ class Operator:
         except (ChartError, KubernetesError) as error:
             return f"It was not rolled back: {self.mask.message(str(error))}."
         self.progress(f"the upgrade failed, roll back to revision {target.number}")
-        words = ["rollback", self.chart.release, str(target.number), f"--namespace={self.chart.namespace}", *self._apply_flags(target)]
+        words = [
+            "rollback",
+            self.chart.release,
+            str(target.number),
+            f"--namespace={self.chart.namespace}",
+            *self._apply_flags(target),
+        ]
         if failure := self._run(words, cluster, target.objects):
             return f"The rollback to revision {target.number} failed too: {failure}."
         return f"It was rolled back to revision {target.number}."
 
     def _apply_flags(self, model: Revision | None) -> list[str]:
         """The inventory wins over kubectl. A release of Helm 3 stays with client-side apply, which has no conflicts."""
-        flags = {"--force-conflicts": not model or model.record.get("apply_method") == "ssa", "--wait-for-jobs": self.wait}
+        flags = {
+            "--force-conflicts": not model or model.record.get("apply_method") == "ssa",
+            "--wait-for-jobs": self.wait,
+        }
         return [flag for flag, is_set in flags.items() if is_set]
 
-    def _run(self, words: Sequence[str], cluster: Cluster, things: Sequence[_objects.Thing], *, stdin: bytes = b"") -> str:
+    def _run(
+        self, words: Sequence[str], cluster: Cluster, things: Sequence[_objects.Thing], *, stdin: bytes = b""
+    ) -> str:
         """Why the command has failed; empty if it has not."""
 
         def progress(seconds: float) -> None:

@@ -50,11 +50,17 @@ class Cluster:
         return self._client.get(path) if (path := self._path(thing)) else None
 
     def missing(self, things: Iterable[Thing]) -> list[Thing]:
-        return [thing for thing in things if thing["kind"] not in SHORT_LIVED and self.serves(thing) and not self.live(thing)]
+        return [
+            thing
+            for thing in things
+            if thing["kind"] not in SHORT_LIVED and self.serves(thing) and not self.live(thing)
+        ]
 
     def owned(self, revisions: Iterable[Revision]) -> Iterator[tuple[Thing, Thing]]:
         """The objects of some revisions that exist and still belong to the release, each as rendered and as it is."""
-        for thing in _objects.by_key((thing for one in revisions for thing in one.objects), self._chart.namespace).values():
+        for thing in _objects.by_key(
+            (thing for one in revisions for thing in one.objects), self._chart.namespace
+        ).values():
             if (live := self.live(thing)) and _objects.has(live, _objects.ownership(self._chart)):
                 yield thing, live
 
@@ -77,7 +83,10 @@ class Cluster:
         """Helm needs it before it applies anything. If the chart has this Namespace too, Helm must find it to be its own."""
         metadata: dict[str, Any] = {"name": self._chart.namespace}
         if any(thing["kind"] == "Namespace" and thing["metadata"]["name"] == self._chart.namespace for thing in things):
-            metadata |= {"labels": {"app.kubernetes.io/managed-by": "Helm"}, "annotations": _objects.ownership(self._chart)}
+            metadata |= {
+                "labels": {"app.kubernetes.io/managed-by": "Helm"},
+                "annotations": _objects.ownership(self._chart),
+            }
         if not self._client.get(path := _client.NAMESPACES.path(name=self._chart.namespace)):
             self._client.apply(path, {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}, manager=MANAGER)
 
@@ -86,9 +95,16 @@ class Cluster:
         found = []
         with contextlib.suppress(_client.KubernetesError):
             for live in filter(None, map(self.live, things)):
-                state = _readiness.deletion_status(live) if live["metadata"].get("deletionTimestamp") else _readiness.readiness(live)
+                state = (
+                    _readiness.deletion_status(live)
+                    if live["metadata"].get("deletionTimestamp")
+                    else _readiness.readiness(live)
+                )
                 if not state.ready:
-                    found.append(f"{_objects.title(live)}: " + "; ".join([state.reason, *_readiness.pod_problems(self._pods(live))]))
+                    found.append(
+                        f"{_objects.title(live)}: "
+                        + "; ".join([state.reason, *_readiness.pod_problems(self._pods(live))])
+                    )
         return found
 
     def _pods(self, owner: Thing) -> list[dict[str, Any]]:
@@ -101,5 +117,9 @@ class Cluster:
     def _path(self, thing: Thing) -> _client.ApiPath | None:
         name = _manifests_plan.identity(thing)
         # A failed revision may have a name that no object can have.
-        resource = self._client.resource(name.api_version, name.kind) if not re.search(r"[/%]", name.namespace + name.name) else None
+        resource = (
+            self._client.resource(name.api_version, name.kind)
+            if not re.search(r"[/%]", name.namespace + name.name)
+            else None
+        )
         return resource.path(name=name.name, namespace=name.namespace or self._chart.namespace) if resource else None

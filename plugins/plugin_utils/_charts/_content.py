@@ -36,7 +36,9 @@ class Content:
         top = Path(self.path)
         if not top.is_dir():
             return self._unpacked(top.read_bytes())
-        rules = (top / ".helmignore").read_text("utf-8", "replace").splitlines() if (top / ".helmignore").is_file() else []
+        rules = (
+            (top / ".helmignore").read_text("utf-8", "replace").splitlines() if (top / ".helmignore").is_file() else []
+        )
         return {name: (top / name).read_bytes() for name in _below(top, "", [rule.strip() for rule in rules])}
 
     @functools.cached_property

@@ -82,7 +82,12 @@ class Helm:
         return found
 
     def run(
-        self, words: Sequence[str], *, stdin: bytes = b"", seconds: float = SECONDS, progress: Callable[[float], None] | None = None
+        self,
+        words: Sequence[str],
+        *,
+        stdin: bytes = b"",
+        seconds: float = SECONDS,
+        progress: Callable[[float], None] | None = None,
     ) -> str:
         """The output of a command. Secrets belong into C(stdin). C(progress) gets the seconds so far."""
         return self._run(self._path, words, stdin=stdin, seconds=seconds, progress=progress)
@@ -126,7 +131,13 @@ class Helm:
         pipe = subprocess.PIPE
         # The first word is Helm's field manager, which has to be the same on each control node.
         process = subprocess.Popen(
-            ["helm", *words], executable=path, env=self.environment, stdin=pipe, stdout=pipe, stderr=pipe, start_new_session=True
+            ["helm", *words],
+            executable=path,
+            env=self.environment,
+            stdin=pipe,
+            stdout=pipe,
+            stderr=pipe,
+            start_new_session=True,
         )
         command = [sys.executable, "-ISc", _GUARD, str(process.pid), str(self.folder)]
         with subprocess.Popen(command, stdin=pipe, stderr=subprocess.DEVNULL, start_new_session=True) as guard:

@@ -18,7 +18,13 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _content, _objects, _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 
-DEPLOYED, FAILED, SUPERSEDED, UNINSTALLING, UNINSTALLED = "deployed", "failed", "superseded", "uninstalling", "uninstalled"
+DEPLOYED, FAILED, SUPERSEDED, UNINSTALLING, UNINSTALLED = (
+    "deployed",
+    "failed",
+    "superseded",
+    "uninstalling",
+    "uninstalled",
+)
 CHART_LABEL, REVISION_LABEL, CLEAR_LABEL = "quorate-chart", "quorate-revision", "quorate-clear-values"
 LONGEST_LABEL = 63
 FOREIGN_MINUTES = 15
@@ -77,19 +83,29 @@ class Revision:
     def chart_text(self) -> str:
         """The templates and defaults of its chart. Helm does not store the templates of dependencies."""
         chart = self.record["chart"]
-        templates = [base64.b64decode(one.get("data") or "").decode("utf-8", "replace") for one in chart.get("templates") or ()]
+        templates = [
+            base64.b64decode(one.get("data") or "").decode("utf-8", "replace") for one in chart.get("templates") or ()
+        ]
         return "\n".join([*templates, json.dumps([chart.get("metadata"), chart.get("values")])])
 
     def patch(self, status: str, description: str, **fields: Any) -> dict[str, Any]:
         """The patch of the Secret for another status. It fails if a Helm has changed the Secret meanwhile."""
-        record = {**self.record, **fields, "info": {**self.record["info"], "status": status, "description": description}}
+        record = {
+            **self.record,
+            **fields,
+            "info": {**self.record["info"], "status": status, "description": description},
+        }
         return {
             "metadata": {"resourceVersion": self.secret["metadata"]["resourceVersion"], "labels": {"status": status}},
-            "data": {"release": base64.b64encode(base64.b64encode(gzip.compress(json.dumps(record).encode()))).decode()},
+            "data": {
+                "release": base64.b64encode(base64.b64encode(gzip.compress(json.dumps(record).encode()))).decode()
+            },
         }
 
     def _damaged(self) -> ChartError:
-        return ChartError(f"The Secret {self.secret['metadata']['name']} is no valid record of Helm. Restore or delete it.")
+        return ChartError(
+            f"The Secret {self.secret['metadata']['name']} is no valid record of Helm. Restore or delete it."
+        )
 
 
 @dataclasses.dataclass(frozen=True)
@@ -134,7 +150,11 @@ class History:
 
     def clear_values(self, revision: Revision) -> set[_values.Leaf]:
         """Those that the inventory had in clear text when a run made this revision."""
-        return _values.marked(origin.record["config"], origin.label(CLEAR_LABEL)) if (origin := self._origin(revision)) else set()
+        return (
+            _values.marked(origin.record["config"], origin.label(CLEAR_LABEL))
+            if (origin := self._origin(revision))
+            else set()
+        )
 
     def reason(self, digest: str, values: Mapping[str, Any]) -> str:
         """Why the release is not that of the inventory; empty if it is. The values are compared themselves, so no digest of them is stored."""
@@ -154,11 +174,25 @@ class History:
         """Whether somebody else's Helm may be at work. The lock of the cluster keeps other runs away."""
         if not (last := self.last) or not last.status.startswith("pending") or last.is_own:
             return False
-        if last.status == "pending-rollback" and any(one.is_own and one.status == FAILED for one in self.revisions[-2:-1]):
+        if last.status == "pending-rollback" and any(
+            one.is_own and one.status == FAILED for one in self.revisions[-2:-1]
+        ):
             return False
-        return now - datetime.datetime.fromisoformat(last.secret["metadata"]["creationTimestamp"]).timestamp() < FOREIGN_MINUTES * 60
+        return (
+            now - datetime.datetime.fromisoformat(last.secret["metadata"]["creationTimestamp"]).timestamp()
+            < FOREIGN_MINUTES * 60
+        )
 
     def _origin(self, revision: Revision) -> Revision | None:
         """The revision of a run that this one is, or that it repeats as a rollback."""
-        own = (one for one in self.revisions if one.is_own and one.label(REVISION_LABEL) == revision.label(REVISION_LABEL))
-        return next((one for one in own if all(one.record[key] == revision.record[key] for key in ("chart", "config", "manifest"))), None)
+        own = (
+            one for one in self.revisions if one.is_own and one.label(REVISION_LABEL) == revision.label(REVISION_LABEL)
+        )
+        return next(
+            (
+                one
+                for one in own
+                if all(one.record[key] == revision.record[key] for key in ("chart", "config", "manifest"))
+            ),
+            None,
+        )

@@ -42,7 +42,9 @@ class Mask:
 
     def line(self, text: str) -> str:
         """A line of a manifest. A template can encode, hash or generate a secret, so only known words are shown."""
-        return printable(re.sub(r"\S+", lambda found: found[0] if self._is_public(found[0]) else HIDDEN, self.name(text)))
+        return printable(
+            re.sub(r"\S+", lambda found: found[0] if self._is_public(found[0]) else HIDDEN, self.name(text))
+        )
 
     def name(self, text: str) -> str:
         """A text without the secrets in their usual encodings."""
@@ -58,10 +60,16 @@ class Mask:
             return HIDDEN if is_piece and found[0] not in self._words else found[0]
 
         line = printable(" ".join(_WORD.sub(shown, _ENCODED.sub(HIDDEN, self.name(text))).split())).rstrip(".")
-        return line if len(line) <= LONGEST_MESSAGE else f"{line[: LONGEST_MESSAGE // 2]} ... {line[-LONGEST_MESSAGE // 2 :]}"
+        return (
+            line
+            if len(line) <= LONGEST_MESSAGE
+            else f"{line[: LONGEST_MESSAGE // 2]} ... {line[-LONGEST_MESSAGE // 2 :]}"
+        )
 
     def _is_public(self, text: str) -> bool:
-        return all(word in self._words or (word.isdigit() and len(word) < SHORTEST_HIDDEN) for word in _WORD.findall(text))
+        return all(
+            word in self._words or (word.isdigit() and len(word) < SHORTEST_HIDDEN) for word in _WORD.findall(text)
+        )
 
     @functools.cached_property
     def _words(self) -> frozenset[str]:
@@ -69,7 +77,9 @@ class Mask:
 
     @functools.cached_property
     def _pattern(self) -> re.Pattern[str]:
-        forms = {form for secret in self.secrets for form in _forms(secret) if min(len(form), len(secret)) >= SHORTEST_HIDDEN}
+        forms = {
+            form for secret in self.secrets for form in _forms(secret) if min(len(form), len(secret)) >= SHORTEST_HIDDEN
+        }
         return re.compile("|".join(map(re.escape, sorted(forms, key=len, reverse=True))) or "(?!)", re.IGNORECASE)
 
 
@@ -77,5 +87,11 @@ def _forms(secret: str) -> Iterator[str]:
     yield base64.b64encode(secret.encode("utf-8", "replace")).decode()
     for line in map(str.strip, secret.splitlines()):
         quoted = json.dumps(line, ensure_ascii=False)[1:-1]
-        yield from (line, quoted, json.dumps(quoted)[1:-1], line.replace("'", "''"), urllib.parse.quote_plus(line, errors="replace"))
+        yield from (
+            line,
+            quoted,
+            json.dumps(quoted)[1:-1],
+            line.replace("'", "''"),
+            urllib.parse.quote_plus(line, errors="replace"),
+        )
         yield re.sub("[<>&]", lambda found: f"\\u{ord(found[0]):04x}", quoted)

@@ -59,7 +59,14 @@ class Rendering:
 
 
 def render(
-    wanted: Wanted, *, helm: Helm, cluster: Cluster | None, history: History, kubernetes: str, is_early: bool, replaces: bool = False
+    wanted: Wanted,
+    *,
+    helm: Helm,
+    cluster: Cluster | None,
+    history: History,
+    kubernetes: str,
+    is_early: bool,
+    replaces: bool = False,
 ) -> Rendering:
     """C(is_early) says that the run may change the cluster before it comes to this release. C(kubernetes) is its version then.
 
@@ -71,14 +78,26 @@ def render(
             try:
                 return _sorted(_with_cluster(wanted, helm, history), history)
             except HelmError as error:
-                if _UNKNOWN_KIND not in str(error) and _OTHER_VERSION not in str(error) and not (replaces and _NOT_OWNED in str(error)):
+                if (
+                    _UNKNOWN_KIND not in str(error)
+                    and _OTHER_VERSION not in str(error)
+                    and not (replaces and _NOT_OWNED in str(error))
+                ):
                     raise
                 refusal = error
-        words = [*wanted.command("template"), f"--kube-version={kubernetes}", *(["--include-crds"] if history.action == "install" else [])]
+        words = [
+            *wanted.command("template"),
+            f"--kube-version={kubernetes}",
+            *(["--include-crds"] if history.action == "install" else []),
+        ]
         words += [f"--api-versions={one}" for one in (cluster.api_versions() if cluster else ())]
         found = _sorted(helm.run(words, stdin=wanted.stdin), history)
     except HelmError as error:
-        if (is_early or refusal or not cluster) and wanted.content.reads_cluster and any(one in str(error) for one in _OF_TEMPLATE):
+        if (
+            (is_early or refusal or not cluster)
+            and wanted.content.reads_cluster
+            and any(one in str(error) for one in _OF_TEMPLATE)
+        ):
             return Rendering(postponed=str(error))
         raise
     if cluster and refusal and not is_early:
@@ -90,8 +109,12 @@ def render(
 
 def _with_cluster(wanted: Wanted, helm: Helm, history: History) -> str:
     if history.action == "upgrade" and not history.interrupted:
-        release = json.loads(helm.run([*wanted.command("upgrade"), "--dry-run=server", "--output=json"], stdin=wanted.stdin))
-        return "\n---\n".join(one.get("manifest", "").removesuffix("\n") for one in (release, *(release.get("hooks") or ())))
+        release = json.loads(
+            helm.run([*wanted.command("upgrade"), "--dry-run=server", "--output=json"], stdin=wanted.stdin)
+        )
+        return "\n---\n".join(
+            one.get("manifest", "").removesuffix("\n") for one in (release, *(release.get("hooks") or ()))
+        )
     words = [*wanted.command("template"), "--dry-run=server"]
     if history.action == "upgrade":
         return helm.run([*words, "--is-upgrade"], stdin=wanted.stdin)
@@ -101,4 +124,7 @@ def _with_cluster(wanted: Wanted, helm: Helm, history: History) -> str:
 
 def _sorted(manifest: str, history: History) -> Rendering:
     things = _objects.parse(manifest)
-    return Rendering([one for one in things if not _objects.events(one)], [one for one in things if history.action in _objects.events(one)])
+    return Rendering(
+        [one for one in things if not _objects.events(one)],
+        [one for one in things if history.action in _objects.events(one)],
+    )

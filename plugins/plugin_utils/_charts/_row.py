@@ -123,7 +123,10 @@ def _wrong_remote(chart: Chart) -> Iterator[_Finding]:
         if not _REFERENCE.fullmatch(chart.chart):
             yield f"chart is not {OCI}HOST/PATH/NAME", "Move a tag to version, and a login to username and password"
     elif not _REPOSITORY.fullmatch(chart.repository):
-        yield "repository is not https://HOST/PATH", "Name the URL that 'helm repo add' takes. Move a login to username and password"
+        yield (
+            "repository is not https://HOST/PATH",
+            "Name the URL that 'helm repo add' takes. Move a login to username and password",
+        )
     elif not re.fullmatch(_NAME, chart.chart):
         yield "chart is no name of a chart", "Name it as the repository does, without a prefix and a slash"
 
@@ -141,12 +144,17 @@ def _wrong_local(chart: Chart, directory: str) -> Iterator[_Finding]:
         )
     else:
         yield from (
-            (f"{key} has no effect on a local chart", "Remove it") for key in ("username", "password", "ca_file") if getattr(chart, key)
+            (f"{key} has no effect on a local chart", "Remove it")
+            for key in ("username", "password", "ca_file")
+            if getattr(chart, key)
         )
 
 
 def _missing_files(chart: Chart, directory: str) -> Iterator[_Finding]:
-    for key, name in [*(("values_files", one) for one in chart.values_files), *([("ca_file", chart.ca_file)] if chart.ca_file else [])]:
+    for key, name in [
+        *(("values_files", one) for one in chart.values_files),
+        *([("ca_file", chart.ca_file)] if chart.ca_file else []),
+    ]:
         if not name.isprintable():
             yield f"{key} has something other than a path", "Name the file, and not its content"
         elif not os.path.isfile(path_of(name, directory)):

@@ -106,10 +106,16 @@ class Source:
     def _verified(self, path: str, *, where: str = "") -> Content:
         content, where = Content(os.path.abspath(path)), where or path
         if self.pinned and self.pinned != content.digest:
-            raise ChartError(_pins.lock_pin(self.pinned, self.lock_file.path).mismatch(key(self.chart), found=content.digest, where=where))
+            raise ChartError(
+                _pins.lock_pin(self.pinned, self.lock_file.path).mismatch(
+                    key(self.chart), found=content.digest, where=where
+                )
+            )
         found = content.about("version")
         if self.chart.version and found.removeprefix("v") != self.chart.version.removeprefix("v"):
-            raise ChartError(f"The row has the version {self.chart.version}, but {where} has {show(found)}. Correct version or chart.")
+            raise ChartError(
+                f"The row has the version {self.chart.version}, but {where} has {show(found)}. Correct version or chart."
+            )
         return content
 
     def _pull(self) -> str:
@@ -134,13 +140,17 @@ class Source:
         host = chart.chart.removeprefix(OCI).partition("/")[0]
         # Clients look for the login of Docker Hub under its historical name.
         name = "https://index.docker.io/v1/" if host in ("docker.io", "registry-1.docker.io") else host
-        _local.write_private(path := str(self.helm.folder / "registry.json"), json.dumps({"auths": {name: login}}).encode())
+        _local.write_private(
+            path := str(self.helm.folder / "registry.json"), json.dumps({"auths": {name: login}}).encode()
+        )
         return [*words, f"--registry-config={path}"]
 
     def _repository(self) -> list[str]:
         chart = self.chart
         entry = {"name": "source", "url": chart.repository, "username": chart.username, "password": chart.password}
         entry["caFile"] = chart.ca_file and path_of(chart.ca_file, self.directory)
-        _local.write_private(self.helm.environment["HELM_REPOSITORY_CONFIG"], _client.encoded({"repositories": [entry]}))
+        _local.write_private(
+            self.helm.environment["HELM_REPOSITORY_CONFIG"], _client.encoded({"repositories": [entry]})
+        )
         self.helm.run(["repo", "update"])
         return [f"source/{chart.chart}"]

@@ -48,13 +48,20 @@ def read(chart: Chart, *, directory: str, loader: Any) -> dict[str, Any]:
 
 def merged(base: Mapping[str, Any], over: Mapping[str, Any]) -> dict[str, Any]:
     """As Helm merges files: mappings by key. A null stays, because it removes a default of the chart."""
-    both = {key: merged(base[key], value) for key, value in over.items() if isinstance(value, dict) and isinstance(base.get(key), dict)}
+    both = {
+        key: merged(base[key], value)
+        for key, value in over.items()
+        if isinstance(value, dict) and isinstance(base.get(key), dict)
+    }
     return {**base, **over, **both}
 
 
 def are_equal(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
     """Helm stores each number as a float."""
-    return len({json.dumps(json.loads(json.dumps(values), parse_int=float), sort_keys=True) for values in (one, other)}) == 1
+    return (
+        len({json.dumps(json.loads(json.dumps(values), parse_int=float), sort_keys=True) for values in (one, other)})
+        == 1
+    )
 
 
 def leaves(value: Any, key: str = "") -> Iterator[Leaf]:

@@ -29,7 +29,13 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 
 # Guaranteed pods have the OOM score -997, and all others a positive one. Other services have the weight 100.
 AUXILIARY = {"OOMScoreAdjust": "-900"}
-ESSENTIAL = {"OOMScoreAdjust": "-999", "CPUWeight": "200", "IOWeight": "200", "MemoryLow": "128M", "TasksMax": "infinity"}
+ESSENTIAL = {
+    "OOMScoreAdjust": "-999",
+    "CPUWeight": "200",
+    "IOWeight": "200",
+    "MemoryLow": "128M",
+    "TasksMax": "infinity",
+}
 BY_ROLE = {
     # A late heartbeat or a slow fsync causes an election.
     "etcd": {

@@ -19,7 +19,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Requirements, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan, _healing_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks, _fitness, _immutable, _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import (
+    _checks,
+    _fitness,
+    _immutable,
+    _upgrade,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, Facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan, _rollout_plan
 
@@ -40,7 +45,9 @@ def batch_size(_input: Sequence[str], hostvars: Variables) -> int | str:
     return int(size) if size.isdigit() else size
 
 
-def etcd_founding(_input: Topology, hostvars: Variables, *, data: str, cluster: str, token: str) -> dict[str, dict[str, Any]]:
+def etcd_founding(
+    _input: Topology, hostvars: Variables, *, data: str, cluster: str, token: str
+) -> dict[str, dict[str, Any]]:
     return {
         name: {
             "action": "found" if one.action == _bootstrap_plan.BOOTSTRAP else one.action,
@@ -56,7 +63,10 @@ def etcd_founding(_input: Topology, hostvars: Variables, *, data: str, cluster: 
 def etcd_removal_problem(_input: Iterable[Variables], names: Sequence[str]) -> str:
     if not names:
         return ""
-    peers = [_quorum.Peer(one["name"] or one["id"], learner=one["learner"], healthy=one["healthy"], cause=one["cause"]) for one in _input]
+    peers = [
+        _quorum.Peer(one["name"] or one["id"], learner=one["learner"], healthy=one["healthy"], cause=one["cause"])
+        for one in _input
+    ]
     decision = _quorum.may_remove_all(peers, names)
     return "" if decision.allowed else decision.explanation
 
@@ -68,7 +78,9 @@ def etcd_replacements(_input: Topology, hostvars: Variables, *, dead: Sequence[s
     candidates = {}
     for name, observed in _observation.of_hosts([*_input["etcd_spares"], *chosen], hostvars, run=_input["run"]).items():
         has_data = observed and name not in chosen and observed["probes"].get(data) == "filled"
-        candidates[name] = f"it holds etcd data in {data}" if has_data else "" if observed else "it could not be reached"
+        candidates[name] = (
+            f"it holds etcd data in {data}" if has_data else "" if observed else "it could not be reached"
+        )
     zones = {name: host["zone"] for name, host in _input["hosts"].items()}
     pairs, problem = _healing_plan.pair(list(dead), candidates=candidates, zones=zones, fixed=fixed)
     return {"pairs": dict(pairs), "problem": problem}
@@ -80,11 +92,19 @@ def flannel_changes(_input: Variables, present: str | None) -> list[str]:
 
 
 def host_problems(
-    _input: Variables, *, kinds: Sequence[str], clock_skew: float, free_space: int, features: Sequence[str], cgroup_v1: bool = False
+    _input: Variables,
+    *,
+    kinds: Sequence[str],
+    clock_skew: float,
+    free_space: int,
+    features: Sequence[str],
+    cgroup_v1: bool = False,
 ) -> list[str]:
     # A fact of the first release lacks what later checks need.
     kernel = {"memory_cgroup": True, **_input["kernel"]}
-    observation = cast(Observation, {"contents": {}, "unmanaged_services": _input.get("strangers", []), **_input, "kernel": kernel})
+    observation = cast(
+        Observation, {"contents": {}, "unmanaged_services": _input.get("strangers", []), **_input, "kernel": kernel}
+    )
     # The filter has no argument that says what to do with firewalld, so it does not report it.
     requirements = Requirements(
         clock_skew=clock_skew,
@@ -125,7 +145,9 @@ def setting_changes(_input: Variables, noted: str | None) -> list[str]:
 
 
 def upgrade_findings(_input: Topology, hostvars: Variables, *, minor: bool = False) -> dict[str, list[str]]:
-    found = list(_upgrade.check(Facts(_input, {}, version_change=preflight.version_change(_input, hostvars, minor=minor))))
+    found = list(
+        _upgrade.check(Facts(_input, {}, version_change=preflight.version_change(_input, hostvars, minor=minor)))
+    )
     errors = _checks.lines(found, ERROR)
     return {"refusals": ["Nothing was changed.", *errors] if errors else [], "notes": _checks.lines(found, NOTE)}
 
@@ -134,7 +156,9 @@ def upgrade_steps(_input: Topology, hostvars: Variables) -> list[dict[str, Any]]
     observations = _observation.of_cluster(_input, hostvars)
     plans = {name: _host_plan(hostvars[name]) for name in observations}
     by_hostname = {observation["platform"]["hostname"]: name for name, observation in observations.items()}
-    answers = (_observation.registered(hostvars, plans, name, key="leaders") for name in ("upgrade_cluster", "masters_cluster"))
+    answers = (
+        _observation.registered(hostvars, plans, name, key="leaders") for name in ("upgrade_cluster", "masters_cluster")
+    )
     leaders = next(filter(None, answers), {}).get("leaders") or {}
     cluster = _rollout_plan.Cluster(
         masters=_input["masters"],
@@ -146,7 +170,9 @@ def upgrade_steps(_input: Topology, hostvars: Variables) -> list[dict[str, Any]]
             for name, component in observation["components"].items()
             if component.get("unit", {}).get("active") != "active"
         },
-        batch=str(batch_size([name for name, plan in plans.items() if plan.node and name not in _input["masters"]], hostvars)),
+        batch=str(
+            batch_size([name for name, plan in plans.items() if plan.node and name not in _input["masters"]], hostvars)
+        ),
     )
     found: list[dict[str, Any]] = []
     for number, step in enumerate(_rollout_plan.steps(plans, cluster), 1):
@@ -155,7 +181,9 @@ def upgrade_steps(_input: Topology, hostvars: Variables) -> list[dict[str, Any]]
         batch = sum(one["stage"] == stage for one in found) if stage == "controllers" else step.batch
         waits = (_rollout_plan.DRAINED if step.drained else "") + _rollout_plan.CONDITIONS[step.stage]
         text = f"{number}. {step.host}: restart {', '.join(restarts)}; {waits}"
-        found.append({"stage": stage, "batch": batch, "host": step.host, "restarts": restarts, "waits": waits, "text": text})
+        found.append(
+            {"stage": stage, "batch": batch, "host": step.host, "restarts": restarts, "waits": waits, "text": text}
+        )
     return found
 
 

@@ -21,14 +21,20 @@ REFUSALS = {"type": "list", "elements": "str", "default": []}
 STEPS = {_plan.UNCHANGED: "keep", _plan.START: "build", _plan.RESTART: "change"}
 
 
-def _read(arguments: Mapping[str, Any], *, module: str, specification: Mapping[str, Any], instead: str) -> dict[str, Any]:
+def _read(
+    arguments: Mapping[str, Any], *, module: str, specification: Mapping[str, Any], instead: str
+) -> dict[str, Any]:
     """The validated values of options, or their defaults. Warns about those that the task sets."""
     given = {name: arguments[name] for name in specification if name in arguments}
     for name in given:
         _warning.deprecated(f"The option {name} of quorate.kubernetes.{module}", instead=instead)
-    checked = ArgumentSpecValidator(specification).validate({name: value for name, value in given.items() if value is not None})
+    checked = ArgumentSpecValidator(specification).validate(
+        {name: value for name, value in given.items() if value is not None}
+    )
     if checked.error_messages:
-        raise AnsibleActionFail(f"Invalid arguments of quorate.kubernetes.{module}: {'; '.join(checked.error_messages)}")
+        raise AnsibleActionFail(
+            f"Invalid arguments of quorate.kubernetes.{module}: {'; '.join(checked.error_messages)}"
+        )
     return dict(checked.validated_parameters)
 
 
@@ -50,14 +56,18 @@ class Components:
     @classmethod
     def read(cls, arguments: Mapping[str, Any]) -> Components:
         if "disturb" in arguments:
-            _warning.deprecated("The option disturb of quorate.kubernetes.components", instead="Rename it to allow_restart")
+            _warning.deprecated(
+                "The option disturb of quorate.kubernetes.components", instead="Rename it to allow_restart"
+            )
         specification = {
             "apply": {"type": "bool", "default": True},
             "group": {"type": "str"},
             "groups": {"type": "list", "elements": "str", "default": []},
             "step": {"type": "str"},
         }
-        planning = _read(arguments, module="components", specification=specification, instead="Use quorate.kubernetes.component_plan")
+        planning = _read(
+            arguments, module="components", specification=specification, instead="Use quorate.kubernetes.component_plan"
+        )
         return cls(refusals=refusals(arguments, module="components"), **planning)
 
     @classmethod
@@ -72,7 +82,11 @@ class Components:
     def result(self, result: Mapping[str, Any]) -> dict[str, Any]:
         """The result with its deprecated values. A task that only plans has changed nothing."""
         step = {"step": STEPS[_plan.host_action(result["actions"])]} if "actions" in result else {}
-        return {**_results.with_former_names("components", result), **step, **({} if self.apply else {"changed": False})}
+        return {
+            **_results.with_former_names("components", result),
+            **step,
+            **({} if self.apply else {"changed": False}),
+        }
 
     def group_names(self, result: Mapping[str, Any]) -> list[str]:
         """The groups that the host joins after this result."""
@@ -90,7 +104,9 @@ class Healing:
     def read(cls, arguments: Mapping[str, Any]) -> Healing:
         forgotten = arguments.get("state") == "forgotten"
         if forgotten:
-            _warning.deprecated("The state forgotten of quorate.kubernetes.etcd_healing", instead="Use the state cancelled")
+            _warning.deprecated(
+                "The state forgotten of quorate.kubernetes.etcd_healing", instead="Use the state cancelled"
+            )
         if "pause" in arguments:
             _warning.deprecated("The option pause of quorate.kubernetes.etcd_healing", instead="Rename it to cooldown")
         return cls(former=forgotten or "pause" in arguments)

@@ -30,7 +30,12 @@ def parse(result: Mapping[str, Any]) -> Answer:
     if result.get("failed"):
         return Answer(problems=[str(result.get("msg") or "the module has failed")[: _observe.UNIT_BYTES]])
     units, journals, problems = (result.get(name) for name in ("units", "journals", "problems"))
-    if isinstance(units, str) and isinstance(journals, dict) and isinstance(problems, list) and len(journals) + len(problems) <= MOST_PARTS:
+    if (
+        isinstance(units, str)
+        and isinstance(journals, dict)
+        and isinstance(problems, list)
+        and len(journals) + len(problems) <= MOST_PARTS
+    ):
         texts = [units, *journals, *journals.values(), *problems]
         if all(isinstance(text, str) for text in texts) and sum(map(len, texts)) <= MOST_CHARACTERS:
             return Answer(units, journals, problems)

@@ -44,7 +44,9 @@ def in_trouble(report: Mapping[str, Any], *, control_plane: Sequence[str]) -> li
     Findings take turns, so that one with thousands of hosts does not hide the others.
     """
     findings = report.get("findings", ())
-    ranked = sorted((one["state"] != "broken", turn, name) for one in findings for turn, name in enumerate(one["hosts"]))
+    ranked = sorted(
+        (one["state"] != "broken", turn, name) for one in findings for turn, name in enumerate(one["hosts"])
+    )
     named = [name for _is_warning, _turn, name in ranked]
     if report and report["state"] != "broken":
         return list(dict.fromkeys(named))
@@ -79,7 +81,10 @@ def _grouped(of_hosts: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
     groups: dict[str, list[str]] = {}
     for name, value in of_hosts.items():
         groups.setdefault(json.dumps(value, sort_keys=True), []).append(name)
-    return [{**json.loads(value), "hosts": names} for value, names in sorted(groups.items(), key=lambda group: len(group[1]))]
+    return [
+        {**json.loads(value), "hosts": names}
+        for value, names in sorted(groups.items(), key=lambda group: len(group[1]))
+    ]
 
 
 @dataclasses.dataclass
@@ -139,7 +144,9 @@ class Archive:
         has = {path: meaning for path, meaning in MEANINGS.items() if path in self.files}
         if self.hosts:
             has["hosts/"] = f"units and recent journals of {show_hosts(self.hosts, most=MOST_HOSTS)}"
-        gaps = [f"  {what}{f' of {show_hosts(hosts)}' * bool(hosts)}: {why}" for (what, why), hosts in self.gaps.items()]
+        gaps = [
+            f"  {what}{f' of {show_hosts(hosts)}' * bool(hosts)}: {why}" for (what, why), hosts in self.gaps.items()
+        ]
         return [
             *(f"  {path:<15}{meaning}" for path, meaning in has.items()),
             *(["It lacks:", *gaps[:MOST_REASONS]] if gaps else []),

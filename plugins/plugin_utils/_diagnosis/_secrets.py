@@ -15,7 +15,11 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _text_values, _value_types
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _addon_table,
+    _text_values,
+    _value_types,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._value_reader import VariableError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check, _reader
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
@@ -73,7 +77,9 @@ class Variables:
             yield from self._find(f"addons_{key}", value, is_secret=key in ("password", "values"))
         for name in _text_values.as_list(row.get("values_files")):
             with contextlib.suppress(AnsibleError):
-                yield from of_value(plain(self._loader.load_from_file(_charts.path_of(str(name), self._directory))), is_secret=True)
+                yield from of_value(
+                    plain(self._loader.load_from_file(_charts.path_of(str(name), self._directory))), is_secret=True
+                )
 
 
 def of_value(value: Any, *, is_secret: bool) -> Iterator[str]:
@@ -91,7 +97,9 @@ def _of_mapping(value: Mapping[Any, Any], *, is_secret: bool) -> Iterator[str]:
     if value.get("kind") == "CustomResourceDefinition":
         return
     if value.get("kind") == "Secret":
-        plain, data = ([*one.values()] if isinstance(one, Mapping) else [] for one in (value.get("stringData"), value.get("data")))
+        plain, data = (
+            [*one.values()] if isinstance(one, Mapping) else [] for one in (value.get("stringData"), value.get("data"))
+        )
         yield from of_value([plain, data], is_secret=True)
         for encoded in data:
             with contextlib.suppress(ValueError):
@@ -100,7 +108,9 @@ def _of_mapping(value: Mapping[Any, Any], *, is_secret: bool) -> Iterator[str]:
     if value.get("username") and value.get("password"):
         yield f"{value['username']}:{value['password']}"
     for key, item in value.items():
-        yield from of_value(item, is_secret=_redaction.is_secret_name(str(key)) or (is_secret and key not in PUBLIC_KEYS))
+        yield from of_value(
+            item, is_secret=_redaction.is_secret_name(str(key)) or (is_secret and key not in PUBLIC_KEYS)
+        )
 
 
 def _of_text(text: str, *, is_secret: bool) -> Iterator[str]:

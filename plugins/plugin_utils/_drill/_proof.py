@@ -79,12 +79,19 @@ def content_of(path: Path) -> Content:
     needs = _snapshot.needs(counted())
     if not (objects := resources.total() - resources[""]):
         raise DrillError("It has no Kubernetes object. Run backup when the API servers run.")
-    digests = {one.path: hashlib.sha256(one.content).hexdigest() for one in (*samples, *(need.sample for need in needs))}
+    digests = {
+        one.path: hashlib.sha256(one.content).hexdigest() for one in (*samples, *(need.sample for need in needs))
+    }
     return Content(objects=objects, secrets=resources[SECRETS], needs=needs, digests=digests)
 
 
 def keys_for(
-    content: Content, archives: Iterable[_keys.Place], *, current: _authority.AuthorityStore, passphrase: str, own_encryption: bool
+    content: Content,
+    archives: Iterable[_keys.Place],
+    *,
+    current: _authority.AuthorityStore,
+    passphrase: str,
+    own_encryption: bool,
 ) -> Keys:
     """Check the newest archive, and decrypt a value with each key.
 
@@ -109,11 +116,17 @@ def keys_for(
         ) from None
     if problems := _authorities.problems(files, current=current, passphrase=passphrase):
         raise DrillError(f"A restore cannot use the archive {newest.name}. {' '.join(problems)} Run backup.")
-    search = _keys.find(content.needs, itertools.chain([_keys.Place(newest.name, lambda: files)], older), passphrases=[passphrase])
-    if missing := [one_line(need.name) for need in search.missing if need.provider == _encryption.SECRETBOX and not own_encryption]:
+    search = _keys.find(
+        content.needs, itertools.chain([_keys.Place(newest.name, lambda: files)], older), passphrases=[passphrase]
+    )
+    if missing := [
+        one_line(need.name) for need in search.missing if need.provider == _encryption.SECRETBOX and not own_encryption
+    ]:
         what = f"No archive has the key {', '.join(missing)}, which encrypts values in the snapshot."
         raise DrillError(" ".join([what, *search.problems, "Run backup, which saves a snapshot with its keys."]))
-    return Keys(archive=newest.name, authorities=_authorities.authorities(current), places=search.places, foreign=search.missing)
+    return Keys(
+        archive=newest.name, authorities=_authorities.authorities(current), places=search.places, foreign=search.missing
+    )
 
 
 def check_answer(content: Content, answer: Mapping[str, Any], *, host: str) -> None:
@@ -124,7 +137,9 @@ def check_answer(content: Content, answer: Mapping[str, Any], *, host: str) -> N
         what = "has returned other values than the snapshot has"
     else:
         return
-    raise DrillError(f"The throwaway etcd on {host} {what}. Try another member with --limit. If it fails too, run backup.")
+    raise DrillError(
+        f"The throwaway etcd on {host} {what}. Try another member with --limit. If it fails too, run backup."
+    )
 
 
 def unproved(keys: Keys) -> list[str]:

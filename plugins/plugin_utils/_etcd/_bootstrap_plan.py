@@ -83,12 +83,17 @@ def parse_bootstrap(text: str) -> Observation:
 
     Only the file of a host that is joining names the cluster together with the state V(existing).
     """
-    settings = {name.strip(): value.strip().strip("\"'") for name, _equals, value in (line.partition("=") for line in text.splitlines())}
+    settings = {
+        name.strip(): value.strip().strip("\"'")
+        for name, _equals, value in (line.partition("=") for line in text.splitlines())
+    }
     state = settings.get("ETCD_INITIAL_CLUSTER_STATE", "")
     initial_cluster, token = settings.get("ETCD_INITIAL_CLUSTER", ""), settings.get("ETCD_INITIAL_CLUSTER_TOKEN", "")
     if state == EXISTING and initial_cluster:
         return Observation(data=False, state=JOINING, initial_cluster=initial_cluster)
-    return Observation(data=False, state=state if state in (NEW, EXISTING) else ABSENT, initial_cluster=initial_cluster, token=token)
+    return Observation(
+        data=False, state=state if state in (NEW, EXISTING) else ABSENT, initial_cluster=initial_cluster, token=token
+    )
 
 
 def decide(
@@ -111,7 +116,9 @@ def decide(
         unobserved_masters: masters that were not observed, and may have such components.
     """
     observed = {name: observation for name, observation in hosts.items() if observation is not None}
-    members = sorted(name for name, one in observed.items() if one.state in (EXISTING, JOINING) or (one.running and one.quorum))
+    members = sorted(
+        name for name, one in observed.items() if one.state in (EXISTING, JOINING) or (one.running and one.quorum)
+    )
     by_cluster = _hosts_by_cluster_id(observed)
     # Bootstraps that never had quorum may have left several cluster IDs. That data is empty, so it is no reason to refuse.
     if len(by_cluster) > 1 and (members or any(one.data and one.state == ABSENT for one in observed.values())):
@@ -131,7 +138,9 @@ def decide(
     return _without_existing_cluster(observed, initial_cluster, token)
 
 
-def decide_for_events(hosts: Mapping[str, Optional[Observation]], *, initial_cluster: str, token: str) -> dict[str, Decision]:
+def decide_for_events(
+    hosts: Mapping[str, Optional[Observation]], *, initial_cluster: str, token: str
+) -> dict[str, Decision]:
     """Likewise for the etcd for Events. A cluster can do without its data, so no other host counts, and no refusal leads to a reset."""
     unobserved = sorted(name for name, one in hosts.items() if one is None)
     unobserved_reason = (
@@ -148,14 +157,18 @@ def decide_for_events(hosts: Mapping[str, Optional[Observation]], *, initial_clu
     return {name: refusal if one.problem else one for name, one in found.items()}
 
 
-def with_damage(found: Mapping[str, Decision], hosts: Mapping[str, Optional[Observation]], *, component: str) -> dict[str, Decision]:
+def with_damage(
+    found: Mapping[str, Decision], hosts: Mapping[str, Optional[Observation]], *, component: str
+) -> dict[str, Decision]:
     """The decisions, with a refusal for damaged data, unless the run can still start the other members. A host without a log joins anyway."""
     observed = {name: one for name, one in hosts.items() if one}
     damaged = {name: one for name, one in observed.items() if one.damage and one.state in (EXISTING, JOINING)}
     chosen = _damage_plan.remedy(damaged, members=len(hosts), has_quorum=any(one.quorum for one in observed.values()))
     advice = _damage_plan.advice(chosen, damaged, component=component)
     refusals = {
-        name: Decision(REFUSE, f"No member was changed, because {_damage_plan.finding(component, name, one.damage)}. {advice}")
+        name: Decision(
+            REFUSE, f"No member was changed, because {_damage_plan.finding(component, name, one.damage)}. {advice}"
+        )
         for name, one in damaged.items()
         if not found[name].problem and (chosen == _damage_plan.RESTORE or (chosen == _damage_plan.REJOIN and one.data))
     }
@@ -233,7 +246,9 @@ def _all_data_lost(kubernetes_hosts: list[str], hosts: list[str]) -> str:
 def _with_unobserved_hosts(one: Observation, unobserved: list[str]) -> Decision:
     if one.data and one.state == NEW:
         # This is safe because no host gets the state "existing" before the cluster has quorum.
-        return Decision(BOOTSTRAP, "The cluster never had quorum: its bootstrap continues with the same members.", token=one.token)
+        return Decision(
+            BOOTSTRAP, "The cluster never had quorum: its bootstrap continues with the same members.", token=one.token
+        )
     if one.data:
         return Decision(KEEP, "This host has data, and it is always safe to start with it.")
     return Decision(
@@ -244,7 +259,9 @@ def _with_unobserved_hosts(one: Observation, unobserved: list[str]) -> Decision:
     )
 
 
-def _without_existing_cluster(observed: Mapping[str, Observation], initial_cluster: str, token: str) -> dict[str, Decision]:
+def _without_existing_cluster(
+    observed: Mapping[str, Observation], initial_cluster: str, token: str
+) -> dict[str, Decision]:
     unidentified = sorted(name for name, one in observed.items() if one.data and one.state == ABSENT)
     if unidentified and len(unidentified) == sum(one.data for one in observed.values()) == len(observed):
         return dict.fromkeys(observed, Decision(KEEP, "Every etcd host has data, so the cluster exists."))
@@ -270,11 +287,11 @@ def _bootstrap(one: Observation, *, start_over: bool, token: str) -> Decision:
     if not one.data:
         return Decision(BOOTSTRAP, "No etcd host belongs to an existing cluster.", token=token)
     if start_over:
-        reason = (
-            "An earlier bootstrap never had quorum, and names or addresses have changed since, or there were several: all hosts start over."
-        )
+        reason = "An earlier bootstrap never had quorum, and names or addresses have changed since, or there were several: all hosts start over."
         return Decision(BOOTSTRAP, reason, back_up=True, token=token)
-    return Decision(BOOTSTRAP, "The cluster never had quorum: its bootstrap continues with the same members.", token=token)
+    return Decision(
+        BOOTSTRAP, "The cluster never had quorum: its bootstrap continues with the same members.", token=token
+    )
 
 
 def _members(initial_cluster: str) -> frozenset[str]:

@@ -41,7 +41,9 @@ def advice(chosen: str, damaged: Collection[str], *, component: str) -> str:
     if chosen == START_OTHERS:
         return f"Once the other members have quorum, {rejoin} If they cannot get it: {give_up}"
     return (
-        f"The other members have quorum, so {rejoin}" if chosen == REJOIN else f"Too few members have intact data for a quorum. {give_up}"
+        f"The other members have quorum, so {rejoin}"
+        if chosen == REJOIN
+        else f"Too few members have intact data for a quorum. {give_up}"
     )
 
 

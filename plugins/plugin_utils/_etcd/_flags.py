@@ -51,7 +51,9 @@ def problems(flags: Mapping[str, Any], minor: tuple[int, int]) -> list[str]:
     if "strict-reconfig-check" in given and not _is_on(given["strict-reconfig-check"]):
         found.append("--strict-reconfig-check stays on: without it etcd accepts member changes that lose quorum.")
     found += [
-        f"--{name} is refused: set the variable {variable} instead." for name, variable in sorted(_VARIABLES.items()) if name in given
+        f"--{name} is refused: set the variable {variable} instead."
+        for name, variable in sorted(_VARIABLES.items())
+        if name in given
     ]
     if reason := quota_problem(given.get("quota-backend-bytes", 0)):
         found.append(f"--quota-backend-bytes {reason}.")

@@ -116,7 +116,10 @@ class Memory:
 
     def as_data(self) -> dict[str, Any]:
         lists = {"attempts": list(self.attempts), "unfinished": list(self.unfinished), "provided": list(self.provided)}
-        rejoins = {"rejoins": {key: list(times) for key, times in self.rejoins.items()}, "rejoining": list(self.rejoining)}
+        rejoins = {
+            "rejoins": {key: list(times) for key, times in self.rejoins.items()},
+            "rejoining": list(self.rejoining),
+        }
         return {"looked": self.looked, "since": dict(self.since), **lists, **rejoins}
 
     @staticmethod
@@ -156,7 +159,12 @@ def view_of(answer: Any) -> View:
         return View(cause=cause, has_host="reachable" in found, damage=damage)
     entries = {
         str(one["name"] or one["id"]): Entry(
-            str(one["id"]), not one["learner"], bool(one["live"]), bool(one["healthy"]), str(one["cause"]), one.get("version") or ""
+            str(one["id"]),
+            not one["learner"],
+            bool(one["live"]),
+            bool(one["healthy"]),
+            str(one["cause"]),
+            one.get("version") or "",
         )
         for one in answer["members"]
     }
@@ -173,10 +181,14 @@ def state(views: Mapping[str, View]) -> State:
             "down, and run site. If the data of most members is lost, run the playbook restore."
         )
     # Compare IDs and not names: a new member has no name until it has started, and the views may be older or newer than that.
-    lists = {(view.cluster, frozenset((one.identity, one.voter) for one in (view.entries or {}).values())) for view in reachable.values()}
+    lists = {
+        (view.cluster, frozenset((one.identity, one.voter) for one in (view.entries or {}).values()))
+        for view in reachable.values()
+    }
     if len(lists) > 1:
         return State(
-            problem=f"The members {', '.join(sorted(reachable))} do not agree on the member list, which is just changing.", transient=True
+            problem=f"The members {', '.join(sorted(reachable))} do not agree on the member list, which is just changing.",
+            transient=True,
         )
     merged = _merge([view.entries or {} for view in reachable.values()])
     voters = sorted(name for name, one in merged.items() if one.voter)
@@ -249,12 +261,16 @@ def decide(
     """
     if seen.problem:
         return Decision(WAIT if seen.transient else REFUSE, seen.problem)
-    unfinished = {member: spare for member, spare in replaced.items() if spare in members and not _is_voter(seen, spare)}
+    unfinished = {
+        member: spare for member, spare in replaced.items() if spare in members and not _is_voter(seen, spare)
+    }
     back = tuple(member for member in unfinished if member in seen.entries and seen.entries[member].live)
     if back:
         return Decision(CANCEL, f"{_names(back)} answers again before a spare took its place, so it stays.", back)
     if unfinished:
-        continuation = Decision(HEAL, f"An earlier run was interrupted: {_pairs(unfinished)}.", tuple(sorted(unfinished)))
+        continuation = Decision(
+            HEAL, f"An earlier run was interrupted: {_pairs(unfinished)}.", tuple(sorted(unfinished))
+        )
         # Do not wait for the cooldown: until this replacement is finished, etcd lacks a member.
         return _apply_limits(dataclasses.replace(limits, cooldown=0), memory, now, continuation)
     if last_steps := promoted(seen, memory=memory, replaced=replaced):
@@ -277,10 +293,14 @@ def promoted(seen: State, *, memory: Memory, replaced: Mapping[str, str]) -> dic
     """Replacements whose spare votes, and whose further steps are missing. These may restart the spare, so they wait until all members are healthy."""
     if not all(one.voter and one.healthy for one in seen.entries.values()):
         return {}
-    return {member: spare for member, spare in replaced.items() if spare in memory.unfinished and spare in seen.answered}
+    return {
+        member: spare for member, spare in replaced.items() if spare in memory.unfinished and spare in seen.answered
+    }
 
 
-def _replace(seen: State, *, memory: Memory, limits: Limits, now: float, spares: Sequence[str], has_hook: bool) -> Decision:
+def _replace(
+    seen: State, *, memory: Memory, limits: Limits, now: float, spares: Sequence[str], has_hook: bool
+) -> Decision:
     waited = {name: now - memory.since.get(name, now) for name in seen.dead}
     recent = [name for name in seen.dead if waited[name] < limits.after]
     if recent:
@@ -294,10 +314,18 @@ def _replace(seen: State, *, memory: Memory, limits: Limits, now: float, spares:
     provided = [name for name in seen.dead if seen.key(name) in memory.provided]
     need_machine = tuple(name for name in seen.dead if has_hook and name not in provided)[:lacking]
     if lacking and not need_machine:
-        left = f"the group etcd_spares has {_names(spares)} left" if spares else "the group etcd_spares has no host left"
-        made = f" The hook new_spare has run for {_names(provided)}, and does not run again: look for its machine." if provided else ""
+        left = (
+            f"the group etcd_spares has {_names(spares)} left" if spares else "the group etcd_spares has no host left"
+        )
+        made = (
+            f" The hook new_spare has run for {_names(provided)}, and does not run again: look for its machine."
+            if provided
+            else ""
+        )
         return Decision(
-            REFUSE, f"{_names(seen.dead)} would be replaced, but {left}.{made} Add a host to the group. Causes: {causes}.", seen.dead
+            REFUSE,
+            f"{_names(seen.dead)} would be replaced, but {left}.{made} Add a host to the group. Causes: {causes}.",
+            seen.dead,
         )
     first = f" The hook new_spare makes a spare for {_names(need_machine)} first." if need_machine else ""
     reason = f"{_names(seen.dead)} is dead ({causes}), and the others keep their quorum.{first}"
@@ -333,13 +361,18 @@ def _quorum_problem(seen: State) -> str:
 
 
 def _peers(entries: Mapping[str, Entry]) -> list[_quorum.Peer]:
-    return [_quorum.Peer(name, learner=not one.voter, healthy=one.healthy, cause=one.cause) for name, one in sorted(entries.items())]
+    return [
+        _quorum.Peer(name, learner=not one.voter, healthy=one.healthy, cause=one.cause)
+        for name, one in sorted(entries.items())
+    ]
 
 
 def version_problem(seen: State, wanted: str) -> str:
     """Why a spare may not join with the wanted version of etcd; empty if it may. Its minor version must be that of a running member."""
     running = sorted({one.version for one in seen.entries.values() if one.live and one.version})
-    if not running or _version.parse(wanted).minor_version in {_version.parse(version).minor_version for version in running}:
+    if not running or _version.parse(wanted).minor_version in {
+        _version.parse(version).minor_version for version in running
+    }:
         return ""
     return (
         f"The inventory or cluster_versions.txt says etcd {wanted}, but {', '.join(running)} runs, and healing does not change versions. "
@@ -354,7 +387,11 @@ def _is_voter(seen: State, name: str) -> bool:
 def _health_summary(seen: State) -> str:
     voters = [name for name, one in sorted(seen.entries.items()) if one.voter]
     words = f"All voters ({', '.join(voters)}) answer"
-    return f"{words}, but {_names(seen.unhealthy)} not through the quorum. Check the etcd journal there." if seen.unhealthy else f"{words}."
+    return (
+        f"{words}, but {_names(seen.unhealthy)} not through the quorum. Check the etcd journal there."
+        if seen.unhealthy
+        else f"{words}."
+    )
 
 
 def pair(

@@ -38,11 +38,17 @@ _HANDLER = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 # --- settings ----------------------------------------------------------------------------------------------------------
 
 
-def common(runtime: str, *, registries: Mapping[str, Any], proxy: Mapping[str, Any], classes: Mapping[str, Any]) -> dict[str, Any]:
+def common(
+    runtime: str, *, registries: Mapping[str, Any], proxy: Mapping[str, Any], classes: Mapping[str, Any]
+) -> dict[str, Any]:
     """The settings that all runtimes have, as C(config) for the configuration file of this one, and C(files) as the module components takes them."""
     return {
         "config": _config(runtime, registries=registries, classes=classes),
-        "files": [*_registry_files(runtime, registries), *_login_files(runtime, _logins(registries)), *_proxy_files(runtime, proxy)],
+        "files": [
+            *_registry_files(runtime, registries),
+            *_login_files(runtime, _logins(registries)),
+            *_proxy_files(runtime, proxy),
+        ],
     }
 
 
@@ -51,7 +57,9 @@ def _config(runtime: str, *, registries: Mapping[str, Any], classes: Mapping[str
         return {"registry-mirrors": registries.get(DOCKER_HUB, {}).get("mirrors") or []}
     handlers = {name: _handler(runtime, given) for name, given in classes.items()}
     if runtime == CONTAINERD:
-        runtimes = {"plugins": {"io.containerd.cri.v1.runtime": {"containerd": {"runtimes": handlers}}}} if handlers else {}
+        runtimes = (
+            {"plugins": {"io.containerd.cri.v1.runtime": {"containerd": {"runtimes": handlers}}}} if handlers else {}
+        )
         return {**({"imports": [CONTAINERD_LOGINS]} if _logins(registries) else {}), **runtimes}
     image = {"global_auth_file": CRIO_LOGINS} if _logins(registries) else {}
     return {"crio": {"image": image, "runtime": {"runtimes": handlers}}}
@@ -73,14 +81,18 @@ def _registry_files(runtime: str, registries: Mapping[str, Any]) -> list[dict[st
     if runtime == CONTAINERD:
         for name, given in registries.items():
             if given.get("mirrors") or given.get("ca"):
-                found.append(_file(f"{CERTIFICATES[runtime]}/{name}/hosts.toml", _toml.to_toml(_hosts(name, registries))))
+                found.append(
+                    _file(f"{CERTIFICATES[runtime]}/{name}/hosts.toml", _toml.to_toml(_hosts(name, registries)))
+                )
     elif runtime == CRIO:
         mirrored = [
             {"location": name, "mirror": [_location(mirror) for mirror in given["mirrors"]]}
             for name, given in registries.items()
             if given.get("mirrors")
         ]
-        found.append(_file(CRIO_REGISTRIES, _toml.to_toml({"unqualified-search-registries": [DOCKER_HUB], "registry": mirrored})))
+        found.append(
+            _file(CRIO_REGISTRIES, _toml.to_toml({"unqualified-search-registries": [DOCKER_HUB], "registry": mirrored}))
+        )
     return found
 
 
@@ -104,7 +116,11 @@ def _hosts(name: str, registries: Mapping[str, Any]) -> dict[str, Any]:
         path = url.path.strip("/")
         # With a path, such as that of a project in Harbor, images are at /v2/PATH/IMAGE.
         place, override = (f"/v2/{path}", {"override_path": True}) if path else ("", {})
-        hosts[f"{url.scheme}://{url.netloc}{place}"] = {"capabilities": ["pull", "resolve"], **override, **authority(url.netloc)}
+        hosts[f"{url.scheme}://{url.netloc}{place}"] = {
+            "capabilities": ["pull", "resolve"],
+            **override,
+            **authority(url.netloc),
+        }
     return {**authority(name), **({"host": hosts} if hosts else {})}
 
 
@@ -123,10 +139,17 @@ def _login_files(runtime: str, logins: Mapping[str, tuple[str, str]]) -> list[di
     if runtime == CONTAINERD:
         # containerd looks a login up by the name of the server, and reads this file only when it starts.
         servers = {"registry-1.docker.io" if name == DOCKER_HUB else name: login for name, login in logins.items()}
-        configs = {name: {"auth": {"username": user, "password": password}} for name, (user, password) in servers.items()}
-        text = _toml.to_toml({"version": 3, "plugins": {"io.containerd.cri.v1.images": {"registry": {"configs": configs}}}})
+        configs = {
+            name: {"auth": {"username": user, "password": password}} for name, (user, password) in servers.items()
+        }
+        text = _toml.to_toml(
+            {"version": 3, "plugins": {"io.containerd.cri.v1.images": {"registry": {"configs": configs}}}}
+        )
         return [{"path": CONTAINERD_LOGINS, "secret": text, "mode": "0600"}]
-    auths = {name: {"auth": base64.b64encode(f"{user}:{password}".encode()).decode()} for name, (user, password) in logins.items()}
+    auths = {
+        name: {"auth": base64.b64encode(f"{user}:{password}".encode()).decode()}
+        for name, (user, password) in logins.items()
+    }
     return [{"path": CRIO_LOGINS, "secret": json.dumps({"auths": auths}), "mode": "0600", "restart": False}]
 
 
@@ -141,14 +164,23 @@ def _proxy_files(runtime: str, proxy: Mapping[str, Any]) -> list[dict[str, Any]]
     # systemd replaces specifiers such as %n.
     lines = [f'Environment="{name}={value}"'.replace("%", "%%") for name, value in values.items() if value]
     text = "\n".join(["[Service]", *lines, ""])
-    return [{"path": f"/etc/systemd/system/{runtime}.service.d/40-proxy.conf", "secret": text, "mode": "0600"}] if lines else []
+    return (
+        [{"path": f"/etc/systemd/system/{runtime}.service.d/40-proxy.conf", "secret": text, "mode": "0600"}]
+        if lines
+        else []
+    )
 
 
 # --- errors ------------------------------------------------------------------------------------------------------------
 
 
 def problems(
-    runtime: str, *, registries: Mapping[str, Any], proxy: Mapping[str, Any], classes: Mapping[str, Any], imports_archives: bool
+    runtime: str,
+    *,
+    registries: Mapping[str, Any],
+    proxy: Mapping[str, Any],
+    classes: Mapping[str, Any],
+    imports_archives: bool,
 ) -> Iterator[tuple[str, str]]:
     """Wrong settings, and those that a runtime does not support. Yields problems with their remedies. They contain no values, which may be secret.
 
@@ -166,7 +198,10 @@ def problems(
                 "Write it like registry.example.com: {mirrors: [https://mirror.example.com], username: NAME, password: SECRET}",
             )
         elif runtime == DOCKER and (reason := _docker_problem(name, given)):
-            yield f"container_runtime_registries: {show(name)} {reason}", "Correct it, or choose another container_runtime_name"
+            yield (
+                f"container_runtime_registries: {show(name)} {reason}",
+                "Correct it, or choose another container_runtime_name",
+            )
     for name in ("http", "https"):
         if proxy.get(name) and not _URL.fullmatch(proxy[name]):
             yield f"container_runtime_proxy: {show(name)} is no URL", "Write it like http://proxy.example.com:3128"
@@ -200,7 +235,11 @@ def version_problems(runtime: str, versions: Mapping[str, str]) -> Iterator[tupl
             f"container_runtime_name is docker, but with Kubernetes {minor} cri-dockerd breaks kubectl exec and kubectl attach",
             "Switch to containerd or crio before the upgrade. See docs/runtime.md#switch-the-runtime-of-a-running-node",
         )
-    if runtime == CRIO and "kubernetes" in _version.unsupported(versions) and not versions.get(CRIO, f"{minor}.").startswith(f"{minor}."):
+    if (
+        runtime == CRIO
+        and "kubernetes" in _version.unsupported(versions)
+        and not versions.get(CRIO, f"{minor}.").startswith(f"{minor}.")
+    ):
         yield (
             f"container_runtime_name is crio, but CRI-O {versions[CRIO]} is not made for Kubernetes {minor}",
             f"Set crio in cluster_versions to a release of {minor}, or choose containerd",

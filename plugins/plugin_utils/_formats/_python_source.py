@@ -105,7 +105,9 @@ def _text(node: ast.AST) -> str:
     if type(node) in OPERATORS:
         return OPERATORS[type(node)]
     if type(node) not in FORMS:
-        raise SourceError(f"{type(node).__name__} in line {getattr(node, 'lineno', '?')} has no canonical form. Add it to {__file__}.")
+        raise SourceError(
+            f"{type(node).__name__} in line {getattr(node, 'lineno', '?')} has no canonical form. Add it to {__file__}."
+        )
     return FORMS[type(node)](node)
 
 
@@ -136,10 +138,14 @@ FORMS: dict[type[ast.AST], Callable[[Any], str]] = {
     ast.BinOp: lambda node: f"({_all([node.left, node.op, node.right], ' ')})",
     ast.BoolOp: lambda node: f"({_all(node.values, f' {_text(node.op)} ')})",
     ast.Call: lambda node: f"{_text(node.func)}({_all([*node.args, *node.keywords])})",
-    ast.Compare: lambda node: f"({_all([node.left, *(one for pair in zip(node.ops, node.comparators) for one in pair)], ' ')})",
+    ast.Compare: lambda node: (
+        f"({_all([node.left, *(one for pair in zip(node.ops, node.comparators) for one in pair)], ' ')})"
+    ),
     ast.Constant: lambda node: "..." if node.value is ... else ascii(node.value),
     ast.Dict: lambda node: (
-        "{" + ", ".join(_after(f"{_text(key)}: " if key else "**", one) for key, one in zip(node.keys, node.values)) + "}"
+        "{"
+        + ", ".join(_after(f"{_text(key)}: " if key else "**", one) for key, one in zip(node.keys, node.values))
+        + "}"
     ),
     ast.DictComp: lambda node: f"{{{_text(node.key)}: {_all([node.value, *node.generators], ' ')}}}",
     ast.GeneratorExp: lambda node: f"({_all([node.elt, *node.generators], ' ')})",

@@ -41,7 +41,9 @@ def jobs(topology: Topology) -> Iterator[Job]:
     """All jobs of a cluster. Hosts without C(node_metrics) have only those that need no proxy."""
     hosts = {name: topology["hosts"][name] for name in topology["in_use"]}
     local = {
-        name: _component_table.local_metrics(host["kinds"], balanced=topology["api"]["balanced"]) if METRICS in host["kinds"] else {}
+        name: _component_table.local_metrics(host["kinds"], balanced=topology["api"]["balanced"])
+        if METRICS in host["kinds"]
+        else {}
         for name, host in hosts.items()
     }
     for component in _component_table.components():
@@ -52,7 +54,8 @@ def jobs(topology: Topology) -> Iterator[Job]:
             name: f"{host['address']}:{port}"
             for name, host in hosts.items()
             # A host has no address until a run has found it.
-            if host["address"] and (component.name in local[name] or (remote and set(component.kinds) & set(host["kinds"])))
+            if host["address"]
+            and (component.name in local[name] or (remote and set(component.kinds) & set(host["kinds"])))
         }
         if not targets:
             continue
@@ -87,7 +90,11 @@ def operator(topology: Topology, rules: Mapping[str, Any]) -> list[dict[str, Any
     def secret(key: str) -> dict[str, Any]:
         return {"secret": {"name": SECRET, "key": key}}
 
-    tls: dict[str, Any] = {"ca": secret("ca.crt"), "cert": secret("client.crt"), "keySecret": {"name": SECRET, "key": "client.key"}}
+    tls: dict[str, Any] = {
+        "ca": secret("ca.crt"),
+        "cert": secret("client.crt"),
+        "keySecret": {"name": SECRET, "key": "client.key"},
+    }
     scraping = [
         {
             "apiVersion": "monitoring.coreos.com/v1alpha1",
@@ -103,7 +110,12 @@ def operator(topology: Topology, rules: Mapping[str, Any]) -> list[dict[str, Any
         }
         for job in jobs(topology)
     ]
-    rule = {"apiVersion": "monitoring.coreos.com/v1", "kind": "PrometheusRule", "metadata": {"name": "quorate"}, "spec": dict(rules)}
+    rule = {
+        "apiVersion": "monitoring.coreos.com/v1",
+        "kind": "PrometheusRule",
+        "metadata": {"name": "quorate"},
+        "spec": dict(rules),
+    }
     return [*scraping, rule]
 
 

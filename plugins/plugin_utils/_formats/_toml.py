@@ -49,4 +49,8 @@ def _toml_value(value: Any) -> str:
 
 def _toml_string(value: str) -> str:
     named = {"\\": "\\\\", '"': '\\"', "\n": "\\n", "\t": "\\t", "\r": "\\r"}
-    return '"' + "".join(named.get(sign) or (sign if 32 <= ord(sign) != 127 else f"\\u{ord(sign):04x}") for sign in value) + '"'
+    return (
+        '"'
+        + "".join(named.get(sign) or (sign if 32 <= ord(sign) != 127 else f"\\u{ord(sign):04x}") for sign in value)
+        + '"'
+    )

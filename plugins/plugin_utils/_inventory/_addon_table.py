@@ -103,8 +103,14 @@ def kinds(inventory: Inventory) -> list[str]:
 def implies_host_ports(inventory: Inventory) -> bool:
     """Whether Traefik gets the ports of nodes because it can have no address, and not because the inventory says so."""
     master = inventory.masters[0]
-    has_address = _is_on(BUILT_IN["load-balancer"], inventory) or inventory.setting("cluster_cloud_provider") == "external"
-    return _is_on(BUILT_IN["ingress"], inventory) and not has_address and inventory.of(master, "addons_ingress_host_ports", None) is None
+    has_address = (
+        _is_on(BUILT_IN["load-balancer"], inventory) or inventory.setting("cluster_cloud_provider") == "external"
+    )
+    return (
+        _is_on(BUILT_IN["ingress"], inventory)
+        and not has_address
+        and inventory.of(master, "addons_ingress_host_ports", None) is None
+    )
 
 
 def recorded(inventory: Inventory) -> list[str]:

@@ -23,7 +23,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 FILE = "node_addresses.txt"
 LINE = re.compile(r"(\S+)\s+has the address\s+(\d+\.\d+\.\d+\.\d+)")
 
-VIRTUAL = re.compile(r"lo|(br-|cali|cilium|cni|docker|flannel|kube-|lxcbr|lxdbr|nodelocaldns|podman|tunl|veth|virbr|weave).*")
+VIRTUAL = re.compile(
+    r"lo|(br-|cali|cilium|cni|docker|flannel|kube-|lxcbr|lxdbr|nodelocaldns|podman|tunl|veth|virbr|weave).*"
+)
 """Interfaces that lead to containers and virtual machines, and not to other hosts."""
 
 BEHIND_NAT = "10.0.2.15"
@@ -31,9 +33,7 @@ BEHIND_NAT = "10.0.2.15"
 
 SHOWN = 6
 
-HOW_TO_FIND = (
-    f"Run site once without --limit. Or get {FILE} from whoever has built the cluster, and put it beside the inventory. Or set node_address"
-)
+HOW_TO_FIND = f"Run site once without --limit. Or get {FILE} from whoever has built the cluster, and put it beside the inventory. Or set node_address"
 
 
 def parse(text: str) -> dict[str, str]:
@@ -49,13 +49,18 @@ def candidates(observation: Observation) -> dict[str, str]:
     return {
         address: interface
         for address, interface in observation["system"]["addresses"].items()
-        if not address_problem(address) and not ipaddress.IPv4Address(address).is_link_local and not VIRTUAL.fullmatch(interface)
+        if not address_problem(address)
+        and not ipaddress.IPv4Address(address).is_link_local
+        and not VIRTUAL.fullmatch(interface)
     }
 
 
 def listed(addresses: Mapping[str, str]) -> str:
     """Addresses with their interfaces, for a message."""
-    return ", ".join(f"{address} ({show_name(interface)})" for address, interface in [*addresses.items()][:SHOWN]) or "no IPv4 address"
+    return (
+        ", ".join(f"{address} ({show_name(interface)})" for address, interface in [*addresses.items()][:SHOWN])
+        or "no IPv4 address"
+    )
 
 
 @dataclasses.dataclass(frozen=True)
@@ -88,7 +93,9 @@ def find(topology: Topology, observations: Mapping[str, Observation]) -> Found:
         free = [address for address in own if owners[address] & trusted <= {name} and address not in reserved]
         address = _choose(hosts[name], observations[name], free)
         if not address:
-            shared = " Other hosts have these too, or the inventory names one machine twice." if own and not free else ""
+            shared = (
+                " Other hosts have these too, or the inventory names one machine twice." if own and not free else ""
+            )
             problems.append(f"{name}: It has {listed(own)}.{shared}")
         elif others := owners[address] - {name}:
             problems.append(f"{name}: It has {listed(own)}. {address} is also an address of {show_hosts(others)}.")
@@ -98,7 +105,9 @@ def find(topology: Topology, observations: Mapping[str, Observation]) -> Found:
         remedy = "The address of these hosts is not clear. Set node_address of each to the one by which the other hosts reach it:"
         problems = [remedy, *problems[:20], *([f"... and {len(problems) - 20} more hosts"] if problems[20:] else [])]
     behind_nat = any(hosts[name]["address"] for name in needing)
-    return Found(found, (*problems, *_unasked(topology, observations, doubts=behind_nat and not topology["has_found_addresses"])))
+    return Found(
+        found, (*problems, *_unasked(topology, observations, doubts=behind_nat and not topology["has_found_addresses"]))
+    )
 
 
 def _needs_address(host: Host, observation: Observation) -> bool:
@@ -120,6 +129,12 @@ def _choose(host: Host, observation: Observation, free: Collection[str]) -> str:
 
 def _unasked(topology: Topology, observed: Collection[str], *, doubts: bool) -> list[str]:
     """Every node connects to the masters and members. With C(doubts), their ansible_host may be a public address too."""
-    absent = {name: topology["hosts"][name] for name in (*topology["masters"], *topology["etcd"]) if name not in observed}
+    absent = {
+        name: topology["hosts"][name] for name in (*topology["masters"], *topology["etcd"]) if name not in observed
+    }
     unknown = [name for name, host in absent.items() if not host["address"] or (doubts and not host["address_is_set"])]
-    return [f"The address of {show_hosts(unknown)} is not known, and this run does not ask there. {HOW_TO_FIND}."] if unknown else []
+    return (
+        [f"The address of {show_hosts(unknown)} is not known, and this run does not ask there. {HOW_TO_FIND}."]
+        if unknown
+        else []
+    )

@@ -27,7 +27,10 @@ RESERVED = ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/3",
 TAKEN_DIRECTORIES = (
     *("/dev", "/etc", "/proc", "/run", "/sys", "/tmp", "/var/run"),  # noqa: S108 - nothing is written
     *("/opt/cni", "/opt/containerd", "/var/log"),
-    *(f"/var/lib/{name}" for name in ("cni", "containerd", "containers", "cri-dockerd", "crio", "docker", "kubelet", "quorate")),
+    *(
+        f"/var/lib/{name}"
+        for name in ("cni", "containerd", "containers", "cri-dockerd", "crio", "docker", "kubelet", "quorate")
+    ),
 )
 MOVED_DIRECTORIES = (("container_runtime_config", "root"), ("container_runtime_config", "state"))
 
@@ -39,7 +42,9 @@ class _Range:
     last: int
 
     def overlaps(self, other: _Range | None) -> bool:
-        return other is not None and self.family == other.family and self.first <= other.last and other.first <= self.last
+        return (
+            other is not None and self.family == other.family and self.first <= other.last and other.first <= self.last
+        )
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
@@ -51,7 +56,10 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from (Problem(place="all hosts", what=what, remedy=remedy) for what, remedy in found)
     if inventory.of(master, "addons_storage", False):
         for node in inventory.nodes:
-            yield from (Problem(hosts=(node,), what=what, remedy=remedy) for what, remedy in _directory(inventory, node, master=master))
+            yield from (
+                Problem(hosts=(node,), what=what, remedy=remedy)
+                for what, remedy in _directory(inventory, node, master=master)
+            )
 
 
 def warnings(inventory: Inventory) -> Iterator[str]:
@@ -71,7 +79,10 @@ def warnings(inventory: Inventory) -> Iterator[str]:
 def _differences(inventory: Inventory, master: str) -> Findings:
     """Any master may apply the add-ons, and would delete those that it lacks. The value of a worker would have no effect."""
     for name in ("addons_storage", DIRECTORY, ADDRESSES, "addons_ingress"):
-        hosts = [*inventory.masters, *(host for host in inventory.workers if inventory.of(host, name, None) is not None)]
+        hosts = [
+            *inventory.masters,
+            *(host for host in inventory.workers if inventory.of(host, name, None) is not None),
+        ]
         value = inventory.option(master, name)
         if other := next((host for host in hosts if inventory.option(host, name) != value), None):
             yield (
@@ -99,7 +110,13 @@ def _range(text: str) -> _Range | None:
 def _taken_addresses(inventory: Inventory) -> Iterator[tuple[str, str]]:
     """Each address or network that has another use, after the words for it."""
     yield from (("the reserved network", text) for text in RESERVED)
-    for name in ("cluster_pod_network", "cluster_service_network", PODS_IPV6, SERVICES_IPV6, "cluster_api_virtual_address"):
+    for name in (
+        "cluster_pod_network",
+        "cluster_service_network",
+        PODS_IPV6,
+        SERVICES_IPV6,
+        "cluster_api_virtual_address",
+    ):
         yield name, inventory.setting(name)
     yield "cluster_api_endpoint", inventory.setting("cluster_api_endpoint").rpartition(":")[0]
     for host in (*inventory.hosts, *inventory.leaving):
@@ -118,7 +135,9 @@ def _addresses(inventory: Inventory, master: str) -> Findings:
         )
     for value in inventory.values("workers_kube_proxy_config", inventory.nodes):
         config = json.loads(value) or {}
-        if config.get("mode") == "ipvs" and not (isinstance(config.get("ipvs"), dict) and config["ipvs"].get("strictARP")):
+        if config.get("mode") == "ipvs" and not (
+            isinstance(config.get("ipvs"), dict) and config["ipvs"].get("strictARP")
+        ):
             yield (
                 f"kube-proxy uses ipvs without strictARP, so every node would answer for {ADDRESSES}",
                 "Add ipvs: {strictARP: true} to workers_kube_proxy_config",
@@ -128,7 +147,10 @@ def _addresses(inventory: Inventory, master: str) -> Findings:
     for text in items:
         own, start = _range(str(text)), f"{ADDRESSES} has {show(text)}"
         if own is None:
-            yield f"{start}, which is no address, no range FIRST-LAST and no network (the host bits must be zero)", remedy
+            yield (
+                f"{start}, which is no address, no range FIRST-LAST and no network (the host bits must be zero)",
+                remedy,
+            )
         elif other := next((words for words, one in taken if own.overlaps(one)), None):
             yield f"{start}, which overlaps {other}", remedy
         elif own.family == 6 and not inventory.setting(SERVICES_IPV6):

@@ -47,12 +47,18 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
 
 
 def _problem(name: str, *, reason: str, remedy: str = "") -> Problem:
-    return Problem(place="all hosts", what=f"{name} {reason}", remedy=remedy or f"Correct {name}, in group_vars/all.yml")
+    return Problem(
+        place="all hosts", what=f"{name} {reason}", remedy=remedy or f"Correct {name}, in group_vars/all.yml"
+    )
 
 
 def masters_with_overrides(inventory: Inventory) -> list[str]:
     """Masters whose flags decide in which etcd a resource is stored."""
-    return [host for host in inventory.masters if "etcd-servers-overrides" in inventory.of(host, "masters_api_server_flags", {})]
+    return [
+        host
+        for host in inventory.masters
+        if "etcd-servers-overrides" in inventory.of(host, "masters_api_server_flags", {})
+    ]
 
 
 def _events_problems(inventory: Inventory) -> Iterator[Problem]:
@@ -66,7 +72,9 @@ def _events_problems(inventory: Inventory) -> Iterator[Problem]:
     for host in inventory.etcd:
         events = inventory.of(host, "etcd_events_directory", EVENTS_DIRECTORY).rstrip("/")
         data = inventory.of(host, "etcd_data_directory", DATA_DIRECTORY).rstrip("/")
-        if events in (data, inventory.of(host, "etcd_log_directory", "").rstrip("/")) or events.startswith(f"{data}/member"):
+        if events in (data, inventory.of(host, "etcd_log_directory", "").rstrip("/")) or events.startswith(
+            f"{data}/member"
+        ):
             yield Problem(
                 hosts=(host,),
                 what=f"etcd_events_directory is {show(events)}, where the other etcd has its data",
@@ -89,7 +97,11 @@ def _identity_problems(inventory: Inventory) -> Iterator[Problem]:
     if not is_label(name):
         # Kubespray has this name for the domain.
         remedy = "Correct cluster_name. The DNS domain of Services is cluster_domain" if is_domain(name) else ""
-        yield _problem("cluster_name", reason=f"{show(name)} is no name: up to 63 lower-case letters, digits and dashes", remedy=remedy)
+        yield _problem(
+            "cluster_name",
+            reason=f"{show(name)} is no name: up to 63 lower-case letters, digits and dashes",
+            remedy=remedy,
+        )
     domain = inventory.setting("cluster_domain")
     if not is_domain(domain):
         yield _problem("cluster_domain", reason=f"{show(domain)} is no DNS name in lower case, such as cluster.local")
@@ -103,13 +115,17 @@ def _network_problems(inventory: Inventory) -> Iterator[Problem]:
         if parsed is None:
             remedy = f"Give it the IPv4 network only. For dual stack, set {name}_ipv6 too" if ":" in text else ""
             yield _problem(
-                name, reason=f"{show(text)} is no IPv4 network such as 10.244.0.0/16 (the host bits must be zero)", remedy=remedy
+                name,
+                reason=f"{show(text)} is no IPv4 network such as 10.244.0.0/16 (the host bits must be zero)",
+                remedy=remedy,
             )
         else:
             found[name] = parsed
     services = found.get("cluster_service_network")
     if services and services.num_addresses < SMALLEST_SERVICE_NETWORK:
-        yield _problem("cluster_service_network", reason=f"{services} is too small: the DNS Service has its tenth address")
+        yield _problem(
+            "cluster_service_network", reason=f"{services} is too small: the DNS Service has its tenth address"
+        )
     if services and services.num_addresses > LARGEST_SERVICE_NETWORK:
         yield _problem("cluster_service_network", reason=f"{services} is too large: API servers take a /12 at most")
     pods = found.get("cluster_pod_network")
@@ -165,7 +181,11 @@ def _subnets(inventory: Inventory) -> Subnets | None:
     prefix = flags.get("node-cidr-mask-size-ipv4") or flags.get("node-cidr-mask-size") or NODE_PREFIX
     if not re.fullmatch(r"[12]?[0-9]|30", str(prefix)):
         return None
-    return Subnets(2 ** max(0, int(prefix) - pods.prefixlen), int(prefix), "node-cidr-mask-size in masters_controller_manager_flags")
+    return Subnets(
+        2 ** max(0, int(prefix) - pods.prefixlen),
+        int(prefix),
+        "node-cidr-mask-size in masters_controller_manager_flags",
+    )
 
 
 def room_for_nodes(inventory: Inventory) -> int:
@@ -187,7 +207,9 @@ def _api_problems(inventory: Inventory) -> Iterator[Problem]:
         )
     text = inventory.setting("cluster_api_endpoint")
     if text and endpoint(text) is None:
-        yield _problem("cluster_api_endpoint", reason=f"{show(text)} is no HOST:PORT, such as kubernetes.example.com:6443")
+        yield _problem(
+            "cluster_api_endpoint", reason=f"{show(text)} is no HOST:PORT, such as kubernetes.example.com:6443"
+        )
     if not text and not balanced:
         yield _problem(
             "cluster_api_balanced",
@@ -197,5 +219,6 @@ def _api_problems(inventory: Inventory) -> Iterator[Problem]:
     for name in inventory.setting("cluster_api_names"):
         if not is_domain(name) and not address(name):
             yield _problem(
-                "cluster_api_names", reason=f"contains {show(name)}, which is neither a DNS name in lower case nor an IPv4 address"
+                "cluster_api_names",
+                reason=f"contains {show(name)}, which is neither a DNS name in lower case nor an IPv4 address",
             )

@@ -15,7 +15,11 @@ from collections.abc import Callable, Iterable
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._scale import DNS_PORT, DNS_PORTS, FORMER_DNS_PORT
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._scale import (
+    DNS_PORT,
+    DNS_PORTS,
+    FORMER_DNS_PORT,
+)
 
 VARIABLE, COREFILE, OBJECTS = "addons_coredns_port", "addons_corefile_template", "addons_coredns_template"
 
@@ -30,15 +34,24 @@ def with_port(inventory: Inventory, *, source: Callable[[str], str]) -> tuple[In
     masters = [name for name in inventory.masters if inventory.option(name, "addons_coredns") is not False]
     asked = {inventory.of(name, VARIABLE, 0) for name in masters}
     if len(asked) > 1:
-        return inventory, [Problem(what=f"{VARIABLE} differs between the masters", remedy="Set it in group_vars/all", hosts=tuple(masters))]
+        return inventory, [
+            Problem(
+                what=f"{VARIABLE} differs between the masters", remedy="Set it in group_vars/all", hosts=tuple(masters)
+            )
+        ]
     objects, corefile = (_own_text(inventory, masters, name, source=source) for name in (OBJECTS, COREFILE))
     if objects and COREFILE not in objects:
         corefile = ""
-    fixed = {OBJECTS: _only(_CONTAINER.findall(objects)), COREFILE: _only(port or DNS_PORT for port in _ROOT_ZONE.findall(corefile))}
+    fixed = {
+        OBJECTS: _only(_CONTAINER.findall(objects)),
+        COREFILE: _only(port or DNS_PORT for port in _ROOT_ZONE.findall(corefile)),
+    }
     default = inventory.scale.dns_port
     if inventory.is_new:
         # A Corefile may include that of the collection, and add zones.
-        default = FORMER_DNS_PORT if (fixed[COREFILE] or _only(_ANY_ZONE.findall(corefile))) == FORMER_DNS_PORT else DNS_PORT
+        default = (
+            FORMER_DNS_PORT if (fixed[COREFILE] or _only(_ANY_ZONE.findall(corefile))) == FORMER_DNS_PORT else DNS_PORT
+        )
     port = max(asked, default=0) or fixed[OBJECTS] or default
     problems = [
         Problem(

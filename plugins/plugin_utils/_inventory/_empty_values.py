@@ -56,8 +56,12 @@ def problem(name: str, value: Any, *, spec: Spec, is_literal: bool) -> tuple[str
 
 def _words_for_null(spec: Spec) -> tuple[str, ...]:
     """Only YAML knows null, and only an INI file None. A zone may be called none, but a folder is not meant by it."""
-    return {"str": ("None", "null"), "path": ("None", "null", OFF), "list": ("None", "null", OFF)}.get(spec.get("type", "str"), ())
+    return {"str": ("None", "null"), "path": ("None", "null", OFF), "list": ("None", "null", OFF)}.get(
+        spec.get("type", "str"), ()
+    )
 
 
 def _remedy(name: str, spec: Spec) -> str:
-    return f"Give {name} a value, or leave it out for its default" + (f". To turn it off, write {OFF}" if says(spec, HAS_OFF) else "")
+    return f"Give {name} a value, or leave it out for its default" + (
+        f". To turn it off, write {OFF}" if says(spec, HAS_OFF) else ""
+    )

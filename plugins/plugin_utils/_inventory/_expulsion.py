@@ -19,7 +19,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
 FILE = "expelled_hosts.txt"
-LINE = re.compile(r"(\S+) expelled at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ), its certificates end by (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)")
+LINE = re.compile(
+    r"(\S+) expelled at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ), its certificates end by (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)"
+)
 
 DAY = 86400.0
 SHORTEST_DAYS = 365
@@ -68,7 +70,9 @@ def needed(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
     return [one for one in expulsions if max(one.time, one.end) > stamp(now - SHORTEST_DAYS * DAY)]
 
 
-def missing(recorded: Iterable[Expulsion], denied: Iterable[Expulsion], *, now: float, replaced: str, latest_end: str) -> list[Expulsion]:
+def missing(
+    recorded: Iterable[Expulsion], denied: Iterable[Expulsion], *, now: float, replaced: str, latest_end: str
+) -> list[Expulsion]:
     """The denials of masters that still hold, and that the record lacks.
 
     Args:

@@ -23,7 +23,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream._vali
 Findings = Iterator[tuple[str, str]]
 """What is wrong, and the remedy."""
 
-API_SERVER, CONTROLLERS, SCHEDULER = "masters_api_server_flags", "masters_controller_manager_flags", "masters_scheduler_flags"
+API_SERVER, CONTROLLERS, SCHEDULER = (
+    "masters_api_server_flags",
+    "masters_controller_manager_flags",
+    "masters_scheduler_flags",
+)
 KUBELET, PROXY = "workers_kubelet_flags", "workers_kube_proxy_flags"
 
 # What the roles set. A test compares these with them.
@@ -67,7 +71,12 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
         roles = ("cluster_", *(["masters_"] if host in masters else []), *(["etcd_"] if host in members else []))
         found = [*_hidden(own, roles)]
         if host in masters:
-            found += [*_dashes(own, API_SERVER, CONTROLLERS, SCHEDULER), *_api_server(own), *_authentication(own), *_controllers(own)]
+            found += [
+                *_dashes(own, API_SERVER, CONTROLLERS, SCHEDULER),
+                *_api_server(own),
+                *_authentication(own),
+                *_controllers(own),
+            ]
         if host in nodes:
             found += [*_dashes(own, KUBELET, PROXY, *plugin.flags), *_node_name(own), *_node(own), *_domain(own)]
         yield from (Problem(hosts=(host,), what=what, remedy=remedy) for what, remedy in found)
@@ -107,7 +116,9 @@ class _Host:
         return self.inventory.of(self.name, variable, None)
 
     def value(self, variable: str) -> Any:
-        return self.inventory.of(self.name, variable, self.inventory.defaults.get(variable, self.inventory.host_defaults.get(variable)))
+        return self.inventory.of(
+            self.name, variable, self.inventory.defaults.get(variable, self.inventory.host_defaults.get(variable))
+        )
 
     def flags(self, variable: str) -> dict[str, str]:
         """The flags that the inventory adds or changes, as the unit has them."""
@@ -143,7 +154,11 @@ def _ignored_flags(host: _Host) -> Findings:
 def _hidden(host: _Host, roles: tuple[str, ...]) -> Findings:
     for variable, template in SANDBOXED.items():
         value = host.given(variable)
-        if not value or not variable.startswith(roles) or host.value(template) != host.inventory.host_defaults.get(template):
+        if (
+            not value
+            or not variable.startswith(roles)
+            or host.value(template) != host.inventory.host_defaults.get(template)
+        ):
             continue
         if variable == "etcd_snapshot_directory" and not host.inventory.of(
             host.name, "etcd_snapshot_schedule", host.inventory.scale.snapshots
@@ -186,7 +201,10 @@ def _ipv4(networks: str) -> ipaddress.IPv4Network | None:
 
 def _unreachable(place: str, *, port: Any = None, usual: str = "", address: Any = None) -> Findings:
     if port is not None and str(port) != usual:
-        yield f"{place} sets the port {show(port)}, but a run asks port {usual} whether the component is ready", "Keep the port"
+        yield (
+            f"{place} sets the port {show(port)}, but a run asks port {usual} whether the component is ready",
+            "Keep the port",
+        )
     if address is not None and address not in LOOPBACK_TOO:
         yield (
             f"{place} sets the address {show(address)}, but a run asks 127.0.0.1 whether the component is ready",
@@ -216,9 +234,13 @@ def _authentication(host: _Host) -> Findings:
             "Remove it. Only health checks are anonymous, see anonymous in masters_authentication_config",
         )
     yield from conflict(
-        r"authorization-(mode|webhook-.*)", "authorization-config", "Remove it. The authorizers Node and RBAC are always on"
+        r"authorization-(mode|webhook-.*)",
+        "authorization-config",
+        "Remove it. The authorizers Node and RBAC are always on",
     )
-    yield from conflict(r"admission-control", "enable-admission-plugins", "Name the plugins in masters_admission_plugins")
+    yield from conflict(
+        r"admission-control", "enable-admission-plugins", "Name the plugins in masters_admission_plugins"
+    )
     yield from conflict(r"service-account-signing-endpoint", "service-account-signing-key-file", "Remove it")
 
 
@@ -232,7 +254,9 @@ def _api_server(host: _Host) -> Findings:
         yield _differs(host, API_SERVER, "service-cluster-ip-range", setting="cluster_service_network")
     yield from _unreachable(f"bind-address in {API_SERVER}", address=flags.get("bind-address"))
     ours = (
-        [*ADMISSION_PLUGINS, *(host.given("masters_admission_plugins") or ())] if host.keeps(API_SERVER, "enable-admission-plugins") else []
+        [*ADMISSION_PLUGINS, *(host.given("masters_admission_plugins") or ())]
+        if host.keeps(API_SERVER, "enable-admission-plugins")
+        else []
     )
     enabled = flags["enable-admission-plugins"].split(",") if "enable-admission-plugins" in flags else ours
     if both := sorted(set(enabled) & set(flags.get("disable-admission-plugins", "").split(","))):
@@ -255,12 +279,18 @@ def _controllers(host: _Host) -> Findings:
             )
     for variable in (CONTROLLERS, SCHEDULER):
         flags = host.flags(variable)
-        yield from _unreachable(variable, port=flags.get("secure-port"), usual=HEALTH_PORTS[variable], address=flags.get("bind-address"))
+        yield from _unreachable(
+            variable, port=flags.get("secure-port"), usual=HEALTH_PORTS[variable], address=flags.get("bind-address")
+        )
     for place, flags in _elections(host):
         lease, renewal = flags["leader-elect-lease-duration"], flags["leader-elect-renew-deadline"]
         # Another check finds a duration without a unit.
         are_durations = all(_duration.PATTERN.fullmatch(text.lstrip("+-")) for text in (lease, renewal))
-        if flags["leader-elect"] not in _go_flags.FALSE and are_durations and _duration.seconds(lease) <= _duration.seconds(renewal):
+        if (
+            flags["leader-elect"] not in _go_flags.FALSE
+            and are_durations
+            and _duration.seconds(lease) <= _duration.seconds(renewal)
+        ):
             yield (
                 f"with {place}, the lease of the leader ({show(lease)}) is not longer than its renew deadline ({show(renewal)})",
                 "Set both, and make the lease the longer one",
@@ -269,8 +299,15 @@ def _controllers(host: _Host) -> Findings:
 
 def _elections(host: _Host) -> Iterator[tuple[str, dict[str, str]]]:
     """The leader election of the controller manager and of the scheduler as flags, each with the variables that set it."""
-    keys = {"leaderElect": "leader-elect", "leaseDuration": "leader-elect-lease-duration", "renewDeadline": "leader-elect-renew-deadline"}
-    ours, of_kubernetes = dict(zip(keys.values(), ("true", LEASE, RENEWAL))), dict(zip(keys.values(), ("true", "15s", "10s")))
+    keys = {
+        "leaderElect": "leader-elect",
+        "leaseDuration": "leader-elect-lease-duration",
+        "renewDeadline": "leader-elect-renew-deadline",
+    }
+    ours, of_kubernetes = (
+        dict(zip(keys.values(), ("true", LEASE, RENEWAL))),
+        dict(zip(keys.values(), ("true", "15s", "10s"))),
+    )
     election = host.config("masters_scheduler_config", "leaderElection")
     from_file = {flag: election[key] for key, flag in keys.items() if isinstance(election, Mapping) and key in election}
     for place, flags in (
@@ -293,7 +330,10 @@ def _node(host: _Host) -> Findings:
     flags = host.flags(KUBELET)
     for label in filter(None, flags.get("node-labels", "").split(",")):
         if not _label_checks.kubelet_may_set(key := label.partition("=")[0]):
-            yield f"node-labels in {KUBELET} has {show(key)}, but kubelet does not start with this label", "Move the label to node_labels"
+            yield (
+                f"node-labels in {KUBELET} has {show(key)}, but kubelet does not start with this label",
+                "Move the label to node_labels",
+            )
     config = "workers_kubelet_config"
     yield from _unreachable(
         f"{config} or {KUBELET}",

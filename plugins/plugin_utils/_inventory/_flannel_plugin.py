@@ -14,12 +14,21 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Cni
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import NODE_SETTINGS, SMALLEST_IPV6_MTU, SUBNET_FILE
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
+    NODE_SETTINGS,
+    SMALLEST_IPV6_MTU,
+    SUBNET_FILE,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import OVERHEAD
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Findings, Plugin, Subnets, Together
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import (
+    Findings,
+    Plugin,
+    Subnets,
+    Together,
+)
 
 DUAL_STACK_BACKENDS = ("host-gw", "vxlan", "wireguard")
 
@@ -40,7 +49,9 @@ class Flannel(Plugin):
     common = ("flannel_backend", "flannel_network", "flannel_store")
 
     def store(self, inventory: Inventory) -> str:
-        return str(inventory.option(inventory.nodes[0], "flannel_store") or KUBERNETES) if inventory.nodes else KUBERNETES
+        return (
+            str(inventory.option(inventory.nodes[0], "flannel_store") or KUBERNETES) if inventory.nodes else KUBERNETES
+        )
 
     def subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> Subnets | None:
         given, shortest = inventory.of(inventory.nodes[0], "flannel_network", {}), pods.prefixlen + 2
@@ -74,13 +85,17 @@ class Flannel(Plugin):
         stores = {host: str(inventory.option(host, "flannel_store")) for host in inventory.nodes}
         if len(set(stores.values())) > 1:
             shown = "; ".join(
-                f"{show_hosts(host for host in stores if stores[host] == one)}: {one}" for one in sorted(set(stores.values()))
+                f"{show_hosts(host for host in stores if stores[host] == one)}: {one}"
+                for one in sorted(set(stores.values()))
             )
             yield (
                 f"flannel_store is not the same for all nodes ({shown}), so they would not reach each other's pods",
                 "Correct flannel_store, in group_vars/all.yml",
             )
-        elif self.store(inventory) == "etcd" and len({inventory.of(host, "flannel_mode", "auto") for host in inventory.nodes}) > 1:
+        elif (
+            self.store(inventory) == "etcd"
+            and len({inventory.of(host, "flannel_mode", "auto") for host in inventory.nodes}) > 1
+        ):
             yield (
                 "flannel_mode is not the same for all nodes, but with flannel_store: etcd they share one configuration",
                 "Set flannel_mode only in group_vars/all.yml",
@@ -88,15 +103,27 @@ class Flannel(Plugin):
 
     def dual_stack_problems(self, inventory: Inventory, node: str) -> Findings:
         if (backend := inventory.of(node, "flannel_backend", {}).get("Type", "vxlan")) not in DUAL_STACK_BACKENDS:
-            yield f"the backend {show(backend)} of flannel has no IPv6", f"Set flannel_backend to one of {', '.join(DUAL_STACK_BACKENDS)}"
+            yield (
+                f"the backend {show(backend)} of flannel has no IPv6",
+                f"Set flannel_backend to one of {', '.join(DUAL_STACK_BACKENDS)}",
+            )
         mtu = inventory.of(node, "flannel_backend", {}).get("MTU")
-        if isinstance(mtu, int) and backend != "host-gw" and mtu < (smallest := SMALLEST_IPV6_MTU + OVERHEAD.get(str(backend), 0)):
+        if (
+            isinstance(mtu, int)
+            and backend != "host-gw"
+            and mtu < (smallest := SMALLEST_IPV6_MTU + OVERHEAD.get(str(backend), 0))
+        ):
             yield (
                 f"MTU {mtu} in flannel_backend leaves pods less than the {SMALLEST_IPV6_MTU} bytes that IPv6 needs",
                 f"Set it to {smallest} or more",
             )
-        for key in sorted(inventory.of(node, "flannel_network", {}).keys() & {"EnableIPv4", "EnableIPv6", "IPv6Network"}):
-            yield f"flannel_network has {key}, which follows from cluster_pod_network_ipv6", f"Take {key} out of flannel_network"
+        for key in sorted(
+            inventory.of(node, "flannel_network", {}).keys() & {"EnableIPv4", "EnableIPv6", "IPv6Network"}
+        ):
+            yield (
+                f"flannel_network has {key}, which follows from cluster_pod_network_ipv6",
+                f"Take {key} out of flannel_network",
+            )
 
     def pool_problems(self, inventory: Inventory) -> Findings:
         if self.store(inventory) == "etcd":
@@ -108,7 +135,9 @@ class Flannel(Plugin):
     def value_problems(self, together: Together, *, pods: str) -> Iterable[Problem]:
         for host, values in together(self.common):
             leases = values["flannel_store"] == "etcd"
-            found = _flannel.problems(backend=values["flannel_backend"], further=values["flannel_network"], pods=pods, leases=leases)
+            found = _flannel.problems(
+                backend=values["flannel_backend"], further=values["flannel_network"], pods=pods, leases=leases
+            )
             yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
         for host, values in together(("flannel_flags", "flannel_store")):
             if values["flannel_store"] == "etcd":

@@ -13,8 +13,17 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import distance
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _other_tools, _replacement, _text_values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, LEAVING, LEAVING_ETCD, Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _other_tools,
+    _replacement,
+    _text_values,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import (
+    GROUPS,
+    LEAVING,
+    LEAVING_ETCD,
+    Inventory,
+)
 
 MOST_HOSTS = 6000
 """Hosts in the groups of the cluster. Kubernetes supports 5,000 nodes."""
@@ -42,7 +51,11 @@ def size_problems(hosts: Collection[str]) -> list[Problem]:
     if len(hosts) <= MOST_HOSTS:
         return []
     what = f"the groups {', '.join(GROUPS)} have {len(hosts):,} hosts, but the limit is {MOST_HOSTS:,}. Kubernetes supports 5,000 nodes"
-    return [Problem(place="all hosts", what=what, remedy="Look for a mistake in a range of hosts, or build several clusters")]
+    return [
+        Problem(
+            place="all hosts", what=what, remedy="Look for a mistake in a range of hosts, or build several clusters"
+        )
+    ]
 
 
 def several_clusters(inventory: Inventory) -> list[Problem]:
@@ -86,13 +99,22 @@ def without_foreign_leaving(
         if others and (any(named.values()) or others.intersection(variables)):
             what = f"this name is reserved for the hosts that the playbook remove takes out of the cluster, but it has {show_hosts(others)}"
             found.append(
-                Problem(place=f"group {group}", what=what, remedy="Rename the group. To remove hosts, run remove with -e remove_hosts=NAME")
+                Problem(
+                    place=f"group {group}",
+                    what=what,
+                    remedy="Rename the group. To remove hosts, run remove with -e remove_hosts=NAME",
+                )
             )
     return kept, found
 
 
 def _names(value: Any) -> list[str]:
-    return [name for item in (value if isinstance(value, list) else [value]) if item for name in _text_values.as_list(str(item))]
+    return [
+        name
+        for item in (value if isinstance(value, list) else [value])
+        if item
+        for name in _text_values.as_list(str(item))
+    ]
 
 
 def meant_group(name: str) -> str:
@@ -179,7 +201,9 @@ def _etcd_problems(inventory: Inventory) -> Iterator[Problem]:
 
 def _spare_problems(inventory: Inventory) -> Iterator[Problem]:
     """Check the settings of spares now, since healing turns them into members without a user."""
-    for name in sorted({name for host in inventory.members for name in inventory.variables.get(host, {}) if name.startswith("etcd_")}):
+    for name in sorted(
+        {name for host in inventory.members for name in inventory.variables.get(host, {}) if name.startswith("etcd_")}
+    ):
         found = inventory.values(name, inventory.members)
         if len(found) > 1:
             continue  # the members differ, so there is no value to compare with

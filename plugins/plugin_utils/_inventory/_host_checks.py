@@ -7,7 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address, address_problem, host_name_problem, node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
+    address,
+    address_problem,
+    host_name_problem,
+    node_name,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
@@ -17,7 +22,9 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     """Names and addresses that a node cannot have, or that two hosts have."""
     yield from _name_problems(inventory.hosts)
     yield from _address_problems(inventory)
-    if spares := tuple(host for host in inventory.etcd_spares if not inventory.address(host) and host not in inventory.nodes):
+    if spares := tuple(
+        host for host in inventory.etcd_spares if not inventory.address(host) and host not in inventory.nodes
+    ):
         yield Problem(
             hosts=spares,
             what="a spare needs its address in the inventory: it cannot be detected, because runs do not contact unused spares",
@@ -28,14 +35,22 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
 def unknown_addresses(inventory: Inventory) -> Iterator[Problem]:
     """Masters and members of etcd whose address only a run of site would find."""
     if unknown := tuple(host for host in {*inventory.masters, *inventory.etcd} if not inventory.address(host)):
-        yield Problem(hosts=unknown, what="the address is not known, and this playbook does not look for it", remedy=_addresses.HOW_TO_FIND)
+        yield Problem(
+            hosts=unknown,
+            what="the address is not known, and this playbook does not look for it",
+            remedy=_addresses.HOW_TO_FIND,
+        )
 
 
 def _name_problems(hosts: Iterable[str]) -> Iterator[Problem]:
     same: dict[str, list[str]] = {}
     for host in hosts:
         if reason := host_name_problem(host):
-            yield Problem(hosts=(host,), what=f"the name {reason}", remedy="Rename it in the inventory; ansible_host keeps its address")
+            yield Problem(
+                hosts=(host,),
+                what=f"the name {reason}",
+                remedy="Rename it in the inventory; ansible_host keeps its address",
+            )
         else:
             same.setdefault(node_name(host), []).append(host)
     for name, names in same.items():
@@ -61,7 +76,11 @@ def _address_problems(inventory: Inventory) -> Iterator[Problem]:
     for text, hosts in same.items():
         if len(hosts) > 1 and address(text):
             remedy = "Give each its own node_address or ansible_host, or remove the hosts that are named twice"
-            if found := [host for host in hosts if inventory.found_addresses.get(host) and not inventory.of(host, "node_address", "")]:
+            if found := [
+                host
+                for host in hosts
+                if inventory.found_addresses.get(host) and not inventory.of(host, "node_address", "")
+            ]:
                 remedy = (
                     f"A run has found it on {show_hosts(found)}, and {_addresses.FILE} counts before ansible_host. "
                     "Check that each ansible_host leads to its own machine. If so, give each its own node_address"

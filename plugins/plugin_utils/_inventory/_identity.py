@@ -33,7 +33,9 @@ def of(observation: Observation) -> Identity:
         pem = one["pem"] if (one := observation["certificates"].get(path)) else None
         content = _x509.read_content(pem, ()) if pem else None
         if content and len(content.dns) == 1:
-            return Identity(content.dns[0], next((address for address in content.addresses if not address_problem(address)), ""))
+            return Identity(
+                content.dns[0], next((address for address in content.addresses if not address_problem(address)), "")
+            )
     return Identity()
 
 

@@ -8,12 +8,22 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import label_key_problem, label_value_problem, taint_problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
+    label_key_problem,
+    label_value_problem,
+    taint_problem,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 # kubelet sets these labels of its node, and sets them back if somebody changes them.
-OF_KUBELET = ("kubernetes.io/arch", "kubernetes.io/hostname", "kubernetes.io/os", "beta.kubernetes.io/arch", "beta.kubernetes.io/os")
+OF_KUBELET = (
+    "kubernetes.io/arch",
+    "kubernetes.io/hostname",
+    "kubernetes.io/os",
+    "beta.kubernetes.io/arch",
+    "beta.kubernetes.io/os",
+)
 
 # kubelet does not start with a label of these domains in its flags, except for those below. node_labels are set through the API.
 RESERVED_DOMAINS = ("kubernetes.io", "k8s.io")
@@ -40,7 +50,9 @@ def _placement_problems(inventory: Inventory, host: str) -> Iterator[Problem]:
         value = inventory.of(host, name, "")
         if label_value_problem(value):
             yield problem(f"{name} {show(value)} {label_value_problem(value)}")
-    yield from map(problem, reasons(inventory.of(host, "node_labels", {}), inventory.of(host, "node_taints", []), prefix="node_"))
+    yield from map(
+        problem, reasons(inventory.of(host, "node_labels", {}), inventory.of(host, "node_taints", []), prefix="node_")
+    )
 
 
 def reasons(labels: Mapping[str, Any], taints: Sequence[str], *, prefix: str) -> Iterator[str]:

@@ -14,7 +14,12 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address_problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _replacement, _scale, _versions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _expulsion,
+    _replacement,
+    _scale,
+    _versions,
+)
 
 GROUPS = ("masters", "workers", "etcd", "etcd_spares")
 # Groups that the playbook remove creates: hosts to remove completely, and hosts to remove only from etcd.
@@ -94,7 +99,9 @@ class Inventory:
 
     @functools.cached_property
     def _effective(self) -> _replacement.Effective:
-        return _replacement.effective(members=self.named_members, spares=self.group("etcd_spares"), replacements=self.replacements)
+        return _replacement.effective(
+            members=self.named_members, spares=self.group("etcd_spares"), replacements=self.replacements
+        )
 
     @functools.cached_property
     def etcd_replaced(self) -> Mapping[str, str]:
@@ -132,7 +139,10 @@ class Inventory:
         """cluster_versions without the v that the tags of most projects begin with, and the versions that the cluster keeps."""
         kept = {package: version for package, version in self.choice.chosen.items() if package != _versions.KUBERNETES}
         given = {**kept, **self.setting("cluster_versions")}.items()
-        return {package: re.sub(r"^v(?=[0-9])", "", version) if isinstance(version, str) else version for package, version in given}
+        return {
+            package: re.sub(r"^v(?=[0-9])", "", version) if isinstance(version, str) else version
+            for package, version in given
+        }
 
     def of(self, host: str, name: str, default: Any) -> Any:
         """Value of a variable for a host."""

@@ -66,10 +66,14 @@ def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
 
 
 def fixed_settings(inventory: Inventory, chosen: Network) -> dict[str, str]:
-    values = {"cluster_network": chosen["plugin"], PODS_IPV6: "".join(chosen["pods"][1:]), SERVICES_IPV6: "".join(chosen["services"][1:])}
-    return {name: value for name, value in values.items() if value != UNRECORDED[name]} | PLUGINS[chosen["plugin"]].fixed_settings(
-        inventory
-    )
+    values = {
+        "cluster_network": chosen["plugin"],
+        PODS_IPV6: "".join(chosen["pods"][1:]),
+        SERVICES_IPV6: "".join(chosen["services"][1:]),
+    }
+    return {name: value for name, value in values.items() if value != UNRECORDED[name]} | PLUGINS[
+        chosen["plugin"]
+    ].fixed_settings(inventory)
 
 
 def kinds(inventory: Inventory, node: str, chosen: Network) -> list[str]:
@@ -83,7 +87,9 @@ def kinds(inventory: Inventory, node: str, chosen: Network) -> list[str]:
 
 def abilities(inventory: Inventory, node: str, chosen: Network) -> dict[str, bool]:
     """What the kernel of a node is asked for, and whether the node needs it. The other answers decide the defaults of a new cluster."""
-    mode = inventory.of(node, "workers_kube_proxy_config", {}).get("mode") or inventory.of(node, "workers_kube_proxy_mode", "auto")
+    mode = inventory.of(node, "workers_kube_proxy_config", {}).get("mode") or inventory.of(
+        node, "workers_kube_proxy_mode", "auto"
+    )
     if mode == "auto" and inventory.is_new and inventory.asks_for_iptables:
         mode = "iptables"
     needed = PLUGINS[chosen["plugin"]].abilities(inventory, node, by_default=chosen["plugin_mode"])
@@ -103,6 +109,8 @@ def _prefers_local_etcd(inventory: Inventory, master: str) -> bool:
     preference = inventory.of(master, "cluster_etcd_preference", "auto")
     by_default = inventory.scale.local_etcd and inventory.of(master, "cluster_api_balanced", True)
     has_choice = (
-        master in inventory.etcd and len(inventory.etcd) > 1 and "etcd-servers" not in inventory.of(master, "masters_api_server_flags", {})
+        master in inventory.etcd
+        and len(inventory.etcd) > 1
+        and "etcd-servers" not in inventory.of(master, "masters_api_server_flags", {})
     )
     return has_choice and bool(preference == "local" or (preference == "auto" and by_default))

@@ -9,11 +9,21 @@ import ipaddress
 import re
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address, address_problem, ipv6_address, ipv6_network, network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
+    address,
+    address_problem,
+    ipv6_address,
+    ipv6_network,
+    network,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PODS_IPV6, SERVICES_IPV6, plugin_of
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import (
+    PODS_IPV6,
+    SERVICES_IPV6,
+    plugin_of,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Findings
 
 SUGGESTED = {PODS_IPV6: "fd00:10:244::/52", SERVICES_IPV6: "fd00:10:96::/112"}
@@ -56,9 +66,17 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
 
 def warnings(inventory: Inventory) -> list[str]:
     """Settings that have no effect without another one. A running cluster may have dual stack by flags alone, and cannot change that."""
-    found = [] if inventory.is_new else sorted({f"{what}. The collection does not manage it." for _node, what in _ipv6_by_flags(inventory)})
-    if not inventory.setting(PODS_IPV6) and (nodes := [node for node in inventory.nodes if inventory.of(node, "node_address_ipv6", "")]):
-        found.append(f"node_address_ipv6 of {show_hosts(nodes)} has no effect, because the cluster has only IPv4. {DUAL_STACK}.")
+    found = (
+        []
+        if inventory.is_new
+        else sorted({f"{what}. The collection does not manage it." for _node, what in _ipv6_by_flags(inventory)})
+    )
+    if not inventory.setting(PODS_IPV6) and (
+        nodes := [node for node in inventory.nodes if inventory.of(node, "node_address_ipv6", "")]
+    ):
+        found.append(
+            f"node_address_ipv6 of {show_hosts(nodes)} has no effect, because the cluster has only IPv4. {DUAL_STACK}."
+        )
     if inventory.setting("cluster_api_virtual_router_id") and not inventory.setting(VIRTUAL):
         found.append(f"cluster_api_virtual_router_id has no effect, because {VIRTUAL} is not set.")
     return found
@@ -68,7 +86,9 @@ def _flags_with_networks(inventory: Inventory, node: str) -> Iterator[tuple[str,
     """The variable, the name and the values of each flag of a node that has one value for each family."""
     for variable, names in FLAGS_WITH_BOTH_FAMILIES.items():
         flags = inventory.flags(node, variable)
-        yield from ((variable, name, [one.strip() for one in scalar(flags[name]).split(",")]) for name in names if name in flags)
+        yield from (
+            (variable, name, [one.strip() for one in scalar(flags[name]).split(",")]) for name in names if name in flags
+        )
 
 
 def _ipv6_by_flags(inventory: Inventory) -> Iterator[tuple[str, str]]:
@@ -118,7 +138,10 @@ def _dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
             yield f"{name} {show(text)} is no global or unique local IPv6 network (the host bits must be zero)", remedy
     pods, services = map(ipv6_network, given.values())
     if services and services.prefixlen not in SERVICE_PREFIXES:
-        yield f"{SERVICES_IPV6} {services} needs a prefix from /{SERVICE_PREFIXES[0]} to /{SERVICE_PREFIXES[-1]}", "Use a /112"
+        yield (
+            f"{SERVICES_IPV6} {services} needs a prefix from /{SERVICE_PREFIXES[0]} to /{SERVICE_PREFIXES[-1]}",
+            "Use a /112",
+        )
     if pods and services and pods.overlaps(services):
         yield f"{PODS_IPV6} {pods} overlaps {SERVICES_IPV6} {services}", "Choose two networks that do not overlap"
     if pods and inventory.masters:
@@ -134,7 +157,10 @@ def _room(inventory: Inventory, pods: ipaddress.IPv6Network) -> Findings:
     prefix = str(inventory.flags(inventory.masters[0], CONTROLLERS).get("node-cidr-mask-size-ipv6") or NODE_PREFIX)
     if not re.fullmatch(r"[0-9]{1,3}", prefix):
         return
-    bits, remedy = int(prefix) - pods.prefixlen, f"Use a /{int(prefix) - 12}, or set node-cidr-mask-size-ipv6 in {CONTROLLERS}"
+    bits, remedy = (
+        int(prefix) - pods.prefixlen,
+        f"Use a /{int(prefix) - 12}, or set node-cidr-mask-size-ipv6 in {CONTROLLERS}",
+    )
     if bits > MOST_NODE_BITS:
         yield (
             f"{PODS_IPV6} {pods} is too large: the controller manager divides at most a /{int(prefix) - MOST_NODE_BITS} into subnets /{prefix}",
@@ -148,10 +174,17 @@ def _room(inventory: Inventory, pods: ipaddress.IPv6Network) -> Findings:
 
 
 def _node_address(
-    inventory: Inventory, node: str, *, networks: Mapping[str, ipaddress.IPv6Network], owners: dict[ipaddress.IPv6Address, str]
+    inventory: Inventory,
+    node: str,
+    *,
+    networks: Mapping[str, ipaddress.IPv6Network],
+    owners: dict[ipaddress.IPv6Address, str],
 ) -> Findings:
     text = inventory.of(node, "node_address_ipv6", "")
-    own, remedy = ipv6_address(text), "Set node_address_ipv6 to the address by which the other nodes reach this one, without a prefix"
+    own, remedy = (
+        ipv6_address(text),
+        "Set node_address_ipv6 to the address by which the other nodes reach this one, without a prefix",
+    )
     if own is None or not any(own in one for one in UNICAST):
         yield (
             f"node_address_ipv6 {f'{show(text)} is no global or unique local IPv6 address' if text else 'is not set, but the cluster is dual-stack'}",
@@ -160,7 +193,11 @@ def _node_address(
         return
     if owners.setdefault(own, node) != node:
         yield f"node_address_ipv6 {own} is also that of {owners[own]}", remedy
-    yield from ((f"node_address_ipv6 lies in {name} {one}", f"Choose another {name}") for name, one in networks.items() if own in one)
+    yield from (
+        (f"node_address_ipv6 lies in {name} {one}", f"Choose another {name}")
+        for name, one in networks.items()
+        if own in one
+    )
     accepted = inventory.of(node, "node_firewall_networks", [])
     if accepted and not any(own in (ipv6_network(one) or ()) for one in accepted):
         yield "node_address_ipv6 is in none of node_firewall_networks", "Add the IPv6 network of the nodes there"
@@ -172,8 +209,17 @@ def _node_settings(inventory: Inventory, node: str, *, services: ipaddress.IPv6N
         if not any(":" in value for value in values):
             yield f"{name} in {variable} lacks IPv6, but the cluster is dual-stack", "Remove the flag"
         elif ":" in values[0]:
-            yield f"{name} in {variable} begins with IPv6, but the certificates and the other components have IPv4 first", "Remove the flag"
+            yield (
+                f"{name} in {variable} begins with IPv6, but the certificates and the other components have IPv4 first",
+                "Remove the flag",
+            )
         elif given and services and given.network_address != services.network_address:
-            yield f"{name} in {variable} has {given}, but DNS has its address in {services}", f"Remove the flag, and set {SERVICES_IPV6}"
+            yield (
+                f"{name} in {variable} has {given}, but DNS has its address in {services}",
+                f"Remove the flag, and set {SERVICES_IPV6}",
+            )
     if inventory.flags(node, CONTROLLERS).get("node-cidr-mask-size"):
-        yield f"{CONTROLLERS} has node-cidr-mask-size, which Kubernetes refuses with dual stack", "Rename it to node-cidr-mask-size-ipv4"
+        yield (
+            f"{CONTROLLERS} has node-cidr-mask-size, which Kubernetes refuses with dual stack",
+            "Rename it to node-cidr-mask-size-ipv4",
+        )

@@ -42,7 +42,12 @@ def build_settings(
 def find_reserved(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> set[str]:
     """The names of the resources that the user reserves."""
     flags = _go_flags.normalize(flags)
-    values = [config.get("kubeReserved"), config.get("systemReserved"), flags.get("kube-reserved"), flags.get("system-reserved")]
+    values = [
+        config.get("kubeReserved"),
+        config.get("systemReserved"),
+        flags.get("kube-reserved"),
+        flags.get("system-reserved"),
+    ]
     resources = set(re.findall(r"([\w-]+)=", scalar(values)))
     if config.get("reservedSystemCPUs") or "reserved-cpus" in flags:
         resources.add("cpu")

@@ -108,7 +108,9 @@ def is_setting(name: str, *, groups: Collection[str]) -> bool:
     return name in NAMES or (name in COMMON_VARIABLES and not INSTALLER_GROUPS.isdisjoint(groups))
 
 
-def problems(inventory: Inventory, *, found: Mapping[str, Mapping[str, Any]], given: Mapping[str, Collection[str]]) -> Iterator[Problem]:
+def problems(
+    inventory: Inventory, *, found: Mapping[str, Mapping[str, Any]], given: Mapping[str, Collection[str]]
+) -> Iterator[Problem]:
     """Settings of other tools that ask for another cluster than the one that would be built.
 
     Args:
@@ -121,9 +123,15 @@ def problems(inventory: Inventory, *, found: Mapping[str, Mapping[str, Any]], gi
         for name, value in found.get(host, {}).items():
             if name not in ADDRESSES:
                 ours = VARIABLES.get(name) or COMMON_VARIABLES.get(name, "")
-                if ours not in chosen and value not in (None, "", [], {}) and not _is_harmless(inventory, host, name=name, value=value):
+                if (
+                    ours not in chosen
+                    and value not in (None, "", [], {})
+                    and not _is_harmless(inventory, host, name=name, value=value)
+                ):
                     what = f"{name} is a setting of another installer and would have no effect{'' if ours else ': ' + FIXED[name]}"
-                    yield Problem(hosts=(host,), what=what, remedy=f"Set {ours} instead. {KEEP}" if ours else f"Remove it. {KEEP}")
+                    yield Problem(
+                        hosts=(host,), what=what, remedy=f"Set {ours} instead. {KEEP}" if ours else f"Remove it. {KEEP}"
+                    )
             elif "node_address" not in given[host] and address(str(value)) and value != inventory.address(host):
                 yield Problem(
                     hosts=(host,),
@@ -135,7 +143,9 @@ def problems(inventory: Inventory, *, found: Mapping[str, Mapping[str, Any]], gi
 def asks_for_iptables(found: Mapping[str, Mapping[str, Any]]) -> bool:
     """Whether a host has this mode of kube-proxy in the setting of another installer. A new cluster then gets it."""
     return any(
-        VARIABLES.get(name) == "workers_kube_proxy_mode" and value == "iptables" for own in found.values() for name, value in own.items()
+        VARIABLES.get(name) == "workers_kube_proxy_mode" and value == "iptables"
+        for own in found.values()
+        for name, value in own.items()
     )
 
 
@@ -146,10 +156,14 @@ def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> b
     if name == "kube_vip_address":
         return str(inventory.of(host, "cluster_api_endpoint", "")).rpartition(":")[0] == value
     if name == "api_endpoint":
-        return any(value in (master, inventory.connection(master), inventory.address(master)) for master in inventory.masters)
+        return any(
+            value in (master, inventory.connection(master), inventory.address(master)) for master in inventory.masters
+        )
     ours = VARIABLES.get(name) or COMMON_VARIABLES.get(name, "")
     if ours == "workers_kube_proxy_mode":
         return str(value) == ("nftables" if inventory.scale.nftables else "iptables")
     default = inventory.defaults.get(ours, inventory.host_defaults.get(ours))
     # A version may start with v, and a domain may end with a dot.
-    return str(value).lower().removeprefix("v").removesuffix(".") in (HARMLESS.get(name), str(default)) or default == {"Type": value}
+    return str(value).lower().removeprefix("v").removesuffix(".") in (HARMLESS.get(name), str(default)) or default == {
+        "Type": value
+    }

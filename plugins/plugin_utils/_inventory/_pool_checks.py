@@ -59,7 +59,9 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     """All errors in the pools, except in their settings."""
     for name, entry in _given(inventory).items():
         if not is_label(name):
-            yield problem(name, "its name is not up to 63 lower-case letters, digits and dashes", "Name it like web or gpu-large")
+            yield problem(
+                name, "its name is not up to 63 lower-case letters, digits and dashes", "Name it like web or gpu-large"
+            )
             continue
         yield from (problem(name, *found) for found in _problems(_make_pool(name, entry), inventory))
 
@@ -72,11 +74,14 @@ def warnings(inventory: Inventory) -> Iterator[str]:
     of_hosts = [(show_hosts(hosts), json.loads(value), pooled) for value, hosts in inventory.values(FIREWALL).items()]
     everyone = {**pooled, **{show_hosts([host]): network(f"{inventory.address(host)}/32") for host in inventory.hosts}}
     of_pools = [
-        (f"the pool {name}", _text_values.as_list(own.get(FIREWALL)), everyone) for name, own in settings(_given(inventory)).items()
+        (f"the pool {name}", _text_values.as_list(own.get(FIREWALL)), everyone)
+        for name, own in settings(_given(inventory)).items()
     ]
     for owner, texts, peers in (*of_hosts, *of_pools):
         accepted = [parsed for text in texts if (parsed := network(str(text)))] if isinstance(texts, list) else []
-        blocked = next((f"{name} ({peer})" for name, peer in peers.items() if peer and not any(map(peer.subnet_of, accepted))), "")
+        blocked = next(
+            (f"{name} ({peer})" for name, peer in peers.items() if peer and not any(map(peer.subnet_of, accepted))), ""
+        )
         if accepted and blocked:
             yield f"{FIREWALL} of {owner} lacks {blocked}, so firewalld or ufw would block the traffic between their pods. Add this network."
 
@@ -84,15 +89,24 @@ def warnings(inventory: Inventory) -> Iterator[str]:
 def _problems(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]]:
     yield from _network.plugin_of(inventory).pool_problems(inventory)
     if not NAMES.fullmatch(pool.names):
-        yield f"names is {show(pool.names)}, but lower-case letters, digits, dots, dashes and * are needed", "Write it like web-*"
+        yield (
+            f"names is {show(pool.names)}, but lower-case letters, digits, dots, dashes and * are needed",
+            "Write it like web-*",
+        )
     elif len(re.sub(r"(?<=[.-])\*$", "0", pool.names).replace("*", "")) > NAME_LENGTH:
         what = f"no machine could join as {pool.names}, because the name of a node has at most {NAME_LENGTH} characters"
         yield what, "Set names to a shorter pattern, such as web-*"
     elif matching := [host for host in inventory.hosts if pool.has_name(node_name(host))]:
-        yield f"names {pool.names} also matches {show_hosts(matching)}, whose kubelet could then not register", "Use a narrower pattern"
+        yield (
+            f"names {pool.names} also matches {show_hosts(matching)}, whose kubelet could then not register",
+            "Use a narrower pattern",
+        )
     own = network(pool.network)
     if own is None:
-        yield f"network {show(pool.network)} is no IPv4 network (the host bits must be zero)", "Write it like 10.0.1.0/24"
+        yield (
+            f"network {show(pool.network)} is no IPv4 network (the host bits must be zero)",
+            "Write it like 10.0.1.0/24",
+        )
     for variable in ("cluster_pod_network", "cluster_service_network"):
         if own and (other := network(inventory.setting(variable))) and own.overlaps(other):
             yield (
@@ -104,4 +118,6 @@ def _problems(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]]:
             yield f"{key} is {number}, but a number from 0 on is needed", f"Write it like {key}: 2"
     form = "Write them like labels: {gpu: 'true'} and taints: [gpu=true:NoSchedule]"
     yield from ((what, form) for what in _label_checks.reasons(pool.labels, pool.taints, prefix=""))
-    yield from ((f"the label {key} belongs to the collection", "Remove it") for key in pool.labels if key.startswith(OWN_LABELS))
+    yield from (
+        (f"the label {key} belongs to the collection", "Remove it") for key in pool.labels if key.startswith(OWN_LABELS)
+    )

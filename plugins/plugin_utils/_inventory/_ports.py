@@ -41,7 +41,12 @@ def of_host(host: Host, api: Api | None = None) -> list[Port]:
     """The ports of a host of the topology. Without C(api), those of the API server and the load balancer are left out."""
     balanced = bool(api and api["balanced"])
     ports = [
-        *(Port(one.name, number) for one in _component_table.components() if one.role != "load_balancer" for number in one.local_ports),
+        *(
+            Port(one.name, number)
+            for one in _component_table.components()
+            if one.role != "load_balancer"
+            for number in one.local_ports
+        ),
         *(Port("etcd", number, host["address"]) for number in (ETCD_CLIENT, ETCD_PEER)),
         Port("etcd", ETCD_CLIENT),
         *(Port("etcd-events", number, host["address"]) for number in (EVENTS_CLIENT, EVENTS_PEER)),
@@ -62,6 +67,8 @@ def of_host(host: Host, api: Api | None = None) -> list[Port]:
 def taken(ports: Sequence[Port], listeners: Sequence[Listener], *, started: Collection[str]) -> Iterator[Port]:
     """The ports on which something listens, although their component is not among the C(started) ones."""
     for port in ports:
-        addresses = {one["address"] for one in listeners if (one["protocol"], one["port"]) == (port.protocol, port.number)}
+        addresses = {
+            one["address"] for one in listeners if (one["protocol"], one["port"]) == (port.protocol, port.number)
+        }
         if port.component not in started and addresses and (port.address == ALL or addresses & {ALL, port.address}):
             yield port

@@ -39,4 +39,6 @@ def parse(text: str, pattern: re.Pattern[str], *, file: str, example: str) -> li
 def with_comments(text: str, *, of: str) -> str:
     """The new text of a record, below those comments of its former text that it lacks."""
     lines = text.splitlines()
-    return "".join(f"{line}\n" for line in of.splitlines() if line.lstrip().startswith("#") and line not in lines) + text
+    return (
+        "".join(f"{line}\n" for line in of.splitlines() if line.lstrip().startswith("#") and line not in lines) + text
+    )

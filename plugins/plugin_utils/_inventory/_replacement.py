@@ -65,7 +65,11 @@ def render(replacements: Iterable[Replacement], *, settled: Iterable[Replacement
 
 def settled(text: str) -> list[str]:
     """The settled replacements of a record, without those whose member has come back as a spare."""
-    found = [Replacement(*match.groups()) for line in text.splitlines() if (match := LINE.fullmatch(line.removeprefix(SETTLED)))]
+    found = [
+        Replacement(*match.groups())
+        for line in text.splitlines()
+        if (match := LINE.fullmatch(line.removeprefix(SETTLED)))
+    ]
     back = {one for one in found if any(later.spare == one.member and later.time > one.time for later in found)}
     return [str(one) for one in found if one not in back and f"{SETTLED}{one}" in text]
 
@@ -98,7 +102,9 @@ def remaining(*, members: Collection[str], replacements: Sequence[Replacement]) 
     return [one for one in replacements if one.member in members or last(one.spare) not in members]
 
 
-def problems(*, members: Collection[str], spares: Collection[str], replacements: Sequence[Replacement]) -> Iterator[Problem]:
+def problems(
+    *, members: Collection[str], spares: Collection[str], replacements: Sequence[Replacement]
+) -> Iterator[Problem]:
     """Report an inventory that contains only a part of a replacement."""
     known = effective(members=members, spares=spares, replacements=replacements)
     for one in replacements:

@@ -74,7 +74,9 @@ class Scale:
 def grown(former: Scale, *, nodes: int, in_pools: int, chosen: int) -> Scale:
     """The scale for these numbers of nodes. C(chosen) is cluster_size."""
     size = _size_table.size_of(chosen or max(former.size, nodes + in_pools))
-    return dataclasses.replace(former, size=size, without_pools=min(size, _size_table.size_of(max(former.without_pools, nodes))))
+    return dataclasses.replace(
+        former, size=size, without_pools=min(size, _size_table.size_of(max(former.without_pools, nodes)))
+    )
 
 
 def parse(content: bytes | None) -> Scale:
@@ -85,7 +87,9 @@ def parse(content: bytes | None) -> Scale:
         choices = {name: values.get(name) is True for name in CHOICES}
         port = values.get("dns_port", FORMER_DNS_PORT)
         found = Scale(values["size"], values["without_pools"], values["pod_network"], dns_port=port, **choices)
-        is_known = {found.size, found.without_pools} <= set(_size_table.SIZES) and isinstance(port, int) and port in DNS_PORTS
+        is_known = (
+            {found.size, found.without_pools} <= set(_size_table.SIZES) and isinstance(port, int) and port in DNS_PORTS
+        )
         if is_known and (found.pod_network == "" or network(found.pod_network)):
             return found
     except (AttributeError, KeyError, TypeError, ValueError):
@@ -104,5 +108,9 @@ def steps(former: Scale, now: Scale) -> list[str]:
         *([f"record the pod network {now.pod_network} in {FILE}"] if now.pod_network != former.pod_network else []),
         *([f"record in {FILE} that the settings are those for up to {now.size} nodes"] if sizes else []),
         *([f"record in {FILE} that CoreDNS listens on port {now.dns_port}"] if now.dns_port != former.dns_port else []),
-        *(f"record in {FILE} that {words}" for name, words in CHOICES.items() if getattr(now, name) and not getattr(former, name)),
+        *(
+            f"record in {FILE} that {words}"
+            for name, words in CHOICES.items()
+            if getattr(now, name) and not getattr(former, name)
+        ),
     ]

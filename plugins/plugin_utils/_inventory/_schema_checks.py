@@ -9,7 +9,11 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _network, _version_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _flag_checks,
+    _network,
+    _version_checks,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _partial_settings, _schema
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream._validation import Mistake, Validator
@@ -30,7 +34,9 @@ def check(inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]]) -> tu
     for program in programs:
         version = versions[program.package]
         for hosts in _group_hosts(program, inventory):
-            mistakes = _find_mistakes(program, inventory.variables.get(hosts[0], {}), version=version, inventory=inventory)
+            mistakes = _find_mistakes(
+                program, inventory.variables.get(hosts[0], {}), version=version, inventory=inventory
+            )
             found += [(mistake, tuple(hosts), "") for mistake in mistakes]
         for pool, variables in pools.items():
             mistakes = _find_mistakes(program, variables, version=version, inventory=inventory)
@@ -66,7 +72,9 @@ def _group_hosts(program: _schema.Program, inventory: Inventory) -> list[list[st
     return list(groups.values())
 
 
-def _find_mistakes(program: _schema.Program, variables: Mapping[str, Any], *, version: str, inventory: Inventory) -> Iterator[Mistake]:
+def _find_mistakes(
+    program: _schema.Program, variables: Mapping[str, Any], *, version: str, inventory: Inventory
+) -> Iterator[Mistake]:
     flags = variables.get(program.flags_variable) or {}
     config = variables.get(program.config_variable) or {}
     if not flags and not config:

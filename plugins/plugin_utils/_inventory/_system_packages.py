@@ -14,7 +14,12 @@ VIRTUAL_ADDRESS = {"ip": "iproute2", "keepalived": "keepalived"}
 APPARMOR = "apparmor"
 """Only for a new node whose kernel has AppArmor turned on. The RHEL family has none."""
 
-RED_HAT_NAMES = {"conntrack": "conntrack-tools", "iproute2": "iproute", "iptables": "iptables-nft", "mount": "util-linux"}
+RED_HAT_NAMES = {
+    "conntrack": "conntrack-tools",
+    "iproute2": "iproute",
+    "iptables": "iptables-nft",
+    "mount": "util-linux",
+}
 """Packages that have another name than in Debian."""
 
 

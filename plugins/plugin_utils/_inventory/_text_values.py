@@ -105,7 +105,9 @@ def is_usable_as_written(written: Any, value: Any) -> bool:
         return isinstance(items, list) and len(items) == len(value) and all(map(is_usable_as_written, items, value))
     if isinstance(value, dict):
         entries = as_mapping(written)
-        return isinstance(entries, dict) and is_usable_as_written([*entries.items()], [list(entry) for entry in value.items()])
+        return isinstance(entries, dict) and is_usable_as_written(
+            [*entries.items()], [list(entry) for entry in value.items()]
+        )
     if isinstance(value, (int, float)):
         with contextlib.suppress(ValueError):
             return type(value)(str(written)) == value
@@ -140,7 +142,9 @@ def size_problem(value: Any) -> str:
     """Why a value is beyond the limits; empty if it is not. It uses no recursion, so it can be asked first."""
     level, count = [value], 0
     for _depth in range(DEEPEST + 1):
-        containers = [one.values() if isinstance(one, dict) else one for one in level if isinstance(one, (dict, list, tuple))]
+        containers = [
+            one.values() if isinstance(one, dict) else one for one in level if isinstance(one, (dict, list, tuple))
+        ]
         if not containers:
             return ""
         count += sum(len(one) for one in containers)

@@ -20,7 +20,10 @@ LINE = re.compile(r"(\S+)\s+needs token_version\s+(\d{1,18})")
 
 def parse(text: str) -> dict[str, int]:
     """The lowest version of each pool that may be used."""
-    return {pool: int(version) for pool, version in _record.parse(text, LINE, file=FILE, example="POOL needs token_version 2")}
+    return {
+        pool: int(version)
+        for pool, version in _record.parse(text, LINE, file=FILE, example="POOL needs token_version 2")
+    }
 
 
 def raised(text: str, versions: Mapping[str, int]) -> str:

@@ -96,13 +96,20 @@ def topology(
     masters, etcd = inventory.masters, inventory.etcd
     unused_spares = set(inventory.etcd_spares).difference(masters, inventory.workers, etcd)
     chosen = inventory.setting("cluster_size")
-    scale = _scale.grown(inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.maximum(inventory), chosen=chosen)
+    scale = _scale.grown(
+        inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.maximum(inventory), chosen=chosen
+    )
     by_size = _size_table.settings(size=scale.size, without_pools=scale.without_pools, masters=len(masters))
     events = etcd if _separates_events(inventory, by_size) else ()
     without_binaries = {*_version.IMAGES, *_component_table.on_control_node()}
-    binaries = {name: f"{programs}/{name}/{version}" for name, version in versions.items() if name not in without_binaries}
+    binaries = {
+        name: f"{programs}/{name}/{version}" for name, version in versions.items() if name not in without_binaries
+    }
     network = _network.network(inventory, binaries=binaries)
-    hosts = {host: _host(inventory, host, programs=programs, network=network, events=host in events) for host in inventory.hosts}
+    hosts = {
+        host: _host(inventory, host, programs=programs, network=network, events=host in events)
+        for host in inventory.hosts
+    }
     return Topology(
         run=run,
         directory=directory,
@@ -121,7 +128,9 @@ def topology(
         recorded_versions=dict(inventory.choice.recorded),
         upgrade_versions={**versions, **inventory.choice.by_upgrade},
         upgrade_only=list(inventory.choice.only),
-        packages=_versions.used([*(host["kinds"] for host in hosts.values()), *([*own, *network["node_kinds"]] for own in pool_kinds)]),
+        packages=_versions.used(
+            [*(host["kinds"] for host in hosts.values()), *([*own, *network["node_kinds"]] for own in pool_kinds)]
+        ),
         binaries=binaries,
         images={
             name: image.references(versions[name], inventory.image_digests.get((name, versions[name]), ""))
@@ -184,7 +193,10 @@ def _separates_events(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
 
 def _etcd_prefix(inventory: Inventory) -> str:
     """Where etcd has the objects. With another prefix, the cluster would look empty."""
-    prefixes = {inventory.of(host, "masters_api_server_flags", {}).get("etcd-prefix") or "/registry" for host in inventory.masters}
+    prefixes = {
+        inventory.of(host, "masters_api_server_flags", {}).get("etcd-prefix") or "/registry"
+        for host in inventory.masters
+    }
     return ", ".join(sorted(map(str, prefixes)))
 
 
@@ -202,7 +214,12 @@ def _api(inventory: Inventory, *, service: str) -> Api:
     text = inventory.setting("cluster_api_endpoint") or (virtual and f"{virtual}:{port}")
     parsed = endpoint(text)
     outside = [name for host in inventory.masters if (name := _outside(inventory, host))]
-    extra_names = [*inventory.setting("cluster_api_names"), *([parsed[0]] if parsed else []), *outside, *([virtual] if virtual else [])]
+    extra_names = [
+        *inventory.setting("cluster_api_names"),
+        *([parsed[0]] if parsed else []),
+        *outside,
+        *([virtual] if virtual else []),
+    ]
     cluster = (
         "kubernetes",
         "kubernetes.default",
@@ -218,10 +235,14 @@ def _api(inventory: Inventory, *, service: str) -> Api:
         endpoint=f"https://{public_endpoint}",
         has_own_endpoint=bool(text),
         virtual_address=virtual,
-        virtual_router_id=inventory.setting("cluster_api_virtual_router_id") or int(virtual.rpartition(".")[2] or 0) or 255,
+        virtual_router_id=inventory.setting("cluster_api_virtual_router_id")
+        or int(virtual.rpartition(".")[2] or 0)
+        or 255,
         servers={host: f"https://{inventory.address(host)}:{port}" for host in inventory.masters},
         names=sorted({*cluster, "localhost", *(name for name in extra_names if not address(name))}),
-        addresses=sorted({LOOPBACK, service, *(name for name in extra_names if address(name))}, key=ipaddress.IPv4Address),
+        addresses=sorted(
+            {LOOPBACK, service, *(name for name in extra_names if address(name))}, key=ipaddress.IPv4Address
+        ),
     )
 
 
@@ -238,12 +259,19 @@ def _host(inventory: Inventory, host: str, *, programs: str, network: Network, e
         "master": master,
         "node": master or worker,
         "worker": worker,
-        **{option: (master or worker or member) and bool(inventory.of(host, option, False)) for option in _component_table.options()},
+        **{
+            option: (master or worker or member) and bool(inventory.of(host, option, False))
+            for option in _component_table.options()
+        },
         "metrics_server": master and bool(inventory.of(host, "addons_metrics_server", False)),
         **dict.fromkeys(_addon_table.kinds(inventory), master or worker),
         "pool_approver": master and bool(inventory.of(host, "cluster_pools", {})),
-        **{name: (master or worker) and inventory.option(host, "container_runtime_name") == name for name in _component_table.RUNTIMES},
-        _component_table.STATIC_CONTAINERD: (master or worker) and bool(inventory.of(host, "container_runtime_static", False)),
+        **{
+            name: (master or worker) and inventory.option(host, "container_runtime_name") == name
+            for name in _component_table.RUNTIMES
+        },
+        _component_table.STATIC_CONTAINERD: (master or worker)
+        and bool(inventory.of(host, "container_runtime_static", False)),
         **dict.fromkeys(_network.kinds(inventory, host, network), master or worker),
     }
     taints = list(inventory.of(host, "node_taints", []))
@@ -252,7 +280,9 @@ def _host(inventory: Inventory, host: str, *, programs: str, network: Network, e
     return Host(
         name=node_name(host),
         address=inventory.address(host),
-        address_ipv6=str(ipv6_address(inventory.of(host, "node_address_ipv6", "")) or "") if network["pods"][1:] else "",
+        address_ipv6=str(ipv6_address(inventory.of(host, "node_address_ipv6", "")) or "")
+        if network["pods"][1:]
+        else "",
         address_is_set=bool(inventory.of(host, "node_address", "")),
         outside=_outside(inventory, host),
         peer_url=_url(inventory, host, _ports.ETCD_PEER),

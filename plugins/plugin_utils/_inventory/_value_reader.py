@@ -111,7 +111,9 @@ def _refuse_type(value: Any, spec: Spec, place: str) -> VariableError:
     remedy = show_form(spec)
     if kind in ("list", "dict") and isinstance(value, str):
         remedy += ". With -e, quote a value that has spaces"
-    return VariableError(Problem(what=f"{place} is {_show(value, spec)}, but {TYPE_NAMES[kind]} is needed", remedy=remedy))
+    return VariableError(
+        Problem(what=f"{place} is {_show(value, spec)}, but {TYPE_NAMES[kind]} is needed", remedy=remedy)
+    )
 
 
 def _read_choice(value: Any, spec: Spec, place: str) -> Any:
@@ -173,11 +175,15 @@ def _read_list(value: Any, spec: Spec, place: str) -> list[Any]:
     if not isinstance(items, list):
         raise _refuse_type(value, spec, place)
     if kind == "path" and any(isinstance(item, str) and "\n" in item for item in items):
-        raise VariableError(Problem(what=f"{place} has something other than a path", remedy="Name the file, and not its content"))
+        raise VariableError(
+            Problem(what=f"{place} has something other than a path", remedy="Name the file, and not its content")
+        )
     inherited = {key: spec[key] for key in ("choices", "options", "hints", "example") if key in spec}
     element = {**inherited, "type": kind, "required": True}
     # The filter from_yaml_all gives null for an empty document.
-    parts = [(item, element, f"{place}[{index}]") for index, item in enumerate(items) if item is not None or kind != "dict"]
+    parts = [
+        (item, element, f"{place}[{index}]") for index, item in enumerate(items) if item is not None or kind != "dict"
+    ]
     return _read_parts(parts, parent=spec)
 
 
@@ -210,7 +216,9 @@ def _read_options(given: Mapping[str, Any], spec: Spec, place: str) -> dict[str,
             if not _read_boolean(given[spec["switch"]], options[spec["switch"]], place):
                 return {spec["switch"]: False}
     if unknown := [key for key in given if key not in options]:
-        raise VariableError(*(Problem(f"{place} has an unknown key {show(key)}", _advise(key, given, spec)) for key in unknown))
+        raise VariableError(
+            *(Problem(f"{place} has an unknown key {show(key)}", _advise(key, given, spec)) for key in unknown)
+        )
     filled = {key: item for key, item in given.items() if not is_empty(item)}
     for key, option in options.items():
         if key in filled:

@@ -17,7 +17,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._empty_values import Spec
 
 # The programs that get these settings refuse 800.0 for a whole number. Kubernetes accepts it in its configuration files.
-NEED_WHOLE_NUMBERS = re.compile(r"container_runtime_config|flannel_(backend|network|cni_config)|node_(sysctls|journald_config)")
+NEED_WHOLE_NUMBERS = re.compile(
+    r"container_runtime_config|flannel_(backend|network|cni_config)|node_(sysctls|journald_config)"
+)
 
 
 def _strip_slashes(value: Any) -> Any:
@@ -92,7 +94,12 @@ OBJECTS: Spec = {
     "example": "[{apiVersion: v1, kind: Namespace, metadata: {name: shop}}]",
 }
 LABELS: Spec = {"type": "dict", "prepare": _parse_labels, "example": "{example.com/disk: ssd}"}
-TAINTS: Spec = {"type": "list", "elements": "str", "prepare": _format_taints, "example": "[KEY=VALUE:EFFECT, gpu=true:NoSchedule]"}
+TAINTS: Spec = {
+    "type": "list",
+    "elements": "str",
+    "prepare": _format_taints,
+    "example": "[KEY=VALUE:EFFECT, gpu=true:NoSchedule]",
+}
 QUANTITIES: Spec = {"type": "dict", "example": "{cpu: 100m, memory: 128Mi}"}
 RESOURCES: Spec = {
     "options": {"requests": QUANTITIES, "limits": QUANTITIES, "claims": {"type": "list", "elements": "dict"}},
@@ -224,7 +231,10 @@ STRUCTURES: Mapping[str, Spec] = {
     "addons_storage_resources": RESOURCES,
     "cluster_hooks": {"example": "{before_drain: /path/to/tasks.yml}"},
     "cluster_pools": {"entries": POOL, "example": f"{{web: {POOL['example']}}}"},
-    "cluster_versions": {"entries": {"type": "raw"}, "example": "{PACKAGE: VERSION}. That of Kubernetes is cluster_version"},
+    "cluster_versions": {
+        "entries": {"type": "raw"},
+        "example": "{PACKAGE: VERSION}. That of Kubernetes is cluster_version",
+    },
     "container_runtime_classes": {
         "entries": {"type": "dict", "example": "{path: /usr/bin/crun}"},
         "example": "{crun: {path: /usr/bin/crun}}",

@@ -75,7 +75,9 @@ class Rule:
 
 def _numbers(words: str, least: float, most: float = _LARGEST) -> Rule:
     # This also rejects NaN, which YAML allows.
-    return Rule(f"{words} from {least} {'on' if most == _LARGEST else f'to {most}'}", lambda value: least <= value <= most)
+    return Rule(
+        f"{words} from {least} {'on' if most == _LARGEST else f'to {most}'}", lambda value: least <= value <= most
+    )
 
 
 def _texts(words: str, pattern: re.Pattern[str]) -> Rule:
@@ -118,7 +120,9 @@ def _is_release(value: str) -> bool:
 
 
 def _is_line(value: Any) -> bool:
-    return isinstance(value, (int, float, str)) and not isinstance(value, bool) and _LINE.fullmatch(str(value)) is not None
+    return (
+        isinstance(value, (int, float, str)) and not isinstance(value, bool) and _LINE.fullmatch(str(value)) is not None
+    )
 
 
 _WAIT = _numbers("a number of seconds", 1, _WEEK)
@@ -134,7 +138,9 @@ _PASSPHRASE = Rule("a text of at least 16 characters", lambda value: value == ""
 
 RULES: Mapping[str, Rule] = {
     "addons_coredns_replicas": _numbers("a number of pods", 1),
-    "addons_ingress_certificate": Rule("the name of a Secret in kube-system", lambda value: value == "" or is_domain(value)),
+    "addons_ingress_certificate": Rule(
+        "the name of a Secret in kube-system", lambda value: value == "" or is_domain(value)
+    ),
     "addons_ingress_flags": Rule("a flag, such as log.level, with a value or a list", _is_traefik_flag),
     "addons_ingress_replicas": _numbers("a number of pods", 1),
     "artifacts_accept_unpinned": Rule("PACKAGE or PACKAGE=VERSION, such as flannel,", _is_release),
@@ -142,8 +148,12 @@ RULES: Mapping[str, Rule] = {
     "bundle_control_architecture": _texts("amd64 or arm64", re.compile(r"|amd64|arm64")),
     "bundle_images": _texts("an image with a tag, as NAME:TAG or NAME:TAG@DIGEST,", _further_images.REFERENCE),
     "bundle_python": _texts('a version of Python from 3.11 on, such as "3.13",', re.compile(r"|3\.(1[1-9]|[2-9]\d)")),
-    "bundle_versions": _texts("a version of Kubernetes, as MAJOR.MINOR.PATCH,", re.compile(f"v?{_version.PATTERN.pattern}")),
-    "cluster_accept_unsupported": _texts("kubernetes or etcd with one minor version, such as kubernetes=1.38,", _MINOR_VERSION),
+    "bundle_versions": _texts(
+        "a version of Kubernetes, as MAJOR.MINOR.PATCH,", re.compile(f"v?{_version.PATTERN.pattern}")
+    ),
+    "cluster_accept_unsupported": _texts(
+        "kubernetes or etcd with one minor version, such as kubernetes=1.38,", _MINOR_VERSION
+    ),
     "cluster_api_virtual_router_id": _numbers("a number", 0, 255),
     "cluster_history_length": _numbers("a number of runs", 1),
     "cluster_remote_keep": _KEPT,
@@ -162,7 +172,8 @@ RULES: Mapping[str, Rule] = {
     "etcd_snapshot_destination_keep": _KEPT,
     "etcd_snapshot_keep": _KEPT,
     "etcd_snapshot_schedule": Rule(
-        "a systemd OnCalendar expression, such as daily or *-*-* 02:00,", lambda value: value == "" or is_calendar(value)
+        "a systemd OnCalendar expression, such as daily or *-*-* 02:00,",
+        lambda value: value == "" or is_calendar(value),
     ),
     "etcd_snapshot_randomized_delay": _SECONDS,
     "etcd_snapshot_spread": _SECONDS,
@@ -175,10 +186,13 @@ RULES: Mapping[str, Rule] = {
     "heal_watcher_unit": _texts("a name of a unit, such as quorate-watch,", _UNIT),
     "load_balancer_check_interval": _numbers("a number of milliseconds", 1, 60000),
     "log_shipper_endpoint": _texts(
-        "https://HOST:PORT or http://HOST:PORT (OTLP), or syslog+tls://HOST:PORT or syslog+tcp://HOST:PORT", _LOG_ENDPOINT
+        "https://HOST:PORT or http://HOST:PORT (OTLP), or syslog+tls://HOST:PORT or syslog+tcp://HOST:PORT",
+        _LOG_ENDPOINT,
     ),
     "log_shipper_queue_size": _BYTES,
-    "masters_admission_config": Rule("the name of an admission plugin and a mapping of its settings", _is_plugin_config),
+    "masters_admission_config": Rule(
+        "the name of an admission plugin and a mapping of its settings", _is_plugin_config
+    ),
     "masters_admission_plugins": _texts("a name of an admission plugin, such as AlwaysPullImages,", _ADMISSION_PLUGIN),
     "masters_pod_security_exempt_namespaces": _texts("a name of a namespace", _NAMESPACE),
     "masters_ready_timeout": _WAIT,
@@ -187,7 +201,8 @@ RULES: Mapping[str, Rule] = {
     "node_package_lock_timeout": _numbers("a number of seconds", 1),
     "node_clock_skew": _numbers("a number of seconds", 0.1),
     "node_firewall_networks": Rule(
-        "an IPv4 network, such as 192.0.2.0/24, or an IPv6 network", lambda value: bool(network(value) or ipv6_network(value))
+        "an IPv4 network, such as 192.0.2.0/24, or an IPv6 network",
+        lambda value: bool(network(value) or ipv6_network(value)),
     ),
     "node_free_space": _BYTES,
     "node_journald_config": Rule("a name of a setting of journald and its value on one line", _is_journald_setting),
@@ -210,7 +225,9 @@ RULES: Mapping[str, Rule] = {
     "pki_user_days": _DAYS,
     "pools_batch": _BATCH,
     "pools_certificate_days": _numbers("a number of days", 1, 365),
-    "pools_forget_after": Rule("0, or a number of seconds from 30 on,", lambda value: value == 0 or 30 <= value <= _LARGEST),
+    "pools_forget_after": Rule(
+        "0, or a number of seconds from 30 on,", lambda value: value == 0 or 30 <= value <= _LARGEST
+    ),
     "pools_ready_timeout": _WAIT,
     "reboot_timeout": _WAIT,
     "remove_drain_timeout": _WAIT,
@@ -247,7 +264,11 @@ def reasons(name: str, value: Any, *, default: Any = None) -> Iterator[str]:
     if rule is not None:
         # Every other variable with a rule needs a value, so None is an error.
         parts = _parts(value) if rule.each else [(" is", value)]
-        wrong = [(place, "(secret)" if rule.secret else show(part)) for place, part in parts if part is None or not rule.fits(part)]
+        wrong = [
+            (place, "(secret)" if rule.secret else show(part))
+            for place, part in parts
+            if part is None or not rule.fits(part)
+        ]
         yield from (f"{place} {shown}, but {rule.words} is needed" for place, shown in wrong)
 
 

@@ -88,7 +88,9 @@ class Declared:
             return name not in NULL_IS_NONE
         if name.startswith("cluster_") or spec.get("type", "str") not in ("str", "path", "raw"):
             return True
-        return spec.get("default") not in ("", []) and (bool(value) or not _empty_values.says(spec, _empty_values.HAS_MEANING))
+        return spec.get("default") not in ("", []) and (
+            bool(value) or not _empty_values.says(spec, _empty_values.HAS_MEANING)
+        )
 
     def type_of(self, name: str) -> _empty_values.Spec:
         return _value_types.complete(name, self.specs[name])
@@ -224,7 +226,11 @@ def _words(name: str) -> list[str]:
 def resembled(name: str, *, known: Declared) -> str:
     """The variable of the roles that another name resembles; empty if there is none."""
     words = _words(name)
-    if not any(distance(words[0], role.split("_")[0]) <= 1 for role in known.roles if abs(len(words[0]) - len(role.split("_")[0])) <= 1):
+    if not any(
+        distance(words[0], role.split("_")[0]) <= 1
+        for role in known.roles
+        if abs(len(words[0]) - len(role.split("_")[0])) <= 1
+    ):
         return ""
     written = "_".join(words)
     # Two letters make another word of a short one: node_role is no misspelling of node_zone.
@@ -239,7 +245,9 @@ def _abbreviates(words: list[str], ours: list[str]) -> bool:
     """Whether these are our words in another order, or their beginnings, as in pki_dir. A time is no timeout."""
     return sorted(words) == sorted(ours) or (
         len(words) == len(ours)
-        and all(word == our or (len(word) > 2 and word != "time" and our.startswith(word)) for word, our in zip(words, ours))
+        and all(
+            word == our or (len(word) > 2 and word != "time" and our.startswith(word)) for word, our in zip(words, ours)
+        )
     )
 
 

@@ -27,7 +27,9 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
         _version.release(_version.parse(text))
     except _version.VersionError as error:
         remedy = f"Choose a known version (the newest tested is {_version.NEWEST.kubernetes}), quoted"
-        yield _of_record(inventory, "kubernetes", str(error)) or _problem(f"cluster_version {show(text)}: {error}", remedy=remedy)
+        yield _of_record(inventory, "kubernetes", str(error)) or _problem(
+            f"cluster_version {show(text)}: {error}", remedy=remedy
+        )
     for package, version in sorted(inventory.versions.items()):
         if reason := _package_problem(package, version):
             yield _problem(f"cluster_versions {reason}", remedy="Correct cluster_versions, in group_vars/all.yml")
@@ -39,7 +41,9 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     kubernetes, etcd = _version.parse(versions["kubernetes"]), _version.parse(versions["etcd"])
     if reason := _version.etcd_problem(kubernetes=kubernetes, etcd=etcd):
         remedy = f"Leave etcd out, for {_version.release(kubernetes).etcd}, or choose another"
-        yield _of_record(inventory, "etcd", reason) or _problem(f"cluster_versions says etcd {etcd}: {reason}", remedy=remedy)
+        yield _of_record(inventory, "etcd", reason) or _problem(
+            f"cluster_versions says etcd {etcd}: {reason}", remedy=remedy
+        )
     yield from _etcd_flag_problems(inventory, etcd)
 
 
@@ -49,7 +53,11 @@ def name_problems(inventory: Inventory, *, addons: Collection[str]) -> Iterator[
         for name in _component_table.namesakes(inventory.of(host, "artifacts_extra", {})):
             if (kind := _component_table.of_addons()[name]) in addons:
                 what = f"artifacts_extra has its own package {name}, but addons_{kind} needs this name"
-                yield Problem(hosts=(host,), what=what, remedy="Rename yours. For another version of the add-on, use cluster_versions")
+                yield Problem(
+                    hosts=(host,),
+                    what=what,
+                    remedy="Rename yours. For another version of the add-on, use cluster_versions",
+                )
 
 
 def warnings(inventory: Inventory) -> list[str]:
@@ -68,7 +76,11 @@ def valid_versions(inventory: Inventory) -> dict[str, str]:
         versions = _version.packages(_version.parse(inventory.setting("cluster_version")), inventory.versions)
     except _version.VersionError:
         return {}
-    return {package: version for package, version in versions.items() if package == "kubernetes" or not _package_problem(package, version)}
+    return {
+        package: version
+        for package, version in versions.items()
+        if package == "kubernetes" or not _package_problem(package, version)
+    }
 
 
 def _problem(what: str, *, remedy: str) -> Problem:

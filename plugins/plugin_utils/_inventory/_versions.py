@@ -17,7 +17,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
 FILE = "cluster_versions.txt"
-HEADING = "# The versions that the cluster keeps, unless the inventory names others. The playbook upgrade raises them.\n"
+HEADING = (
+    "# The versions that the cluster keeps, unless the inventory names others. The playbook upgrade raises them.\n"
+)
 LINE = re.compile(r"(\w+) (\S+)")
 
 KUBERNETES, ETCD = "kubernetes", "etcd"
@@ -93,7 +95,11 @@ def order(version: str) -> tuple[list[int], bool, list[tuple[int, str]]]:
     """The key by which versions of any package sort. A release follows its candidates, and precedes builds such as 1.9.1-flannel1."""
     release, suffix = re.findall(r"(?s)([0-9.]*)(.*)", version)[0]
     parts = [(int(number or 0), word) for number, word in re.findall(r"([0-9]{1,18})|([A-Za-z]+)", suffix)]
-    return [int(number) for number in re.findall(r"[0-9]{1,18}", release)], not re.match(r"[-~](alpha|beta|rc)", suffix), parts
+    return (
+        [int(number) for number in re.findall(r"[0-9]{1,18}", release)],
+        not re.match(r"[-~](alpha|beta|rc)", suffix),
+        parts,
+    )
 
 
 def minor(version: str) -> list[int]:
@@ -109,8 +115,16 @@ def choose(*, named: Mapping[str, str], recorded: Mapping[str, str], renewed: Co
     now, before = minor(kubernetes), minor(recorded.get(KUBERNETES, kubernetes))
     # To go back is to give up an upgrade, with what it has brought.
     following = BY_MINOR if now < before else SAME_MINOR if now > before else frozenset()
-    kept = {package: version for package, version in recorded.items() if package in _version.PACKAGES and package not in following}
-    newer = {package: max(kept[package], defaults[package], key=order) for package in renewed if package in kept and package in defaults}
+    kept = {
+        package: version
+        for package, version in recorded.items()
+        if package in _version.PACKAGES and package not in following
+    }
+    newer = {
+        package: max(kept[package], defaults[package], key=order)
+        for package in renewed
+        if package in kept and package in defaults
+    }
     return {**defaults, **kept, **newer, **named}
 
 
@@ -150,7 +164,11 @@ def of_hosts(said: Iterable[tuple[str, str]], *, kubernetes: str) -> dict[str, s
 
 
 def _newest(releases: Iterable[tuple[str, str]]) -> dict[str, str]:
-    valid = [(package, version) for package, version in releases if package in _version.PACKAGES and is_valid(package, version)]
+    valid = [
+        (package, version)
+        for package, version in releases
+        if package in _version.PACKAGES and is_valid(package, version)
+    ]
     return dict(sorted(valid, key=lambda one: order(one[1])))
 
 
@@ -160,5 +178,9 @@ def used(kinds: Iterable[Collection[str]]) -> list[str]:
     return [
         name
         for name, package in _component_table.artifacts().items()
-        if any(own.intersection(file["kinds"]) and file.get("unless") not in own for file in package["files"].values() for own in distinct)
+        if any(
+            own.intersection(file["kinds"]) and file.get("unless") not in own
+            for file in package["files"].values()
+            for own in distinct
+        )
     ]

@@ -20,10 +20,21 @@ LARGEST_OBJECT = 3 * MIB
 
 QUOTE = "Put it in quotes. YAML reads 1.0 as a number, and y, n, on and off as true or false"
 
-_KUSTOMIZE_FIELDS = frozenset(("resources", "bases", "components", "patches", "configMapGenerator", "secretGenerator", "helmCharts"))
+_KUSTOMIZE_FIELDS = frozenset(
+    ("resources", "bases", "components", "patches", "configMapGenerator", "secretGenerator", "helmCharts")
+)
 _SECRET_FIELDS = frozenset(("apiVersion", "kind", "metadata", "type", "immutable", "data", "stringData"))
 _METADATA = frozenset(
-    {"name", "generateName", "namespace", "labels", "annotations", "ownerReferences", "finalizers", "deletionGracePeriodSeconds"}
+    {
+        "name",
+        "generateName",
+        "namespace",
+        "labels",
+        "annotations",
+        "ownerReferences",
+        "finalizers",
+        "deletionGracePeriodSeconds",
+    }
     | set(_manifests_plan.SERVER_METADATA)
 )
 _SECRET_KEY = re.compile(r"[-._a-zA-Z0-9]+")
@@ -38,24 +49,39 @@ def findings(thing: Any) -> Findings:
         return
     # kustomization.yaml needs neither kind nor apiVersion.
     kind = thing.get("kind", "Kustomization" if _KUSTOMIZE_FIELDS.intersection(thing) else "")
-    if kind in ("Kustomization", "Component") and str(thing.get("apiVersion", "kustomize.config.")).startswith("kustomize.config."):
-        yield (), "a Kustomization is no object of a cluster", "Save the output of kubectl kustomize in a file, and name this file"
+    if kind in ("Kustomization", "Component") and str(thing.get("apiVersion", "kustomize.config.")).startswith(
+        "kustomize.config."
+    ):
+        yield (
+            (),
+            "a Kustomization is no object of a cluster",
+            "Save the output of kubectl kustomize in a file, and name this file",
+        )
         return
     if problem := _manifests_plan.identity_problem(thing):
-        yield (), problem, "Each object needs apiVersion, kind and metadata.name as text. Check the indentation, and put numbers in quotes"
+        yield (
+            (),
+            problem,
+            "Each object needs apiVersion, kind and metadata.name as text. Check the indentation, and put numbers in quotes",
+        )
         return
     found = [*_metadata(thing["metadata"])]
     if (thing["apiVersion"], thing["kind"]) == ("v1", "Secret"):
         found += _secret(thing)
     if len(json.dumps(thing, ensure_ascii=False, separators=(",", ":")).encode("utf-8", "replace")) > LARGEST_OBJECT:
-        found.append(((), f"it has more than {LARGEST_OBJECT // MIB} MiB, which no API server takes", "Split the object"))
+        found.append(
+            ((), f"it has more than {LARGEST_OBJECT // MIB} MiB, which no API server takes", "Split the object")
+        )
     for path, what, remedy in found:
         yield path, f"{thing['kind']} {show(thing['metadata']['name'])}: {what}", remedy
 
 
 def _no_mapping(value: Any) -> tuple[str, str]:
     if isinstance(value, list):
-        return "this is a list, not an object", "Separate objects with a line ---, or make them the items of a kind: List"
+        return (
+            "this is a list, not an object",
+            "Separate objects with a line ---, or make them the items of a kind: List",
+        )
     return "this is a single value, not an object", "Write a mapping with apiVersion, kind and metadata"
 
 
@@ -90,7 +116,11 @@ def _secret(secret: Mapping[str, Any]) -> Findings:
             continue
         for key, value in entries.items():
             if not _SECRET_KEY.fullmatch(key):
-                yield (field, key), f"a key of its {field} is not valid", "Use letters, digits, -, _ and ., and put a space after the colon"
+                yield (
+                    (field, key),
+                    f"a key of its {field} is not valid",
+                    "Use letters, digits, -, _ and ., and put a space after the colon",
+                )
             elif not _is_text(value):
                 yield (field, key), f"a value of its {field} is not text", QUOTE
             elif field == "data" and _scalars.from_base64(value or "") is None:

@@ -13,7 +13,12 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _scalars, _yaml
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import LARGEST_SOURCE, MIB, Document, Unreadable
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
+    LARGEST_SOURCE,
+    MIB,
+    Document,
+    Unreadable,
+)
 
 _MARKS = {codecs.BOM_UTF8: "UTF-8", codecs.BOM_UTF16_LE: "UTF-16LE", codecs.BOM_UTF16_BE: "UTF-16BE"}
 _JSON_START = re.compile(r"\s{0,4095}\{")
@@ -39,7 +44,10 @@ def documents(content: bytes, *, is_file: bool) -> Iterator[Found]:
     try:
         text, damaged_line = content.decode(encoding), 0
     except UnicodeDecodeError as error:
-        text, damaged_line = content.decode(encoding, "replace"), content[: error.start].decode(encoding).count("\n") + 1
+        text, damaged_line = (
+            content.decode(encoding, "replace"),
+            content[: error.start].decode(encoding).count("\n") + 1,
+        )
     for found in _of_text(text, is_file=is_file):
         # In a comment such bytes do no harm. In a value, kubectl would replace them without a word.
         if damaged_line and isinstance(found, Document) and "\ufffd" in json.dumps(found.value, ensure_ascii=False):
@@ -77,7 +85,9 @@ def _of_json(text: str) -> Generator[Found, None, int]:
         except ValueError as error:
             if count < 2:
                 return _end(_REST_OF_LINE, text, end)
-            yield Unreadable("this is not valid JSON", "Check the commas, quotes and brackets", line=getattr(error, "lineno", line))
+            yield Unreadable(
+                "this is not valid JSON", "Check the commas, quotes and brackets", line=getattr(error, "lineno", line)
+            )
             break
         except RecursionError:
             yield _yaml.too_deep(line=line)
@@ -113,4 +123,8 @@ def _of_yaml(text: str, *, line: int, is_file: bool) -> Iterator[Found]:
         line += text.count("\n", start, following)
         start = following
         if is_file and not is_valid:
-            yield Unreadable("only a comment may follow --- in its line", "Move the rest to the next line, or indent it", line=line - 1)
+            yield Unreadable(
+                "only a comment may follow --- in its line",
+                "Move the rest to the next line, or indent it",
+                line=line - 1,
+            )

@@ -16,7 +16,12 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _documents
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import LARGEST_SOURCE, Reading, Source, Unreadable
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
+    LARGEST_SOURCE,
+    Reading,
+    Source,
+    Unreadable,
+)
 
 EXTENSIONS = (".json", ".yaml", ".yml")
 
@@ -40,7 +45,9 @@ def sources(entries: Iterable[str], *, directory: str, loader: Any, reading: Rea
             reading.refuse(printable(entry) or '""', error.what, error.remedy)
             continue
         if not names:
-            reading.warnings.append(f"{printable(entry)} has no file that ends with {', '.join(EXTENSIONS)}. Subdirectories are not read.")
+            reading.warnings.append(
+                f"{printable(entry)} has no file that ends with {', '.join(EXTENSIONS)}. Subdirectories are not read."
+            )
         for name in names:
             try:
                 yield Source(printable(name), _content(os.path.join(directory, name), loader), is_file=True)
@@ -58,7 +65,9 @@ def _matches(entry: str, directory: str) -> list[str]:
         return [name]
     if matches := glob.glob(name.replace("[^", "[!"), root_dir=directory, include_hidden=True):
         return sorted(matches, key=lambda match: os.fsencode(match).split(b"/"))
-    raise Unreadable(f"the control node has no {os.path.normpath(path)}", f"Correct the path. A relative one begins at {directory}")
+    raise Unreadable(
+        f"the control node has no {os.path.normpath(path)}", f"Correct the path. A relative one begins at {directory}"
+    )
 
 
 def _in_directory(name: str, directory: str) -> list[str]:
@@ -69,7 +78,11 @@ def _in_directory(name: str, directory: str) -> list[str]:
         children = sorted(os.listdir(path), key=os.fsencode)
     except OSError as error:
         raise _cannot_read(error) from None
-    return [os.path.join(name, child) for child in children if child.endswith(EXTENSIONS) and not os.path.isdir(os.path.join(path, child))]
+    return [
+        os.path.join(name, child)
+        for child in children
+        if child.endswith(EXTENSIONS) and not os.path.isdir(os.path.join(path, child))
+    ]
 
 
 def _cannot_read(error: OSError) -> Unreadable:

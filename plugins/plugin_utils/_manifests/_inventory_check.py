@@ -13,7 +13,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
 
-SETS = tuple(_reader.Names(f"{set_}_objects", f"{set_}_text", f"{set_}_files") for set_ in ("addons_network", "addons_cloud", "addons"))
+SETS = tuple(
+    _reader.Names(f"{set_}_objects", f"{set_}_text", f"{set_}_files")
+    for set_ in ("addons_network", "addons_cloud", "addons")
+)
 
 
 def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Problem], list[str]]:
@@ -24,7 +27,10 @@ def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Pr
         reading = _reader.read(given, loader=loader)
         # A problem of a file does not name the variable itself.
         own = dataclasses.astuple(given.names)
-        problems += [dataclasses.replace(one, place="" if one.what.startswith(own) else given.names.files) for one in reading.problems]
+        problems += [
+            dataclasses.replace(one, place="" if one.what.startswith(own) else given.names.files)
+            for one in reading.problems
+        ]
         warnings += reading.warnings
     return problems, warnings
 

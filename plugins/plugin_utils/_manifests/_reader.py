@@ -61,7 +61,9 @@ class Given:
     def of(cls, objects: Any, text: Any, files: Any, *, directory: str, names: Names) -> Given:
         """From variables, which may be empty, or have text for a list."""
         paths = [*map(str, _text_values.as_list(files))]
-        return cls(objects=_text_values.as_list(objects), text=str(text or ""), files=paths, directory=directory, names=names)
+        return cls(
+            objects=_text_values.as_list(objects), text=str(text or ""), files=paths, directory=directory, names=names
+        )
 
 
 def read(given: Given, *, loader: Any = None) -> Reading:
@@ -74,7 +76,11 @@ def read(given: Given, *, loader: Any = None) -> Reading:
     for source in given.rendered:
         _add_source(reading, source)
     if _PATH.fullmatch(given.text):
-        reading.refuse(names.text, "this looks like a path, but the manifests themselves are needed", f"Put the path into {names.files}")
+        reading.refuse(
+            names.text,
+            "this looks like a path, but the manifests themselves are needed",
+            f"Put the path into {names.files}",
+        )
     else:
         _add_source(reading, Source.of_text(names.text, given.text))
     before = len(reading.objects), len(reading.problems)
@@ -102,7 +108,9 @@ def _add_source(reading: Reading, source: Source) -> None:
 def _add(reading: Reading, document: Document, *, source: Source) -> None:
     def place(path: Path, inner: Path = ()) -> str:
         line = document.lines.get((*path, *inner)) or document.lines.get(path)
-        return _place(source, line or document.line) + ("" if line else "".join(f", items[{index}]" for index in path[1::2]))
+        return _place(source, line or document.line) + (
+            "" if line else "".join(f", items[{index}]" for index in path[1::2])
+        )
 
     for path, thing in _unpacked(document):
         found = [*_checks.findings(thing)]
@@ -124,7 +132,10 @@ def _unpacked(document: Document) -> Iterator[tuple[Path, Any]]:
     # The items of a response of the API, such as a PodList, have no type of their own.
     implied = {"apiVersion": value.get("apiVersion"), "kind": str(kind).removesuffix("List")}
     waiting: deque[tuple[Path, Any]] = deque(
-        (("items", index), item | implied if isinstance(item, dict) and not (item.get("kind") or item.get("apiVersion")) else item)
+        (
+            ("items", index),
+            item | implied if isinstance(item, dict) and not (item.get("kind") or item.get("apiVersion")) else item,
+        )
         for index, item in enumerate(value["items"] or ())
     )
     while waiting:

@@ -74,7 +74,8 @@ def tagged(text: str, tag: str) -> Any:
     """The value of a scalar with a tag. Unknown tags make it text."""
     if tag == "!vault":
         raise Unreadable(
-            "a value has the tag !vault, but single values are not decrypted here", "Encrypt the whole file with ansible-vault"
+            "a value has the tag !vault, but single values are not decrypted here",
+            "Encrypt the whole file with ansible-vault",
         )
     name = tag.removeprefix(STANDARD) if tag.startswith(STANDARD) else ""
     if name == "binary":
@@ -83,7 +84,11 @@ def tagged(text: str, tag: str) -> Any:
         return valid_text(decoded.decode("utf-8", "surrogateescape"))
     value = plain(text) if name in _TYPES else text
     is_too_large = name == "float" and isinstance(value, int) and value not in _SIGNED
-    if type(value) not in _TYPES.get(name, (str,)) or is_too_large or (name == "timestamp" and not _TIMESTAMP.fullmatch(text)):
+    if (
+        type(value) not in _TYPES.get(name, (str,))
+        or is_too_large
+        or (name == "timestamp" and not _TIMESTAMP.fullmatch(text))
+    ):
         raise Unreadable(f"a value does not fit its tag !!{name}", "Correct the value, or remove the tag")
     return float(value) if name == "float" else value
 
@@ -116,7 +121,9 @@ def as_key(value: Any) -> str:
     if isinstance(value, str):
         return value
     if isinstance(value, (dict, list)):
-        raise Unreadable("a key is a mapping or a list", "If this is {{ }}, put the value in quotes. Nothing here renders it")
+        raise Unreadable(
+            "a key is a mapping or a list", "If this is {{ }}, put the value in quotes. Nothing here renders it"
+        )
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, float):

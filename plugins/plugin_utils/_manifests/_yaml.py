@@ -16,7 +16,13 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import DEEPEST, MOST_ITEMS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _scalars
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import LARGEST_SOURCE, MIB, Document, Path, Unreadable
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
+    LARGEST_SOURCE,
+    MIB,
+    Document,
+    Path,
+    Unreadable,
+)
 
 # go-yaml is a translation of libyaml. Without libyaml, PyYAML is ten times as slow, and refuses some tabs.
 _Parser: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
@@ -37,7 +43,9 @@ _OPEN = object()
 
 
 def too_deep(*, line: int = 0) -> Unreadable:
-    return Unreadable(f"the document is nested more than {DEEPEST} levels deep", "Look for a mistake in its indentation", line=line)
+    return Unreadable(
+        f"the document is nested more than {DEEPEST} levels deep", "Look for a mistake in its indentation", line=line
+    )
 
 
 @dataclasses.dataclass
@@ -98,9 +106,14 @@ def _syntax_error(error: yaml.MarkedYAMLError, *, text: str, line: int) -> Unrea
     if error.context_mark and error.context_mark.line != at:
         problem += f", {error.context} that begins in line {line + error.context_mark.line}"
     if text.lstrip().startswith("{"):
-        return Unreadable(f"this is neither JSON nor YAML: {problem}", "Check the commas, quotes and brackets", line=line + at)
+        return Unreadable(
+            f"this is neither JSON nor YAML: {problem}", "Check the commas, quotes and brackets", line=line + at
+        )
     near = "\n".join(text.split("\n")[max(at - 1, 0) : at + 1])
-    remedy = next((remedy for character, remedy in _INVISIBLE.items() if character in near), "Check the indentation, quotes and brackets")
+    remedy = next(
+        (remedy for character, remedy in _INVISIBLE.items() if character in near),
+        "Check the indentation, quotes and brackets",
+    )
     return Unreadable(f"this is not valid YAML: {problem}", remedy, line=line + at)
 
 
@@ -175,7 +188,9 @@ class _Builder:
 
     def _alias(self, *, depth: int) -> Any:
         if self._event.anchor not in self._anchors:
-            raise Unreadable("an alias has no anchor before it in its document", "If a text begins with *, put it in quotes")
+            raise Unreadable(
+                "an alias has no anchor before it in its document", "If a text begins with *, put it in quotes"
+            )
         if (value := self._anchors[self._event.anchor][0]) is _OPEN:
             raise Unreadable("an alias is inside its own anchor", "Remove the alias")
         self._aliases.add(value, depth=depth)
@@ -192,7 +207,11 @@ class _Builder:
         mapping: dict[str, Any] = {}
         while type(event := self._next()) is not yaml.MappingEndEvent:
             key = _scalars.as_key(self._node((*path, "")))
-            if key == "<<" and type(event) is yaml.ScalarEvent and (event.implicit[0] or event.tag == f"{_scalars.STANDARD}merge"):
+            if (
+                key == "<<"
+                and type(event) is yaml.ScalarEvent
+                and (event.implicit[0] or event.tag == f"{_scalars.STANDARD}merge")
+            ):
                 mapping.update(self._merged((*path, key)))
                 continue
             if len(path) < LEVELS_WITH_LINES:
@@ -206,5 +225,7 @@ class _Builder:
         value = self._node(path)
         parts = value if is_list else [value]
         if not all(isinstance(part, dict) for part in parts):
-            raise Unreadable("the key << merges something else than mappings", "Give it a mapping, or a list of mappings in brackets")
+            raise Unreadable(
+                "the key << merges something else than mappings", "Give it a mapping, or a list of mappings in brackets"
+            )
         return {key: item for part in reversed(parts) for key, item in part.items()}

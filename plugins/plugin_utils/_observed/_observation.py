@@ -79,7 +79,9 @@ def merged(observation: Observation, part: Sections) -> Observation:
     together = dict(observation)
     for section, entries in part.items():
         known = together.get(section)
-        together[section] = {**known, **entries} if isinstance(known, Mapping) and isinstance(entries, Mapping) else entries
+        together[section] = (
+            {**known, **entries} if isinstance(known, Mapping) and isinstance(entries, Mapping) else entries
+        )
     return cast(Observation, together)
 
 

@@ -45,7 +45,13 @@ def for_status(topology: Topology, name: str, setting: Setting) -> dict[str, Any
     snapshots = setting("etcd_snapshot_directory") or "/var/lib/quorate/snapshots"
     coredns = setting("addons_coredns")
     dns = {"probe_dns": topology["services"]["api"]} if coredns is None or boolean(coredns, strict=False) else {}
-    return {**_node_and_member(topology, name, setting), **dns, "etcd_snapshot_directory": snapshots, "probe_network": True, "reboot": True}
+    return {
+        **_node_and_member(topology, name, setting),
+        **dns,
+        "etcd_snapshot_directory": snapshots,
+        "probe_network": True,
+        "reboot": True,
+    }
 
 
 def for_changes(topology: Topology, name: str, setting: Setting) -> dict[str, Any]:
@@ -53,9 +59,19 @@ def for_changes(topology: Topology, name: str, setting: Setting) -> dict[str, An
     logs = setting("etcd_log_directory") or f"{_data_directory(setting)}/member"
     return {
         **_node_and_member(topology, name, setting),
-        **({"objects_server": f"https://127.0.0.1:{topology['api']['port']}", "addons": True} if "master" in host["kinds"] else {}),
+        **(
+            {"objects_server": f"https://127.0.0.1:{topology['api']['port']}", "addons": True}
+            if "master" in host["kinds"]
+            else {}
+        ),
         "commands": list(
-            dict.fromkeys([*COMMANDS, *(VIRTUAL_ADDRESS if "virtual_address" in host["kinds"] else ()), *(setting("node_packages") or ())])
+            dict.fromkeys(
+                [
+                    *COMMANDS,
+                    *(VIRTUAL_ADDRESS if "virtual_address" in host["kinds"] else ()),
+                    *(setting("node_packages") or ()),
+                ]
+            )
         ),
         "contents": (*CONTENTS, EVENTS_BOOTSTRAP) if "etcd_events" in host["kinds"] else CONTENTS,
         "features": host["requirements"]["features"],
@@ -73,7 +89,11 @@ def _node_and_member(topology: Topology, name: str, setting: Setting) -> dict[st
     return {
         **({"network": network} if (network := _network(topology, host)) else {}),
         "node": {"name": host["name"], "server": topology["api"]["local"] if "node" in host["kinds"] else ""},
-        **({"runtime_versions": {one: topology["versions"][one] for one in _outdated_pods.PACKAGES}} if "node" in host["kinds"] else {}),
+        **(
+            {"runtime_versions": {one: topology["versions"][one] for one in _outdated_pods.PACKAGES}}
+            if "node" in host["kinds"]
+            else {}
+        ),
         **({"etcd_directory": _data_directory(setting)} if "etcd" in host["kinds"] else {}),
         **({"etcd_events_directory": events} if events else {}),
         **({"etcd_log_directory": f"{logs}/wal"} if logs else {}),

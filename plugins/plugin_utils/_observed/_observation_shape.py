@@ -90,7 +90,13 @@ BOOLEAN = _kind("truth value", lambda value: isinstance(value, bool))
 NUMBER = _kind("number", lambda value: isinstance(value, (int, float)) and _is_usable(value))
 INTEGER = _kind("whole number", lambda value: isinstance(value, int) and _is_usable(value))
 
-_SCALARS: Mapping[Any, Shape] = {str: TEXT, bool: BOOLEAN, float: NUMBER, int: INTEGER, Any: lambda _path, _value: iter(())}
+_SCALARS: Mapping[Any, Shape] = {
+    str: TEXT,
+    bool: BOOLEAN,
+    float: NUMBER,
+    int: INTEGER,
+    Any: lambda _path, _value: iter(()),
+}
 
 
 def of_type(kind: Any) -> Shape:
@@ -115,7 +121,16 @@ def _of_fields(kind: Any) -> dict[str, Shape]:
 SECTIONS = _of_fields(Report)
 ON_REQUEST = {
     name: SECTIONS[name]
-    for name in ("addons", "apparmor_denies_signals", "dns", "etcd_events", "network", "outdated_pods", "overrides", "runtime_damage")
+    for name in (
+        "addons",
+        "apparmor_denies_signals",
+        "dns",
+        "etcd_events",
+        "network",
+        "outdated_pods",
+        "overrides",
+        "runtime_damage",
+    )
 }
 WHOLE = {name: shape for name, shape in SECTIONS.items() if name not in (*ON_REQUEST, "restarts")}
 """Sections that the module host_facts always returns. Other modules return only the sections that they changed."""
@@ -126,4 +141,8 @@ def problem(observation: Any, *, whole: bool) -> str:
     shape = fields(WHOLE, ON_REQUEST) if whole else fields({}, SECTIONS)
     if found := next(shape("observation", observation), ""):
         return one_line(found)
-    return f"observation has more than {LARGEST // 2**20} MiB" if len(json.dumps(observation, default=str)) > LARGEST else ""
+    return (
+        f"observation has more than {LARGEST // 2**20} MiB"
+        if len(json.dumps(observation, default=str)) > LARGEST
+        else ""
+    )

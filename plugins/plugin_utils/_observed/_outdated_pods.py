@@ -30,4 +30,7 @@ def sentences(hosts: Mapping[str, Mapping[str, Sequence[str]]]) -> Iterator[tupl
         names = tuple(name for name in hosts if reason in hosts[name])
         pods = sorted(pod for name in names for pod in hosts[name][reason])
         more = f" and {len(pods) - SHOWN_PODS} more" if len(pods) > SHOWN_PODS else ""
-        yield f"pods on {show_hosts(names)} still {reason}" + (f": {', '.join(pods[:SHOWN_PODS])}{more}" if pods else ""), names
+        yield (
+            f"pods on {show_hosts(names)} still {reason}" + (f": {', '.join(pods[:SHOWN_PODS])}{more}" if pods else ""),
+            names,
+        )

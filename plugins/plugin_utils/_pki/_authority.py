@@ -163,11 +163,18 @@ class AuthorityStore:
 
     def problems(self) -> Iterator[str]:
         """Why secrets in the directory cannot be used. Files that do not exist are no problem."""
-        checks: dict[str, Callable[[], object]] = {SIGNING_KEY: self.service_account_key, ENCRYPTION_KEYS: self.encryption_keys}
+        checks: dict[str, Callable[[], object]] = {
+            SIGNING_KEY: self.service_account_key,
+            ENCRYPTION_KEYS: self.encryption_keys,
+        }
         for authority in _model.ALL_AUTHORITIES:
             key = f"{authority}/{KEY}"
             # If only the key exists, its certificate will be made.
-            checks[key] = functools.partial(self.signer, authority) if self.exists(authority) else functools.partial(self.read_key, key)
+            checks[key] = (
+                functools.partial(self.signer, authority)
+                if self.exists(authority)
+                else functools.partial(self.read_key, key)
+            )
         for name, check in checks.items():
             try:
                 if os.path.exists(self.path(name)):
@@ -190,7 +197,11 @@ class AuthorityStore:
 
     def is_without_key(self, authority: str) -> bool:
         """Whether the authority exists, but neither its key nor a program that signs."""
-        return self.exists(authority) and not self.program(authority) and not os.path.exists(self.path(f"{authority}/{KEY}"))
+        return (
+            self.exists(authority)
+            and not self.program(authority)
+            and not os.path.exists(self.path(f"{authority}/{KEY}"))
+        )
 
     def check_signer(self, authority: str, certificate: str = CERTIFICATE) -> None:
         """Fail if the authority cannot sign."""
@@ -204,14 +215,22 @@ class AuthorityStore:
                 )
 
     def sign(
-        self, authority: str, subject: _x509.Subject, *, public_key: Any, life: datetime.timedelta, certificate: str = CERTIFICATE
+        self,
+        authority: str,
+        subject: _x509.Subject,
+        *,
+        public_key: Any,
+        life: datetime.timedelta,
+        certificate: str = CERTIFICATE,
     ) -> str:
         """Sign a certificate for a public key. Return it with its intermediates, as PEM."""
         self.check_signer(authority, certificate)
         chain = self.certificates(f"{authority}/{certificate}")
         if program := self.program(authority):
             try:
-                leaf = _external_signer.sign(program, authority, subject, issuer=chain[:1], public_key=public_key, not_after=_now() + life)
+                leaf = _external_signer.sign(
+                    program, authority, subject, issuer=chain[:1], public_key=public_key, not_after=_now() + life
+                )
             except _external_signer.SignerError as error:
                 raise AuthorityError(str(error)) from error
         else:
@@ -265,7 +284,9 @@ class AuthorityStore:
                 + (" If it is lost, replace the CA with the playbook rotate_ca." if certificate == CERTIFICATE else "")
             )
         if not _x509.may_sign(chain[0]):
-            raise AuthorityError(f"The first certificate of {certificate} in {where} is not that of an authority: it may not sign.")
+            raise AuthorityError(
+                f"The first certificate of {certificate} in {where} is not that of an authority: it may not sign."
+            )
         return chain[0], key
 
     # --- other secrets
@@ -311,7 +332,10 @@ class AuthorityStore:
             raise AuthorityError(f"There is no {path}. The module authorities creates it.")
         try:
             keys = json.loads(_vault.decrypted(content, self._passphrase))
-            return [{"name": str(key["name"]), "secret": str(key["secret"]), "created": float(key.get("created", 0))} for key in keys]
+            return [
+                {"name": str(key["name"]), "secret": str(key["secret"]), "created": float(key.get("created", 0))}
+                for key in keys
+            ]
         except (_vault.VaultError, ValueError, KeyError, TypeError) as error:
             raise AuthorityError(f"The file {path} cannot be used: {error}.") from None
 

@@ -22,7 +22,13 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _key_encryption, _plan, _vault, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _key_encryption,
+    _plan,
+    _vault,
+    _x509,
+)
 
 LOCK = ".lock"
 SECRETS = (_authority.SIGNING_KEY, _authority.ENCRYPTION_KEYS)
@@ -71,7 +77,9 @@ class AuthorityMaker:
         for authority in self._authorities:
             found += self._authority_steps(authority)
         if _model.POOLS in self._authorities and not self._exists(_authority.TOKEN_KEY):
-            found.append(self._step("make", _authority.TOKEN_KEY, functools.partial(self.make_key, _authority.TOKEN_KEY)))
+            found.append(
+                self._step("make", _authority.TOKEN_KEY, functools.partial(self.make_key, _authority.TOKEN_KEY))
+            )
         found += self._service_account_steps()
         if not self._exists(_authority.ENCRYPTION_KEYS):
             found.append(self._step("make", _authority.ENCRYPTION_KEYS, self._make_encryption_keys))
@@ -140,7 +148,11 @@ class AuthorityMaker:
             if not os.path.isdir(path):
                 found.append(_directory_step(path))
             elif _local.mode_of(path) & 0o077:
-                found.append(AuthorityStep(f"set mode 0700 of {path}", functools.partial(_local.set_mode, path, _local.DIRECTORY_MODE)))
+                found.append(
+                    AuthorityStep(
+                        f"set mode 0700 of {path}", functools.partial(_local.set_mode, path, _local.DIRECTORY_MODE)
+                    )
+                )
         return found
 
     def _authority_steps(self, authority: str) -> list[AuthorityStep]:
@@ -158,7 +170,9 @@ class AuthorityMaker:
     def _service_account_steps(self) -> list[AuthorityStep]:
         found = []
         if not self._exists(_authority.SIGNING_KEY):
-            found.append(self._step("make", _authority.SIGNING_KEY, functools.partial(self.make_key, _authority.SIGNING_KEY)))
+            found.append(
+                self._step("make", _authority.SIGNING_KEY, functools.partial(self.make_key, _authority.SIGNING_KEY))
+            )
         if not self._exists(_authority.SIGNING_TRUSTED):
             found.append(self._step("make", _authority.SIGNING_TRUSTED, self._make_signing_trusted))
         return found
@@ -171,7 +185,11 @@ class AuthorityMaker:
             if self._settings.passphrase and self._is_weak(name) and not os.path.islink(path):
                 found.append(self._step("encrypt", name, functools.partial(self._encrypt, name)))
             elif _local.mode_of(path) & 0o077:
-                found.append(AuthorityStep(f"set mode 0600 of {path}", functools.partial(_local.set_mode, path, _local.FILE_MODE)))
+                found.append(
+                    AuthorityStep(
+                        f"set mode 0600 of {path}", functools.partial(_local.set_mode, path, _local.FILE_MODE)
+                    )
+                )
         return found
 
     def _files(self) -> list[str]:
@@ -211,7 +229,9 @@ class AuthorityMaker:
         """Create a key of the configured type."""
         self.write(name, _x509.private_pem(_x509.make_key(self._settings.key_type), self._settings.passphrase))
 
-    def make_authority(self, authority: str, *, key_name: str = _authority.KEY, certificate_name: str = _authority.CERTIFICATE) -> None:
+    def make_authority(
+        self, authority: str, *, key_name: str = _authority.KEY, certificate_name: str = _authority.CERTIFICATE
+    ) -> None:
         """Create the certificate of an authority for its key."""
         key = self._store.read_key(f"{authority}/{key_name}")
         if key is None:
@@ -277,7 +297,9 @@ _AUTHORITY_FILES = (
 
 
 def refuse_lost(
-    maker: AuthorityMaker, store: _authority.AuthorityStore, hosts: Mapping[str, Optional[Mapping[str, Mapping[str, Any]]]]
+    maker: AuthorityMaker,
+    store: _authority.AuthorityStore,
+    hosts: Mapping[str, Optional[Mapping[str, Mapping[str, Any]]]],
 ) -> None:
     """Fail if a secret is missing that an existing cluster needs, or if a file is missing and some hosts are unreachable. `hosts` contains the
     observed certificates, or None for unreachable hosts. C(_foreign_certificates) checks missing authorities of reachable hosts."""
@@ -292,7 +314,11 @@ def refuse_lost(
         )
     observed = {name: certificates for name, certificates in hosts.items() if certificates}
     lost = [name for name in missing if name in SECRETS]
-    holders = [name for name, entries in sorted(observed.items()) if any(e.get("authority") == "kubernetes" for e in entries.values())]
+    holders = [
+        name
+        for name, entries in sorted(observed.items())
+        if any(e.get("authority") == "kubernetes" for e in entries.values())
+    ]
     if lost and holders:
         raise _authority.AuthorityError(
             f"{', '.join(lost)} is missing in {store.directory}, but {', '.join(holders)} belong to a cluster that was built with it. "

@@ -37,18 +37,29 @@ def sign(
     request = {
         "authority": authority,
         "issuer": _x509.bundle_pem(issuer),
-        **{name: value if isinstance(value, str) else list(value) for name, value in dataclasses.asdict(subject).items()},
+        **{
+            name: value if isinstance(value, str) else list(value)
+            for name, value in dataclasses.asdict(subject).items()
+        },
         "not_after": not_after.strftime("%Y-%m-%dT%H:%M:%SZ"),
         "public_key": _x509.public_pem(public_key),
     }
     try:
-        done = subprocess.run([program], input=json.dumps(request), capture_output=True, text=True, check=False, timeout=SECONDS)
+        done = subprocess.run(
+            [program], input=json.dumps(request), capture_output=True, text=True, check=False, timeout=SECONDS
+        )
     except (OSError, subprocess.TimeoutExpired) as error:
         raise SignerError(f"{program} could not sign a certificate for {subject.common_name}: {error}") from error
     if done.returncode != 0:
-        raise SignerError(f"{program} did not sign a certificate for {subject.common_name}: {done.stderr.strip() or 'it gives no reason'}")
+        raise SignerError(
+            f"{program} did not sign a certificate for {subject.common_name}: {done.stderr.strip() or 'it gives no reason'}"
+        )
     content = _x509.read_content(done.stdout, issuer)
-    problem = "it returned no certificate" if content is None else _difference(content, subject, _x509.public_digest(public_key))
+    problem = (
+        "it returned no certificate"
+        if content is None
+        else _difference(content, subject, _x509.public_digest(public_key))
+    )
     if problem:
         raise SignerError(f"The certificate for {subject.common_name} from {program} cannot be used: {problem}.")
     return _x509.read_bundle(done.stdout)[0]

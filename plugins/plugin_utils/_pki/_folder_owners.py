@@ -25,12 +25,18 @@ def this_cluster(variables: Mapping[str, Any]) -> Optional[_owner.Owner]:
     if not hosts:
         return None
     source = next(iter(hosts.values())).get("inventory_file")
-    machines = {str(topology["hosts"][name]["address"]): str(own.get("ansible_host") or name) for name, own in hosts.items()}
+    machines = {
+        str(topology["hosts"][name]["address"]): str(own.get("ansible_host") or name) for name, own in hosts.items()
+    }
     return _owner.Owner(str(topology["name"]), os.path.realpath(source) if source else "", machines)
 
 
 def check_authorities(
-    store: _authority.AuthorityStore, variables: Mapping[str, Any], observed: Mapping[str, Observation], *, kubeconfig: str = ""
+    store: _authority.AuthorityStore,
+    variables: Mapping[str, Any],
+    observed: Mapping[str, Observation],
+    *,
+    kubeconfig: str = "",
 ) -> list[str]:
     """Fail if the CAs belong to another cluster, unless this one uses them already. Return a warning if both may use them.
 
@@ -90,7 +96,11 @@ def _control_hosts(topology: Topology) -> list[str]:
 
 def _is_in_use(store: _authority.AuthorityStore, topology: Topology, observed: Mapping[str, Observation]) -> bool:
     """Whether a master or a member has a certificate of these CAs. A worker proves nothing: it may come from the other cluster."""
-    entries = [entry for name in _control_hosts(topology) for entry in (observed.get(name, {}).get("certificates") or {}).values()]
+    entries = [
+        entry
+        for name in _control_hosts(topology)
+        for entry in (observed.get(name, {}).get("certificates") or {}).values()
+    ]
     known = [*store.known("kubernetes"), *store.known("etcd")]
     contents = (_x509.read_content(entry.get("pem") or "", known) for entry in entries)
     return any(content and content.issuer for content in contents)

@@ -98,7 +98,9 @@ def can_replace(new: Files, old: Files, passphrase: str) -> bool:
     """Whether a copy is as complete and as new as another one, and decrypts every snapshot that the other one decrypts."""
     for name in (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS):
         try:
-            if old.get(name) not in (None, new.get(name)) and not _ids(_entries(old, name, passphrase)) <= _secrets(new, passphrase):
+            if old.get(name) not in (None, new.get(name)) and not _ids(_entries(old, name, passphrase)) <= _secrets(
+                new, passphrase
+            ):
                 return False
         except _ERRORS:
             return False
@@ -136,7 +138,9 @@ def _of_signing_key(files: Files, passphrase: str) -> Generation:
     *trusted, _rest = _authority.public_keys(files[_authority.SIGNING_TRUSTED]).split(_rotation.PEM_END)
     ids = [_digest(one + _rotation.PEM_END) for one in trusted]
     stage = ALONE if len(ids) == 1 else ADDED if _authority.NEXT_SIGNING_KEY in files else USED
-    former = _id_of_key(files[_authority.FORMER_SIGNING_KEY], passphrase) if _authority.FORMER_SIGNING_KEY in files else ""
+    former = (
+        _id_of_key(files[_authority.FORMER_SIGNING_KEY], passphrase) if _authority.FORMER_SIGNING_KEY in files else ""
+    )
     return Generation(ids[-1], frozenset(filter(None, [*ids, former])), stage)
 
 

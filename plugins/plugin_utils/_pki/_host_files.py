@@ -53,7 +53,11 @@ KEYS: Mapping[str, Mapping[str, str]] = {
 """The key in each file, by the kind of host."""
 
 CERTIFICATES: Mapping[str, Mapping[str, str]] = {
-    "etcd": {"/etc/etcd/pki/server.crt": "etcd", "/etc/etcd/pki/peer.crt": "etcd", "/etc/etcd/pki/operator.crt": "etcd"},
+    "etcd": {
+        "/etc/etcd/pki/server.crt": "etcd",
+        "/etc/etcd/pki/peer.crt": "etcd",
+        "/etc/etcd/pki/operator.crt": "etcd",
+    },
     "master": {
         "/etc/kubernetes/kube-apiserver/serving.crt": "kubernetes",
         "/etc/kubernetes/kube-apiserver/etcd-client.crt": "etcd",
@@ -108,5 +112,7 @@ def of_host(table: Mapping[str, Mapping[str, Value]], topology: Topology, host: 
     if "node" in kinds:
         kinds += topology["network"]["pki_kinds"]
     # Several standalone components may have one kind, so their entries are under their names.
-    kinds += [one.name for one, _identity in _component_table.identified() if one.name in _component_table.on_host(kinds)]
+    kinds += [
+        one.name for one, _identity in _component_table.identified() if one.name in _component_table.on_host(kinds)
+    ]
     return {name: value for kind in kinds for name, value in table.get(kind, {}).items()}

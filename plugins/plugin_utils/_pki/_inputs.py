@@ -26,7 +26,9 @@ def started(observation: Observation, name: str) -> float:
     return _facts(observation, name).unit.started
 
 
-def was_started_with(observation: Observation, name: str, paths: Collection[str], *, digests: Mapping[str, str] | None = None) -> bool:
+def was_started_with(
+    observation: Observation, name: str, paths: Collection[str], *, digests: Mapping[str, str] | None = None
+) -> bool:
     """Whether the digest of the inputs in the process of a component covers the observed content of these files.
 
     Args:
@@ -50,7 +52,9 @@ def has_reloaded(observation: Observation, name: str, path: str) -> bool:
     """Whether a component has read the observed content of the one file that it reloads."""
     facts = _facts(observation, name)
     # Both digests of a component are made in the same way.
-    return is_running(observation, name) and facts.reloaded == _model.inputs_digest(_model.Component(name, watch=(path,)), facts.files)
+    return is_running(observation, name) and facts.reloaded == _model.inputs_digest(
+        _model.Component(name, watch=(path,)), facts.files
+    )
 
 
 def _facts(observation: Observation, name: str) -> _model.Facts:

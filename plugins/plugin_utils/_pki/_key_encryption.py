@@ -36,8 +36,12 @@ _ROUNDS = b"\x02\x03" + ROUNDS.to_bytes(3, "big")
 def encrypt(key: PKCS12PrivateKeyTypes, passphrase: str) -> bytes:
     """A key as PEM, encrypted with PBKDF2, HMAC-SHA256 and AES-256-CBC."""
     builder = serialization.PrivateFormat.PKCS12.encryption_builder()
-    encryption = builder.kdf_rounds(ROUNDS).key_cert_algorithm(pkcs12.PBES.PBESv2SHA256AndAES256CBC).build(passphrase.encode())
-    archive = pkcs12.serialize_key_and_certificates(name=None, key=key, cert=None, cas=None, encryption_algorithm=encryption)
+    encryption = (
+        builder.kdf_rounds(ROUNDS).key_cert_algorithm(pkcs12.PBES.PBESv2SHA256AndAES256CBC).build(passphrase.encode())
+    )
+    archive = pkcs12.serialize_key_and_certificates(
+        name=None, key=key, cert=None, cas=None, encryption_algorithm=encryption
+    )
     text = base64.b64encode(_key_in(archive)).decode()
     return "\n".join([BEGIN, *textwrap.wrap(text, 64), END, ""]).encode()
 

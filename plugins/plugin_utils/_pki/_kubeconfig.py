@@ -57,11 +57,13 @@ def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
         "apiVersion": "v1",
         "kind": "Config",
         "clusters": [
-            {"name": name, "cluster": {"server": server, "certificate-authority-data": authorities}} for name, server in servers.items()
+            {"name": name, "cluster": {"server": server, "certificate-authority-data": authorities}}
+            for name, server in servers.items()
         ],
         "users": [{"name": wanted.common_name, "user": user}],
         "contexts": [
-            {"name": f"{wanted.common_name}@{name}", "context": {"cluster": name, "user": wanted.common_name}} for name in servers
+            {"name": f"{wanted.common_name}@{name}", "context": {"cluster": name, "user": wanted.common_name}}
+            for name in servers
         ],
         "current-context": f"{wanted.common_name}@{wanted.cluster}",
     }
@@ -158,7 +160,9 @@ def expiry_day(text: Optional[bytes]) -> str:
         return ""
 
 
-def _differences(there: Kubeconfig, wanted: Kubeconfig, content: _plan.Content, issuer: Optional[_plan.Issuer]) -> list[str]:
+def _differences(
+    there: Kubeconfig, wanted: Kubeconfig, content: _plan.Content, issuer: Optional[_plan.Issuer]
+) -> list[str]:
     pairs = (("cluster", there.cluster, wanted.cluster), ("server", there.server, wanted.server))
     found = [f"{what} differs ({is_}, wanted {want})" for what, is_, want in pairs if is_ != want]
     if there.others != wanted.others:

@@ -33,7 +33,9 @@ def problem(topology: Topology, observed: Mapping[str, Observation]) -> str:
     }
     if len(moved) < 2:
         return ""
-    moves = ", ".join(f"{name} ({', '.join(former)} to {topology['hosts'][name]['address']})" for name, former in moved.items())
+    moves = ", ".join(
+        f"{name} ({', '.join(former)} to {topology['hosts'][name]['address']})" for name, former in moved.items()
+    )
     return (
         f"The addresses of {len(moved)} etcd members would change at once: {moves}. Their new certificates are not valid for their current addresses, "
         "so etcd would lose its quorum. Nothing was changed. Change one address at a time, and run the playbook after each change."

@@ -36,11 +36,17 @@ class Owner:
         return f"the cluster {self.name}{source} on {', '.join(sorted(self.machines))}"
 
     def shares_a_machine(self, other: Owner) -> bool:
-        return any(_may_be_equal(target, other.machines[address]) for address, target in self.machines.items() if address in other.machines)
+        return any(
+            _may_be_equal(target, other.machines[address])
+            for address, target in self.machines.items()
+            if address in other.machines
+        )
 
     def is_same(self, other: Owner) -> bool:
         """A cluster stays the same if it keeps a machine. On other machines it has to keep its name and its inventory file."""
-        return self.shares_a_machine(other) or (self.name == other.name and _may_be_equal(self.inventory, other.inventory))
+        return self.shares_a_machine(other) or (
+            self.name == other.name and _may_be_equal(self.inventory, other.inventory)
+        )
 
 
 def _may_be_equal(one: str, other: str) -> bool:
@@ -51,7 +57,11 @@ def parse(content: bytes) -> list[Owner]:
     """The clusters in a file. A damaged file has none."""
     try:
         return [
-            Owner(str(one["name"]), str(one["inventory"]), {str(address): str(target) for address, target in one["machines"].items()})
+            Owner(
+                str(one["name"]),
+                str(one["inventory"]),
+                {str(address): str(target) for address, target in one["machines"].items()},
+            )
             for one in json.loads(content)
         ]
     except (AttributeError, KeyError, TypeError, ValueError):

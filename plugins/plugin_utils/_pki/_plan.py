@@ -139,13 +139,22 @@ def expires_soon(not_after: float, *, days: float, renew_before_days: float, iss
 
 
 def plan_certificate(
-    wanted: Certificate, facts: Facts, *, issuer: Optional[Issuer], now: float, renew_before_days: float, requested: bool = False
+    wanted: Certificate,
+    facts: Facts,
+    *,
+    issuer: Optional[Issuer],
+    now: float,
+    renew_before_days: float,
+    requested: bool = False,
 ) -> Optional[CertificateStep]:
     """The change that a certificate needs; None if it is as wanted. With C(requested) it is renewed in any case."""
     content = facts.content
     if facts.certificate is None or not facts.recorded:
         return CertificateStep(
-            "make", wanted.path, (f"it is missing ({_summary(wanted)})",), rekey=not (facts.recorded and facts.key_matches)
+            "make",
+            wanted.path,
+            (f"it is missing ({_summary(wanted)})",),
+            rekey=not (facts.recorded and facts.key_matches),
         )
     if content is None:
         return CertificateStep("renew", wanted.path, ("it cannot be read",), rekey=not facts.key_matches)
@@ -167,7 +176,13 @@ def plan_certificate(
 
 
 def plan_renewal(
-    wanted: Certificate, facts: Facts, *, issuer: Optional[Issuer], now: float, renew_before_days: float, requested: bool = False
+    wanted: Certificate,
+    facts: Facts,
+    *,
+    issuer: Optional[Issuer],
+    now: float,
+    renew_before_days: float,
+    requested: bool = False,
 ) -> Optional[tuple[Certificate, CertificateStep]]:
     """The renewal of an installed certificate, with the names that it has. None if it does not expire soon and was not requested.
 
@@ -229,7 +244,9 @@ def _subject_reasons(wanted: Certificate, content: Content) -> list[str]:
         ("usages differ", content.usages, wanted.usages),
     ):
         if there != want:
-            changes = [f"+{name}" for name in want if name not in there] + [f"-{name}" for name in there if name not in want]
+            changes = [f"+{name}" for name in want if name not in there] + [
+                f"-{name}" for name in there if name not in want
+            ]
             reasons.append(f"{what} ({', '.join(changes)})")
     return reasons
 
@@ -251,7 +268,9 @@ def _issuer_reasons(content: Content, issuer: Optional[Issuer]) -> list[str]:
     return ["intermediate authorities differ"] if content.chain != issuer.chain else []
 
 
-def expiry_reason(content: Content, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float) -> str:
+def expiry_reason(
+    content: Content, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float
+) -> str:
     """When a certificate expires or expired, for people; empty if it need not be renewed for that."""
     if issuer is None or not expires_soon(
         content.not_after, days=days, renew_before_days=renew_before_days, issuer_ends=issuer.not_after, now=now
@@ -260,7 +279,9 @@ def expiry_reason(content: Content, issuer: Optional[Issuer], *, days: int, rene
     return f"{'expired' if content.not_after <= now else 'expires'} on {day(content.not_after)}"
 
 
-def lifetime_reason(content: Content, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float) -> str:
+def lifetime_reason(
+    content: Content, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float
+) -> str:
     """Why a certificate must be renewed because of its expiry: it is soon, or later than wanted. For people; empty if it need not."""
     if content.not_after - now > (days + 1) * DAY:
         return f"would be valid until {day(content.not_after)}, but {days} days are wanted"

@@ -71,6 +71,10 @@ def recorded(observation: Observation) -> dict[str, Any]:
     try:
         found = json.loads((observation.get("contents") or {}).get(RECORD) or "")
         versions = {name: int(version) for name, version in found["token_versions"].items() if is_label(name)}
-        return {"token_versions": versions, "token_key": str(found["token_key"]), "trusted": [str(one) for one in found["trusted"]]}
+        return {
+            "token_versions": versions,
+            "token_key": str(found["token_key"]),
+            "trusted": [str(one) for one in found["trusted"]],
+        }
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return {}

@@ -61,7 +61,9 @@ def unfinished(store: _authority.AuthorityStore) -> dict[str, str]:
 class Rotation:
     """The rotation of each authority and key in a directory."""
 
-    def __init__(self, store: _authority.AuthorityStore, settings: _authority_apply.Settings, *, expired: Collection[str] = ()) -> None:
+    def __init__(
+        self, store: _authority.AuthorityStore, settings: _authority_apply.Settings, *, expired: Collection[str] = ()
+    ) -> None:
         """Nothing is read yet. C(expired) names authorities that count as expired although their certificates are valid."""
         self._store = store
         self._expired = expired
@@ -88,7 +90,11 @@ class Rotation:
         if name == SERVICE_ACCOUNT:
             return {ADD: self._add_signing_key, USE: self._use_signing_key, DROP: self._drop_signing_key}[stage]()
         if name == ENCRYPTION:
-            return [self._step(f"{stage} a key in", _authority.ENCRYPTION_KEYS, partial(self._change_encryption_keys, stage))]
+            return [
+                self._step(
+                    f"{stage} a key in", _authority.ENCRYPTION_KEYS, partial(self._change_encryption_keys, stage)
+                )
+            ]
         return {ADD: self._add_authority, USE: self._use_authority, DROP: self._drop_authority}[stage](name)
 
     def due(self, names: Collection[str], stage: str) -> list[str]:
@@ -142,13 +148,17 @@ class Rotation:
         """The step that takes an authority back to the stage C(use), for programs that trust only a former CA. None if that CA cannot sign."""
         signing, key = self._certificates(authority, CERTIFICATE)[0], self._store.read_key(f"{authority}/{FORMER_KEY}")
         has_key = key is not None and _x509.public_digest(key.public_key()) == _x509.public_digest(former.public_key())
-        is_valid = min(former.not_valid_after_utc, signing.not_valid_after_utc) > datetime.datetime.now(tz=datetime.timezone.utc)
+        is_valid = min(former.not_valid_after_utc, signing.not_valid_after_utc) > datetime.datetime.now(
+            tz=datetime.timezone.utc
+        )
         # Programs send no certificate whose subject is also its issuer.
         usable = has_key and is_valid and former.subject != signing.subject
         link = _x509.cross_sign(signing, issuer=former, key=key) if key and usable else None
         if link is None:
             return None
-        return self._step("add what the former CA signed to", f"{authority}/{CERTIFICATE}", partial(self._add_link, authority, link))
+        return self._step(
+            "add what the former CA signed to", f"{authority}/{CERTIFICATE}", partial(self._add_link, authority, link)
+        )
 
     def _add_link(self, authority: str, link: x509.Certificate) -> None:
         with _local.locked(self._store.path(_authority_apply.LOCK)):
@@ -161,7 +171,9 @@ class Rotation:
 
     def old_encryption_keys(self) -> list[str]:
         """Names of the keys that no longer encrypt, but may be needed to read older values."""
-        return [key["name"] for key in self._store.encryption_entries()[1:]] if self.next_stage(ENCRYPTION) == DROP else []
+        return (
+            [key["name"] for key in self._store.encryption_entries()[1:]] if self.next_stage(ENCRYPTION) == DROP else []
+        )
 
     # --- authorities
 
@@ -172,7 +184,9 @@ class Rotation:
         old = self._former(authority)
         chain = self._certificates(authority, CERTIFICATE)
         # After a repair, only the link is left of the old authority.
-        linked = any(entry.subject == chain[0].subject and _x509.issued(entry, one) for entry in chain[1:] for one in old)
+        linked = any(
+            entry.subject == chain[0].subject and _x509.issued(entry, one) for entry in chain[1:] for one in old
+        )
         return DROP if linked or any(entry in old for entry in self._store.trusted_certificates(authority)) else ADD
 
     def _former(self, authority: str) -> list[x509.Certificate]:
@@ -200,17 +214,30 @@ class Rotation:
 
     def _check_next(self, authority: str) -> None:
         """Fail if the new authority cannot sign. A user may have provided it."""
-        path, certificate = self._store.path(f"{authority}/{NEXT_CERTIFICATE}"), self._certificates(authority, NEXT_CERTIFICATE)[0]
-        if certificate.not_valid_after_utc <= datetime.datetime.now(tz=datetime.timezone.utc) + datetime.timedelta(days=1):
-            raise _authority.AuthorityError(f"The first certificate of {path} has expired or expires within a day. Nothing was changed.")
+        path, certificate = (
+            self._store.path(f"{authority}/{NEXT_CERTIFICATE}"),
+            self._certificates(authority, NEXT_CERTIFICATE)[0],
+        )
+        if certificate.not_valid_after_utc <= datetime.datetime.now(tz=datetime.timezone.utc) + datetime.timedelta(
+            days=1
+        ):
+            raise _authority.AuthorityError(
+                f"The first certificate of {path} has expired or expires within a day. Nothing was changed."
+            )
         # Nobody gets this certificate. It shows whether a program of the user signs with the new authority too.
         subject, key = _x509.Subject(common_name="quorate:rotation"), _x509.make_key(_model.KEY_TYPES[0])
         try:
             self._store.sign(
-                authority, subject, public_key=key.public_key(), life=datetime.timedelta(hours=1), certificate=NEXT_CERTIFICATE
+                authority,
+                subject,
+                public_key=key.public_key(),
+                life=datetime.timedelta(hours=1),
+                certificate=NEXT_CERTIFICATE,
             )
         except _authority.AuthorityError as error:
-            raise _authority.AuthorityError(f"The new CA {path} cannot be used, and nothing was changed. {error}") from error
+            raise _authority.AuthorityError(
+                f"The new CA {path} cannot be used, and nothing was changed. {error}"
+            ) from error
 
     def _trust_next(self, authority: str) -> None:
         new = self._certificates(authority, NEXT_CERTIFICATE)[:1]
@@ -221,8 +248,14 @@ class Rotation:
         if self._certificates(authority, NEXT_CERTIFICATE)[:1] != self._certificates(authority, CERTIFICATE)[:1]:
             steps = [
                 self._step("add the old CA to", f"{authority}/{FORMER}", partial(self._note_former, authority)),
-                self._step("move the new CA to the top of", f"{authority}/{TRUSTED}", partial(self._trust_next_first, authority)),
-                self._step("write the new CA to", f"{authority}/{CERTIFICATE}", partial(self._sign_with_next, authority)),
+                self._step(
+                    "move the new CA to the top of",
+                    f"{authority}/{TRUSTED}",
+                    partial(self._trust_next_first, authority),
+                ),
+                self._step(
+                    "write the new CA to", f"{authority}/{CERTIFICATE}", partial(self._sign_with_next, authority)
+                ),
             ]
         return [*steps, self._step("rename the keys in", authority, partial(self._rename_keys, authority))]
 
@@ -243,7 +276,10 @@ class Rotation:
     def _link(self, authority: str) -> x509.Certificate | None:
         """The certificate of the new authority, signed by the old one. Programs send it too, so clients that trust only the old authority accept them.
         None if the old authority cannot sign it. Its owner may have put it into C(next.crt)."""
-        old, (new, *others) = self._certificates(authority, CERTIFICATE)[0], self._certificates(authority, NEXT_CERTIFICATE)
+        old, (new, *others) = (
+            self._certificates(authority, CERTIFICATE)[0],
+            self._certificates(authority, NEXT_CERTIFICATE),
+        )
         if self.has_expired(authority):
             return None
         if self._store.program(authority) or self._store.is_without_key(authority):
@@ -253,7 +289,9 @@ class Rotation:
     def _rename_keys(self, authority: str) -> None:
         signing, current = self._certificates(authority, CERTIFICATE)[0], self._store.read_key(f"{authority}/{KEY}")
         following = self._store.read(f"{authority}/{NEXT_KEY}")
-        is_renamed = current is not None and _x509.public_digest(current.public_key()) == _x509.public_digest(signing.public_key())
+        is_renamed = current is not None and _x509.public_digest(current.public_key()) == _x509.public_digest(
+            signing.public_key()
+        )
         # A program that signs has no key here.
         if following and not is_renamed:
             if current:
@@ -265,13 +303,17 @@ class Rotation:
 
     def _drop_authority(self, authority: str) -> list[AuthorityStep]:
         return [
-            self._step("remove what the old CA signed from", f"{authority}/{CERTIFICATE}", partial(self._drop_link, authority)),
+            self._step(
+                "remove what the old CA signed from", f"{authority}/{CERTIFICATE}", partial(self._drop_link, authority)
+            ),
             self._step("remove the old CA from", f"{authority}/{TRUSTED}", partial(self._drop_former, authority)),
         ]
 
     def _drop_link(self, authority: str) -> None:
         signing, *others = self._certificates(authority, CERTIFICATE)
-        self._write_certificates(f"{authority}/{CERTIFICATE}", [signing, *(one for one in others if one.subject != signing.subject)])
+        self._write_certificates(
+            f"{authority}/{CERTIFICATE}", [signing, *(one for one in others if one.subject != signing.subject)]
+        )
 
     def _drop_former(self, authority: str) -> None:
         former = self._former(authority)
@@ -327,7 +369,9 @@ class Rotation:
             former = self._store.encryption_entries(FORMER_ENCRYPTION_KEYS)
             if stage == DROP:
                 # Snapshots of etcd need the key of their time.
-                self._maker.write_encryption_keys([*former, *(key for key in keys[1:] if key not in former)], FORMER_ENCRYPTION_KEYS)
+                self._maker.write_encryption_keys(
+                    [*former, *(key for key in keys[1:] if key not in former)], FORMER_ENCRYPTION_KEYS
+                )
             keys = [keys[-1], *keys[:-1]] if stage == USE else keys[:1]
         self._maker.write_encryption_keys(keys)
 

@@ -13,7 +13,13 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _inputs, _pool_secrets, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _host_files,
+    _inputs,
+    _pool_secrets,
+    _x509,
+)
 
 
 def behind(
@@ -37,7 +43,11 @@ def behind(
         return {}
     check = _Check(store, topology, names)
     found = {
-        host: [*check.files(host, one), *(check.certificates(host, one) if certificates else ()), *check.processes(host, one)]
+        host: [
+            *check.files(host, one),
+            *(check.certificates(host, one) if certificates else ()),
+            *check.processes(host, one),
+        ]
         for host, one in observations.items()
     }
     return {host: words for host, words in found.items() if words}
@@ -56,7 +66,9 @@ class _Check:
         for path, name in self._paths(host).items():
             if path == _host_files.ENCRYPTION_CONFIG:
                 # Its content also depends on variables. The order of the keys says which one encrypts.
-                current = _named_keys(observation, _host_files.API_SERVER) == [key["name"] for key in self._store.encryption_keys()]
+                current = _named_keys(observation, _host_files.API_SERVER) == [
+                    key["name"] for key in self._store.encryption_keys()
+                ]
             else:
                 file = (observation.get("files") or {}).get(path)
                 current = file is not None and file.get("digest") == self._digest(path, name)
@@ -69,7 +81,9 @@ class _Check:
                 continue
             found, issuer = (observation.get("certificates") or {}).get(path), self._store.issuer(authority)
             content = (
-                _x509.read_content(found.get("pem") or "", self._store.known(authority)) if found and found.get("key_matches") else None
+                _x509.read_content(found.get("pem") or "", self._store.known(authority))
+                if found and found.get("key_matches")
+                else None
             )
             if not (content and issuer and (content.issuer, content.chain) == (issuer.fingerprint, issuer.chain)):
                 yield f"{path} is outdated"
@@ -84,7 +98,11 @@ class _Check:
         if _host_files.KUBERNETES_CA in paths and self._topology["api"]["balanced"]:
             current[_host_files.LOAD_BALANCER] = self._load_balancer_is_current(observation)
         for component in (component for component, is_current in current.items() if not is_current):
-            yield f"{component} runs with other files" if _inputs.is_running(observation, component) else f"{component} does not run"
+            yield (
+                f"{component} runs with other files"
+                if _inputs.is_running(observation, component)
+                else f"{component} does not run"
+            )
 
     def _load_balancer_is_current(self, observation: Observation) -> bool:
         """It is reloaded because its configuration has the digest of the bundle. A template of the user may have none."""

@@ -21,7 +21,13 @@ from typing import TYPE_CHECKING
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _inputs, _rotation, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _host_files,
+    _inputs,
+    _rotation,
+    _x509,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority_apply import AuthorityStep
 
 if TYPE_CHECKING:
@@ -76,11 +82,15 @@ def find(store: _authority.AuthorityStore, topology: Topology, observations: Map
         for former in _unlinked(store, authority):
             bundles = _bundles_of_process(store, component, {bundle: _bundles(store, authority, former)})
             for host, observation in observations.items():
-                inputs = _host_files.of_host(_host_files.READERS, topology, host).get(component) if observation else None
+                inputs = (
+                    _host_files.of_host(_host_files.READERS, topology, host).get(component) if observation else None
+                )
                 if (
                     inputs
                     and _is_older(observation, component, bundle)
-                    and any(_inputs.was_started_with(observation, component, inputs, digests=digests) for digests in bundles)
+                    and any(
+                        _inputs.was_started_with(observation, component, inputs, digests=digests) for digests in bundles
+                    )
                 ):
                     found.setdefault((authority, former), {}).setdefault(component, []).append(host)
     return [CutOff(authority, former, hosts) for (authority, former), hosts in found.items()]
@@ -110,7 +120,11 @@ def _unlinked(store: _authority.AuthorityStore, authority: str) -> list[x509.Cer
     """The former CAs that do not accept the certificates of the current one."""
     formers = store.certificates(f"{authority}/{_authority.FORMER}")
     chain = store.certificates(f"{authority}/{_authority.CERTIFICATE}") if formers else []
-    return [former for former in formers if chain and not any(former == entry or _x509.issued(entry, former) for entry in chain)]
+    return [
+        former
+        for former in formers
+        if chain and not any(former == entry or _x509.issued(entry, former) for entry in chain)
+    ]
 
 
 def _is_older(observation: Observation, component: str, bundle: str) -> bool:
@@ -119,16 +133,28 @@ def _is_older(observation: Observation, component: str, bundle: str) -> bool:
     return bool(file and _inputs.started(observation, component) <= file["changed"])
 
 
-def _bundles_of_process(store: _authority.AuthorityStore, component: str, known: Mapping[str, set[str]]) -> list[dict[str, str]]:
+def _bundles_of_process(
+    store: _authority.AuthorityStore, component: str, known: Mapping[str, set[str]]
+) -> list[dict[str, str]]:
     """The digests that its bundles may have had at its start. An API server has two, and may have missed the rotation of both."""
-    choices = {path: known.get(path) or _earlier_bundles(store, authority) for authority, one, path in CHECKED if one == component}
+    choices = {
+        path: known.get(path) or _earlier_bundles(store, authority)
+        for authority, one, path in CHECKED
+        if one == component
+    }
     return [dict(zip(choices, digests)) for digests in itertools.product(*choices.values())]
 
 
 def _earlier_bundles(store: _authority.AuthorityStore, authority: str) -> set[str]:
     """Digests of the current bundle, and of all bundles that hosts had between rotations."""
-    entries = [*store.certificates(f"{authority}/{_authority.FORMER}"), *store.certificates(f"{authority}/{_authority.CERTIFICATE}")[:1]]
-    return {_digest(store.trusted_certificates(authority)), *(digest for entry in entries for digest in _bundles(store, authority, entry))}
+    entries = [
+        *store.certificates(f"{authority}/{_authority.FORMER}"),
+        *store.certificates(f"{authority}/{_authority.CERTIFICATE}")[:1],
+    ]
+    return {
+        _digest(store.trusted_certificates(authority)),
+        *(digest for entry in entries for digest in _bundles(store, authority, entry)),
+    }
 
 
 def _bundles(store: _authority.AuthorityStore, authority: str, signing: x509.Certificate) -> set[str]:

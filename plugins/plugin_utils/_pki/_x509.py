@@ -100,7 +100,9 @@ def key_type_of(key: object) -> str:
 def private_pem(key: PrivateKey, passphrase: str = "") -> bytes:
     """A key as PKCS#8, encrypted if there is a passphrase."""
     if not passphrase:
-        return key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+        return key.private_bytes(
+            serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
+        )
     pem = _key_encryption.encrypt(key, passphrase)
     # The result may replace the only copy of a key, so make sure that it opens.
     read_private_key(pem, passphrase)
@@ -172,7 +174,9 @@ def subject_name(certificate: x509.Certificate) -> str:
 def issuer_name(certificate: x509.Certificate) -> str:
     """The same of the authority that signed a certificate."""
     try:
-        identifier = certificate.extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value.key_identifier or b""
+        identifier = (
+            certificate.extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value.key_identifier or b""
+        )
     except x509.ExtensionNotFound:
         identifier = b""
     return f"{certificate.issuer.rfc4514_string()} (key ID {identifier.hex(':') or 'unknown'})"
@@ -214,7 +218,9 @@ def read_content(pem: str, authorities: Iterable[x509.Certificate]) -> Optional[
         dns, addresses = _names(leaf)
         return _plan.Content(
             common_name="".join(str(entry.value) for entry in leaf.subject.get_attributes_for_oid(NameOID.COMMON_NAME)),
-            organizations=tuple(sorted(str(entry.value) for entry in leaf.subject.get_attributes_for_oid(NameOID.ORGANIZATION_NAME))),
+            organizations=tuple(
+                sorted(str(entry.value) for entry in leaf.subject.get_attributes_for_oid(NameOID.ORGANIZATION_NAME))
+            ),
             dns=dns,
             addresses=addresses,
             usages=_usages(leaf),
@@ -262,7 +268,10 @@ def make_authority(common_name: str, key: PrivateKey, *, days: int, now: datetim
 
 def may_sign_authorities(certificate: x509.Certificate) -> bool:
     """Whether an authority may sign the certificates of other authorities."""
-    return may_sign(certificate) and certificate.extensions.get_extension_for_class(x509.BasicConstraints).value.path_length != 0
+    return (
+        may_sign(certificate)
+        and certificate.extensions.get_extension_for_class(x509.BasicConstraints).value.path_length != 0
+    )
 
 
 def cross_sign(authority: x509.Certificate, *, issuer: x509.Certificate, key: PrivateKey) -> Optional[x509.Certificate]:
@@ -284,7 +293,13 @@ def cross_sign(authority: x509.Certificate, *, issuer: x509.Certificate, key: Pr
 
 
 def sign(
-    subject: Subject, public_key: PublicKey, *, issuer: x509.Certificate, key: PrivateKey, life: datetime.timedelta, now: datetime.datetime
+    subject: Subject,
+    public_key: PublicKey,
+    *,
+    issuer: x509.Certificate,
+    key: PrivateKey,
+    life: datetime.timedelta,
+    now: datetime.datetime,
 ) -> x509.Certificate:
     """Sign a leaf certificate with exactly the given names. It never expires after its issuer."""
     attributes = [x509.NameAttribute(NameOID.ORGANIZATION_NAME, name) for name in subject.organizations]
@@ -295,7 +310,9 @@ def sign(
     builder = builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
     enciphers = isinstance(public_key, rsa.RSAPublicKey)
     builder = builder.add_extension(_key_usage(signs_certificates=False, enciphers=enciphers), critical=True)
-    builder = builder.add_extension(x509.ExtendedKeyUsage([_usages_by_name()[usage] for usage in subject.usages]), critical=False)
+    builder = builder.add_extension(
+        x509.ExtendedKeyUsage([_usages_by_name()[usage] for usage in subject.usages]), critical=False
+    )
     names: list[x509.GeneralName] = [x509.DNSName(name) for name in subject.dns]
     names += [x509.IPAddress(ipaddress.ip_address(address)) for address in subject.addresses]
     if names:

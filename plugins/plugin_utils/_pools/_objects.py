@@ -61,12 +61,18 @@ def of_pool(pool: str, *, token: str, definition: Mapping[str, Any], agent: byte
     }
     content = json.dumps({**definition, "revision": revision(definition, agent)}, sort_keys=True).encode()
     # A node has no group but system:nodes.
-    readers = [{"apiGroup": RBAC, "kind": "Group", "name": group} for group in (_model.token_group(pool), "system:nodes")]
+    readers = [
+        {"apiGroup": RBAC, "kind": "Group", "name": group} for group in (_model.token_group(pool), "system:nodes")
+    ]
     token_data = _data({key: value.encode() for key, value in of_token.items()})
     return [
         _object("Secret", f"bootstrap-token-{identity}", type="bootstrap.kubernetes.io/token", data=token_data),
         _object("Secret", name, data=_data({"agent.zip": agent, "definition.json": content})),
-        _object("Role", name, rules=[{"apiGroups": [""], "resources": ["secrets"], "resourceNames": [name], "verbs": ["get"]}]),
+        _object(
+            "Role",
+            name,
+            rules=[{"apiGroups": [""], "resources": ["secrets"], "resourceNames": [name], "verbs": ["get"]}],
+        ),
         _object("RoleBinding", name, roleRef={"apiGroup": RBAC, "kind": "Role", "name": name}, subjects=readers),
     ]
 
@@ -83,4 +89,6 @@ def of_approver(topology: Topology, *, forget_after: int, flannel_prefix: str) -
         "forget_after": forget_after,
         "flannel_prefix": flannel_prefix,
     }
-    return _object("ConfigMap", _model.APPROVER_OBJECT, data={"settings.json": json.dumps(settings, indent=1, sort_keys=True)})
+    return _object(
+        "ConfigMap", _model.APPROVER_OBJECT, data={"settings.json": json.dumps(settings, indent=1, sort_keys=True)}
+    )

@@ -20,7 +20,9 @@ def pool_of(node: Summary) -> str:
     return str(node["labels"].get(_model.POOL, ""))
 
 
-def plan(nodes: Iterable[Summary], *, pools: Mapping[str, Pool], revisions: Mapping[str, str], batch: str) -> dict[str, Any]:
+def plan(
+    nodes: Iterable[Summary], *, pools: Mapping[str, Pool], revisions: Mapping[str, str], batch: str
+) -> dict[str, Any]:
     """The return value of the filter pool_plan. C(nodes) are those of the module nodes_info."""
     of_pools = [node for node in nodes if pool_of(node)]
     known = [node for node in of_pools if pool_of(node) in pools]
@@ -28,10 +30,14 @@ def plan(nodes: Iterable[Summary], *, pools: Mapping[str, Pool], revisions: Mapp
     # An interrupted or failed run has left these cordoned. They come first, so that no more nodes are out of use.
     resumed = [node["name"] for node in known if node["cordoned_by"] and node["ready"]]
     ready = {
-        pool: [one["name"] for one in outdated if pool_of(one) == pool and one["ready"] and one["name"] not in resumed] for pool in pools
+        pool: [one["name"] for one in outdated if pool_of(one) == pool and one["ready"] and one["name"] not in resumed]
+        for pool in pools
     }
     return {
-        "batches": [*([resumed] if resumed else []), *(one for names in ready.values() for one in _rollout_plan.batches(names, batch))],
+        "batches": [
+            *([resumed] if resumed else []),
+            *(one for names in ready.values() for one in _rollout_plan.batches(names, batch)),
+        ],
         "not_ready": [node["name"] for node in outdated if not node["ready"]],
         "properties": [wanted for node in known if (wanted := _properties(node, _model.Pool(**pools[pool_of(node)])))],
         "without_pool": [node["name"] for node in of_pools if pool_of(node) not in pools],
@@ -41,5 +47,8 @@ def plan(nodes: Iterable[Summary], *, pools: Mapping[str, Pool], revisions: Mapp
 def _properties(node: Summary, pool: _model.Pool) -> dict[str, Any]:
     """The labels and taints of a node; empty if it has them."""
     wanted = _approval_plan.properties(node["name"], pool)
-    live = {"metadata": {"labels": node["labels"], "annotations": node["annotations"]}, "spec": {"taints": node["taints"]}}
+    live = {
+        "metadata": {"labels": node["labels"], "annotations": node["annotations"]},
+        "spec": {"taints": node["taints"]},
+    }
     return wanted if _node_plan.metadata_patch(live, _node_plan.wanted(wanted)) else {}

@@ -39,17 +39,30 @@ class _Dumper(yaml.SafeDumper):
     """Writes a text of several lines as it is."""
 
 
-_Dumper.add_representer(str, lambda dumper, text: dumper.represent_scalar("tag:yaml.org,2002:str", text, "|" if "\n" in text else None))
+_Dumper.add_representer(
+    str, lambda dumper, text: dumper.represent_scalar("tag:yaml.org,2002:str", text, "|" if "\n" in text else None)
+)
 
 
 def cloud_config(content: Mapping[str, str]) -> str:
     entries = [{"path": path, "permissions": "0600", "content": text} for path, text in content.items()]
-    return "#cloud-config\n" + yaml.dump({"write_files": entries, "runcmd": list(START)}, Dumper=_Dumper, sort_keys=False)
+    return "#cloud-config\n" + yaml.dump(
+        {"write_files": entries, "runcmd": list(START)}, Dumper=_Dumper, sort_keys=False
+    )
 
 
 def script(content: Mapping[str, str]) -> str:
     """The same for a shell. printf is a part of it, so the token is in the arguments of no process."""
     writes = [f"printf %s {shlex.quote(text)} >{path}" for path, text in content.items()]
     return "\n".join(
-        ["#!/bin/sh", "set -eu", "umask 022", "mkdir -p /etc/kubernetes/pool", "umask 077", *writes, *map(shlex.join, START), ""]
+        [
+            "#!/bin/sh",
+            "set -eu",
+            "umask 022",
+            "mkdir -p /etc/kubernetes/pool",
+            "umask 077",
+            *writes,
+            *map(shlex.join, START),
+            "",
+        ]
     )

@@ -22,7 +22,11 @@ def check(facts: Facts) -> Iterator[Finding]:
         yield from _of_traefik(facts)
     if "load-balancer" in facts.topology["addons"]:
         for name, port in _taken(facts, "load-balancer", nodes=facts.topology["nodes"], ports=SPEAKER_PORTS):
-            yield Finding(f"{_in_use(port)} MetalLB needs this port. Stop that program, or give it another port.", WARNING, (name,))
+            yield Finding(
+                f"{_in_use(port)} MetalLB needs this port. Stop that program, or give it another port.",
+                WARNING,
+                (name,),
+            )
 
 
 def _of_traefik(facts: Facts) -> Iterator[Finding]:

@@ -17,7 +17,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
     _system_checks,
     _upgrade,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import Check, Facts, Finding, Severity, on_each_host
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    Check,
+    Facts,
+    Finding,
+    Severity,
+    on_each_host,
+)
 
 MOST_LINES = 30
 
@@ -25,7 +31,10 @@ CHECKS: tuple[Check, ...] = (
     on_each_host(_immutable.check_identity, _fitness.check, _system_checks.check),
     _immutable.check_settings,
     on_each_host(
-        _network_findings.check_kernel, _network_findings.check_proxy, _network_findings.check_engine, _network_findings.check_ipv6
+        _network_findings.check_kernel,
+        _network_findings.check_proxy,
+        _network_findings.check_engine,
+        _network_findings.check_ipv6,
     ),
     _network_findings.check_virtual_address,
     _network_findings.check_policies,

@@ -69,7 +69,9 @@ def findings(observation: Observation, *, kinds: Collection[str], requirements: 
             "remove it with the playbook remove first."
         )
     if "node" in kinds:
-        found += _kernel_problems(observation["kernel"], features=requirements["features"], cgroup_v1=requirements["cgroup_v1"])
+        found += _kernel_problems(
+            observation["kernel"], features=requirements["features"], cgroup_v1=requirements["cgroup_v1"]
+        )
     return (Finding(text, ERROR) for text in found)
 
 
@@ -87,12 +89,16 @@ def _missing_resources(observation: Observation, *, kinds: Collection[str], free
         )
 
 
-def _firewall_and_selinux_problems(observation: Observation, *, kinds: Collection[str], requirements: Requirements) -> Iterator[str]:
+def _firewall_and_selinux_problems(
+    observation: Observation, *, kinds: Collection[str], requirements: Requirements
+) -> Iterator[str]:
     """What the RHEL family starts by default, and what breaks a cluster."""
     if _firewall.FIREWALLD in observation["unmanaged_services"] and not requirements["firewall_configured"]:
         yield _firewall.refusal(_firewall.FIREWALLD)
     runs_haproxy = "node" in kinds or "node_metrics" in kinds
-    yield from _selinux.problems(observation["contents"], is_allowed=requirements["allows_selinux"], runs_haproxy=runs_haproxy)
+    yield from _selinux.problems(
+        observation["contents"], is_allowed=requirements["allows_selinux"], runs_haproxy=runs_haproxy
+    )
 
 
 def _kernel_problems(kernel: Kernel, *, features: Sequence[str], cgroup_v1: bool) -> Iterator[str]:
@@ -110,13 +116,19 @@ def _kernel_problems(kernel: Kernel, *, features: Sequence[str], cgroup_v1: bool
     if not kernel["modules"]:
         known = kernel["features"]
         yield from (
-            f"Its kernel lacks {name} and cannot load modules: use a kernel that has it." for name in features if not known.get(name)
+            f"Its kernel lacks {name} and cannot load modules: use a kernel that has it."
+            for name in features
+            if not known.get(name)
         )
 
 
 def needs_apparmor_parser(observation: Observation, *, kinds: Collection[str]) -> bool:
     """Whether to install it. On a node that runs, its package would confine pods that work without it."""
-    return "node" in kinds and observation["system"]["lacks_apparmor_parser"] and "kubelet" not in observation["components"]
+    return (
+        "node" in kinds
+        and observation["system"]["lacks_apparmor_parser"]
+        and "kubelet" not in observation["components"]
+    )
 
 
 def warnings(observation: Observation) -> list[str]:

@@ -89,6 +89,8 @@ def on_each_host(*checks: HostCheck) -> Check:
             host = facts.topology["hosts"][name]
             for check in checks:
                 # The texts quote what the host has returned.
-                yield from (Finding(printable(one.text), one.severity, (name,)) for one in check(facts, host, observation))
+                yield from (
+                    Finding(printable(one.text), one.severity, (name,)) for one in check(facts, host, observation)
+                )
 
     return check_hosts

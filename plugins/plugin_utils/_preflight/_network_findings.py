@@ -8,14 +8,24 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import OWN_NETWORK, OWN_PROXY, POLICY_ENGINE
+from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import (
+    OWN_NETWORK,
+    OWN_PROXY,
+    POLICY_ENGINE,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Network, Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addresses import VIRTUAL
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import POLICY
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, WARNING, Facts, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    NOTE,
+    WARNING,
+    Facts,
+    Finding,
+)
 
 
 def _network(observation: Observation) -> Network:
@@ -48,7 +58,11 @@ def check_proxy(_facts: Facts, host: Host, observation: Observation) -> Iterator
 
 def check_engine(facts: Facts, _host: Host, observation: Observation) -> Iterator[Finding]:
     network = facts.topology["network"]
-    if POLICY_ENGINE in observation["components"] and network["policy"] == "auto" and POLICY not in network["node_kinds"]:
+    if (
+        POLICY_ENGINE in observation["components"]
+        and network["policy"] == "auto"
+        and POLICY not in network["node_kinds"]
+    ):
         yield Finding(
             "It enforces NetworkPolicies, but neither the inventory nor scale.json says so. Set cluster_network_policy to enforce, or to none.",
             ERROR,
@@ -65,7 +79,9 @@ def check_ipv6(_facts: Facts, host: Host, observation: Observation) -> Iterator[
     wanted, is_new = host["address_ipv6"], "kubelet" not in observation["components"]
     if wanted not in found["addresses"]:
         has = (
-            one_line(", ".join(one for one, interface in found["addresses"].items() if not VIRTUAL.fullmatch(interface)))
+            one_line(
+                ", ".join(one for one, interface in found["addresses"].items() if not VIRTUAL.fullmatch(interface))
+            )
             or "no global IPv6 address"
         )
         yield Finding(
@@ -74,7 +90,8 @@ def check_ipv6(_facts: Facts, host: Host, observation: Observation) -> Iterator[
         )
     elif OWN_NETWORK not in host["kinds"] and _interface(host, observation) not in ("", found["addresses"][wanted]):
         yield Finding(
-            f"The pod network needs {host['address']} and {wanted} on the same interface. Choose another node_address_ipv6.", ERROR
+            f"The pod network needs {host['address']} and {wanted} on the same interface. Choose another node_address_ipv6.",
+            ERROR,
         )
     for name in map(show_name, found["advertised"]):
         yield Finding(
@@ -103,9 +120,7 @@ def check_virtual_address(facts: Facts) -> Iterator[Finding]:
             text = f"cluster_api_virtual_address {address} is in use: another program has put it on this host. Stop that, or choose a free address."
         elif found["owner"] and not is_ours:
             limit = f" If that is {show_hosts(absent)}, add it to the run." if absent else ""
-            text = (
-                f"cluster_api_virtual_address {address} is in use by the machine {one_line(found['owner'])}. Choose a free address.{limit}"
-            )
+            text = f"cluster_api_virtual_address {address} is in use by the machine {one_line(found['owner'])}. Choose a free address.{limit}"
         else:
             continue
         yield Finding(text, ERROR, (name,))
@@ -136,18 +151,28 @@ def check_policies(facts: Facts) -> Iterator[Finding]:
     beginning = [
         name
         for name, one in observations.items()
-        if POLICY in topology["hosts"][name]["kinds"] and "kubelet" in one["components"] and POLICY_ENGINE not in one["components"]
+        if POLICY in topology["hosts"][name]["kinds"]
+        and "kubelet" in one["components"]
+        and POLICY_ENGINE not in one["components"]
     ]
-    notes = _beginning(topology, observations, hosts=beginning, names=names) if beginning else _default(topology, observations)
+    notes = (
+        _beginning(topology, observations, hosts=beginning, names=names)
+        if beginning
+        else _default(topology, observations)
+    )
     yield from (Finding(text, NOTE) for text in notes)
 
 
-def _beginning(topology: Topology, observations: Mapping[str, Observation], *, hosts: Sequence[str], names: Sequence[str]) -> list[str]:
+def _beginning(
+    topology: Topology, observations: Mapping[str, Observation], *, hosts: Sequence[str], names: Sequence[str]
+) -> list[str]:
     start = f"NetworkPolicies begin to be enforced on {show_hosts(hosts)}"
     if names:
         return [f"{start}:", *(f"  {name}" for name in names)]
     is_known = any(_network(observations.get(name, {})).get("policies") is not None for name in topology["masters"])
-    return [f"{start}. {'The cluster has none.' if is_known else 'No master of this run could list them: kubectl get networkpolicies -A'}"]
+    return [
+        f"{start}. {'The cluster has none.' if is_known else 'No master of this run could list them: kubectl get networkpolicies -A'}"
+    ]
 
 
 def _default(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
@@ -155,9 +180,13 @@ def _default(topology: Topology, observations: Mapping[str, Observation]) -> lis
     if not topology["is_new"] or topology["network"]["is_own"] or POLICY in topology["network"]["node_kinds"]:
         return []
     answers = {name: _network(one)["abilities"].get(_abilities.POLICIES, "") for name, one in observations.items()}
-    reasons = {name: one_line(reason or "its configuration cannot be read") for name, reason in answers.items() if reason != ""}
+    reasons = {
+        name: one_line(reason or "its configuration cannot be read") for name, reason in answers.items() if reason != ""
+    }
     return (
-        [f"This cluster will not enforce NetworkPolicies, because of the kernel of {show_hosts(reasons)}: {min(reasons.values())}."]
+        [
+            f"This cluster will not enforce NetworkPolicies, because of the kernel of {show_hosts(reasons)}: {min(reasons.values())}."
+        ]
         if reasons
         else []
     )

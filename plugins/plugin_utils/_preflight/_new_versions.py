@@ -12,10 +12,18 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._mod
 
 def check(facts: Facts) -> Iterator[Finding]:
     topology = facts.topology
-    before, versions, packages = topology.get("recorded_versions", {}), topology["versions"], topology.get("packages", [])
+    before, versions, packages = (
+        topology.get("recorded_versions", {}),
+        topology["versions"],
+        topology.get("packages", []),
+    )
     changed = [package for package in packages if before.get(package, versions[package]) != versions[package]]
     for source, is_named in (("the inventory", True), ("the defaults of the collection", False)):
-        if steps := [f"{one} {before[one]} -> {versions[one]}" for one in changed if (one in topology["named_versions"]) == is_named]:
+        if steps := [
+            f"{one} {before[one]} -> {versions[one]}"
+            for one in changed
+            if (one in topology["named_versions"]) == is_named
+        ]:
             yield Finding(f"New versions from {source}: {', '.join(steps)}.", NOTE)
     if facts.upgrades and (held := [one for one in packages if topology["upgrade_versions"][one] != versions[one]]):
         listed = ", ".join(f"{one} {topology['upgrade_versions'][one]}" for one in held)

@@ -13,12 +13,22 @@ import ipaddress
 import re
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _firewall, _kernel_modules, _selinux
+from ansible_collections.quorate.kubernetes.plugins.module_utils import (
+    _component_table,
+    _firewall,
+    _kernel_modules,
+    _selinux,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Folder, Observation, System
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity, _network, _ports
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _addresses,
+    _identity,
+    _network,
+    _ports,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Plugin
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts, Finding
@@ -81,15 +91,21 @@ def _route_to_services(facts: Facts, host: Host, routes: Sequence[str]) -> Itera
 def _overrides(host: Host, observation: Observation, *, is_error: bool) -> Iterator[Finding]:
     """Other playbooks go on, because they may be urgent. They stop only where they would write a file of such a component."""
     if overrides := observation.get("overrides"):
-        unwanted = {one.name for one in _component_table.components()}.difference(_component_table.on_host(host["kinds"]))
+        unwanted = {one.name for one in _component_table.components()}.difference(
+            _component_table.on_host(host["kinds"])
+        )
         for name in sorted(overrides.keys() - unwanted):
             yield from (Finding(one_line(text), ERROR if is_error else WARNING) for text in overrides[name]["blocking"])
 
 
 def _taken_ports(wanted: Sequence[_ports.Port], observation: Observation) -> Iterator[Finding]:
     components = observation["components"]
-    started = {name for name, one in components.items() if one["unit"]["active"] not in ("inactive", "failed", CRASH_LOOP)}
-    ports = _ports.taken(wanted, observation["system"]["listeners"], started=started.union(observation["unmanaged_services"]))
+    started = {
+        name for name, one in components.items() if one["unit"]["active"] not in ("inactive", "failed", CRASH_LOOP)
+    }
+    ports = _ports.taken(
+        wanted, observation["system"]["listeners"], started=started.union(observation["unmanaged_services"])
+    )
     # The kernel keeps the port of a tunnel while its program is stopped.
     for port in {one.number: one for one in ports if one.protocol == "tcp" or one.component not in components}.values():
         yield Finding(
@@ -102,7 +118,11 @@ def _taken_ports(wanted: Sequence[_ports.Port], observation: Observation) -> Ite
 
 def _closed_firewall(host: Host, observation: Observation) -> Iterator[Finding]:
     firewall = observation["system"]["firewall"]
-    if not firewall or host["requirements"]["firewall_configured"] or _firewall.FIREWALLD in observation["unmanaged_services"]:
+    if (
+        not firewall
+        or host["requirements"]["firewall_configured"]
+        or _firewall.FIREWALLD in observation["unmanaged_services"]
+    ):
         return
     yield Finding(_firewall.refusal(one_line(firewall)), WARNING if observation["components"] else ERROR)
 
@@ -128,14 +148,20 @@ def _has_users(host: Host, path: str) -> bool:
 
 def _folder_problem(folder: Folder, *, programs: bool, data: bool, users: bool) -> str:
     problems = [
-        (folder["unmounted"], f"would be on the wrong disk, because {folder['unmounted']} of /etc/fstab is not mounted: mount it"),
+        (
+            folder["unmounted"],
+            f"would be on the wrong disk, because {folder['unmounted']} of /etc/fstab is not mounted: mount it",
+        ),
         (folder["broken"], f"cannot be made, because {folder['broken']} is a file or a link to nothing: correct that"),
         ("ro" in folder["options"], "is on a file system that is read-only: make it writable"),
         (
             programs and "noexec" in folder["options"],
             "is on a file system with the option noexec, so no binary would start: mount it with exec",
         ),
-        (users and folder["closed"], f"cannot be reached by the users of the components: run chmod o+x {folder['closed']}"),
+        (
+            users and folder["closed"],
+            f"cannot be reached by the users of the components: run chmod o+x {folder['closed']}",
+        ),
         (
             data and HIDDEN_FROM_ETCD.match(folder["real"]),
             f"leads to {folder['real']}, which the etcd unit hides: move it, such as to /srv/etcd",

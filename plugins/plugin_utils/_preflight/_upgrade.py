@@ -53,7 +53,9 @@ def check(facts: Facts) -> Iterator[Finding]:
         *health_problems(cluster={} if is_repair else cluster, etcd=etcd, observations=observations, upgrades=upgrades),
         *downgrade_problems(running, etcd=wanted["etcd"], observations=observations),
     ]
-    yield from (Finding(text, ERROR) for text in errors(reasons, [] if change.minor else other_minors(seen, **wanted), **wanted))
+    yield from (
+        Finding(text, ERROR) for text in errors(reasons, [] if change.minor else other_minors(seen, **wanted), **wanted)
+    )
     yield from (Finding(text, NOTE) for text in warnings(running, cluster=cluster, hosts=set(observations), **wanted))
 
 
@@ -62,7 +64,9 @@ def _with_host_names(cluster: Mapping[str, Any], topology: Topology) -> dict[str
     hosts = by_node_name(topology["hosts"])
     keys = {"nodes": "name", "blocked_pods": "node"}
     renamed = {
-        part: [{**one, key: hosts.get(one[key], one[key])} for one in cluster[part]] for part, key in keys.items() if cluster.get(part)
+        part: [{**one, key: hosts.get(one[key], one[key])} for one in cluster[part]]
+        for part, key in keys.items()
+        if cluster.get(part)
     }
     return {**cluster, **renamed}
 
@@ -138,7 +142,9 @@ def all_running_versions(
     return found
 
 
-def problems(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str, absent: Collection[str] = ()) -> list[str]:
+def problems(
+    running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str, absent: Collection[str] = ()
+) -> list[str]:
     """Rules for version changes that this change would break: a sentence each, with the hosts.
 
     Args:
@@ -153,13 +159,19 @@ def problems(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd:
         parsed = {name: _version.parse(version) for name, version in versions.items()}
         for reason in filter(None, _broken_rules(parsed, target=target, etcd=_version.parse(etcd))):
             found.setdefault(reason, []).append(host)
-    servers = {host: _version.parse(versions["kube-apiserver"]) for host, versions in running.items() if "kube-apiserver" in versions}
+    servers = {
+        host: _version.parse(versions["kube-apiserver"])
+        for host, versions in running.items()
+        if "kube-apiserver" in versions
+    }
     mixed = _version.api_servers_problem([*servers.values(), target])
     if mixed and not found:
         found[mixed] = sorted(servers)
     older = sorted(host for host, version in servers.items() if host in absent and target.minors_ahead_of(version) > 0)
     if older and any("kubelet" in versions for host, versions in running.items() if host not in absent):
-        found[f"kubelets {kubernetes} would be newer than API servers that this run leaves out: upgrade all masters first"] = older
+        found[
+            f"kubelets {kubernetes} would be newer than API servers that this run leaves out: upgrade all masters first"
+        ] = older
     return [f"{reason} (on {show_hosts(hosts)})." for reason, hosts in found.items()]
 
 
@@ -170,7 +182,9 @@ def _broken_rules(versions: Mapping[str, Version], *, target: Version, etcd: Ver
     if "kubelet" in versions:
         reasons.append(_version.kubelet_problem(kubelet=versions["kubelet"], api_servers=[target]))
         if "kube-proxy" in versions:
-            reasons.append(_version.proxy_problem(proxy=versions["kube-proxy"], kubelet=versions["kubelet"], api_servers=[target]))
+            reasons.append(
+                _version.proxy_problem(proxy=versions["kube-proxy"], kubelet=versions["kubelet"], api_servers=[target])
+            )
     reasons += [
         _version.controller_problem(name, version=versions[name], api_servers=[target])
         for name in _cluster_state.CONTROLLERS
@@ -209,7 +223,11 @@ def health_problems(
         repaired = any(_is_repaired(observations[name], component) for component in NODE)
         if nodes_must_be_ready and not node["ready"] and not repaired:
             # A run that changes the minor version needs all masters.
-            others = "" if "kube-apiserver" in observations[name]["components"] else f" Or leave it out with --limit 'all:!{name}'."
+            others = (
+                ""
+                if "kube-apiserver" in observations[name]["components"]
+                else f" Or leave it out with --limit 'all:!{name}'."
+            )
             found.append(
                 f"The node {name} is not ready: {node['reason']}. Repair it first: run with --limit {name} if the inventory has the correction.{others}"
             )
@@ -222,7 +240,9 @@ def health_problems(
     return found
 
 
-def downgrade_problems(running: Mapping[str, Mapping[str, str]], *, etcd: str, observations: Mapping[str, Observation]) -> list[str]:
+def downgrade_problems(
+    running: Mapping[str, Mapping[str, str]], *, etcd: str, observations: Mapping[str, Observation]
+) -> list[str]:
     """Stopped members that prevent a downgrade of etcd by a minor version: a sentence each.
 
     All members have to run while etcd converts their data to the older format. A member that is repaired later would get a program that cannot read its data.
@@ -235,7 +255,9 @@ def downgrade_problems(running: Mapping[str, Mapping[str, str]], *, etcd: str, o
     target = _version.parse(etcd)
     members = [versions[member] for versions in running.values() for member in MEMBERS if member in versions]
     newer = [version for version in members if _version.parse(version).minors_ahead_of(target) > 0]
-    stopped = [(member, name) for name, one in sorted(observations.items()) for member in MEMBERS if _is_stopped(one, member)]
+    stopped = [
+        (member, name) for name, one in sorted(observations.items()) for member in MEMBERS if _is_stopped(one, member)
+    ]
     advice = f"and etcd can be downgraded to {target.minor_version} only while all members run. Run the playbook site first, with etcd {max(newer, default='')}"
     return [f"The {member} member on {name} does not run, {advice}." for member, name in stopped if newer]
 
@@ -264,7 +286,12 @@ def _component(observation: Optional[Observation], component: str) -> Optional[C
 
 
 def warnings(
-    running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str, cluster: Mapping[str, Any], hosts: Collection[str]
+    running: Mapping[str, Mapping[str, str]],
+    *,
+    kubernetes: str,
+    etcd: str,
+    cluster: Mapping[str, Any],
+    hosts: Collection[str],
 ) -> list[str]:
     """Warnings that do not prevent the version change: a sentence each.
 
@@ -281,7 +308,9 @@ def warnings(
     if target < _version.parse(newest):
         found.append(f"Kubernetes {target} is older than {newest}, the default patch version of this collection.")
     members = {_version.parse(versions["etcd"]) for versions in running.values() if "etcd" in versions}
-    found += sorted(filter(None, (_version.etcd_upgrade_advice(current=member, target=etcd_target) for member in members)))
+    found += sorted(
+        filter(None, (_version.etcd_upgrade_advice(current=member, target=etcd_target) for member in members))
+    )
     for entry in cluster.get("deprecated") or []:
         removed = entry["removed_release"]
         removed_by_target = bool(removed) and _minor(removed) <= (target.major, target.minor)
@@ -293,7 +322,9 @@ def warnings(
             else "which is deprecated"
         )
         found.append(f"Clients use the API {entry['api']}, {status}.")
-    found += [f"API requests fail while the webhook {webhook} does not answer." for webhook in cluster.get("webhooks") or []]
+    found += [
+        f"API requests fail while the webhook {webhook} does not answer." for webhook in cluster.get("webhooks") or []
+    ]
     blocked = [entry for entry in cluster.get("blocked_pods") or [] if entry["node"] in hosts]
     found += [f"Pod {entry['pod']} on {entry['node']} cannot be evicted now: {entry['cause']}." for entry in blocked]
     return found + [f"Could not be checked: {line}" for line in cluster.get("unread") or []]

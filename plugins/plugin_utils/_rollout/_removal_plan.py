@@ -86,7 +86,9 @@ class Removal:
 def plan(request: Request, known: ClusterState, *, force: bool = False) -> Removal:
     """Plan the removal, and check it."""
     hosts = by_node_name((*known.inventory, *request.names))
-    known = dataclasses.replace(known, nodes=[{**node, "name": hosts.get(node["name"], node["name"])} for node in known.nodes])
+    known = dataclasses.replace(
+        known, nodes=[{**node, "name": hosts.get(node["name"], node["name"])} for node in known.nodes]
+    )
     members = _members(request, known)
     nodes = {str(node["name"]): bool(node["ready"]) for node in known.nodes}
     deleted = tuple(name for name in request.hosts if name in nodes)
@@ -126,7 +128,9 @@ def _problems(request: Request, known: ClusterState, *, members: Sequence[str], 
     for name in request.names:
         if name not in known.inventory and node_name(name) in hosts:
             yield f"{name} is {hosts[node_name(name)]} in the inventory. Use that name."
-    excluded = [name for name in request.names if name in known.inventory and name not in known.leaving and name not in members]
+    excluded = [
+        name for name in request.names if name in known.inventory and name not in known.leaving and name not in members
+    ]
     not_etcd = [name for name in excluded if name in request.members]
     if not_etcd:
         yield f"{', '.join(not_etcd)} {_is(not_etcd)} no etcd host, so there is no member to remove. Use remove_hosts to remove a whole host."
@@ -134,14 +138,18 @@ def _problems(request: Request, known: ClusterState, *, members: Sequence[str], 
     if outside_limit:
         yield f"{', '.join(outside_limit)} {_is(outside_limit)} not part of this run. Leave out --limit: remove_hosts already selects the hosts."
     nodes = {str(node["name"]) for node in known.nodes}
-    unknown = [name for name in request.names if name not in known.inventory and name not in members and name not in nodes]
+    unknown = [
+        name for name in request.names if name not in known.inventory and name not in members and name not in nodes
+    ]
     if unknown:
         yield (
             f"{', '.join(unknown)} {_is(unknown)} neither in the inventory, nor an etcd member "
             f"({', '.join(str(member['name']) for member in known.etcd)}), nor a node ({show_hosts(nodes)}). Correct the name."
         )
     peers = [
-        _quorum.Peer(member["name"] or member["id"], learner=member["learner"], healthy=member["healthy"], cause=member["cause"])
+        _quorum.Peer(
+            member["name"] or member["id"], learner=member["learner"], healthy=member["healthy"], cause=member["cause"]
+        )
         for member in known.etcd
     ]
     decision = _quorum.may_remove_all(peers, members) if members and not force else None
@@ -149,20 +157,32 @@ def _problems(request: Request, known: ClusterState, *, members: Sequence[str], 
         yield decision.explanation
 
 
-def _sentences(request: Request, known: ClusterState, *, members: Sequence[str], drained: Collection[str]) -> Iterable[str]:
+def _sentences(
+    request: Request, known: ClusterState, *, members: Sequence[str], drained: Collection[str]
+) -> Iterable[str]:
     for name in request.names:
         words = []
         if name in request.hosts:
-            words += ["the API servers refuse its certificates", "its pods are deleted at once"] if request.compromised else []
+            words += (
+                ["the API servers refuse its certificates", "its pods are deleted at once"]
+                if request.compromised
+                else []
+            )
             words += ["the node is drained"] if name in drained else []
-            words += ["the other API servers and load balancers no longer use it"] if "master" in known.leaving.get(name, ()) else []
+            words += (
+                ["the other API servers and load balancers no longer use it"]
+                if "master" in known.leaving.get(name, ())
+                else []
+            )
         words += ["its member is removed from etcd"] if name in members else []
         if name in request.hosts:
             reachable = name in known.leaving and name not in known.dead
             words += (
                 ["everything of the collection is removed from the host, and its data is backed up"]
                 if reachable
-                else [f"the host itself is not {'contacted: switch it off' if request.compromised else 'reachable, and is not changed'}"]
+                else [
+                    f"the host itself is not {'contacted: switch it off' if request.compromised else 'reachable, and is not changed'}"
+                ]
             )
             words += ["its Node object is deleted"] if name in {str(node["name"]) for node in known.nodes} else []
         else:

@@ -140,7 +140,11 @@ class HostPlan:
 
     @property
     def needs_order(self) -> bool:
-        return bool({self.etcd, self.events} & {JOIN, _plan.RESTART}) or self.interrupts_control_plane or self.interrupts_node
+        return (
+            bool({self.etcd, self.events} & {JOIN, _plan.RESTART})
+            or self.interrupts_control_plane
+            or self.interrupts_node
+        )
 
     @property
     def interrupts_control_plane(self) -> bool:
@@ -209,7 +213,9 @@ def _member_steps(actions: Mapping[str, str], cluster: Cluster, *, component: st
     join, restart = (JOIN_EVENTS, RESTART_EVENTS) if component == EVENTS else (JOIN_ETCD, RESTART_ETCD)
     hosts = {action: sorted(host for host in actions if actions[host] == action) for action in (JOIN, _plan.RESTART)}
     joining = sorted(hosts[JOIN], key=lambda host: host not in cluster.returning)
-    restarted = sorted(hosts[_plan.RESTART], key=lambda host: ((host, component) not in cluster.down, host == cluster.leader))
+    restarted = sorted(
+        hosts[_plan.RESTART], key=lambda host: ((host, component) not in cluster.down, host == cluster.leader)
+    )
     return [
         *_one_by_one(join, ((host, {component: JOIN}) for host in joining)),
         *_one_by_one(restart, ((host, {component: _plan.RESTART}) for host in restarted)),
@@ -218,7 +224,11 @@ def _member_steps(actions: Mapping[str, str], cluster: Cluster, *, component: st
 
 def _control_plane_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
     changed = {host: plans[host].control_plane for host in sorted(plans) if _restarts(plans[host].control_plane)}
-    servers = [(host, own) for host, actions in changed.items() if (own := {name: actions[name] for name in SERVING if name in actions})]
+    servers = [
+        (host, own)
+        for host, actions in changed.items()
+        if (own := {name: actions[name] for name in SERVING if name in actions})
+    ]
     controllers: dict[bool, list[tuple[str, Mapping[str, str]]]] = {False: [], True: []}
     for leading, found in controllers.items():
         for host, actions in changed.items():
@@ -231,7 +241,8 @@ def _control_plane_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> lis
                 found.append((host, chosen))
     return [
         *_one_by_one(
-            RESTART_API_SERVERS, sorted(servers, key=lambda server: all((server[0], name) not in cluster.down for name in SERVING))
+            RESTART_API_SERVERS,
+            sorted(servers, key=lambda server: all((server[0], name) not in cluster.down for name in SERVING)),
         ),
         *_one_by_one(RESTART_CONTROLLERS, controllers[False]),
         *_one_by_one(RESTART_LEADING_CONTROLLERS, controllers[True]),
@@ -242,7 +253,9 @@ def _node_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[Rollout
     hosts = [host for host in sorted(plans) if _restarts(plans[host].node)]
     masters = [[host] for host in hosts if host in cluster.masters]
     workers = batches([host for host in hosts if host not in cluster.masters], cluster.batch)
-    return [_node_step(number, host, plans[host]) for number, batch in enumerate([*masters, *workers]) for host in batch]
+    return [
+        _node_step(number, host, plans[host]) for number, batch in enumerate([*masters, *workers]) for host in batch
+    ]
 
 
 def _node_step(number: int, host: str, plan: HostPlan) -> RolloutStep:

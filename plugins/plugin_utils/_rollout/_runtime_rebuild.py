@@ -44,7 +44,9 @@ def read_names(variables: Mapping[str, Any]) -> list[str]:
     return [str(name) for name in names] if isinstance(names, list) else []
 
 
-def check(variables: Iterable[Mapping[str, Any]], *, nodes: Collection[str], extra: Collection[str]) -> Iterator[Problem]:
+def check(
+    variables: Iterable[Mapping[str, Any]], *, nodes: Collection[str], extra: Collection[str]
+) -> Iterator[Problem]:
     """C(variables) are those of each host, and C(extra) the names of the extra variables."""
     named = {name for of_host in variables for name in read_names(of_host)}
     if not named:

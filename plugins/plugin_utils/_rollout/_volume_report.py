@@ -29,4 +29,8 @@ def lines(volumes: Mapping[str, Any], hosts: Iterable[str]) -> list[str]:
 def _describe(volume: Any) -> str:
     given = volume if isinstance(volume, Mapping) else {}
     name, claim, path = (one_line(str(given.get(key) or "")) for key in ("name", "claim", "path"))
-    return f"volume {name or 'without a name'}" + (f" of the claim {claim}" if claim else "") + (f", in {path}" if path else "")
+    return (
+        f"volume {name or 'without a name'}"
+        + (f" of the claim {claim}" if claim else "")
+        + (f", in {path}" if path else "")
+    )

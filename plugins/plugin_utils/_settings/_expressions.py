@@ -29,7 +29,9 @@ EXPRESSION = re.compile(r"\{[{%#]|#jinja2:")
 
 DEFAULTS, INTERNAL = "defaults/main.yml", "vars/**/*.yml"
 
-STATE_DIRECTORY = "((cluster_state_directory | ansible.builtin.expanduser) if cluster_state_directory else inventory_dir)"
+STATE_DIRECTORY = (
+    "((cluster_state_directory | ansible.builtin.expanduser) if cluster_state_directory else inventory_dir)"
+)
 
 
 class ExpressionError(Exception):
@@ -115,7 +117,11 @@ def _trusted(value: Any) -> Any:
     if isinstance(value, list):
         return [_trusted(item) for item in value]
     # The topology does not exist yet, but its folder is known.
-    return _ansible.trusted(value.replace("cluster_topology.directory", STATE_DIRECTORY)) if isinstance(value, str) else value
+    return (
+        _ansible.trusted(value.replace("cluster_topology.directory", STATE_DIRECTORY))
+        if isinstance(value, str)
+        else value
+    )
 
 
 def is_plain(value: Any) -> bool:

@@ -14,12 +14,19 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values, _network, _pool_checks, _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _empty_values,
+    _network,
+    _pool_checks,
+    _variables,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
 
-OF_MACHINES = re.compile(rf"(artifacts|container_runtime|load_balancer|log_shipper|node|workers|{'|'.join(_network.PLUGINS)})_\w+")
+OF_MACHINES = re.compile(
+    rf"(artifacts|container_runtime|load_balancer|log_shipper|node|workers|{'|'.join(_network.PLUGINS)})_\w+"
+)
 
 NOT_FOR_POOLS = {
     **dict.fromkeys(("node_labels", "node_zone", "node_region"), "Use labels of the pool"),
@@ -28,8 +35,14 @@ NOT_FOR_POOLS = {
     "node_address_ipv6": "Pools have no IPv6",
     "node_ignores_network_policy": "Use an image whose kernel can enforce policies",
     "node_metrics": "Run a DaemonSet for the metrics of its machines",
-    **{name: "Set it in group_vars/all.yml, for all nodes" for plugin in _network.PLUGINS.values() for name in plugin.common},
-    **dict.fromkeys(("workers_batch", "workers_drain", "workers_drain_timeout"), "Set it in group_vars/all.yml, for all nodes"),
+    **{
+        name: "Set it in group_vars/all.yml, for all nodes"
+        for plugin in _network.PLUGINS.values()
+        for name in plugin.common
+    },
+    **dict.fromkeys(
+        ("workers_batch", "workers_drain", "workers_drain_timeout"), "Set it in group_vars/all.yml, for all nodes"
+    ),
 }
 
 
@@ -52,7 +65,11 @@ def kinds_of_pools(inventory: Inventory, *, templar: Any, task_vars: Mapping[str
     found = []
     for pool, settings in _pool_checks.settings(inventory.setting(_pool_checks.VARIABLE)).items():
         with contextlib.suppress(_expressions.ExpressionError):
-            found.append(kinds(evaluator(templar, task_vars, {**settings, "inventory_dir": folder, "inventory_hostname": pool}), ()))
+            found.append(
+                kinds(
+                    evaluator(templar, task_vars, {**settings, "inventory_dir": folder, "inventory_hostname": pool}), ()
+                )
+            )
     return found
 
 
@@ -85,10 +102,15 @@ def problems(
         if wrong := list(_misplaced(settings)):
             yield from (_pool_checks.problem(pool, *found) for found in wrong)
             continue
-        values, unknown = _values(evaluator(templar, task_vars, {**settings, "inventory_dir": folder, "inventory_hostname": pool}))
+        values, unknown = _values(
+            evaluator(templar, task_vars, {**settings, "inventory_dir": folder, "inventory_hostname": pool})
+        )
         checked = _variables.check({pool: values}, known=known)
         own = checked.values[pool]
-        found = [*checked.problems, *check(_value_checks.Settings(values=checked.values, given={pool: set(values)}, known=known))]
+        found = [
+            *checked.problems,
+            *check(_value_checks.Settings(values=checked.values, given={pool: set(values)}, known=known)),
+        ]
         yield from (dataclasses.replace(one, hosts=(), place=f"pool {pool}") for one in found)
         for name, reason in unknown.items():
             yield _pool_checks.problem(
@@ -102,9 +124,13 @@ def problems(
             )
         elif own.get("artifacts_source") == "directory" and not has_mirror:
             what = "artifacts_source is directory, but its machines download their binaries themselves"
-            yield _pool_checks.problem(pool, what, "Serve artifacts_directory by HTTP, and set artifacts_mirror to its URL")
+            yield _pool_checks.problem(
+                pool, what, "Serve artifacts_directory by HTTP, and set artifacts_mirror to its URL"
+            )
         if own.get("node_logs") and not own.get("log_shipper_endpoint"):
-            yield _pool_checks.problem(pool, "node_logs is true, but log_shipper_endpoint is empty", "Set log_shipper_endpoint")
+            yield _pool_checks.problem(
+                pool, "node_logs is true, but log_shipper_endpoint is empty", "Set log_shipper_endpoint"
+            )
 
 
 def _misplaced(settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
@@ -117,7 +143,10 @@ def _misplaced(settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
                 f"Did you mean {meant}?" if meant else "Use variables of workers, such as workers_kubelet_config",
             )
         elif name in NOT_FOR_POOLS or not OF_MACHINES.fullmatch(name):
-            yield f"settings has {name}, which would have no effect there", NOT_FOR_POOLS.get(name, "Set it in group_vars/all.yml")
+            yield (
+                f"settings has {name}, which would have no effect there",
+                NOT_FOR_POOLS.get(name, "Set it in group_vars/all.yml"),
+            )
         elif problem := _empty_values.problem(name, value, spec=known.specs[name], is_literal=False):
             yield problem
 
@@ -132,7 +161,9 @@ def kinds(machine: _expressions.Evaluator, of_cluster: Sequence[str]) -> list[st
 def given_names(machine: _expressions.Evaluator) -> list[str]:
     """The variables of the roles of a worker that are set for a machine."""
     specs = _expressions.known().specs
-    return [name for name in machine.given() if name in specs and OF_MACHINES.fullmatch(name) and name not in NOT_FOR_POOLS]
+    return [
+        name for name in machine.given() if name in specs and OF_MACHINES.fullmatch(name) and name not in NOT_FOR_POOLS
+    ]
 
 
 def _values(machine: _expressions.Evaluator) -> tuple[dict[str, Any], dict[str, str]]:
@@ -144,5 +175,9 @@ def _values(machine: _expressions.Evaluator) -> tuple[dict[str, Any], dict[str, 
         except _expressions.ExpressionError as error:
             if not any(fact in str(error) for fact in ("cluster_topology", "host_observation")):
                 unknown[name] = str(error)
-    empty = {name for name, value in values.items() if value == _expressions.OMIT or _expressions.known().means_default(name, value)}
+    empty = {
+        name
+        for name, value in values.items()
+        if value == _expressions.OMIT or _expressions.known().means_default(name, value)
+    }
     return {name: value for name, value in values.items() if name not in empty}, unknown

@@ -28,7 +28,12 @@ DURATION_FLAG = re.compile(
 DURATION_KEY = re.compile(r"\w+(Deadline|Duration|Frequency|GCAge|Interval|Period|PeriodCriticalPods|TTL|Timeout)")
 NO_DURATIONS = (
     *("auth-token-ttl", "election-timeout", "heartbeat-interval"),
-    *("disable-force-detach-on-timeout", "eviction-max-pod-grace-period", "eviction-soft-grace-period", "min-request-timeout"),
+    *(
+        "disable-force-detach-on-timeout",
+        "eviction-max-pod-grace-period",
+        "eviction-soft-grace-period",
+        "min-request-timeout",
+    ),
     *("args", "evictionMaxPodGracePeriod", "featureGates", "flushFrequency"),
 )
 
@@ -56,7 +61,10 @@ def _flags(variable: str, flags: Mapping[str, Any]) -> Findings:
             yield f"{place} has an item without a value, which would become the text None", "Take the item out"
         elif not flag_value(value):
             if _empty_values.is_empty(value) and name in _expressions.own_flags(variable):
-                yield f"{place} is empty, which would remove a flag that the collection sets", "Give it a value. To remove it, write null"
+                yield (
+                    f"{place} is empty, which would remove a flag that the collection sets",
+                    "Give it a value. To remove it, write null",
+                )
         elif is_duration_flag(name):
             yield from _duration_problem(place, flag_value(value))
 
@@ -65,7 +73,9 @@ def _configuration(place: str, value: Any, *, is_duration: bool = False) -> Find
     if isinstance(value, Mapping):
         for key, item in value.items():
             if key not in NO_DURATIONS:
-                yield from _configuration(f"{place}.{key}", item, is_duration=is_duration or bool(DURATION_KEY.fullmatch(str(key))))
+                yield from _configuration(
+                    f"{place}.{key}", item, is_duration=is_duration or bool(DURATION_KEY.fullmatch(str(key)))
+                )
     elif isinstance(value, list):
         for number, item in enumerate(value):
             yield from _configuration(f"{place}[{number}]", item)
@@ -76,7 +86,10 @@ def _configuration(place: str, value: Any, *, is_duration: bool = False) -> Find
 def _duration_problem(place: str, value: Any) -> Findings:
     if not (isinstance(value, str) and _duration.PATTERN.fullmatch(re.sub(r"^[+-]", "", value))):
         example = f"{text}s" if (text := flag_value(value)).isdigit() else "1h30m"
-        yield f"{place} is {show(value)}, but a duration with a unit is needed", f"Write it with ms, s, m or h, such as {example}"
+        yield (
+            f"{place} is {show(value)}, but a duration with a unit is needed",
+            f"Write it with ms, s, m or h, such as {example}",
+        )
 
 
 def _verification(place: str, entries: Mapping[str, Any]) -> Findings:

@@ -40,7 +40,9 @@ LATER_FACTS = ("cluster_topology", "host_observation")
 ONLY_A_LOOKUP = re.compile(r"""\{\{ *lookup\(['"](ansible\.builtin\.)?(file|env)['"][^{}]*\}\}\s*""")
 
 # Roles read these variables only from the topology.
-IN_TOPOLOGY = re.compile(r"cluster_\w+|node_(address|address_ipv6|ignores_network_policy|name|labels|taints|zone|region|metrics|logs)")
+IN_TOPOLOGY = re.compile(
+    r"cluster_\w+|node_(address|address_ipv6|ignores_network_policy|name|labels|taints|zone|region|metrics|logs)"
+)
 
 # Playbooks set these for some of their tasks. A converted value would win over that.
 SET_BY_PLAYBOOKS = ("artifacts_state", "etcd_restore_path", "pki_renew_before_days", "upgrade_minor")
@@ -85,7 +87,13 @@ class Reader:
     """Reads the variables of hosts that belong to the collection."""
 
     def __init__(
-        self, *, templar: Any, task_vars: Mapping[str, Any], of_play: Collection[str], again: bool = False, unneeded: Collection[str] = ()
+        self,
+        *,
+        templar: Any,
+        task_vars: Mapping[str, Any],
+        of_play: Collection[str],
+        again: bool = False,
+        unneeded: Collection[str] = (),
     ) -> None:
         """Nothing is read yet.
 
@@ -114,15 +122,26 @@ class Reader:
         written = {}
         contexts = {}
         for name, own in {CONTROL_NODE: common, **variables}.items():
-            written[name] = {variable: value for variable, value in {**own, **above}.items() if variable != "inventory_dir"}
-            contexts[name] = {**below, **written[name], "hostvars": self._hostvars, **({"inventory_dir": folder} if folder else {})}
+            written[name] = {
+                variable: value for variable, value in {**own, **above}.items() if variable != "inventory_dir"
+            }
+            contexts[name] = {
+                **below,
+                **written[name],
+                "hostvars": self._hostvars,
+                **({"inventory_dir": folder} if folder else {}),
+            }
         found = {name: self._host(name, written[name], context=contexts[name]) for name in variables}
         checked = _variables.check({name: host.values for name, host in found.items()}, known=self._known)
         for name, host in found.items():
             self._plan_conversions(host, checked.values[name])
         control_node = self._read_control_node(written[CONTROL_NODE], context=contexts[CONTROL_NODE])
         defaults = {name: self._known.default(name) for name in self._known.specs}
-        problems = [Problem(what=what, remedy=remedy, hosts=(name,)) for name, host in found.items() for what, remedy in host.problems]
+        problems = [
+            Problem(what=what, remedy=remedy, hosts=(name,))
+            for name, host in found.items()
+            for what, remedy in host.problems
+        ]
         inventory = Inventory(
             groups=groups,
             variables=checked.values,
@@ -130,7 +149,10 @@ class Reader:
             defaults={name: value for name, value in defaults.items() if name.startswith(CLUSTER_PREFIX)},
             host_defaults={name: value for name, value in defaults.items() if not name.startswith(CLUSTER_PREFIX)},
         )
-        warnings = [*self._doubt(checked.doubtful), *sorted({warning for host in found.values() for warning in host.warnings})]
+        warnings = [
+            *self._doubt(checked.doubtful),
+            *sorted({warning for host in found.values() for warning in host.warnings}),
+        ]
         if not self._again:
             warnings += self._find_cut_values(common)
             warnings += _scopes.find_ignored(inventory, written=written, common=written[CONTROL_NODE])
@@ -139,7 +161,9 @@ class Reader:
             settings=_value_checks.Settings(
                 values=checked.values, given={name: host.given for name, host in found.items()}, known=self._known
             ),
-            converted={name: host.converted for name, host in {CONTROL_NODE: control_node, **found}.items() if host.converted},
+            converted={
+                name: host.converted for name, host in {CONTROL_NODE: control_node, **found}.items() if host.converted
+            },
             of_other_tools={name: host.of_other_tools for name, host in found.items()},
             problems=[*problems, *checked.problems],
             warnings=warnings,
@@ -157,7 +181,9 @@ class Reader:
         """Ansible ends the value of C(-e NAME=VALUE) at a space. It keeps the words without an equals sign in C(_raw_params)."""
         extra = _ansible.extra_names(self._hostvars)
         texts = [name for name in extra if name in self._known.specs and isinstance(variables.get(name), str)]
-        cut = [name for name in texts if self._known.type_of(name).get("type") == "list" and variables[name].endswith(",")]
+        cut = [
+            name for name in texts if self._known.type_of(name).get("type") == "list" and variables[name].endswith(",")
+        ]
         if "_raw_params" in extra:
             cut = cut or texts
         if cut:
@@ -212,7 +238,9 @@ class Reader:
             self._others(host, raw, evaluator=evaluator, facts=_shadowing_facts.injected(self._hostvars, name))
         return host
 
-    def _others(self, host: _Host, raw: Mapping[str, Any], *, evaluator: _expressions.Evaluator, facts: Collection[str]) -> None:
+    def _others(
+        self, host: _Host, raw: Mapping[str, Any], *, evaluator: _expressions.Evaluator, facts: Collection[str]
+    ) -> None:
         foreign = _variables.foreign_patterns(host.values, known=self._known)
         for variable, value in raw.items():
             is_result = isinstance(value, Mapping) and "changed" in value
@@ -227,7 +255,9 @@ class Reader:
                 except _expressions.ExpressionError:
                     host.of_other_tools[variable] = "(an expression)"
 
-    def _variable(self, host: _Host, name: str, raw: Any, *, evaluator: _expressions.Evaluator, context: Mapping[str, Any]) -> None:
+    def _variable(
+        self, host: _Host, name: str, raw: Any, *, evaluator: _expressions.Evaluator, context: Mapping[str, Any]
+    ) -> None:
         host.given.add(name)
         if (result := self._computed(host, name, raw, evaluator=evaluator, context=context)) is None:
             return
@@ -253,7 +283,12 @@ class Reader:
                 # The filters of the roles make an empty list or mapping of it.
                 is_default = spec.get("type") in ("list", "dict") and spec.get("default") in ([], {})
                 if result.differs or result.value == _expressions.OMIT or not is_default:
-                    host.problems.append((f"{name} is empty, but cannot get its default, because {_why_fixed(name)}", f"Leave {name} out"))
+                    host.problems.append(
+                        (
+                            f"{name} is empty, but cannot get its default, because {_why_fixed(name)}",
+                            f"Leave {name} out",
+                        )
+                    )
             elif result.differs:
                 what = f"{name} uses omit or the default of a role, but cannot be computed for the roles, because {_why_fixed(name)}"
                 host.problems.append((what, "Write the value out"))
@@ -264,7 +299,10 @@ class Reader:
     def _is_usable(self, name: str, written: Any, value: Any) -> bool:
         key = (name, id(written))
         if key not in self._usable:
-            self._usable[key] = (written, name in _value_types.STRUCTURES or _text_values.is_usable_as_written(written, value))
+            self._usable[key] = (
+                written,
+                name in _value_types.STRUCTURES or _text_values.is_usable_as_written(written, value),
+            )
         return self._usable[key][1]
 
     def _computed(
@@ -276,11 +314,16 @@ class Reader:
         try:
             result = None if too_large else literal or evaluator.evaluate(raw)
         except _expressions.ExpressionError as error:
-            host.problems += _not_computed(name, str(error), expression=raw, context=context, is_secret=bool(spec.get("no_log")))
+            host.problems += _not_computed(
+                name, str(error), expression=raw, context=context, is_secret=bool(spec.get("no_log"))
+            )
             return None
         if result is None or (not literal and (too_large := _text_values.size_problem(result.value))):
             host.problems.append(
-                (f"{name} {too_large}", "Look for a mistake in its indentation or its aliases. See roles/cluster/README.md#values")
+                (
+                    f"{name} {too_large}",
+                    "Look for a mistake in its indentation or its aliases. See roles/cluster/README.md#values",
+                )
             )
             return None
         if self._again or name in self._unneeded:
@@ -319,10 +362,18 @@ def _not_computed(
     shown = _without_text(reason) if is_secret and not ONLY_A_LOOKUP.fullmatch(_text(expression)) else reason
     if any(fact in reason for fact in LATER_FACTS):
         if IN_TOPOLOGY.fullmatch(name):
-            yield f"{name} cannot be computed, because it is needed before {' and '.join(LATER_FACTS)} exist", "Use other variables in it"
-    elif any(word == "ansible_facts" or word not in context for word in re.findall(r"\bansible_\w+", f"{reason} {_text(expression)}")):
+            yield (
+                f"{name} cannot be computed, because it is needed before {' and '.join(LATER_FACTS)} exist",
+                "Use other variables in it",
+            )
+    elif any(
+        word == "ansible_facts" or word not in context
+        for word in re.findall(r"\bansible_\w+", f"{reason} {_text(expression)}")
+    ):
         derived = (
-            "Leave node_address out, and the run derives the address. Or write it out" if name == "node_address" else "Write the value out"
+            "Leave node_address out, and the run derives the address. Or write it out"
+            if name == "node_address"
+            else "Write the value out"
         )
         yield f"{name} cannot be computed, because it uses a fact, and the playbooks gather no facts: {shown}", derived
     else:
@@ -341,7 +392,11 @@ def _text(expression: Any) -> str:
 
 
 def _why_fixed(name: str) -> str:
-    return "playbooks set it too" if name in SET_BY_PLAYBOOKS else "it was passed with -e, which overrides every other value"
+    return (
+        "playbooks set it too"
+        if name in SET_BY_PLAYBOOKS
+        else "it was passed with -e, which overrides every other value"
+    )
 
 
 def _show_converted(value: Any, *, is_secret: bool) -> str:

@@ -58,7 +58,9 @@ def is_read_by_control_node(name: str) -> bool:
     return scope is not None and scope.readers == CONTROL_NODE
 
 
-def find_ignored(inventory: Inventory, *, written: Mapping[str, Mapping[str, Any]], common: Mapping[str, Any]) -> Iterator[str]:
+def find_ignored(
+    inventory: Inventory, *, written: Mapping[str, Mapping[str, Any]], common: Mapping[str, Any]
+) -> Iterator[str]:
     """A warning for each such variable. None shows a value, which may be a secret.
 
     Args:
@@ -83,10 +85,16 @@ def find_ignored(inventory: Inventory, *, written: Mapping[str, Mapping[str, Any
         if scope is None:
             continue
         readers = hosts_of[scope.readers]
-        values = [inventory.option(host, name) for host in readers] or [common.get(name, inventory.host_defaults.get(name))]
+        values = [inventory.option(host, name) for host in readers] or [
+            common.get(name, inventory.host_defaults.get(name))
+        ]
         # One expression may give each host another value.
         sources = {id(written[host].get(name)) for host in readers}
-        ignored = [host for host in hosts if id(written[host][name]) not in sources and inventory.option(host, name) not in values]
+        ignored = [
+            host
+            for host in hosts
+            if id(written[host][name]) not in sources and inventory.option(host, name) not in values
+        ]
         if ignored:
             yield f"{name} of {show_hosts(ignored)} has no effect, because it is read on {scope.readers}. Set it in group_vars/all.yml."
         elif scope.once and any(value != values[0] for value in values):

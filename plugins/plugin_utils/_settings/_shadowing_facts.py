@@ -72,7 +72,11 @@ def _prefixes() -> tuple[str, ...]:
 @functools.cache
 def _words() -> frozenset[str]:
     """The words of all roles and playbooks. Besides the documented variables, they have the internal ones and the registered results."""
-    paths = [path for pattern in ("roles/**/[!.]*.yml", "roles/**/[!.]*.j2", "playbooks/**/[!.]*.yml") for path in COLLECTION.glob(pattern)]
+    paths = [
+        path
+        for pattern in ("roles/**/[!.]*.yml", "roles/**/[!.]*.j2", "playbooks/**/[!.]*.yml")
+        for path in COLLECTION.glob(pattern)
+    ]
     return frozenset(word for path in paths for word in re.findall(r"\w+", path.read_text(encoding="utf-8")))
 
 

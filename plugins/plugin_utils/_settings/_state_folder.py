@@ -28,11 +28,17 @@ ONE_EACH = "Give each cluster an inventory directory of its own, and pass only o
 def of_host(variables: Mapping[str, Any], *, templar: Any) -> str:
     """The folder of the file that names a host. Empty for a host from C(add_host), from C(-i HOST,) or from a pipe."""
     value = variables.get("inventory_dir") or ""
-    folder = str(value if _expressions.is_plain(value) else _ansible.templar_with(templar, available_variables=variables).template(value))
+    folder = str(
+        value
+        if _expressions.is_plain(value)
+        else _ansible.templar_with(templar, available_variables=variables).template(value)
+    )
     return "" if folder == "None" or folder.startswith(("/dev/fd", "/proc/")) or folder == "/dev" else folder
 
 
-def find(folders: Mapping[str, str], *, groups: Mapping[str, Sequence[str]], sources: Sequence[str]) -> tuple[str, list[Problem]]:
+def find(
+    folders: Mapping[str, str], *, groups: Mapping[str, Sequence[str]], sources: Sequence[str]
+) -> tuple[str, list[Problem]]:
     """The folder of the cluster, from the folder of each host. Empty if no host has one."""
     hosts: dict[str, set[str]] = {}
     for host, folder in folders.items():
@@ -43,11 +49,20 @@ def find(folders: Mapping[str, str], *, groups: Mapping[str, Sequence[str]], sou
     given = [os.path.abspath(source) for source in sources if os.path.isdir(source)]
     root = next((source for source in given if all(Path(folder).is_relative_to(source) for folder in hosts)), "")
     # A cluster keeps its folder when hosts are added in another one.
-    used = [folder for folder in sorted({*hosts, root or min(hosts)}) if any(Path(folder, name).exists() for name in STATE)]
-    whole = [folder for folder in hosts if all(hosts[folder].intersection(groups.get(name, ())) for name in ("masters", "workers"))]
+    used = [
+        folder for folder in sorted({*hosts, root or min(hosts)}) if any(Path(folder, name).exists() for name in STATE)
+    ]
+    whole = [
+        folder
+        for folder in hosts
+        if all(hosts[folder].intersection(groups.get(name, ())) for name in ("masters", "workers"))
+    ]
     shown = "; ".join(f"{show_hosts(hosts[folder])}: {folder}" for folder in sorted(hosts))
     if len(whole) > 1:
-        what, remedy = f"the hosts look like several clusters, because several directories have masters and workers ({shown})", ONE_EACH
+        what, remedy = (
+            f"the hosts look like several clusters, because several directories have masters and workers ({shown})",
+            ONE_EACH,
+        )
     elif not root:
         what = f"the hosts come from files in different directories ({shown})"
         remedy = "Put these files into one directory, and pass each with -i"
@@ -85,15 +100,25 @@ def of_state(settings: _value_checks.Settings, *, folder: str) -> tuple[str, lis
         what = f"{VARIABLE} is {chosen}, but {folder} still has {', '.join(left)}, which no run would read"
         both = [name for name in left if Path(chosen, name).exists()]
         move = f"Move them: {shlex.join(['mv', *(os.path.join(folder, name) for name in left), chosen])}"
-        remedy = f"Both directories have {', '.join(both)}. Keep what is right in {chosen}, and move the rest away" if both else move
+        remedy = (
+            f"Both directories have {', '.join(both)}. Keep what is right in {chosen}, and move the rest away"
+            if both
+            else move
+        )
         return folder, [Problem(place="all hosts", what=what, remedy=remedy)]
     if not _passes_link(chosen):
         return os.path.normpath(chosen), []
     real, former = os.path.realpath(chosen), os.path.normpath(chosen)
     if used := [os.path.join(former, name) for name in STATE if Path(former, name).exists()]:
-        what = f"{VARIABLE} is {chosen}, which is {real} because of a symbolic link, but earlier runs have used {former}"
+        what = (
+            f"{VARIABLE} is {chosen}, which is {real} because of a symbolic link, but earlier runs have used {former}"
+        )
         return folder, [
-            Problem(place="all hosts", what=what, remedy=f"Set it to {former}, or move the files: {shlex.join(['mv', *used, real])}")
+            Problem(
+                place="all hosts",
+                what=what,
+                remedy=f"Set it to {former}, or move the files: {shlex.join(['mv', *used, real])}",
+            )
         ]
     return real, []
 
@@ -139,4 +164,6 @@ def authority_problems(settings: _value_checks.Settings, *, folder: str) -> list
         return []
     shown = "; ".join(f"{path} on {show_hosts(names)}" for path, names in sorted(hosts.items()))
     what = f"pki_directory must be the same everywhere, but is {shown}"
-    return [Problem(place="all hosts", what=what, remedy="Set pki_directory once, in group_vars/all.yml, and nowhere else")]
+    return [
+        Problem(place="all hosts", what=what, remedy="Set pki_directory once, in group_vars/all.yml, and nowhere else")
+    ]

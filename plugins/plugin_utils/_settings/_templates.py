@@ -80,7 +80,9 @@ class Templates:
     def source(self, name: str) -> str:
         """The text of a template as it is written; empty if it does not exist or cannot be read."""
         try:
-            return Path(self._action._loader.get_real_file(self._path(name))).read_text(encoding="utf-8", errors="replace")
+            return Path(self._action._loader.get_real_file(self._path(name))).read_text(
+                encoding="utf-8", errors="replace"
+            )
         except (AnsibleError, OSError):
             return ""
 
@@ -93,7 +95,12 @@ class Templates:
         if folder not in self._templars:
             known = self._variables.get("ansible_search_path") or []
             # A template can also include another one as ROLE/templates/NAME, or by its absolute path.
-            folders = [folder, *(place for one in known for place in (os.path.join(one, "templates"), one)), str(ROLES), "/"]
+            folders = [
+                folder,
+                *(place for one in known for place in (os.path.join(one, "templates"), one)),
+                str(ROLES),
+                "/",
+            ]
             self._templars[folder] = _ansible.templar_with(self._action._templar, searchpath=folders)
         return self._templars[folder]
 

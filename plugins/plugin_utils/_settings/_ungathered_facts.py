@@ -47,4 +47,8 @@ def _texts(value: Any) -> Iterator[str]:
 @functools.cache  # hosts share the expressions of their groups
 def _names(text: str) -> tuple[set[str], set[str], set[str]]:
     code = " ".join(EXPRESSION.findall(text))
-    return set(IN_FACTS.findall(code)).difference(OF_THE_COLLECTION), set(INJECTED.findall(code)), set(re.findall(r"\w+", code))
+    return (
+        set(IN_FACTS.findall(code)).difference(OF_THE_COLLECTION),
+        set(INJECTED.findall(code)),
+        set(re.findall(r"\w+", code)),
+    )

@@ -47,13 +47,20 @@ def unread_problems(
         lost: returns the variables of the collection that a file sets, and that no host has with this value.
     """
     cluster = set(hosts)
-    ours = {"group_vars": {name for name, members in groups.items() if not cluster.isdisjoint(members)}, "host_vars": cluster}
+    ours = {
+        "group_vars": {name for name, members in groups.items() if not cluster.isdisjoint(members)},
+        "host_vars": cluster,
+    }
     foreign = {
         "group_vars": {name for name in groups if groups[name]} - ours["group_vars"],
         "host_vars": set(groups.get("all", ())) - cluster,
     }
     names = {
-        "group_vars": {**dict.fromkeys(WHOLE_CLUSTER, "all"), "etcd": "masters", **{_folded(name): name for name in ours["group_vars"]}},
+        "group_vars": {
+            **dict.fromkeys(WHOLE_CLUSTER, "all"),
+            "etcd": "masters",
+            **{_folded(name): name for name in ours["group_vars"]},
+        },
         "host_vars": {_folded(name): host for host in cluster for name in (host.partition(".")[0], host)},
     }
     for folder in sorted(read):
@@ -65,12 +72,16 @@ def unread_problems(
             if not kind or (os.path.realpath(path) in real and (folder not in read or path.name != kind)):
                 continue
             elsewhere = (
-                "" if os.path.realpath(path) in real else f"it reads {kind} only in {Path(min(read, default='the inventory'), kind)}"
+                ""
+                if os.path.realpath(path) in real
+                else f"it reads {kind} only in {Path(min(read, default='the inventory'), kind)}"
             )
             for file, why in _unread(path, names[kind], ours=ours[kind], foreign=foreign[kind], elsewhere=elsewhere):
                 if variables := lost(file):
                     what = f"Ansible does not read this file, because {why}. So {show_hosts(variables)} would have no effect"
-                    yield Problem(place=str(file), what=what, remedy="Move or rename the file. If it is not needed, remove it")
+                    yield Problem(
+                        place=str(file), what=what, remedy="Move or rename the file. If it is not needed, remove it"
+                    )
 
 
 def _folded(name: str) -> str:
@@ -83,15 +94,27 @@ def _unread(
     """The files for our groups or hosts that Ansible does not read, each with the reason. C(names) has what a name of a file may mean."""
     endings = ["", *_ansible.setting("YAML_FILENAME_EXTENSIONS")]
     for entry in sorted(folder.glob("[!.]*")):
-        stem = entry.name if _folded(entry.name) in names else re.sub(MEANT.pattern + "$", "", entry.name, flags=re.IGNORECASE)
-        name = stem if stem in ours else names.get(_folded(stem)) or (_group_checks.meant_group(stem) if "all" in ours else "")
+        stem = (
+            entry.name
+            if _folded(entry.name) in names
+            else re.sub(MEANT.pattern + "$", "", entry.name, flags=re.IGNORECASE)
+        )
+        name = (
+            stem
+            if stem in ours
+            else names.get(_folded(stem)) or (_group_checks.meant_group(stem) if "all" in ours else "")
+        )
         if not name or stem in foreign:
             continue
         missing = "the inventory has no group etcd, and " if (stem, name) == ("etcd", "masters") else ""
         why = elsewhere or (f"{missing}it is not named after {name}" if stem != name else "")
         for file in sorted(entry.rglob("[!.]*")) if entry.is_dir() else [entry]:
             ending = entry.name.removeprefix(stem) if file == entry else file.suffix
-            if file.is_file() and (file == entry or MEANT.fullmatch("".join(file.suffixes[-2:]))) and (why or ending not in endings):
+            if (
+                file.is_file()
+                and (file == entry or MEANT.fullmatch("".join(file.suffixes[-2:])))
+                and (why or ending not in endings)
+            ):
                 yield file, why or f"its name does not end with {', '.join(endings[1:])}"
 
 
@@ -99,8 +122,14 @@ def lost_variables(content: Any, *, declared: Collection[str], variables: Collec
     """The variables of the collection in the content of a file that no host has with this value."""
     if isinstance(content, str):
         content = dict.fromkeys(re.findall(r"(\w+) ?=", content), content)  # INI, which YAML reads as one text
-    settings = {name: value for name, value in content.items() if name in declared} if isinstance(content, Mapping) else {}
-    return [str(name) for name, value in settings.items() if not any(name in own and own[name] == value for own in variables)]
+    settings = (
+        {name: value for name, value in content.items() if name in declared} if isinstance(content, Mapping) else {}
+    )
+    return [
+        str(name)
+        for name, value in settings.items()
+        if not any(name in own and own[name] == value for own in variables)
+    ]
 
 
 def _shadowed(folder: Path, *, names: Collection[str]) -> Iterator[Problem]:
@@ -114,5 +143,7 @@ def _shadowed(folder: Path, *, names: Collection[str]) -> Iterator[Problem]:
             yield Problem(
                 place=f"{folder.name}/{file}",
                 what=f"Ansible ignores this file, because {folder.name}/{files[0]}{'/' if is_folder else ''} exists",
-                remedy=f"Move it into {folder.name}/{files[0]}/" if is_folder else f"Put all variables into {files[0]}, and remove {file}",
+                remedy=f"Move it into {folder.name}/{files[0]}/"
+                if is_folder
+                else f"Put all variables into {files[0]}, and remove {file}",
             )

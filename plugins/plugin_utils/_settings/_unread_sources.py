@@ -43,7 +43,9 @@ TASKS = re.compile(r"^- ", re.MULTILINE)
 UNPARSED = "Correct the file: the warnings of Ansible above say where. It must be UTF-8 without a byte order mark. If it is no inventory, move it away"
 
 
-def problems(sources: Sequence[str], *, parsed: Collection[str], used: Collection[str], unset: Collection[str]) -> Iterator[Problem]:
+def problems(
+    sources: Sequence[str], *, parsed: Collection[str], used: Collection[str], unset: Collection[str]
+) -> Iterator[Problem]:
     """Problems with the files of an inventory.
 
     Args:
@@ -54,7 +56,9 @@ def problems(sources: Sequence[str], *, parsed: Collection[str], used: Collectio
     """
     complete = {os.path.abspath(path) for path in parsed}
     for source in sources:
-        if ("," in source and not os.path.exists(source)) or (source == "/etc/ansible/hosts" and not os.path.exists(source)):
+        if ("," in source and not os.path.exists(source)) or (
+            source == "/etc/ansible/hosts" and not os.path.exists(source)
+        ):
             continue
         top = Path(os.path.abspath(source))
         for path in _files(top):
@@ -65,7 +69,11 @@ def problems(sources: Sequence[str], *, parsed: Collection[str], used: Collectio
             elif path != top and _is_skipped(path):
                 if path.suffix in SKIPPED and _is_inventory(path):
                     what = f"Ansible skips this inventory file, because its name ends with {path.suffix}"
-                    yield Problem(place=str(path), what=what, remedy=f"Rename it to {path.stem}, or name it with -i. Move a copy away")
+                    yield Problem(
+                        place=str(path),
+                        what=what,
+                        remedy=f"Rename it to {path.stem}, or name it with -i. Move a copy away",
+                    )
             elif str(path) in used or (path == top and _text(path).strip()) or _is_inventory(path):
                 what = "Ansible has not read this file to its end, so hosts, groups or variables are missing"
                 yield Problem(place=str(path), what=what, remedy=UNPARSED)
@@ -77,7 +85,11 @@ def _files(path: Path) -> Iterator[Path]:
         return
     patterns = _ansible.setting("INVENTORY_IGNORE_PATTERNS") or ()
     for entry in sorted(path.iterdir()) if os.access(path, os.R_OK | os.X_OK) else ():
-        ignored = entry.name.startswith(".") or entry.name in NO_SOURCES or any(re.search(pattern, entry.name) for pattern in patterns)
+        ignored = (
+            entry.name.startswith(".")
+            or entry.name in NO_SOURCES
+            or any(re.search(pattern, entry.name) for pattern in patterns)
+        )
         if not ignored and not (entry.is_dir() and _is_skipped(entry)):
             yield from _files(entry)
 
@@ -130,7 +142,9 @@ def _group_problems(path: Path, groups: list[tuple[Any, Any]], *, ours: bool, se
         checked = inside or name.value == "all"
         if inside and isinstance(group, yaml.SequenceNode):
             what = f"Ansible skips the group {show(name.value)}, because it is a list"
-            yield Problem(place=_place(path, name), what=what, remedy="Write hosts: below it, and below that each host as NAME:")
+            yield Problem(
+                place=_place(path, name), what=what, remedy="Write hosts: below it, and below that each host as NAME:"
+            )
         yield from _repeated(path, _entries(group) if checked else [])
         for key, value in _entries(group):
             if key.value == "children":
@@ -145,7 +159,11 @@ def _group_problems(path: Path, groups: list[tuple[Any, Any]], *, ours: bool, se
 def _repeated(path: Path, entries: list[tuple[Any, Any]]) -> Iterator[Problem]:
     earlier: dict[str, tuple[Any, Any]] = {}
     for key, value in entries:
-        if key.value in earlier and key.value != "<<" and yaml.serialize(earlier[key.value][1]) != yaml.serialize(value):
+        if (
+            key.value in earlier
+            and key.value != "<<"
+            and yaml.serialize(earlier[key.value][1]) != yaml.serialize(value)
+        ):
             what = f"Ansible skips {show(key.value)}, because line {key.start_mark.line + 1} has this name again"
             yield Problem(place=_place(path, earlier[key.value][0]), what=what, remedy="Merge the two, or rename one")
         if _entries(value):
@@ -153,7 +171,11 @@ def _repeated(path: Path, entries: list[tuple[Any, Any]]) -> Iterator[Problem]:
 
 
 def _entries(node: Any) -> list[tuple[Any, Any]]:
-    return [(key, value) for key, value in node.value if isinstance(key, yaml.ScalarNode)] if isinstance(node, yaml.MappingNode) else []
+    return (
+        [(key, value) for key, value in node.value if isinstance(key, yaml.ScalarNode)]
+        if isinstance(node, yaml.MappingNode)
+        else []
+    )
 
 
 def _place(path: Path, node: Any) -> str:

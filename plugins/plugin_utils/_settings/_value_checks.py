@@ -25,9 +25,16 @@ UNIT_TEMPLATES = "node_unit_templates"
 HOOKS = "cluster_hooks"
 BUNDLE = "artifacts_bundle"
 ARTIFACTS = ("artifacts_source", "artifacts_mirror", "artifacts_directory", "artifacts_delivery")
-RESOURCE = re.compile(r"[a-z][a-z0-9]*(\.[a-z0-9.-]+)?|\*\.([a-z0-9.-]+|\*)?")  # RESOURCE, RESOURCE.GROUP, *.GROUP, *. and *.*
+RESOURCE = re.compile(
+    r"[a-z][a-z0-9]*(\.[a-z0-9.-]+)?|\*\.([a-z0-9.-]+|\*)?"
+)  # RESOURCE, RESOURCE.GROUP, *.GROUP, *. and *.*
 ENCRYPTION_FLAG = "encryption-provider-config"
-RUNTIME = ("container_runtime_name", "container_runtime_registries", "container_runtime_proxy", "container_runtime_classes")
+RUNTIME = (
+    "container_runtime_name",
+    "container_runtime_registries",
+    "container_runtime_proxy",
+    "container_runtime_classes",
+)
 IMAGE_IMPORTS = "container_runtime_images_unit_template"
 
 
@@ -82,7 +89,11 @@ def problems(
     for host, values in settings.together(RUNTIME):
         name, registries, proxy, classes = values.values()
         found = _container_runtime.problems(
-            name, registries=registries, proxy=proxy, classes=classes, imports_archives=_imports_archives(settings, host)
+            name,
+            registries=registries,
+            proxy=proxy,
+            classes=classes,
+            imports_archives=_imports_archives(settings, host),
         )
         yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
     for host, values in settings.together(("container_runtime_name",)):
@@ -91,7 +102,9 @@ def problems(
     for host, values in settings.together(("masters_encrypted_resources",)):
         what = _resources_problem(values["masters_encrypted_resources"])
         if what:
-            yield Problem(what=what, remedy="Name resources, such as secrets or configmaps. Use *.* for all", hosts=(host,))
+            yield Problem(
+                what=what, remedy="Name resources, such as secrets or configmaps. Use *.* for all", hosts=(host,)
+            )
     for host, values in settings.together(("masters_api_server_flags",)):
         if values["masters_api_server_flags"].get(ENCRYPTION_FLAG, True) in (None, False, [], {}):
             yield Problem(
@@ -107,11 +120,17 @@ def _source_problems(settings: Settings, *, installs: bool) -> Iterator[Problem]
     for host, bundle in bundles.items() if installs else ():
         if not os.path.isfile(os.path.join(os.path.expanduser(os.path.expandvars(bundle)), _standalone.MANIFEST)):
             what = f"{BUNDLE} {show(bundle)} is no unpacked bundle on the control node"
-            yield Problem(what=what, remedy=f"Unpack the archive, and name the directory with its {_standalone.MANIFEST}", hosts=(host,))
+            yield Problem(
+                what=what,
+                remedy=f"Unpack the archive, and name the directory with its {_standalone.MANIFEST}",
+                hosts=(host,),
+            )
     for host, values in settings.together(ARTIFACTS):
         source = {name.partition("_")[2]: value for name, value in values.items()}
         directory = os.path.expanduser(os.path.expandvars(source["directory"]))
-        found = _artifacts_plan.source_problems(source, is_folder=not installs or host in bundles or os.path.isdir(directory))
+        found = _artifacts_plan.source_problems(
+            source, is_folder=not installs or host in bundles or os.path.isdir(directory)
+        )
         yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
 
 
@@ -129,7 +148,9 @@ def _program_problems(settings: Settings) -> Iterator[Problem]:
 def _imports_archives(settings: Settings, host: str) -> bool:
     """Whether the unit of the collection imports the images of the cluster on this host. The default of artifacts_images depends on the source."""
     own = settings.values[host]
-    images = own.get("artifacts_images", "archives" if own.get(BUNDLE) or own.get("artifacts_source") == "directory" else "registry")
+    images = own.get(
+        "artifacts_images", "archives" if own.get(BUNDLE) or own.get("artifacts_source") == "directory" else "registry"
+    )
     return images == "archives" and IMAGE_IMPORTS not in own
 
 
@@ -140,7 +161,9 @@ def _resources_problem(resources: list[str]) -> str:
     wrong = [name for name in resources if not RESOURCE.fullmatch(name)]
     if wrong:
         return f"masters_encrypted_resources names {', '.join(map(show, wrong))}, which is no resource"
-    repeated = [name for index, name in enumerate(resources) if _including(name) & {*resources[:index], *resources[index + 1 :]}]
+    repeated = [
+        name for index, name in enumerate(resources) if _including(name) & {*resources[:index], *resources[index + 1 :]}
+    ]
     return f"masters_encrypted_resources includes {', '.join(map(show, repeated))} more than once" if repeated else ""
 
 
@@ -151,14 +174,21 @@ def _including(resource: str) -> set[str]:
 
 def _unit_problems(settings: Settings) -> Iterator[Problem]:
     known = [
-        name for one in _component_table.components() if not one.role for name in (one.name, *(f"{one.name}.{file}" for file in one.files))
+        name
+        for one in _component_table.components()
+        if not one.role
+        for name in (one.name, *(f"{one.name}.{file}" for file in one.files))
     ]
     for host, values in settings.values.items():
         unknown = [unit for unit in values.get(UNIT_TEMPLATES, {}) if unit not in known]
         if unknown:
-            what = f"{UNIT_TEMPLATES} names {', '.join(map(show, unknown))}, but has an effect on {', '.join(known)} only"
+            what = (
+                f"{UNIT_TEMPLATES} names {', '.join(map(show, unknown))}, but has an effect on {', '.join(known)} only"
+            )
             yield Problem(
-                what=what, remedy="Correct the name. Units of a role have variables of their own, such as etcd_unit_template", hosts=(host,)
+                what=what,
+                remedy="Correct the name. Units of a role have variables of their own, such as etcd_unit_template",
+                hosts=(host,),
             )
 
 
@@ -177,7 +207,10 @@ def _template_problems(settings: Settings, has_template: Callable[[str], bool]) 
     there: dict[str, bool] = {}
     for host, values in settings.values.items():
         units = {f"{UNIT_TEMPLATES}.{unit}": path for unit, path in values.get(UNIT_TEMPLATES, {}).items()}
-        for name, value in {**{name: value for name, value in values.items() if name.endswith(TEMPLATE)}, **units}.items():
+        for name, value in {
+            **{name: value for name, value in values.items() if name.endswith(TEMPLATE)},
+            **units,
+        }.items():
             if value not in there:
                 there[value] = has_template(value)
             if not there[value]:

@@ -11,7 +11,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import ADMISSION, BROKEN, WARNING, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
+    ADMISSION,
+    BROKEN,
+    WARNING,
+    Finding,
+)
 
 DRY_RUN = (
     f"kubectl --namespace=default run {_symptoms_model.DRY_RUN_NAME} --image={_symptoms_model.DRY_RUN_IMAGE} --dry-run=server"
@@ -39,7 +44,11 @@ def webhooks(facts: Facts) -> Iterator[Finding]:
 def pod_creation(facts: Facts) -> Iterator[Finding]:
     """Refusals of the dry run, unless a webhook that is down explains them."""
     down = _symptoms.of(facts, _symptoms_model.WEBHOOKS)
-    refusals = [one for one in _symptoms.of(facts, _symptoms_model.POD_CREATION) if not any(_explains(webhook, one) for webhook in down)]
+    refusals = [
+        one
+        for one in _symptoms.of(facts, _symptoms_model.POD_CREATION)
+        if not any(_explains(webhook, one) for webhook in down)
+    ]
     ready = {name for name, server in facts.api.servers.items() if not server.cause}
     for group in _symptoms.groups(refusals):
         first, masters = group[0], tuple(one.subject for one in group if one.subject in ready)
@@ -50,4 +59,10 @@ def pod_creation(facts: Facts) -> Iterator[Finding]:
         elif ready <= {one.subject for one in refusals}:
             yield Finding(BROKEN, ADMISSION, f"no pod can be created: {first.cause}", command)
         else:
-            yield Finding(BROKEN, ADMISSION, f"no pod can be created through {_symptoms.subjects(group)}: {first.cause}", command, masters)
+            yield Finding(
+                BROKEN,
+                ADMISSION,
+                f"no pod can be created through {_symptoms.subjects(group)}: {first.cause}",
+                command,
+                masters,
+            )

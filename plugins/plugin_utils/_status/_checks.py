@@ -87,9 +87,17 @@ CHECKS = (
         "Read the journal of the component, and restart it.",
     ),
     Check(
-        "pod_creation", "Would each API server create a pod?", _admission.pod_creation, "Correct the webhook or the policy that refuses it."
+        "pod_creation",
+        "Would each API server create a pod?",
+        _admission.pod_creation,
+        "Correct the webhook or the policy that refuses it.",
     ),
-    Check("nodes_ready", "Is each node registered and Ready?", _nodes.ready, "Describe the node, or read the state of kubelet."),
+    Check(
+        "nodes_ready",
+        "Is each node registered and Ready?",
+        _nodes.ready,
+        "Describe the node, or read the state of kubelet.",
+    ),
     Check(
         "pools",
         "Can machines join the pools, and do their agents work?",
@@ -115,7 +123,12 @@ CHECKS = (
         _pod_network.reach,
         "Restart flanneld or open the firewall, then run `smoke_test`.",
     ),
-    Check("network_policies", "Are the NetworkPolicies enforced?", _pod_network.policies, "Set `cluster_network_policy: enforce`."),
+    Check(
+        "network_policies",
+        "Are the NetworkPolicies enforced?",
+        _pod_network.policies,
+        "Set `cluster_network_policy: enforce`.",
+    ),
     Check(
         "node_conditions",
         "Are the nodes free of pressure and of other bad conditions?",
@@ -134,7 +147,12 @@ CHECKS = (
         _workloads.sandboxes,
         "Repair the CNI or the container runtime, as the Events of the pod say.",
     ),
-    Check("scheduling", "Does the scheduler work, and find room for pods?", _workloads.scheduling, "Add nodes, or restart the scheduler."),
+    Check(
+        "scheduling",
+        "Does the scheduler work, and find room for pods?",
+        _workloads.scheduling,
+        "Add nodes, or restart the scheduler.",
+    ),
     Check(
         "addons",
         "Are the add-ons, the Helm releases of the inventory and the workloads of `kube-system` ready?",
@@ -165,16 +183,36 @@ CHECKS = (
         _workloads.controllers,
         "Raise the quota, or correct what is refused.",
     ),
-    Check("terminating", "Do deleted objects go away?", _workloads.terminating, "Repair the controller of the finalizer, or the kubelet."),
-    Check("answers", "Has the API answered all of these questions?", _symptoms.failures, "Look at the health of the API servers."),
+    Check(
+        "terminating",
+        "Do deleted objects go away?",
+        _workloads.terminating,
+        "Repair the controller of the finalizer, or the kubelet.",
+    ),
+    Check(
+        "answers",
+        "Has the API answered all of these questions?",
+        _symptoms.failures,
+        "Look at the health of the API servers.",
+    ),
     Check(
         "certificates",
         "Are the certificates of the hosts valid, and renewed in time?",
         _upkeep.certificates_of_hosts,
         "Run `renew_certificates`, or `site` if one has expired.",
     ),
-    Check("authorities", "Are the CAs valid for 90 more days, and has their rotation ended?", _upkeep.authorities, "Run `rotate_ca`."),
-    Check("keys", "Do all masters have the same keys, and has their rotation ended?", _upkeep.keys, "Run `site` or `rotate_keys`."),
+    Check(
+        "authorities",
+        "Are the CAs valid for 90 more days, and has their rotation ended?",
+        _upkeep.authorities,
+        "Run `rotate_ca`.",
+    ),
+    Check(
+        "keys",
+        "Do all masters have the same keys, and has their rotation ended?",
+        _upkeep.keys,
+        "Run `site` or `rotate_keys`.",
+    ),
     Check("backups", "Is there a recent backup, with the keys?", _upkeep.backups, "Run `backup`."),
     Check("drill", "Has the last drill passed, and is it recent?", _upkeep.drill, "Run `drill`."),
     Check(
@@ -189,7 +227,12 @@ CHECKS = (
         _processes.overrides,
         "Move the setting into the inventory, and remove the file.",
     ),
-    Check("processes", "Does each process have the binary, flags and environment of its unit?", _processes.deviations, "Run `site`."),
+    Check(
+        "processes",
+        "Does each process have the binary, flags and environment of its unit?",
+        _processes.deviations,
+        "Run `site`.",
+    ),
     Check(
         "outdated_pods",
         "Do all pods use the current container runtime and network settings?",
@@ -214,7 +257,12 @@ CHECKS = (
         _upkeep.room,
         "Remove nodes, or move to a cluster with a larger pod network.",
     ),
-    Check("checkout", "Are the inventory and `pki` of this control node current?", _upkeep.checkout, "Update the checkout."),
+    Check(
+        "checkout",
+        "Are the inventory and `pki` of this control node current?",
+        _upkeep.checkout,
+        "Update the checkout.",
+    ),
     Check(
         "inventory",
         "Does the cluster have the hosts and components of the inventory, and no others?",

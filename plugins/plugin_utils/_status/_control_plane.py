@@ -46,9 +46,21 @@ def etcd(facts: Facts) -> Iterator[Finding]:
             what = f"the member {member.name} is not healthy: {member.cause or 'no cause is known'}{margin(facts)}"
             # The name of another member comes from etcd. A compromised host could lead the operator to a server of its own.
             known = member.name in facts.topology["etcd"]
-            yield Finding(BROKEN, ETCD, what, ssh(facts, [member.name], "systemctl status etcd") if known else command, (member.name,))
+            yield Finding(
+                BROKEN,
+                ETCD,
+                what,
+                ssh(facts, [member.name], "systemctl status etcd") if known else command,
+                (member.name,),
+            )
         elif member.learner:
-            yield Finding(WARNING, ETCD, f"{member.name} is still a learner and has no vote", playbook(facts, "site"), (member.name,))
+            yield Finding(
+                WARNING,
+                ETCD,
+                f"{member.name} is still a learner and has no vote",
+                playbook(facts, "site"),
+                (member.name,),
+            )
     for alarm in found.alarms:
         yield Finding(BROKEN, ETCD, f"there is the alarm {alarm}", playbook(facts, "maintain_etcd"))
     if not found.leader:
@@ -78,7 +90,9 @@ def _unreachable_etcd(facts: Facts, reported: Collection[str], command: str) -> 
 def events(facts: Facts) -> Iterator[Finding]:
     """The etcd for Events. If the other one does not answer either, that comes first."""
     reported = facts.reported(ETCD)
-    members = {name: one for name, one in facts.hosts.items() if "etcd_events" in facts.topology["hosts"][name]["kinds"]}
+    members = {
+        name: one for name, one in facts.hosts.items() if "etcd_events" in facts.topology["hosts"][name]["kinds"]
+    }
     built = {name: one for name, one in members.items() if not one.problem and "etcd-events" in one.units}
     if not built or facts.etcd.problem:
         return
@@ -92,9 +106,15 @@ def events(facts: Facts) -> Iterator[Finding]:
         command = playbook(facts, "maintain_etcd") if quorum else ssh(facts, names, "systemctl status etcd-events")
         if trouble or not quorum:
             yield Finding(
-                BROKEN, ETCD, f"etcd-events is not healthy on {show_hosts(names)}: {trouble or 'it does not answer'}", command, names
+                BROKEN,
+                ETCD,
+                f"etcd-events is not healthy on {show_hosts(names)}: {trouble or 'it does not answer'}",
+                command,
+                names,
             )
-    for finding in _filling(facts, {name: one.events_percent for name, one in built.items()}, database="the database of etcd-events on"):
+    for finding in _filling(
+        facts, {name: one.events_percent for name, one in built.items()}, database="the database of etcd-events on"
+    ):
         if not built[finding.hosts[0]].events_trouble:
             yield finding
 
@@ -107,7 +127,12 @@ def api_servers(facts: Facts) -> Iterator[Finding]:
     if api.problem and not set(masters) <= set(reported):
         # With --limit, the run may have no master.
         state = BROKEN if facts.hosts.keys() & set(masters) else WARNING
-        yield Finding(state, API, f"no API server could be queried: {api.problem}", ssh(facts, masters, "systemctl status kube-apiserver"))
+        yield Finding(
+            state,
+            API,
+            f"no API server could be queried: {api.problem}",
+            ssh(facts, masters, "systemctl status kube-apiserver"),
+        )
     for name, server in api.servers.items():
         if name in masters and server.cause and name not in reported:
             what = f"the API server of {name} is not ready: {server.cause}"
@@ -118,11 +143,19 @@ def api_servers(facts: Facts) -> Iterator[Finding]:
 
 def virtual_address(facts: Facts) -> Iterator[Finding]:
     address, masters = facts.topology["api"]["virtual_address"], facts.topology["masters"]
-    running = [name for name in masters if address and name in facts.hosts and "api-virtual-address" in facts.hosts[name].units]
+    running = [
+        name for name in masters if address and name in facts.hosts and "api-virtual-address" in facts.hosts[name].units
+    ]
     holders = tuple(name for name in running if address in facts.hosts[name].addresses)
     if len(holders) > 1 or (not holders and len(running) == len(masters)):
         what = f"the virtual address {address} is on {show_hosts(holders) if holders else 'no master'}"
-        yield Finding(BROKEN, API, what, ssh(facts, holders or running, "journalctl --unit=api-virtual-address --lines=50"), holders)
+        yield Finding(
+            BROKEN,
+            API,
+            what,
+            ssh(facts, holders or running, "journalctl --unit=api-virtual-address --lines=50"),
+            holders,
+        )
 
 
 def leaders(facts: Facts) -> Iterator[Finding]:
@@ -135,10 +168,22 @@ def leaders(facts: Facts) -> Iterator[Finding]:
                 yield Finding(BROKEN, API, what, _symptoms.kubectl(one), since=one.since)
         elif one.subject in _cluster_state.CONTROLLERS and one.subject not in facts.settings.without_election:
             # Those that were not observed may run. Those that do not run have been reported.
-            running = [name for name in masters if name not in facts.hosts or facts.hosts[name].units.get(one.subject) == "active"]
+            running = [
+                name
+                for name in masters
+                if name not in facts.hosts or facts.hosts[name].units.get(one.subject) == "active"
+            ]
             if running:
-                host = one.node if one.node in running else min(running, key=lambda name: (name not in facts.hosts, name))
-                yield Finding(BROKEN, API, what, ssh(facts, [host], f"journalctl --unit={one.subject} --lines=50"), since=one.since)
+                host = (
+                    one.node if one.node in running else min(running, key=lambda name: (name not in facts.hosts, name))
+                )
+                yield Finding(
+                    BROKEN,
+                    API,
+                    what,
+                    ssh(facts, [host], f"journalctl --unit={one.subject} --lines=50"),
+                    since=one.since,
+                )
 
 
 def aggregated_apis(facts: Facts) -> Iterator[Finding]:

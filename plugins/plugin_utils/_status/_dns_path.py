@@ -69,7 +69,9 @@ def _judge(facts: Facts, node: str, dns: Dns, *, policies: set[str]) -> tuple[st
 
 def _is_silence_explained(facts: Facts, node: str, dns: Dns, *, policies: set[str]) -> bool:
     # A CNI of the user has policies of its own kinds.
-    if facts.topology["network"]["is_own"] or any(policy.startswith(f"{_cluster_dns.NAMESPACE}/") for policy in policies):
+    if facts.topology["network"]["is_own"] or any(
+        policy.startswith(f"{_cluster_dns.NAMESPACE}/") for policy in policies
+    ):
         return True
     if facts.topology["services"]["dns"] in dns["servers"]:
         # While one of the servers is silent, queries fail on random nodes.

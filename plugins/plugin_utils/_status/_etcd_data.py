@@ -20,8 +20,14 @@ def damaged(facts: Facts) -> Iterator[Finding]:
     for component in (OBJECTS, EVENTS):
         found = {name: one.etcd_damage[component] for name, one in members.items() if component in one.etcd_damage}
         # An API server is ready only if both have quorum.
-        remedy = _damage_plan.remedy(found, members=len(facts.topology["etcd"]), has_quorum=quorum[component] or facts.api.answers)
-        give_up = ("restore", "-e restore_snapshot=latest") if component == OBJECTS else ("site", "-e cluster_events_store=shared")
+        remedy = _damage_plan.remedy(
+            found, members=len(facts.topology["etcd"]), has_quorum=quorum[component] or facts.api.answers
+        )
+        give_up = (
+            ("restore", "-e restore_snapshot=latest")
+            if component == OBJECTS
+            else ("site", "-e cluster_events_store=shared")
+        )
         commands = {
             _damage_plan.REJOIN: playbook(facts, "maintain_etcd", _damage_plan.option(found)),
             _damage_plan.START_OTHERS: playbook(facts, "site"),

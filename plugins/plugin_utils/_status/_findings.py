@@ -34,7 +34,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._worklo
 def findings(facts: Facts) -> list[Finding]:
     """All problems of the cluster: what is broken first, then in the order of the categories."""
     if facts.hosts and not any(host.problem or host.units for host in facts.hosts.values()):
-        return [Finding(BROKEN, INVENTORY, "the cluster is not built yet", playbook(facts, "site"), tuple(facts.hosts), check="inventory")]
+        return [
+            Finding(
+                BROKEN,
+                INVENTORY,
+                "the cluster is not built yet",
+                playbook(facts, "site"),
+                tuple(facts.hosts),
+                check="inventory",
+            )
+        ]
     found: list[Finding] = []
     broken: dict[str, set[str]] = {}
     facts = dataclasses.replace(facts, broken=broken)

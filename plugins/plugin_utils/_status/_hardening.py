@@ -80,7 +80,9 @@ TABLE = (
         },
     ),
     *(
-        Hardening("master", f"the admission plugin {name} does not run", {f"{_API}.enable-admission-plugins": _without(name)})
+        Hardening(
+            "master", f"the admission plugin {name} does not run", {f"{_API}.enable-admission-plugins": _without(name)}
+        )
         for name in ADMISSION_PLUGINS
     ),
     Hardening(
@@ -95,32 +97,57 @@ TABLE = (
         {f"{_API}.authorization-config": _REMOVED},
         unless={f"{_API}.authorization-mode": f"(?=.){_without('AlwaysAllow')}"},
     ),
-    Hardening("master", "the tokens of pods are valid for a year", {f"{_API}.service-account-extend-token-expiration": _NOT_FALSE}),
+    Hardening(
+        "master",
+        "the tokens of pods are valid for a year",
+        {f"{_API}.service-account-extend-token-expiration": _NOT_FALSE},
+    ),
     Hardening("master", "the tokens of deleted Secrets stay valid", {f"{_API}.service-account-lookup": _FALSE}),
     Hardening("master", "API servers do not verify kubelets", {f"{_API}.kubelet-certificate-authority": _REMOVED}),
     Hardening(
         "master",
         "API servers write no audit log",
-        {f"{_API}.audit-log-path": _REMOVED, f"{_API}.audit-policy-file": _REMOVED, "masters_audit_policy.rules": "level=None"},
+        {
+            f"{_API}.audit-log-path": _REMOVED,
+            f"{_API}.audit-policy-file": _REMOVED,
+            "masters_audit_policy.rules": "level=None",
+        },
     ),
     Hardening(
         "master",
         "the control plane serves profiling data",
         dict.fromkeys(
-            (f"{_API}.profiling", "masters_controller_manager_flags.profiling", "masters_scheduler_config.enableProfiling"), _NOT_FALSE
+            (
+                f"{_API}.profiling",
+                "masters_controller_manager_flags.profiling",
+                "masters_scheduler_config.enableProfiling",
+            ),
+            _NOT_FALSE,
         ),
     ),
     Hardening(
         "master",
         "the controller manager or the scheduler listens on the network",
-        dict.fromkeys(("masters_controller_manager_flags.bind-address", "masters_scheduler_flags.bind-address"), _NOT_LOOPBACK),
+        dict.fromkeys(
+            ("masters_controller_manager_flags.bind-address", "masters_scheduler_flags.bind-address"), _NOT_LOOPBACK
+        ),
     ),
-    Hardening("master", "all controllers share one user", {"masters_controller_manager_flags.use-service-account-credentials": _NOT_TRUE}),
+    Hardening(
+        "master",
+        "all controllers share one user",
+        {"masters_controller_manager_flags.use-service-account-credentials": _NOT_TRUE},
+    ),
     Hardening("etcd", "etcd accepts client certificates as peers", {"etcd_flags.peer-cert-allowed-cn": _REMOVED}),
-    _of_kubelet("containers get no default seccomp profile", key="seccompDefault", flag="seccomp-default", off=_NOT_TRUE),
+    _of_kubelet(
+        "containers get no default seccomp profile", key="seccompDefault", flag="seccomp-default", off=_NOT_TRUE
+    ),
     _of_kubelet("pods have no process limit", key="podPidsLimit", flag="pod-max-pids", off=_NO_LIMIT),
-    _of_kubelet("kubelet accepts anonymous requests", key="authentication.anonymous.enabled", flag="anonymous-auth", off=_TRUE),
-    _of_kubelet("kubelet authorizes every request", key="authorization.mode", flag="authorization-mode", off="AlwaysAllow"),
+    _of_kubelet(
+        "kubelet accepts anonymous requests", key="authentication.anonymous.enabled", flag="anonymous-auth", off=_TRUE
+    ),
+    _of_kubelet(
+        "kubelet authorizes every request", key="authorization.mode", flag="authorization-mode", off="AlwaysAllow"
+    ),
     _of_kubelet("kubelet has a port without authentication", key="readOnlyPort", flag="read-only-port", off=_PORT),
     Hardening(
         "node",
@@ -140,7 +167,9 @@ def notes(machines: Mapping[str, Machine]) -> Iterator[dict[str, str]]:
     for row in TABLE:
         concerned = {name: one.values for name, one in machines.items() if row.kind in one.kinds}
         found = {
-            name: off for name, values in concerned.items() if (off := _matching(row.off, values)) and not _matching(row.unless, values)
+            name: off
+            for name, values in concerned.items()
+            if (off := _matching(row.off, values)) and not _matching(row.unless, values)
         }
         for setting in row.off:
             if names := [name for name, off in found.items() if setting in off]:
@@ -148,7 +177,9 @@ def notes(machines: Mapping[str, Machine]) -> Iterator[dict[str, str]]:
                 yield _note(f"hardening is off{where}: {row.lack}, because of {setting}", setting)
     for variable in VARIABLES:
         if names := [name for name, one in machines.items() if variable in one.unknown]:
-            yield _note(f"hardening is not checked on {show_hosts(names)}, because {variable} cannot be computed", variable)
+            yield _note(
+                f"hardening is not checked on {show_hosts(names)}, because {variable} cannot be computed", variable
+            )
 
 
 def _note(what: str, setting: str) -> dict[str, str]:

@@ -69,14 +69,24 @@ def _lost_parts(facts: Facts, name: str) -> tuple[str, ...]:
 def unobserved(facts: Facts) -> Iterator[Finding]:
     """Hosts that were not observed. It is only a warning if all parts of a host work."""
     problems = {name: "" if host.unreachable else host.problem for name, host in facts.hosts.items() if host.problem}
-    for (lost, problem), names in grouped(((_lost_parts(facts, name), problem), name) for name, problem in problems.items()).items():
+    for (lost, problem), names in grouped(
+        ((_lost_parts(facts, name), problem), name) for name, problem in problems.items()
+    ).items():
         command = ssh(facts, names, "systemctl --failed")
-        what = f"{show_hosts(names)} cannot be observed: {problem}" if problem else f"{show_hosts(names)} {are(names)} unreachable"
+        what = (
+            f"{show_hosts(names)} cannot be observed: {problem}"
+            if problem
+            else f"{show_hosts(names)} {are(names)} unreachable"
+        )
         if not lost:
             yield Finding(WARNING, HOSTS, f"{what}, but all components there work", command, names)
             continue
-        since = min((facts.api.nodes[name].since for name in names if NODES in lost and name in facts.api.nodes), default=0.0)
-        yield Finding(BROKEN, lost[0], what + (margin(facts) if ETCD in lost else ""), command, names, since=since, also=lost[1:])
+        since = min(
+            (facts.api.nodes[name].since for name in names if NODES in lost and name in facts.api.nodes), default=0.0
+        )
+        yield Finding(
+            BROKEN, lost[0], what + (margin(facts) if ETCD in lost else ""), command, names, since=since, also=lost[1:]
+        )
 
 
 def damaged_runtimes(facts: Facts) -> Iterator[Finding]:
@@ -91,7 +101,11 @@ def stopped(facts: Facts) -> Iterator[Finding]:
     unready = {name for name, node in facts.api.nodes.items() if not node.ready}
     down = [(unit, name) for name, host in facts.hosts.items() for unit in host.units.items() if unit[1] not in RUNNING]
     down = [(unit, name) for unit, name in down if unit[0] not in facts.hosts[name].etcd_damage]
-    down = [(unit, name) for unit, name in down if not (facts.hosts[name].runtime_damage and unit[0] in _runtime_rebuild.AFFECTED)]
+    down = [
+        (unit, name)
+        for unit, name in down
+        if not (facts.hosts[name].runtime_damage and unit[0] in _runtime_rebuild.AFFECTED)
+    ]
     for (component, state), names in grouped(down).items():
         category = COMPONENT_CATEGORIES.get(component, NODES)
         words = UNIT_STATES.get(state, f"does not run ({state})")
@@ -115,8 +129,18 @@ def drift(facts: Facts) -> Iterator[Finding]:
     lost = [(one, name) for name, host in facts.hosts.items() for one in host.drift if one[0] != "kubelet"]
     for (component, what), names in grouped(lost).items():
         if component == _component_table.POLICY_ENGINE:
-            yield Finding(BROKEN, NETWORK, f"no NetworkPolicy is enforced on {show_hosts(names)}: {what}", playbook(facts, "site"), names)
-        elif component in _component_table.of_pod_network() or NEEDED_BY_PODS.search(what) or _pod_network.OF_PROXY.search(what):
+            yield Finding(
+                BROKEN,
+                NETWORK,
+                f"no NetworkPolicy is enforced on {show_hosts(names)}: {what}",
+                playbook(facts, "site"),
+                names,
+            )
+        elif (
+            component in _component_table.of_pod_network()
+            or NEEDED_BY_PODS.search(what)
+            or _pod_network.OF_PROXY.search(what)
+        ):
             yield _pod_network.difference(facts, what, names)
         else:
             yield Finding(WARNING, HOSTS, f"{what} on {show_hosts(names)}", playbook(facts, "site"), names)

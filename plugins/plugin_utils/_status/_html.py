@@ -16,7 +16,9 @@ class Html(str):
 
 def tag(name: str, *children: str, **attributes: object) -> Html:
     """An element. Texts in it are escaped, other elements are not. In names of attributes, write class_ for class and font_size for font-size."""
-    shown = "".join(f' {key.rstrip("_").replace("_", "-")}="{html.escape(str(value))}"' for key, value in attributes.items())
+    shown = "".join(
+        f' {key.rstrip("_").replace("_", "-")}="{html.escape(str(value))}"' for key, value in attributes.items()
+    )
     return Html(f"<{name}{shown}>{join(*children)}</{name}>")
 
 

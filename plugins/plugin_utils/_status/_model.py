@@ -28,7 +28,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings, _system_checks, _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import (
+    _network_findings,
+    _system_checks,
+    _upgrade,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
 
 KEYS = {
@@ -384,7 +388,9 @@ def observation_of(result: Any) -> Observation:
     return cast(Observation, _mapping(_mapping(_mapping(result).get("ansible_facts")).get("host_observation")))
 
 
-def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str, programs: Collection[str] = ()) -> Host:
+def host(
+    result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str, programs: Collection[str] = ()
+) -> Host:
     """Convert the registered result of host_facts, whose observation HostAction has validated.
 
     C(wanted) is the host in the topology, C(plugin) its pod network, and C(programs) are the folders of the wanted versions.
@@ -393,22 +399,38 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
     result = _mapping(result)
     observation = observation_of(result)
     if not observation:
-        return Host(login, problem=text(result.get("msg")) or "it returned nothing", unreachable=bool(result.get("unreachable")))
+        return Host(
+            login, problem=text(result.get("msg")) or "it returned nothing", unreachable=bool(result.get("unreachable"))
+        )
     etcd, files = observation.get("etcd"), observation["files"]
     network, events = observation["pod_network"], observation.get("etcd_events")
     obstacles = _system_checks.obstacles(wanted, observation, plugin=_network.PLUGINS[plugin]) if network else ()
     return Host(
         login,
-        units={name_of(name): text(one["unit"]["active"]) for name, one in observation["components"].items() if _should_run(one["unit"])},
-        versions={name: version for name, version in _upgrade.running_versions(observation).items() if name in _upgrade.PACKAGES},
-        certificates=tuple(_certificate(path, entry["pem"]) for path, entry in sorted(observation["certificates"].items())),
+        units={
+            name_of(name): text(one["unit"]["active"])
+            for name, one in observation["components"].items()
+            if _should_run(one["unit"])
+        },
+        versions={
+            name: version
+            for name, version in _upgrade.running_versions(observation).items()
+            if name in _upgrade.PACKAGES
+        },
+        certificates=tuple(
+            _certificate(path, entry["pem"]) for path, entry in sorted(observation["certificates"].items())
+        ),
         keys={key: file["digest"] for path, key in KEYS.items() if (file := files.get(path))},
         reboot=tuple(map(text, observation["reboot"]["reasons"])) if observation["reboot"] else (),
         denies_signals=bool(observation.get("apparmor_denies_signals")),
         clock_skew=observation.get("clock_skew", 0.0),
         free=min([*observation["space"].values(), *(one["free"] for one in (etcd, events) if one)], default=math.inf),
         snapshot=newest_snapshot([etcd.get("snapshot")] if etcd else []),
-        drift=tuple((name_of(name), text(lost)) for name, one in observation["components"].items() for lost in one.get("drift", ())),
+        drift=tuple(
+            (name_of(name), text(lost))
+            for name, one in observation["components"].items()
+            for lost in one.get("drift", ())
+        ),
         repairs=tuple(text(what) for one in observation["components"].values() for what in one.get("repairs", ())),
         damage=tuple(map(text, _damage(observation, folders={*programs, CNI_FOLDER}))),
         subnet=text(network["subnet"]) if network else "",
@@ -420,12 +442,18 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
         events_trouble=text(events["trouble"]) if events else "",
         events_quorum=bool(events and events["quorum"]),
         events_percent=_number(events["percent"]) if events else 0.0,
-        etcd_damage={name: text(one["damage"]) for name, one in (("etcd", etcd), ("etcd-events", events)) if one and one.get("damage")},
+        etcd_damage={
+            name: text(one["damage"])
+            for name, one in (("etcd", etcd), ("etcd-events", events))
+            if one and one.get("damage")
+        },
         policies=tuple(_network_findings.policies(observation)),
         addresses=tuple(observation["system"]["addresses"]),
         overrides=tuple((name_of(name), text(what)) for name, what in _overrides(observation)),
         deviations=tuple(
-            (name_of(name), text(what)) for name, one in observation["components"].items() for what in deviations(one, observation)
+            (name_of(name), text(what))
+            for name, one in observation["components"].items()
+            for what in deviations(one, observation)
         ),
         outdated_pods=_outdated_pods.of(observation),
         runtime_damage={name_of(name): text(line) for name, line in observation.get("runtime_damage", {}).items()},
@@ -435,7 +463,9 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
 
 def _tunnel(found: _host_observation.Tunnel) -> Tunnel:
     sends_to = {text(subnet): (text(end["mac"]), text(end["host"])) for subnet, end in found["sends_to"].items()}
-    return Tunnel(int(found["vni"]), int(found["port"]), text(found["mac"]), text(found["local"]), int(found["routes"]), sends_to)
+    return Tunnel(
+        int(found["vni"]), int(found["port"]), text(found["mac"]), text(found["local"]), int(found["routes"]), sends_to
+    )
 
 
 def _overrides(observation: Observation) -> Iterator[tuple[str, str]]:
@@ -443,12 +473,18 @@ def _overrides(observation: Observation) -> Iterator[tuple[str, str]]:
         yield from ((name, what) for what in found["blocking"])
         differing = [one for one in found["settings"].values() if one["written"] not in ("", one["value"])]
         for path in dict.fromkeys(one["path"] for one in differing):
-            yield name, f"{path} overrides {', '.join(one['name'] for one in differing if one['path'] == path)} of {name}"
+            yield (
+                name,
+                f"{path} overrides {', '.join(one['name'] for one in differing if one['path'] == path)} of {name}",
+            )
 
 
 def _damage(observation: Observation, *, folders: Collection[str]) -> Iterator[str]:
     for name, one in observation["components"].items():
-        yield from (f"{path} {'was changed' if observation['files'].get(path) else 'is missing'}" for path in one.get("altered", ()))
+        yield from (
+            f"{path} {'was changed' if observation['files'].get(path) else 'is missing'}"
+            for path in one.get("altered", ())
+        )
         if one["unit"]["active"] == "active" and not one["unit"]["static"] and not one["unit"]["enabled"]:
             yield f"{name} is disabled, so it would not start at the next boot"
     yield from (f"{path} is missing" for path in observation["missing_artifacts"] if path.rpartition("/")[0] in folders)
@@ -474,9 +510,15 @@ def api(result: Any, *, hosts: Mapping[str, str]) -> Api:
     return Api(
         servers=servers,
         symptoms={question: _answer(_mapping(result.get("symptoms")).get(question), hosts=hosts) for question in asked},
-        nodes={hosts.get(name, name): _node(one) for one in _entries(result.get("nodes")) if (name := name_of(one.get("name")))},
+        nodes={
+            hosts.get(name, name): _node(one)
+            for one in _entries(result.get("nodes"))
+            if (name := name_of(one.get("name")))
+        },
         addons=tuple(_addon(one) for one in _entries(result.get("addons"))),
-        addon_records=tuple(map(text, result["addon_records"])) if isinstance(result.get("addon_records"), list) else (),
+        addon_records=tuple(map(text, result["addon_records"]))
+        if isinstance(result.get("addon_records"), list)
+        else (),
         unread=tuple(map(text, result["unread"])) if isinstance(result.get("unread"), list) else (),
     )
 
@@ -492,7 +534,9 @@ def _answer(entry: Any, *, hosts: Mapping[str, str]) -> _symptoms_model.Answer:
 
 
 def _symptom(entry: Mapping[str, Any], *, hosts: Mapping[str, str]) -> _symptoms_model.Symptom:
-    kind, namespace, name, node = (name_of(entry[key]) if entry.get(key) else "" for key in ("kind", "namespace", "name", "node"))
+    kind, namespace, name, node = (
+        name_of(entry[key]) if entry.get(key) else "" for key in ("kind", "namespace", "name", "node")
+    )
     return _symptoms_model.Symptom(
         subject=text(entry.get("subject")),
         cause=text(entry.get("cause")),

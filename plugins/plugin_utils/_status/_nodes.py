@@ -76,8 +76,12 @@ def _unplanned_taints(facts: Facts, name: str) -> list[str]:
 def schedulable(facts: Facts) -> Iterator[Finding]:
     """A closed node is a warning, unless no other one takes the pods of applications."""
     nodes, reported = facts.api.nodes, facts.reported(NODES)
-    candidates = [name for name, node in nodes.items() if CONTROL_PLANE not in node.taints or name in facts.topology["workers"]]
-    is_full_stop = not any(nodes[name].ready and not nodes[name].cordoned and not _unplanned_taints(facts, name) for name in candidates)
+    candidates = [
+        name for name, node in nodes.items() if CONTROL_PLANE not in node.taints or name in facts.topology["workers"]
+    ]
+    is_full_stop = not any(
+        nodes[name].ready and not nodes[name].cordoned and not _unplanned_taints(facts, name) for name in candidates
+    )
     blocking = set(candidates) - reported if is_full_stop else set()
     for found in _closed(facts, blocking):
         if blocking.intersection(found.hosts):
@@ -92,7 +96,11 @@ def _closed(facts: Facts, blocking: Collection[str]) -> Iterator[Finding]:
     if cordoned := [name for name, node in nodes.items() if node.cordoned]:
         first = min(cordoned, key=lambda name: (name not in blocking, name))
         yield Finding(
-            WARNING, NODES, f"{show_hosts(cordoned)} {are(cordoned)} cordoned", f"kubectl uncordon {node_name(first)}", tuple(cordoned)
+            WARNING,
+            NODES,
+            f"{show_hosts(cordoned)} {are(cordoned)} cordoned",
+            f"kubectl uncordon {node_name(first)}",
+            tuple(cordoned),
         )
     if waiting := [name for name, node in nodes.items() if node.waits_for_cloud]:
         what = f"the cloud controller manager has not initialized {show_hosts(waiting)}, so no pods start there"
@@ -112,8 +120,16 @@ def _closed(facts: Facts, blocking: Collection[str]) -> Iterator[Finding]:
 
 def pools(facts: Facts) -> Iterator[Finding]:
     nodes = facts.api.nodes
-    for problem, names in grouped((node.problem, name) for name, node in nodes.items() if node.pool and node.problem).items():
-        yield Finding(WARNING, NODES, f"the agent of {show_hosts(names)} reports: {problem}", f"kubectl describe node {min(names)}", names)
+    for problem, names in grouped(
+        (node.problem, name) for name, node in nodes.items() if node.pool and node.problem
+    ).items():
+        yield Finding(
+            WARNING,
+            NODES,
+            f"the agent of {show_hosts(names)} reports: {problem}",
+            f"kubectl describe node {min(names)}",
+            names,
+        )
     for pool, wanted in facts.topology["pools"].items():
         if 0 < wanted["maximum"] <= sum(node.pool == pool for node in nodes.values()):
             what = f"the pool {pool} has its maximum of {wanted['maximum']} nodes, so no machine can join"

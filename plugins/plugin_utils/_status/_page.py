@@ -86,7 +86,9 @@ def _main(report: Mapping[str, Any]) -> Iterator[Html]:
     yield tag("div", _picture.picture(report, width=SCREEN), class_="screen")
     if report["etcd"]:
         yield tag("h2", "etcd")
-        yield tag("p", f"{report['etcd']['may_fail'] or 'None'} of the healthy members may fail without a loss of quorum.")
+        yield tag(
+            "p", f"{report['etcd']['may_fail'] or 'None'} of the healthy members may fail without a loss of quorum."
+        )
         yield _table(("Member", "State", "Version", "Database"), map(_member, report["etcd"]["members"]))
     yield tag("h2", "Dates")
     yield _table(("What", "When"), _dates(report))
@@ -120,4 +122,8 @@ def _dates(report: Mapping[str, Any]) -> Iterator[tuple[str, ...]]:
 
 
 def _table(heading: Iterable[str], rows: Iterable[Iterable[str]]) -> Html:
-    return tag("table", tag("tr", *(tag("th", cell) for cell in heading)), *(tag("tr", *(tag("td", cell) for cell in row)) for row in rows))
+    return tag(
+        "table",
+        tag("tr", *(tag("th", cell) for cell in heading)),
+        *(tag("tr", *(tag("td", cell) for cell in row)) for row in rows),
+    )

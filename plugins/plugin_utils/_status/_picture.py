@@ -25,7 +25,9 @@ Host = Mapping[str, Any]
 def picture(report: Mapping[str, Any], *, width: int) -> Html:
     """The picture of a cluster. Zones are side by side if there is room, otherwise one below the other."""
     zones: dict[str, list[Host]] = {}
-    for host in sorted(report["hosts"], key=lambda host: (host["zone"], "etcd" not in host["roles"], "master" not in host["roles"])):
+    for host in sorted(
+        report["hosts"], key=lambda host: (host["zone"], "etcd" not in host["roles"], "master" not in host["roles"])
+    ):
         zones.setdefault(host["zone"], []).append(host)
     columns = max(1, min(len(zones), width // (2 * TILE_WIDTH + GAP + 2 * PADDING)))
     zone_width = (width - (columns - 1) * GAP) // columns
@@ -40,7 +42,9 @@ def picture(report: Mapping[str, Any], *, width: int) -> Html:
             drawn.append(_at(column * (zone_width + GAP), top, box, heading, _at(PADDING, HEADING, content)))
         top += height + GAP
     label = f"Hosts of the cluster {report['cluster']}"
-    return tag("svg", *drawn, xmlns="http://www.w3.org/2000/svg", viewBox=f"0 0 {width} {top}", role="img", aria_label=label)
+    return tag(
+        "svg", *drawn, xmlns="http://www.w3.org/2000/svg", viewBox=f"0 0 {width} {top}", role="img", aria_label=label
+    )
 
 
 def _at(x: int, y: int, *children: Html) -> Html:
@@ -50,7 +54,9 @@ def _at(x: int, y: int, *children: Html) -> Html:
 def _zone(hosts: Sequence[Host], *, width: int) -> tuple[Html, int]:
     """The hosts of a zone, and where the next row would begin."""
     workers = [host for host in hosts if host["roles"] == ["worker"]]
-    named = workers if len(workers) <= MOST_TILES else [host for host in workers if host["state"] != HEALTHY][:MOST_TILES]
+    named = (
+        workers if len(workers) <= MOST_TILES else [host for host in workers if host["state"] != HEALTHY][:MOST_TILES]
+    )
     names = {host["name"] for host in named}
     large = [*(host for host in hosts if host["roles"] != ["worker"]), *named]
     small = [host for host in workers if host["name"] not in names]
@@ -62,7 +68,9 @@ def _zone(hosts: Sequence[Host], *, width: int) -> tuple[Html, int]:
     ]
     top, step = -(-len(large) // columns) * row_height, DOT + DOT_GAP
     columns = (width + DOT_GAP) // step
-    dots = [_dot(host, x=number % columns * step, y=top + number // columns * step) for number, host in enumerate(small)]
+    dots = [
+        _dot(host, x=number % columns * step, y=top + number // columns * step) for number, host in enumerate(small)
+    ]
     return join(*tiles, *dots), top + -(-len(small) // columns) * step + (GAP if small else 0)
 
 

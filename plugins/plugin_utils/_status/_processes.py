@@ -23,13 +23,25 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
 
 
 def overrides(facts: Facts) -> Iterator[Finding]:
-    for (component, what), names in grouped((one, name) for name, host in facts.hosts.items() for one in host.overrides).items():
-        yield Finding(WARNING, HOSTS, f"{show_hosts(names)}: {what}", ssh(facts, names, f"systemctl status {component}"), names)
+    for (component, what), names in grouped(
+        (one, name) for name, host in facts.hosts.items() for one in host.overrides
+    ).items():
+        yield Finding(
+            WARNING, HOSTS, f"{show_hosts(names)}: {what}", ssh(facts, names, f"systemctl status {component}"), names
+        )
 
 
 def deviations(facts: Facts) -> Iterator[Finding]:
-    for (component, what), names in grouped((one, name) for name, host in facts.hosts.items() for one in host.deviations).items():
-        yield Finding(WARNING, HOSTS, f"{component} on {show_hosts(names)} needs a restart: {what}", playbook(facts, "site"), names)
+    for (component, what), names in grouped(
+        (one, name) for name, host in facts.hosts.items() for one in host.deviations
+    ).items():
+        yield Finding(
+            WARNING,
+            HOSTS,
+            f"{component} on {show_hosts(names)} needs a restart: {what}",
+            playbook(facts, "site"),
+            names,
+        )
 
 
 def find_denied_signals(facts: Facts) -> Iterator[Finding]:
@@ -43,7 +55,9 @@ def find_denied_signals(facts: Facts) -> Iterator[Finding]:
 def outdated_pods(facts: Facts) -> Iterator[Finding]:
     for what, names in _outdated_pods.sentences({name: host.outdated_pods for name, host in facts.hosts.items()}):
         yield Finding(WARNING, NODES, what, playbook(facts, "site", _outdated_pods.RENEWS), names)
-    of_pools = {name: {node.outdated_pods: ()} for name, node in facts.api.nodes.items() if node.pool and node.outdated_pods}
+    of_pools = {
+        name: {node.outdated_pods: ()} for name, node in facts.api.nodes.items() if node.pool and node.outdated_pods
+    }
     for what, names in _outdated_pods.sentences(of_pools):
         drain = f"kubectl drain {min(names)} --ignore-daemonsets --delete-emptydir-data"
         yield Finding(WARNING, NODES, f"{what}. Replace these machines, or drain and reboot them", drain, names)

@@ -22,7 +22,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _version_notes,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts, time_of
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, DAY, HEALTHY, UNKNOWN, WARNING, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
+    BROKEN,
+    DAY,
+    HEALTHY,
+    UNKNOWN,
+    WARNING,
+    Finding,
+)
 
 FORMAT = 1
 """Version of the structure. It changes only if a key is changed or removed."""
@@ -46,7 +53,10 @@ ROLES = ("etcd", "master", "worker")
 def data(facts: Facts) -> dict[str, Any]:
     """The state of the cluster, as in C(status.json)."""
     found = _findings.findings(facts)
-    soonest = min(((one.not_after, name, one.component) for name, host in facts.hosts.items() for one in host.certificates), default=None)
+    soonest = min(
+        ((one.not_after, name, one.component) for name, host in facts.hosts.items() for one in host.certificates),
+        default=None,
+    )
     return {
         "format": FORMAT,
         "time": _time(facts.now),
@@ -59,19 +69,29 @@ def data(facts: Facts) -> dict[str, Any]:
         "notes": [
             *({"category": _terms.VERSIONS, "what": what} for what in _version_notes.notes(facts)),
             *_hardening.notes(facts.machines),
-            *_reservation_notes.build_notes(facts.machines, reserves_by_default=facts.topology["scale"]["node_protection"]),
+            *_reservation_notes.build_notes(
+                facts.machines, reserves_by_default=facts.topology["scale"]["node_protection"]
+            ),
         ],
         "hosts": _hosts(facts, found),
         "etcd": _etcd(facts),
-        "next_certificate": {"expires": _time(soonest[0]), "host": soonest[1], "component": soonest[2]} if soonest else None,
+        "next_certificate": {"expires": _time(soonest[0]), "host": soonest[1], "component": soonest[2]}
+        if soonest
+        else None,
         "authorities": {name: _time(not_after) for name, not_after in facts.authorities.items()},
         "last_snapshot": _time(_upkeep.newest_snapshot(facts)),
-        "last_passed_drill": {"time": _time(facts.drill.time), "snapshot": facts.drill.snapshot} if facts.drill.time else None,
+        "last_passed_drill": {"time": _time(facts.drill.time), "snapshot": facts.drill.snapshot}
+        if facts.drill.time
+        else None,
     }
 
 
 def _time(seconds: float) -> str | None:
-    return datetime.datetime.fromtimestamp(int(seconds), tz=datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ") if seconds else None
+    return (
+        datetime.datetime.fromtimestamp(int(seconds), tz=datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+        if seconds
+        else None
+    )
 
 
 def _finding(one: Finding) -> dict[str, Any]:
@@ -166,7 +186,11 @@ def moment(time: str | None) -> str:
 def last_drill(report: Mapping[str, Any]) -> str:
     """New hosts have no record of the drills before a restore, and a run may be unable to read it. So this never says that there was none."""
     drill = report["last_passed_drill"]
-    return f"{moment(drill['time'])}, with {drill['snapshot']}" if drill else "none is known; the playbook drill tests the latest backup"
+    return (
+        f"{moment(drill['time'])}, with {drill['snapshot']}"
+        if drill
+        else "none is known; the playbook drill tests the latest backup"
+    )
 
 
 def healthy_categories(report: Mapping[str, Any]) -> str:
@@ -176,7 +200,11 @@ def healthy_categories(report: Mapping[str, Any]) -> str:
 def not_checked(report: Mapping[str, Any]) -> str:
     """What the report says nothing about; empty if everything was checked."""
     partly = {one["category"] for one in report["unchecked"]}
-    wholly = ", ".join(label(category) for category, state in report["categories"].items() if state == UNKNOWN and category not in partly)
+    wholly = ", ".join(
+        label(category)
+        for category, state in report["categories"].items()
+        if state == UNKNOWN and category not in partly
+    )
     parts = [*filter(None, [wholly]), *(one["what"] for one in report["unchecked"])]
     return f"not checked: {'; '.join(parts)}" if parts else ""
 
@@ -185,14 +213,24 @@ def lines(report: Mapping[str, Any]) -> list[tuple[str, str]]:
     """The report for a terminal. Each line has the state that decides its colour."""
     found: Sequence[Mapping[str, Any]] = report["findings"]
     width = max([NARROWEST_COLUMN, *(len(label(one["category"])) + 2 for one in found)])
-    shown = [(report["state"], "  ".join([report["state"].upper(), report["cluster"], ", ".join(report["versions"]) or "-", size(report)]))]
+    shown = [
+        (
+            report["state"],
+            "  ".join([report["state"].upper(), report["cluster"], ", ".join(report["versions"]) or "-", size(report)]),
+        )
+    ]
     for one in found[:SHOWN_FINDINGS]:
         lasting = duration(report, one["since"])
         what = f"{one['what']} ({lasting})" if lasting else one["what"]
         shown.append((one["state"], f"{SYMBOLS[one['state']]} {label(one['category']):<{width}}{what}"))
         shown.append(("", f"  {'':<{width}}try: {one['command']}"))
     if rest := found[SHOWN_FINDINGS:]:
-        shown.append((rest[0]["state"], f"{SYMBOLS[rest[0]['state']]} and {len(rest)} more, which status.html and status.json have"))
+        shown.append(
+            (
+                rest[0]["state"],
+                f"{SYMBOLS[rest[0]['state']]} and {len(rest)} more, which status.html and status.json have",
+            )
+        )
     if healthy := healthy_categories(report):
         shown.append((HEALTHY, f"{SYMBOLS[HEALTHY]} {healthy}"))
     if unknown := not_checked(report):

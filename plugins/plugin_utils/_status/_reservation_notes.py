@@ -19,7 +19,9 @@ VARIABLES = (SETTING, CONFIG, FLAGS)
 
 
 def build_notes(machines: Mapping[str, Machine], *, reserves_by_default: bool) -> Iterator[dict[str, str]]:
-    names = [name for name, machine in machines.items() if _is_unprotected(machine, reserves_by_default=reserves_by_default)]
+    names = [
+        name for name, machine in machines.items() if _is_unprotected(machine, reserves_by_default=reserves_by_default)
+    ]
     if names:
         what = f"no memory is reserved on {show_hosts(names)}, so pods can use all of it. Set {SETTING}: true; see docs/resources.md"
         yield {"category": NODES, "what": what, "setting": SETTING}
@@ -30,5 +32,7 @@ def _is_unprotected(machine: Machine, *, reserves_by_default: bool) -> bool:
         return False
     if machine.values.get(SETTING, reserves_by_default):
         return False
-    reserved = _node_protection.find_reserved(config=machine.values.get(CONFIG, {}), flags=machine.values.get(FLAGS, {}))
+    reserved = _node_protection.find_reserved(
+        config=machine.values.get(CONFIG, {}), flags=machine.values.get(FLAGS, {})
+    )
     return "memory" not in reserved

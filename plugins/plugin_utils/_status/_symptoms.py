@@ -77,7 +77,12 @@ def nodes_of(group: Iterable[Symptom]) -> tuple[str, ...]:
 
 def kubectl(symptom: Symptom, verb: str = "describe") -> str:
     """A command for the object of a symptom."""
-    return " ".join(filter(None, ["kubectl", symptom.namespace and f"--namespace={symptom.namespace}", verb, symptom.kind, symptom.name]))
+    return " ".join(
+        filter(
+            None,
+            ["kubectl", symptom.namespace and f"--namespace={symptom.namespace}", verb, symptom.kind, symptom.name],
+        )
+    )
 
 
 def failures(facts: Facts) -> Iterator[Finding]:

@@ -17,7 +17,9 @@ def notes(facts: Facts) -> list[str]:
     """The most urgent first."""
     topology = facts.topology
     in_force = {**topology["versions"], **topology["recorded_versions"]}
-    running = {package: in_force[package] for package in topology["packages"] if package != "coredns" or facts.settings.coredns}
+    running = {
+        package: in_force[package] for package in topology["packages"] if package != "coredns" or facts.settings.coredns
+    }
     today = datetime.datetime.fromtimestamp(facts.now, tz=datetime.timezone.utc).date().isoformat()
     return [*_vulnerable(running), *_ended(running, today=today), *_newer(facts, running)]
 
@@ -37,7 +39,9 @@ def _ended(running: Mapping[str, str], *, today: str) -> Iterator[str]:
 
 def _newer(facts: Facts, running: Mapping[str, str]) -> Iterator[str]:
     offered = facts.topology["upgrade_versions"]
-    if found := [f"{one} {version} -> {offered[one]}" for one, version in running.items() if order(offered[one]) > order(version)]:
+    if found := [
+        f"{one} {version} -> {offered[one]}" for one, version in running.items() if order(offered[one]) > order(version)
+    ]:
         yield f"the playbook upgrade would install {', '.join(found)}"
     known = {*(one for release in _version.RELEASES.values() for one in release.packages.items()), *facts.pinned}
     patches = []

@@ -35,12 +35,18 @@ def addons(facts: Facts) -> Iterator[Finding]:
         if addon.reason:
             command = f"kubectl --namespace=kube-system describe {addon.kind.lower()} {addon.name}"
             yield Finding(BROKEN, category_of(addon.name), f"{addon.name} is not ready: {addon.reason}", command)
-    if facts.settings.coredns and facts.api.complete and not any(category_of(addon.name) == DNS for addon in facts.api.addons):
+    if (
+        facts.settings.coredns
+        and facts.api.complete
+        and not any(category_of(addon.name) == DNS for addon in facts.api.addons)
+    ):
         yield Finding(BROKEN, DNS, "there is no Deployment coredns", playbook(facts, "site"))
     # Until the next site, an add-on of an earlier version has only its Deployment.
     installed = {*facts.api.addon_records, *(addon.name for addon in facts.api.addons)}
     if facts.api.complete and (missing := set(facts.topology.get("addons", ())) - installed):
-        yield Finding(WARNING, ADDONS, f"in the inventory, but not installed: {show_hosts(missing)}", playbook(facts, "site"))
+        yield Finding(
+            WARNING, ADDONS, f"in the inventory, but not installed: {show_hosts(missing)}", playbook(facts, "site")
+        )
     reported = {(addon.kind.lower(), "kube-system", addon.name) for addon in facts.api.addons if addon.reason}
     for one in _symptoms.of(facts, _symptoms_model.ADDONS):
         if (one.kind, one.namespace, one.name) not in reported:
@@ -79,10 +85,15 @@ def dns(facts: Facts) -> Iterator[Finding]:
             continue
         what = f"CoreDNS on {show_hosts(nodes)} {first.cause}"
         if not first.cause.startswith(_symptoms_model.SILENT):
-            yield Finding(BROKEN, DNS, what, f"kubectl --namespace=kube-system logs --tail=20 {first.name}", since=first.since)
+            yield Finding(
+                BROKEN, DNS, what, f"kubectl --namespace=kube-system logs --tail=20 {first.name}", since=first.since
+            )
         elif not is_cut_off:
             yield Finding(
-                WARNING if is_guarded else _symptoms.state_of(first), DNS, f"{what}, asked from a master", playbook(facts, "smoke_test")
+                WARNING if is_guarded else _symptoms.state_of(first),
+                DNS,
+                f"{what}, asked from a master",
+                playbook(facts, "smoke_test"),
             )
 
 
@@ -103,24 +114,36 @@ def controllers(facts: Facts) -> Iterator[Finding]:
 
 
 def scheduling(facts: Facts) -> Iterator[Finding]:
-    symptoms = [one for one in _symptoms.of(facts, _symptoms_model.SCHEDULING) if (API if one.is_serious else NODES) not in facts.broken]
+    symptoms = [
+        one
+        for one in _symptoms.of(facts, _symptoms_model.SCHEDULING)
+        if (API if one.is_serious else NODES) not in facts.broken
+    ]
     return _findings(symptoms, "no node is found for the pod {subjects}")
 
 
 def sandboxes(facts: Facts) -> Iterator[Finding]:
-    for finding in _findings(_on_sound_nodes(facts, _symptoms_model.SANDBOXES), "pods get no sandbox on {nodes}, such as {subjects}"):
+    for finding in _findings(
+        _on_sound_nodes(facts, _symptoms_model.SANDBOXES), "pods get no sandbox on {nodes}, such as {subjects}"
+    ):
         hosts = [name for name in finding.hosts if name in facts.hosts]
         if hosts and _runtime_damage.find_in(finding.what):
-            yield dataclasses.replace(finding, command=playbook(facts, "site", _runtime_rebuild.format_options(hosts[:1])))
+            yield dataclasses.replace(
+                finding, command=playbook(facts, "site", _runtime_rebuild.format_options(hosts[:1]))
+            )
         else:
             yield finding
 
 
 def terminating(facts: Facts) -> Iterator[Finding]:
     # Each finalizer is a cause of its own, also if its name has a digit.
-    for group in _symptoms.groups(_on_sound_nodes(facts, _symptoms_model.TERMINATING), lambda one: (one.kind, one.cause)):
+    for group in _symptoms.groups(
+        _on_sound_nodes(facts, _symptoms_model.TERMINATING), lambda one: (one.kind, one.cause)
+    ):
         first = group[0]
         what = f"{_symptoms.subjects(group)} {'hangs' if len(group) == 1 else 'hang'} in Terminating: {first.cause}"
         # describe hides the finalizers of most kinds, and shows who uses a claim.
-        command = _symptoms.kubectl(first, "describe" if first.node or first.kind == "persistentvolumeclaim" else "get --output=yaml")
+        command = _symptoms.kubectl(
+            first, "describe" if first.node or first.kind == "persistentvolumeclaim" else "get --output=yaml"
+        )
         yield Finding(WARNING, WORKLOADS, what, command, _symptoms.nodes_of(group), since=first.since)

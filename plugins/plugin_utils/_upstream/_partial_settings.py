@@ -20,7 +20,13 @@ FLAGS = "workers_kubelet_flags"
 MERGE = "mergeDefaultEvictionSettings"
 
 # The only mapping of kubelet or kube-proxy that has a default. A test compares it with the binary.
-DEFAULT_THRESHOLDS = ("imagefs.available", "imagefs.inodesFree", "memory.available", "nodefs.available", "nodefs.inodesFree")
+DEFAULT_THRESHOLDS = (
+    "imagefs.available",
+    "imagefs.inodesFree",
+    "memory.available",
+    "nodefs.available",
+    "nodefs.inodesFree",
+)
 
 # Each of these flags replaces a whole mapping of the configuration file. kubelet merges only feature-gates.
 REPLACED_BY_FLAGS = {
@@ -44,7 +50,11 @@ def check_kubelet(flags: Mapping[str, Any], config: Mapping[str, Any], *, merges
     defaults = {"evictionHard": dict.fromkeys(DEFAULT_THRESHOLDS, "")}
     in_file = merge(defaults, config)
     for flag, key in REPLACED_BY_FLAGS.items():
-        if flags.get(flag) and isinstance(in_file.get(key), Mapping) and (lost := _find_lost(in_file[key], flags[flag])):
+        if (
+            flags.get(flag)
+            and isinstance(in_file.get(key), Mapping)
+            and (lost := _find_lost(in_file[key], flags[flag]))
+        ):
             yield Mistake(
                 f"{flag} in {FLAGS} replaces all of {key}, and so turns off {lost}",
                 f"Name them in the flag too, or move its values to {key} in {CONFIG}",

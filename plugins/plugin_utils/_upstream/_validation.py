@@ -106,7 +106,9 @@ class Validator:
         elif isinstance(expected, Mapping):
             yield from self._validate_mapping(value, expected, place=place)
 
-    def _validate_mapping(self, mapping: Mapping[Any, Any], fields: Mapping[str, Any], *, place: str) -> Iterator[Mistake]:
+    def _validate_mapping(
+        self, mapping: Mapping[Any, Any], fields: Mapping[str, Any], *, place: str
+    ) -> Iterator[Mistake]:
         effect = "ignores it" if self._program.name in IGNORE_UNKNOWN_KEYS else "does not start with it"
         for key, value in mapping.items():
             key_place = f"{place}.{show_name(str(key))}"
@@ -138,7 +140,9 @@ class Validator:
             return f"Did you mean {flag}?"
         if key := _find_respelled(name, self._config):
             return f"Set {key} in {self._program.config_variable}"
-        owners = [program.flags_variable for program in _schema.PROGRAMS if name in self._schema.flags.get(program.name, ())]
+        owners = [
+            program.flags_variable for program in _schema.PROGRAMS if name in self._schema.flags.get(program.name, ())
+        ]
         if owners:
             return f"Move it to {' or '.join(owners)}"
         return _suggest(name, self._flags)

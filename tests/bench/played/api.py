@@ -11,7 +11,11 @@ import time
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _api_servers, _node_plan, _object_record
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _api_servers,
+    _node_plan,
+    _object_record,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects
 from tests import snapshots
@@ -22,7 +26,13 @@ API_SERVER = "kube-apiserver"
 ENCRYPTION = "/etc/kubernetes/kube-apiserver/encryption.yaml"
 BALANCER = "/etc/kubernetes/load-balancer/haproxy.cfg"
 ETCD_BALANCER = "/etc/kubernetes/etcd-load-balancer/haproxy.cfg"
-CONDITIONS = {"NetworkUnavailable": "False", "MemoryPressure": "False", "DiskPressure": "False", "PIDPressure": "False", "Ready": "True"}
+CONDITIONS = {
+    "NetworkUnavailable": "False",
+    "MemoryPressure": "False",
+    "DiskPressure": "False",
+    "PIDPressure": "False",
+    "Ready": "True",
+}
 CHAIN = "/etc/kubernetes/pki/ca-chain.crt"
 SECRETS, CONFIG_MAPS, RECORDS = "/registry/secrets/", "/registry/configmaps/", "/played/records/"
 ADDONS, DEPLOYMENTS = "/played/addons/", "/played/deployments/"
@@ -35,7 +45,9 @@ Keys = tuple[_encryption.Key | None, ...]
 def _keys(configuration: str) -> Keys:
     """The keys of an API server for Secrets. The first one encrypts, unless it is None."""
     resources = (yaml.safe_load(configuration) or {}).get("resources") or [{"providers": [{"identity": {}}]}]
-    entries = [key for provider in resources[0]["providers"] for one in provider.values() for key in one.get("keys", [None])]
+    entries = [
+        key for provider in resources[0]["providers"] for one in provider.values() for key in one.get("keys", [None])
+    ]
     return tuple(entry and _encryption.Key.of(entry) for entry in entries)
 
 
@@ -54,7 +66,9 @@ def _stored(thing: dict) -> dict[str, bytes]:
         return {SECRETS + name: snapshots.stored_object(data, kind=TOKEN)}
     if thing["kind"] == "Deployment":
         return {DEPLOYMENTS + name: b"{}"}
-    return {CONFIG_MAPS + name: snapshots.stored_object(thing.get("data") or {})} if thing["kind"] == "ConfigMap" else {}
+    return (
+        {CONFIG_MAPS + name: snapshots.stored_object(thing.get("data") or {})} if thing["kind"] == "ConfigMap" else {}
+    )
 
 
 def _applied(store: Store, record: str) -> str | None:
@@ -81,24 +95,37 @@ class Server(Member):
 
     def events_servers(self) -> list[str]:
         """Where its API server stores Events, if not with the other objects."""
-        found = re.search(r"--etcd-servers-overrides=/events#([^\s\"]+)", self._unit()) if self.runs(API_SERVER) else None
+        found = (
+            re.search(r"--etcd-servers-overrides=/events#([^\s\"]+)", self._unit()) if self.runs(API_SERVER) else None
+        )
         return found[1].split(";") if found else []
 
     def tokens(self) -> list[str]:
         """The tokens of pools that its API server accepts."""
         stored = {} if self.api_problem() else self._storage().values
-        found = [_objects.data(_plain(content, self._keys())) for path, content in stored.items() if "/bootstrap-token-" in path]
+        found = [
+            _objects.data(_plain(content, self._keys()))
+            for path, content in stored.items()
+            if "/bootstrap-token-" in path
+        ]
         return [f"{one['token-id'].decode()}.{one['token-secret'].decode()}" for one in found]
 
     def nodes(self, names=None) -> dict[str, dict]:
         """The Nodes by name. Those without a running kubelet are NotReady."""
         found = {}
-        for host in self.everyone() if names is None else [self.other(name) for name in names if (self.folder / f"{name}.json").exists()]:
+        for host in (
+            self.everyone()
+            if names is None
+            else [self.other(name) for name in names if (self.folder / f"{name}.json").exists()]
+        ):
             if node := host.state["node"]:
                 lost = [
-                    {**one, "status": "Unknown", "message": "Kubelet stopped posting node status."} for one in node["status"]["conditions"]
+                    {**one, "status": "Unknown", "message": "Kubelet stopped posting node status."}
+                    for one in node["status"]["conditions"]
                 ]
-                found[host.name] = node if host.runs("kubelet") else {**node, "status": {**node["status"], "conditions": lost}}
+                found[host.name] = (
+                    node if host.runs("kubelet") else {**node, "status": {**node["status"], "conditions": lost}}
+                )
         return found
 
     def _keys(self) -> Keys:
@@ -108,7 +135,9 @@ class Server(Member):
         return self.state["contents"][f"/etc/systemd/system/{API_SERVER}.service"]
 
     def _storage(self) -> Store:
-        return self._reach_through(re.search(r"--etcd-servers=([^\s\"]+)", self._unit())[1].split(","), port=OBJECTS.port)
+        return self._reach_through(
+            re.search(r"--etcd-servers=([^\s\"]+)", self._unit())[1].split(","), port=OBJECTS.port
+        )
 
     def _reach_through(self, listed: list[str], *, port: int) -> Store:
         servers = self.balanced(ETCD_BALANCER) if listed[0].startswith("https://127.0.0.1:7") else listed
@@ -144,7 +173,12 @@ class Server(Member):
 
     def _register(self) -> None:
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-        about = {"lastHeartbeatTime": now, "lastTransitionTime": now, "reason": "KubeletSaysSo", "message": "kubelet has enough of it"}
+        about = {
+            "lastHeartbeatTime": now,
+            "lastTransitionTime": now,
+            "reason": "KubeletSaysSo",
+            "message": "kubelet has enough of it",
+        }
         new = {
             "metadata": {"name": self.name, "labels": {"kubernetes.io/hostname": self.name}, "annotations": {}},
             "spec": {"podCIDR": "10.244.0.0/24", "providerID": None, "taints": None, "unschedulable": None},
@@ -159,13 +193,20 @@ class Server(Member):
         if self.api_problem():
             return None
         store = self._storage()
-        return {record: digest if _applied(store, record) == digest else None for record, digest in self.state["objects"].items()}
+        return {
+            record: digest if _applied(store, record) == digest else None
+            for record, digest in self.state["objects"].items()
+        }
 
     def config_maps(self, namespace: str) -> list[str]:
         return [] if self.api_problem() else sorted(self._below(f"{CONFIG_MAPS}{namespace}/"))
 
     def _below(self, prefix: str) -> dict[str, bytes]:
-        return {path.removeprefix(prefix): value for path, value in self._storage().values.items() if path.startswith(prefix)}
+        return {
+            path.removeprefix(prefix): value
+            for path, value in self._storage().values.items()
+            if path.startswith(prefix)
+        }
 
     def _observe_addons(self) -> dict:
         records = {name: text.decode() for name, text in self._below(ADDONS).items()}
@@ -177,12 +218,20 @@ class Server(Member):
         server = self._server(given)
         store, delete, records = server._storage(), given.get("delete", ()), given.get("records", {})
         if (delete or records) and not given.get(CHECK):
-            for path in [*(path for one in delete for path in _stored({**one, "metadata": one})), *(ADDONS + name for name in records)]:
+            for path in [
+                *(path for one in delete for path in _stored({**one, "metadata": one})),
+                *(ADDONS + name for name in records),
+            ]:
                 store.values.pop(path, None)
             store.values.update({ADDONS + name: text.encode() for name, text in records.items() if text})
             store.save()
         objects = [{**one, "action": "deleted"} for one in delete]
-        return {"changed": bool(delete or records), "objects": objects, "waiting": [], "observation": {"addons": server._observe_addons()}}
+        return {
+            "changed": bool(delete or records),
+            "objects": objects,
+            "waiting": [],
+            "observation": {"addons": server._observe_addons()},
+        }
 
     def manifests(self, given):
         result = {"changed": True, "objects": [], "waiting": []}
@@ -210,7 +259,11 @@ class Server(Member):
         for change in () if given.get(CHECK) else (one for one in changes if one.before):
             host, after = self.other(change.name), change.after
             kept = {"status": host.state["node"]["status"]}
-            host.state["node"] = after and {**after, **kept, "spec": {"taints": None, "unschedulable": None, **after["spec"]}}
+            host.state["node"] = after and {
+                **after,
+                **kept,
+                "spec": {"taints": None, "unschedulable": None, **after["spec"]},
+            }
             host.save()
         late = {name: line for name in given.get("wait_ready", ()) for line in _node_plan.not_ready([name], nodes)}
         result = {**_node_plan.report(changes), "waiting": [], "daemonset_pods": [], "not_ready": late}
@@ -220,7 +273,9 @@ class Server(Member):
         self._server(given)
         result = {"nodes": _node_plan.summaries(self.nodes().values())}
         if given.get("volumes"):
-            result["volumes"] = {host.name: host.state["volumes"] for host in self.everyone() if host.state.get("volumes")}
+            result["volumes"] = {
+                host.name: host.state["volumes"] for host in self.everyone() if host.state.get("volumes")
+            }
         return result
 
     def pool_nodes(self, given):
@@ -240,7 +295,8 @@ class Server(Member):
     def cluster_info(self, given):
         causes = {name: self._problem_at(url) for name, url in given["servers"].items()}
         servers = {
-            name: {"version": "" if cause else self.other(name).version(API_SERVER), "cause": cause} for name, cause in causes.items()
+            name: {"version": "" if cause else self.other(name).version(API_SERVER), "cause": cause}
+            for name, cause in causes.items()
         }
         leader = min((name for name, cause in causes.items() if not cause), default="")
         result = {
@@ -269,7 +325,11 @@ class Server(Member):
 
     def encrypted_objects(self, given):
         server = self._server(given)
-        found = {path: _plain(content, server._keys()) for path, content in server._storage().values.items() if path.startswith(SECRETS)}
+        found = {
+            path: _plain(content, server._keys())
+            for path, content in server._storage().values.items()
+            if path.startswith(SECRETS)
+        }
         if not given.get(CHECK):
             server._put(found)
         return {"changed": True, "objects": {"secrets": len(found)}}

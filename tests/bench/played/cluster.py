@@ -77,9 +77,9 @@ class Cluster:
         for minor in MINORS:
             for package, entry in _component_table.artifacts().items():
                 architecture = "any" if entry.get("control_node") else "amd64"
-                (programs := folder / "programs" / package / _component_table.versions(minor)[package] / architecture).mkdir(
-                    parents=True, exist_ok=True
-                )
+                (
+                    programs := folder / "programs" / package / _component_table.versions(minor)[package] / architecture
+                ).mkdir(parents=True, exist_ok=True)
                 for name in entry["files"]:
                     (programs / name).write_text(str(programs / name))
         for number in range(1, masters + 1):
@@ -89,7 +89,11 @@ class Cluster:
         """An independent cluster in the same state, in a new folder."""
         other = copy.copy(self)
         other.folder = shutil.copytree(self.folder, folder, symlinks=True, dirs_exist_ok=True)
-        other.inventory, other._states, other.groups = folder / "inventory", folder / "hosts", copy.deepcopy(self.groups)
+        other.inventory, other._states, other.groups = (
+            folder / "inventory",
+            folder / "hosts",
+            copy.deepcopy(self.groups),
+        )
         other.variables = json.loads(json.dumps(self.variables).replace(str(self.folder), str(folder)))
         return other
 
@@ -120,13 +124,19 @@ class Cluster:
         others = self.add_workers(workers - 1)
         # Settings follow the size.
         calls += self.playbook("site", f"--limit=masters,{first}").ok().calls
-        got = json.dumps([(module, arguments) for name, module, arguments in calls if name == first and module != "host_facts"])
+        got = json.dumps(
+            [(module, arguments) for name, module, arguments in calls if name == first and module != "host_facts"]
+        )
         store, model = _authority.AuthorityStore(str(self.inventory / "pki")), self.host(first)
         node = json.dumps(model.state["node"])
         for host in map(self.host, others):
-            for module, arguments in json.loads(got.replace(first, host.name).replace(model.state["address"], host.state["address"])):
+            for module, arguments in json.loads(
+                got.replace(first, host.name).replace(model.state["address"], host.state["address"])
+            ):
                 for one in arguments["certificates"] if module == "certificates" else ():
-                    subject = _x509.Subject(**{field.name: one[field.name] for field in dataclasses.fields(_x509.Subject)})
+                    subject = _x509.Subject(
+                        **{field.name: one[field.name] for field in dataclasses.fields(_x509.Subject)}
+                    )
                     one["content"] = store.sign(
                         one["authority"], subject, public_key=KEY.public_key(), life=datetime.timedelta(one["days"])
                     )

@@ -15,7 +15,13 @@ from unittest import mock
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _access_plan, _client, _member_plan, _model, _snapshot_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
+    _access_plan,
+    _client,
+    _member_plan,
+    _model,
+    _snapshot_plan,
+)
 from ansible_collections.quorate.kubernetes.plugins.modules import etcd_access, etcd_member, etcd_quorum, etcd_version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _snapshot
 from tests import snapshots
@@ -70,7 +76,9 @@ class Store:
 
     def bootstrap(self, initial_cluster: str, token: str) -> None:
         pairs = [one.split("=") for one in initial_cluster.split(",")]
-        self.members = [{"id": _identity(token, name), "name": name, "peer": peer, "learner": False} for name, peer in pairs]
+        self.members = [
+            {"id": _identity(token, name), "name": name, "peer": peer, "learner": False} for name, peer in pairs
+        ]
         self.save()
 
     def live(self) -> dict[int, Machine]:
@@ -80,7 +88,9 @@ class Store:
         return {
             identity: host
             for identity, host in hosts.items()
-            if host and host.runs(unit) and host.state["data"].get(unit) == {"cluster": self.identity, "member": identity}
+            if host
+            and host.runs(unit)
+            and host.state["data"].get(unit) == {"cluster": self.identity, "member": identity}
         }
 
     def ready(self) -> dict[int, Machine]:
@@ -95,11 +105,15 @@ class Store:
         members, health = [], {}
         for one in sorted(self.members, key=lambda one: one["name"]):
             identity, client = one["id"], f"{one['peer'].rpartition(':')[0]}:{self.instance.port}"
-            members.append(_model.Member(identity, one["name"], (one["peer"],), (client,) if one["name"] else (), one["learner"]))
+            members.append(
+                _model.Member(identity, one["name"], (one["peer"],), (client,) if one["name"] else (), one["learner"])
+            )
             if identity in live:
                 version = live[identity].version(self.instance.unit)
                 status = _model.Status(identity, version, "3.6.0", leader, 2, 5, 2**20, 2**20, 2**31, one["learner"])
-                health[identity] = _model.Health(True, identity in ready, "" if identity in ready else "it is a learner", status)
+                health[identity] = _model.Health(
+                    True, identity in ready, "" if identity in ready else "it is a learner", status
+                )
             elif one["name"]:
                 health[identity] = _model.Health(live=False, ready=False, cause="connection refused")
         return _model.Cluster(self.identity, tuple(members), health)
@@ -170,7 +184,11 @@ class Member(Machine):
         except _model.EtcdError as error:
             if given.get("required", True):
                 raise
-            return {"reachable": False, "cause": str(error), "damage": self.damage(given.get("own_member", {}).get("unit", ""))}
+            return {
+                "reachable": False,
+                "cause": str(error),
+                "damage": self.damage(given.get("own_member", {}).get("unit", "")),
+            }
 
     def etcd_quorum(self, given):
         guard = _Guard(self, given)
@@ -182,13 +200,22 @@ class Member(Machine):
 
     def etcd_member(self, given):
         member, state = _Membership(self, given), given.get("state", "present")
-        if given.get(CHECK) and state in ("learner", "present") and (not self.state["certificates"] or member.needs_earlier_tasks()):
+        if (
+            given.get(CHECK)
+            and state in ("learner", "present")
+            and (not self.state["certificates"] or member.needs_earlier_tasks())
+        ):
             plan = _member_plan.check_mode_steps(given["name"], learner=state == "learner")
             return {"changed": True, "plan": plan, "initial_cluster": "", "cluster": {}}
         steps = member.plan() if given.get(CHECK) else []
         plan = [str(step) for step in steps] if given.get(CHECK) else member.apply_all()
         cluster = _client.describe(member.cluster) if member.cluster else {}
-        return {"changed": bool(plan), "plan": plan, "initial_cluster": member.initial_cluster(steps), "cluster": cluster}
+        return {
+            "changed": bool(plan),
+            "plan": plan,
+            "initial_cluster": member.initial_cluster(steps),
+            "cluster": cluster,
+        }
 
     def etcd_access(self, given):
         """Users with the roles that etcd has by itself. Only flannel_store: etcd needs others."""
@@ -198,10 +225,16 @@ class Member(Machine):
         if given.get(CHECK) and not _Client(self, given).reachable():
             return {"changed": True, "plan": []}
         store = self._reach(given)
-        current = _access_plan.Access({}, {name: frozenset(roles) for name, roles in store.users.items()}, store.requires_user)
+        current = _access_plan.Access(
+            {}, {name: frozenset(roles) for name, roles in store.users.items()}, store.requires_user
+        )
         plan = [str(step) for step in _access_plan.plan(wanted, current, own_user="root")]
         if not given.get(CHECK):
-            store.users = {name: sorted(roles) for name, roles in {**current.users, **wanted.users}.items() if name not in wanted.absent}
+            store.users = {
+                name: sorted(roles)
+                for name, roles in {**current.users, **wanted.users}.items()
+                if name not in wanted.absent
+            }
             store.requires_user = current.enabled if wanted.enabled is None else wanted.enabled
             store.save()
         return {"changed": bool(plan), "plan": plan}
@@ -211,7 +244,12 @@ class Member(Machine):
         with mock.patch.object(_client, "EtcdClient", return_value=_Client(self, given)):
             change = etcd_version.EtcdVersion(_parameters(etcd_version, given))
         plan = [sentence for _arguments, sentence in change.steps]
-        found = {"kind": change.verdict.kind, "order": change.order, "versions": change.versions, "advice": list(change.verdict.warnings)}
+        found = {
+            "kind": change.verdict.kind,
+            "order": change.order,
+            "versions": change.versions,
+            "advice": list(change.verdict.warnings),
+        }
         return {"changed": bool(plan), "plan": plan, **found}
 
     def etcd_maintenance(self, given):
@@ -232,7 +270,9 @@ class Member(Machine):
             nodes = {host.name: host.state["node"] for host in self.everyone() if host.state["node"]}
             path.parent.mkdir(parents=True, exist_ok=True)
             snapshots.write(path, {**self._reach(given).values, NODES: json.dumps(nodes).encode()})
-            result["removed"] = _snapshot_plan.expired([one.name for one in path.parent.iterdir()], int(given.get("keep", 0)))
+            result["removed"] = _snapshot_plan.expired(
+                [one.name for one in path.parent.iterdir()], int(given.get("keep", 0))
+            )
             for name in result["removed"]:
                 path.with_name(name).unlink()
         if not path.exists():
@@ -240,7 +280,14 @@ class Member(Machine):
         if state == "restored":
             self._restore(path, given)
         data = path.read_bytes()
-        facts = {"revision": 5, "keys": 5, "size": len(data), "version": "3.6.0", "hash": 1, "sha256": hashlib.sha256(data).hexdigest()}
+        facts = {
+            "revision": 5,
+            "keys": 5,
+            "size": len(data),
+            "version": "3.6.0",
+            "hash": 1,
+            "sha256": hashlib.sha256(data).hexdigest(),
+        }
         return {**result, "snapshot": facts}
 
     def etcd_drill(self, given):
@@ -249,7 +296,9 @@ class Member(Machine):
             return result
         if given["state"] == "drilled":
             values = values_of(directory / "snapshot.db")
-            digests = {name: hashlib.sha256(values[name]).hexdigest() for name in given.get("names", ()) if name in values}
+            digests = {
+                name: hashlib.sha256(values[name]).hexdigest() for name in given.get("names", ()) if name in values
+            }
             result = {"objects": sum(path.startswith("/registry/") for path in values), "digests": digests}
         shutil.rmtree(directory, ignore_errors=True)
         return result
@@ -315,9 +364,16 @@ class _Membership(etcd_member.EtcdMember):
 
     def _host(self) -> _member_plan.Host:
         ids = self._played.state["data"].get(self._unit)
-        data = _member_plan.Data(filled=True, member=ids["member"], cluster=ids["cluster"]) if ids else _member_plan.Data()
-        running, damage = self._played.runs(self._unit), self._played.damage(self._unit) if self._params["rejoin"] else ""
-        return _member_plan.Host(self._params["name"], tuple(self._params["peer_urls"]), data, running=running, damage=damage)
+        data = (
+            _member_plan.Data(filled=True, member=ids["member"], cluster=ids["cluster"]) if ids else _member_plan.Data()
+        )
+        running, damage = (
+            self._played.runs(self._unit),
+            self._played.damage(self._unit) if self._params["rejoin"] else "",
+        )
+        return _member_plan.Host(
+            self._params["name"], tuple(self._params["peer_urls"]), data, running=running, damage=damage
+        )
 
     def _apply(self, step: _member_plan.MemberStep) -> None:
         if step.verb == _member_plan.STOP:

@@ -33,7 +33,13 @@ class Host(Server):
             return {"failed": True, "msg": NO_SPACE}
         try:
             result = {"changed": False, **getattr(self, module)(arguments)}
-        except (Failure, _etcd_model.EtcdError, _member_plan.Refused, _node_plan.NodeError, _version.VersionError) as error:
+        except (
+            Failure,
+            _etcd_model.EtcdError,
+            _member_plan.Refused,
+            _node_plan.NodeError,
+            _version.VersionError,
+        ) as error:
             return {"failed": True, "msg": str(error)}
         if result["changed"] and not arguments.get(CHECK):
             self.save()
@@ -45,20 +51,38 @@ class Host(Server):
     def host_facts(self, given):
         state = self.state
         data = state["data"].get(OBJECTS.unit)
-        kernel = {"modules": True, "cgroup": 2, "swap": False, "memory": 2**33, "memory_cgroup": True, "memory_class": 8, "cpus": 4}
+        kernel = {
+            "modules": True,
+            "cgroup": 2,
+            "swap": False,
+            "memory": 2**33,
+            "memory_cgroup": True,
+            "memory_class": 8,
+            "cpus": 4,
+        }
         subnet = "10.{}.{}.0/24".format(*state["address"].split(".")[2:])
         network = {"subnet": subnet, "stale": "", "silent": [], "confined": False}
         observation = {
             **observations.ordinary(state["address"]),
             **{section: state[section] for section in ("artifacts", "certificates", "files")},
             "components": self._observe_components(),
-            "node": self.nodes([self.name]).get(self.name) if "kubelet" in state["components"] and self._ready_server() else None,
-            "platform": {"architecture": "amd64", "kernel": "6.1.0", "python": "3.11.2", "hostname": self.name, "system": "debian 12"},
+            "node": self.nodes([self.name]).get(self.name)
+            if "kubelet" in state["components"] and self._ready_server()
+            else None,
+            "platform": {
+                "architecture": "amd64",
+                "kernel": "6.1.0",
+                "python": "3.11.2",
+                "hostname": self.name,
+                "system": "debian 12",
+            },
             "compressions": ["zlib"],
             "clock": time.time(),
             "commands": {name: f"/usr/sbin/{name}" for name in given.get("commands", ())},
             "kernel": {**kernel, "features": dict.fromkeys(given.get("features", ()), True)},
-            "probes": {path: "filled" if data and path.endswith("/wal") else "absent" for path in given.get("probes", ())},
+            "probes": {
+                path: "filled" if data and path.endswith("/wal") else "absent" for path in given.get("probes", ())
+            },
             "contents": {path: state["contents"].get(path) for path in given.get("contents", ())},
             "pod_network": network if "flanneld" in state["components"] else None,
             "objects": self._observe_objects() if given.get("objects_server") else None,
@@ -76,7 +100,11 @@ class Host(Server):
             observation["network"] = {"abilities": abilities, "policies": state.get("policies", [])}
         if given.get("etcd_directory"):
             disk = {"free": FREE, "snapshot": None, "sd_card": False, "elsewhere": []}
-            observation["etcd"] = {**disk, **self._observe_member(OBJECTS), "member": f"{data['member']:x}" if data else None}
+            observation["etcd"] = {
+                **disk,
+                **self._observe_member(OBJECTS),
+                "member": f"{data['member']:x}" if data else None,
+            }
         if given.get("etcd_events_directory"):
             observation["etcd_events"] = {
                 "free": FREE,
@@ -104,20 +132,28 @@ class Host(Server):
         plans = _plan.plans(components, self.state)
         actions = _plan.actions(components, plans)
         result = {"changed": any(plans), "plan": [str(step) for steps in plans for step in steps], "actions": actions}
-        result["repairs"] = {one.name: reason for one, steps in zip(components, plans) if (reason := _plan.repair_reason(steps))}
-        result["reasons"] = {one.name: reason for one, steps in zip(components, plans) if (reason := _plan.restart_reason(steps))}
+        result["repairs"] = {
+            one.name: reason for one, steps in zip(components, plans) if (reason := _plan.repair_reason(steps))
+        }
+        result["reasons"] = {
+            one.name: reason for one, steps in zip(components, plans) if (reason := _plan.restart_reason(steps))
+        }
         if given.get(CHECK):
             return result
         removed = {step.target: None for steps in plans for step in steps if step.verb == "remove"}
         for component in components:
             if problem := self._apply(component, actions.get(component.name), given):
                 return {**result, "failed": True, "msg": problem}
-        restarts = {name: {"at": time.time(), "seconds": 1.0} for name, action in actions.items() if action == _plan.RESTART}
+        restarts = {
+            name: {"at": time.time(), "seconds": 1.0} for name, action in actions.items() if action == _plan.RESTART
+        }
         files = {**removed, **self.state["files"]}
         return {**result, "observation": {"components": self.state["components"], "files": files, "restarts": restarts}}
 
     def components_info(self, given):
-        causes = {name: self._why_not_ready(name) for name in given.get("names", self.state["components"]) if self.runs(name)}
+        causes = {
+            name: self._why_not_ready(name) for name in given.get("names", self.state["components"]) if self.runs(name)
+        }
         if given.get("required") and any(causes.values()):
             raise Failure("Not ready: " + "; ".join(f"{name}: {cause}" for name, cause in causes.items() if cause))
         restarts = {name: {"at": time.time(), "seconds": 1.0} for name in causes}

@@ -15,7 +15,12 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _former_units, _model, _observe, _timer_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+    _former_units,
+    _model,
+    _observe,
+    _timer_plan,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 from tests import claims
@@ -42,7 +47,9 @@ class Machine:
 
     @classmethod
     def create(cls, folder: Path, name: str, address: str) -> Self:
-        (folder / f"{name}.json").write_text(json.dumps({"address": address, "node": None, **{one: {} for one in SECTIONS}}))
+        (folder / f"{name}.json").write_text(
+            json.dumps({"address": address, "node": None, **{one: {} for one in SECTIONS}})
+        )
         (folder / ".addresses").mkdir(exist_ok=True)
         (folder / ".addresses" / address).write_text(name)
         return cls(folder, name)
@@ -62,7 +69,10 @@ class Machine:
         self.save()
 
     def runs(self, component: str) -> bool:
-        return not self.state.get("dead") and self.state["components"].get(component, {}).get("unit", {}).get("active") == "active"
+        return (
+            not self.state.get("dead")
+            and self.state["components"].get(component, {}).get("unit", {}).get("active") == "active"
+        )
 
     def version(self, component: str) -> str:
         return Path(self.state["components"][component]["unit"]["program"]).parent.name
@@ -114,13 +124,18 @@ class Machine:
             shutil.rmtree(path)
         path.unlink(missing_ok=True)
         for section in ("certificates", "contents", "files"):
-            self.state[section] = {name: one for name, one in self.state[section].items() if not f"{name}/".startswith(below)}
+            self.state[section] = {
+                name: one for name, one in self.state[section].items() if not f"{name}/".startswith(below)
+            }
         return {"changed": True}
 
     def slurp(self, given):
         if given["src"] not in self.state["contents"]:
             raise Failure(f"file not found: {given['src']}")
-        return {"content": base64.b64encode(self.state["contents"][given["src"]].encode()).decode(), "encoding": "base64"}
+        return {
+            "content": base64.b64encode(self.state["contents"][given["src"]].encode()).decode(),
+            "encoding": "base64",
+        }
 
     def lineinfile(self, given):
         """For files of one line."""
@@ -132,7 +147,13 @@ class Machine:
     # --- what the action reboot of Ansible asks
 
     def setup(self, _given):
-        return {"ansible_facts": {"ansible_distribution": "Debian", "ansible_distribution_version": "12", "ansible_os_family": "Debian"}}
+        return {
+            "ansible_facts": {
+                "ansible_distribution": "Debian",
+                "ansible_distribution_version": "12",
+                "ansible_os_family": "Debian",
+            }
+        }
 
     def find(self, given):
         return {"files": [{"path": f"{given['paths'][0]}/{name}"} for name in given["patterns"]]}
@@ -148,7 +169,12 @@ class Machine:
     # --- modules of the collection
 
     def history_info(self, given):
-        return {"runs": [json.loads(path.read_text()) for path in sorted(claims.history(self.root).glob("*.json"))[-given["number"] :]]}
+        return {
+            "runs": [
+                json.loads(path.read_text())
+                for path in sorted(claims.history(self.root).glob("*.json"))[-given["number"] :]
+            ]
+        }
 
     def package_locks_info(self, _given):
         return {"holders": []}
@@ -169,7 +195,9 @@ class Machine:
             request = {"pem": REQUEST.public_bytes(serialization.Encoding.PEM).decode(), "new_key": True}
             return {"requests": {one["path"]: request for one in given["certificates"]}}
         for one in given.get("certificates", ()):
-            self._write(_model.File(one["path"], one["content"], _pki_model.CERTIFICATE_MODE, one["owner"], one["group"]))
+            self._write(
+                _model.File(one["path"], one["content"], _pki_model.CERTIFICATE_MODE, one["owner"], one["group"])
+            )
             self._write(_model.File(one["key"], "", "0600", one["owner"], one["group"]))
             about = {"key": one["key"], "key_matches": True, "public_key": _x509.public_digest(KEY.public_key())}
             self.state["certificates"][one["path"]] = {"pem": one["content"], "authority": one["authority"], **about}
@@ -177,7 +205,10 @@ class Machine:
             self._write(_model.File(one["path"], one["content"], one["mode"], one["owner"], one["group"]))
         for path in given.get("retired") or ():
             self.state["certificates"].pop(path, None)
-        return {"changed": given["state"] == "present", "observation": {one: self.state[one] for one in ("certificates", "files")}}
+        return {
+            "changed": given["state"] == "present",
+            "observation": {one: self.state[one] for one in ("certificates", "files")},
+        }
 
     def served_certificates(self, _given):
         return {"outdated": {}}
@@ -188,7 +219,13 @@ class Machine:
         changed = bool(self.state["files"])
         if changed and not given.get(CHECK):
             self.empty()
-        return {"changed": changed, "plan": [], "backed_up": [], "foreign": {}, "volumes": self.state.get("volumes", [])}
+        return {
+            "changed": changed,
+            "plan": [],
+            "backed_up": [],
+            "foreign": {},
+            "volumes": self.state.get("volumes", []),
+        }
 
     def _end_pods(self, given):
         if given.get(CHECK):
@@ -210,7 +247,11 @@ class Machine:
         if not given.get(CHECK):
             for file in files:
                 self._write(file)
-            self.state["files"][link] = {**self.state["files"][files[-1].path], "digest": f"link:{files[-1].path}", "mode": "0777"}
+            self.state["files"][link] = {
+                **self.state["files"][files[-1].path],
+                "digest": f"link:{files[-1].path}",
+                "mode": "0777",
+            }
             self.state["components"][name] = {
                 "unit": dataclasses.asdict(_model.Unit(static=True)),
                 "recorded": [*(file.path for file in files), link],
@@ -245,7 +286,13 @@ class Machine:
         if component.state == _model.ABSENT:
             return
         for path in set(component.watch) & self.state["artifacts"].keys():
-            files[path] = {"digest": self.state["artifacts"][path], "mode": "0644", "owner": "root", "group": "root", "changed": 0}
+            files[path] = {
+                "digest": self.state["artifacts"][path],
+                "mode": "0644",
+                "owner": "root",
+                "group": "root",
+                "changed": 0,
+            }
         inputs = _model.inputs_digest(component, files)
         for file in (*component.written(), _model.inputs_file(component, inputs)):
             self._write(file)
@@ -253,9 +300,19 @@ class Machine:
         has_process = bool(component.unit) and "Type=oneshot" not in component.unit
         command = re.search(r"(?m)^ExecStart=(\S+)", component.unit)
         program = command[1] if command and has_process else ""
-        unit = _model.Unit("active", enabled=True, invocation="1", process=has_process, program=program, inputs=inputs, started=time.time())
+        unit = _model.Unit(
+            "active",
+            enabled=True,
+            invocation="1",
+            process=has_process,
+            program=program,
+            inputs=inputs,
+            started=time.time(),
+        )
         record = _observe.record_of(component)
-        naming = [(_observe.KEY_NAMES[file.path], file.content) for file in component.files if file.path in _observe.KEY_NAMES]
+        naming = [
+            (_observe.KEY_NAMES[file.path], file.content) for file in component.files if file.path in _observe.KEY_NAMES
+        ]
         self.state["components"][component.name] = {
             "unit": dataclasses.asdict(unit),
             "directories": {one.path: [one.mode, one.owner, one.group] for one in component.directories},

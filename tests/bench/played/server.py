@@ -25,7 +25,11 @@ Watch = Callable[[str, str, dict, dict], bool]
 def call_of(program: str) -> tuple[str, dict]:
     """The module and its arguments, from the program that Ansible sends."""
     lines = [line for line in program.splitlines() if f'{{"{ARGUMENTS}"' in line or ".modules." in line]
-    module = next(line for line in lines if "mod_name=" in line or "module_fqn=" in line).partition(".modules.")[2].partition("'")[0]
+    module = (
+        next(line for line in lines if "mod_name=" in line or "module_fqn=" in line)
+        .partition(".modules.")[2]
+        .partition("'")[0]
+    )
     text = next(line for line in lines if ARGUMENTS in line).partition("=")[2].strip(" ,")
     return module, json.loads(ast.literal_eval(text))[ARGUMENTS]
 
@@ -50,7 +54,9 @@ def serve(folder: Path, calls: list[tuple[str, str, dict]], watch: Watch) -> Ite
                 self.hang()
                 return
             if claims.is_script(program.encode()):
-                self.wfile.write(b"\n" if "sh" in host.state.get("fails", ()) else claims.run(program.encode(), root=host.root))
+                self.wfile.write(
+                    b"\n" if "sh" in host.state.get("fails", ()) else claims.run(program.encode(), root=host.root)
+                )
                 return
             try:
                 module, arguments = (program, {}) if program in COMMANDS else call_of(program)

@@ -31,9 +31,16 @@ def testify(host: Server, question: dict) -> dict:
         }
 
     def masters():
-        nodes = {name: (host.other(name).state["address"], question["port"]) for name, own in labels.items() if _peers.MASTER_LABEL in own}
+        nodes = {
+            name: (host.other(name).state["address"], question["port"])
+            for name, own in labels.items()
+            if _peers.MASTER_LABEL in own
+        }
         balancer = state["contents"].get(question["balancer"], "")
-        return {"is_current": has_api, "others": _peers.masters(nodes, balancer=balancer, expected=question["masters"], probe=probe)}
+        return {
+            "is_current": has_api,
+            "others": _peers.masters(nodes, balancer=balancer, expected=question["masters"], probe=probe),
+        }
 
     storage = "".join(state["contents"].get(path, "") for path in question["storage"])
     # Releases do not ask for them, and refuse an answer that has them.

@@ -13,7 +13,18 @@ import subprocess
 import sys
 
 # Not searched: kernel interfaces, programs, images, the CAs that Debian trusts, and the SSH keys of the host.
-EXCLUDED_FOLDERS = ("/proc", "/sys", "/dev", "/usr", "/opt", "/boot", "/var/lib/containerd", "/run/containerd", "/etc/ssl", "/etc/ssh")
+EXCLUDED_FOLDERS = (
+    "/proc",
+    "/sys",
+    "/dev",
+    "/usr",
+    "/opt",
+    "/boot",
+    "/var/lib/containerd",
+    "/run/containerd",
+    "/etc/ssl",
+    "/etc/ssh",
+)
 # Volumes of pods contain tokens and CA certificates for the pod.
 POD_VOLUMES = "/var/lib/kubelet/pods"
 MAX_FILE_SIZE = 64 * 1024 * 1024

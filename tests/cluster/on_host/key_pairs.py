@@ -8,7 +8,16 @@ import re
 import ssl
 import sys
 
-FOLDERS = ("/etc/etcd", "/etc/kubernetes", "/etc/cni", "/var/lib/kubelet/pki", "/var/lib/quorate", "/root", "/home", "/srv")
+FOLDERS = (
+    "/etc/etcd",
+    "/etc/kubernetes",
+    "/etc/cni",
+    "/var/lib/kubelet/pki",
+    "/var/lib/quorate",
+    "/root",
+    "/home",
+    "/srv",
+)
 CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----\n", re.S)
 KEY = re.compile(r"-----BEGIN ([A-Z ]*)PRIVATE KEY-----.*?-----END \1PRIVATE KEY-----\n", re.S)
 

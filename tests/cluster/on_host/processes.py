@@ -30,7 +30,11 @@ def describe_all(pids: list[str]) -> list[dict[str, object]]:
     for pid in pids:
         try:
             found.append(describe(pid))
-        except (OSError, KeyError, ValueError):  # the process has ended, is a kernel thread, or its user exists only in a container
+        except (
+            OSError,
+            KeyError,
+            ValueError,
+        ):  # the process has ended, is a kernel thread, or its user exists only in a container
             continue
     return found
 

@@ -28,5 +28,9 @@ def read_file(path: str) -> str:
 
 
 paths = [os.path.join(folder, name) for top in FOLDERS for folder, _folders, names in os.walk(top) for name in names]
-found = {path: [match for pattern in PATTERNS for match in pattern.findall(read_file(path))] for path in paths if os.path.isfile(path)}
+found = {
+    path: [match for pattern in PATTERNS for match in pattern.findall(read_file(path))]
+    for path in paths
+    if os.path.isfile(path)
+}
 json.dump({path: secrets for path, secrets in found.items() if secrets}, sys.stdout)

@@ -58,13 +58,21 @@ separator = sys.argv.index("--")
 programs = running_programs(sys.argv[1:separator])
 paths = {value for flags in programs.values() for value in flags.values() if value.startswith("/")}
 paths |= {
-    os.path.join(top, name) for folder in sys.argv[separator + 1 :] for top, _folders, names in os.walk(folder) for name in ["", *names]
+    os.path.join(top, name)
+    for folder in sys.argv[separator + 1 :]
+    for top, _folders, names in os.walk(folder)
+    for name in ["", *names]
 }
 json.dump(
     {
         "flags": programs,
         "files": {path.rstrip("/"): describe(path) for path in sorted(paths) if os.path.exists(path)},
-        "texts": {flags[name]: read_file(flags[name]) for flags in programs.values() for name in CONFIGURATION if name in flags},
+        "texts": {
+            flags[name]: read_file(flags[name])
+            for flags in programs.values()
+            for name in CONFIGURATION
+            if name in flags
+        },
     },
     sys.stdout,
 )

@@ -9,7 +9,9 @@ import subprocess
 import sys
 
 # Every use of iptables-nft creates these tables. They have only built-in chains.
-IPTABLES_TABLES = {f"table {family} {name}" for family in ("ip", "ip6") for name in ("filter", "mangle", "nat", "raw", "security")}
+IPTABLES_TABLES = {
+    f"table {family} {name}" for family in ("ip", "ip6") for name in ("filter", "mangle", "nat", "raw", "security")
+}
 
 
 def output_lines(*command: str) -> list[str]:
@@ -44,7 +46,9 @@ json.dump(
         "mounts": sorted(mounts),
         # Rules and custom chains. Built-in chains have a policy instead of "-".
         "rules": [line for line in saved if line.startswith("-A") or (line.startswith(":") and line.split()[1] == "-")],
-        "tables": sorted({line for line in output_lines("nft", "list", "tables") if line.startswith("table ")} - IPTABLES_TABLES),
+        "tables": sorted(
+            {line for line in output_lines("nft", "list", "tables") if line.startswith("table ")} - IPTABLES_TABLES
+        ),
         "programs": programs(),
         "listeners": sorted(line.split()[3] for line in output_lines("ss", "-Hltn")),
     },

@@ -37,8 +37,15 @@ from tests.integration.module_process import run_module
 
 ROOT = Path(__file__).resolve().parents[3]
 VERSIONS = NEWEST
-PROGRAMS = (("etcd", "etcd"), ("kubernetes", "kube-apiserver"), ("kubernetes", "kube-controller-manager"), ("kubernetes", "kubectl"))
-CONTROLLERS = "deployment-controller,replicaset-controller,disruption-controller,namespace-controller,daemonset-controller"
+PROGRAMS = (
+    ("etcd", "etcd"),
+    ("kubernetes", "kube-apiserver"),
+    ("kubernetes", "kube-controller-manager"),
+    ("kubernetes", "kubectl"),
+)
+CONTROLLERS = (
+    "deployment-controller,replicaset-controller,disruption-controller,namespace-controller,daemonset-controller"
+)
 
 
 def program(package: str, name: str) -> Path:
@@ -75,7 +82,9 @@ class Authority:
     def issue(self, file: str, *, common_name: str, organization: str = "", address: str = "") -> tuple[Path, Path]:
         """Write a certificate and its key. Return their paths."""
         key = certificates.make_key()
-        extensions: list[x509.ExtensionType] = [x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH])]
+        extensions: list[x509.ExtensionType] = [
+            x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH])
+        ]
         if address:
             extensions.append(certificates.alternative_names(address))
         subject = certificates.distinguished_name(common_name, organization)
@@ -128,7 +137,9 @@ class Cluster:
         return Api(server=self.server, context=context)
 
     def patch(self, path: str, patch: dict[str, Any]) -> None:
-        response = self.api.request(path, method="PATCH", body=patch, headers={"Content-Type": "application/merge-patch+json"})
+        response = self.api.request(
+            path, method="PATCH", body=patch, headers={"Content-Type": "application/merge-patch+json"}
+        )
         assert response.status == 200, response.text
 
     def get(self, *arguments: str) -> Any:
@@ -136,7 +147,9 @@ class Cluster:
         return json.loads(self.kubectl("get", *arguments, "--output", "json", "--ignore-not-found") or "null")
 
     def create(self, *objects: dict[str, Any]) -> None:
-        self.kubectl("create", "--filename", "-", stdin=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+        self.kubectl(
+            "create", "--filename", "-", stdin=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
+        )
 
     def create_node(self, name: str, *, ready: bool = True, version: str = "v1.37.1") -> None:
         """Create a node, and set the status that its kubelet would report."""
@@ -191,7 +204,9 @@ class Cluster:
             "ANSIBLE_CALLBACK_PLUGINS": str(ROOT / "tests/callbacks"),
             "RECORD_RESULTS": str(record),
         }
-        done = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False, timeout=180)
+        done = subprocess.run(
+            command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False, timeout=180
+        )
         assert done.returncode == 0, done.stdout + done.stderr
         outcome: dict[str, Any] = json.loads(record.read_text(encoding="utf-8"))
         return {**outcome, "output": done.stdout + done.stderr}
@@ -228,7 +243,9 @@ class SimulatedKubelets:
         if not node:
             self._bind(name, namespace, pod["spec"].get("affinity"))
         elif node in self._nodes and pod["metadata"].get("deletionTimestamp"):
-            self._cluster.api.request(f"/api/v1/namespaces/{namespace}/pods/{name}", method="DELETE", body={"gracePeriodSeconds": 0})
+            self._cluster.api.request(
+                f"/api/v1/namespaces/{namespace}/pods/{name}", method="DELETE", body={"gracePeriodSeconds": 0}
+            )
         elif node in self._nodes and pod["status"].get("phase") == "Pending":
             self._cluster.set_pod_running(name, namespace)
 
@@ -238,11 +255,22 @@ class SimulatedKubelets:
             terms = affinity["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]["nodeSelectorTerms"]
             nodes = [node for node in terms[0]["matchFields"][0]["values"] if node in self._nodes]
         else:
-            nodes = [node for node in self._nodes if not self._cluster.api.get(f"/api/v1/nodes/{node}")["spec"].get("unschedulable")]
+            nodes = [
+                node
+                for node in self._nodes
+                if not self._cluster.api.get(f"/api/v1/nodes/{node}")["spec"].get("unschedulable")
+            ]
         if nodes:
             target = {"apiVersion": "v1", "kind": "Node", "name": nodes[0]}
-            binding = {"apiVersion": "v1", "kind": "Binding", "metadata": {"name": name, "namespace": namespace}, "target": target}
-            self._cluster.api.request(f"/api/v1/namespaces/{namespace}/pods/{name}/binding", method="POST", body=binding)
+            binding = {
+                "apiVersion": "v1",
+                "kind": "Binding",
+                "metadata": {"name": name, "namespace": namespace},
+                "target": target,
+            }
+            self._cluster.api.request(
+                f"/api/v1/namespaces/{namespace}/pods/{name}/binding", method="POST", body=binding
+            )
 
 
 def wait_for(condition: Callable[[], bool], *, description: str, timeout: float = 60.0) -> None:
@@ -254,7 +282,11 @@ def wait_for(condition: Callable[[], bool], *, description: str, timeout: float 
 
 @contextlib.contextmanager
 def start_cluster(
-    folder: Path, *, authority: Authority | None = None, api_flags: Sequence[str] = (), controller_flags: Sequence[str] = ()
+    folder: Path,
+    *,
+    authority: Authority | None = None,
+    api_flags: Sequence[str] = (),
+    controller_flags: Sequence[str] = (),
 ) -> Iterator[Cluster]:
     """Start etcd, the API server and the controllers. Stop them at the end. The flags replace those of the harness."""
     authority = authority or Authority(folder / "pki")
@@ -289,7 +321,10 @@ def authorization_file(folder: Path, *, expelled: tuple[str, ...] = ()) -> Path:
     variables = yaml.safe_load((ROOT / "roles/masters/vars/main/policies.yml").read_text(encoding="utf-8"))
     unreachable.write_text(yaml.safe_dump(variables["__masters_unreachable"]), encoding="utf-8")
     new = folder / "authorization.new"
-    new.write_text(yaml.safe_dump(_authorization.build_authorization_config(expelled, unreachable=str(unreachable))), encoding="utf-8")
+    new.write_text(
+        yaml.safe_dump(_authorization.build_authorization_config(expelled, unreachable=str(unreachable))),
+        encoding="utf-8",
+    )
     return new.replace(path)
 
 
@@ -315,7 +350,10 @@ def _api_server(authority: Authority, etcd: int, port: int) -> list[str]:
 
 def _controllers(kubeconfig: Path) -> list[str]:
     flags = {"kubeconfig": kubeconfig, "controllers": CONTROLLERS, "leader-elect": "false", "secure-port": _free_port()}
-    return [str(program("kubernetes", "kube-controller-manager")), *(f"--{name}={value}" for name, value in flags.items())]
+    return [
+        str(program("kubernetes", "kube-controller-manager")),
+        *(f"--{name}={value}" for name, value in flags.items()),
+    ]
 
 
 def _kubeconfig(authority: Authority, server: str, path: Path) -> Path:

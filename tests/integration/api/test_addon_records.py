@@ -26,13 +26,23 @@ def record(cluster, name, **fields):
 
 
 def test_only_own_objects_without_data_are_deleted(cluster):
-    own, foreign = thing("Secret", "own", stringData={"a": "hunter22"}), thing("ConfigMap", "foreign", data={"a": "theirs"})
-    claim = thing("PersistentVolumeClaim", "data", spec={"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}})
+    own, foreign = (
+        thing("Secret", "own", stringData={"a": "hunter22"}),
+        thing("ConfigMap", "foreign", data={"a": "theirs"}),
+    )
+    claim = thing(
+        "PersistentVolumeClaim",
+        "data",
+        spec={"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}},
+    )
     role, old = (thing("ClusterRole", name, "rbac.authorization.k8s.io/v1") for name in ("still-wanted", "old-version"))
     apply(cluster, own, claim, role, old)
     cluster.create(foreign)
     record(cluster, "leaves")
-    former = [{**names(role)[0], "namespace": "ignored"}, {**names(old)[0], "api_version": "rbac.authorization.k8s.io/v1beta1"}]
+    former = [
+        {**names(role)[0], "namespace": "ignored"},
+        {**names(old)[0], "api_version": "rbac.authorization.k8s.io/v1beta1"},
+    ]
     arguments = {"delete": [*names(own, foreign, claim), *former], "spare": names(role), "records": {"leaves": ""}}
 
     preview = cluster.run_module("addon_records", check_mode=True, **arguments)
@@ -46,7 +56,10 @@ def test_only_own_objects_without_data_are_deleted(cluster):
 
 
 def test_finalizer_keeps_the_record_and_what_its_controller_needs(cluster):
-    held, account = thing("ConfigMap", "held", metadata={"finalizers": ["example.com/hold"]}), thing("ServiceAccount", "controller")
+    held, account = (
+        thing("ConfigMap", "held", metadata={"finalizers": ["example.com/hold"]}),
+        thing("ServiceAccount", "controller"),
+    )
     apply(cluster, held, account)
     record(cluster, "held")
     arguments = {"delete": names(account, held), "records": {"held": ""}, "wait_timeout": 1}
@@ -68,7 +81,12 @@ def test_shared_definition_of_somebody_else_stays(cluster):
             "storage": True,
             "schema": {"openAPIV3Schema": {"type": "object", "description": description}},
         }
-        spec = {"group": "example.org", "scope": "Cluster", "names": {"kind": "Route", "plural": "routes"}, "versions": [version]}
+        spec = {
+            "group": "example.org",
+            "scope": "Cluster",
+            "names": {"kind": "Route", "plural": "routes"},
+            "versions": [version],
+        }
         return thing("CustomResourceDefinition", "routes.example.org", "apiextensions.k8s.io/v1", spec=spec)
 
     cluster.create(definition("theirs"))
@@ -81,20 +99,31 @@ def test_load_balancer_needs_an_address(cluster):
     apply(cluster, service := thing("Service", "pending", spec={"type": "LoadBalancer", "ports": [{"port": 80}]}))
     record(cluster, "address", health=(_model.Sign(identity(service)),))
     assert "it has no address" in cluster.run_module("addon_records", healthy="address", wait_timeout=1)["msg"]
-    cluster.patch("/api/v1/namespaces/default/services/pending/status", {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.1"}]}}})
+    cluster.patch(
+        "/api/v1/namespaces/default/services/pending/status",
+        {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.1"}]}}},
+    )
     assert not cluster.run_module("addon_records", healthy="address").get("failed")
 
 
 def symptoms(cluster, addon):
-    answer = cluster.run_module("cluster_info", servers={"m1": cluster.server}, gather=[], symptoms=True)["symptoms"]["addons"]
+    answer = cluster.run_module("cluster_info", servers={"m1": cluster.server}, gather=[], symptoms=True)["symptoms"][
+        "addons"
+    ]
     assert not answer["failure"]
-    return [(one["cause"].partition(":")[0], one["is_serious"]) for one in answer["symptoms"] if one["subject"] == addon]
+    return [
+        (one["cause"].partition(":")[0], one["is_serious"]) for one in answer["symptoms"] if one["subject"] == addon
+    ]
 
 
 def test_health_is_awaited_and_reported(cluster):
     cluster.create_node("sign", ready=False)
     cluster.create(
-        thing("Secret", "release", metadata={"labels": {"owner": "helm", "name": "web", "version": "1", "status": "pending-install"}})
+        thing(
+            "Secret",
+            "release",
+            metadata={"labels": {"owner": "helm", "name": "web", "version": "1", "status": "pending-install"}},
+        )
     )
     sign, lost = _model.Sign(identity(thing("Node", "sign")), "Ready"), identity(thing("Deployment", "lost", "apps/v1"))
     record(cluster, "signs", health=(sign,), objects=(lost,), releases=("default/web",))
@@ -119,7 +148,11 @@ def test_only_a_preview_accepts_what_earlier_add_ons_would_create(cluster):
     assert [one["action"] for one in result["objects"]] == ["created"] * 2
     for option in ("check_mode", "after_changes"):
         result = cluster.run_module("manifests", objects=things, **{option: True})
-        assert (result["failed"], "not-yet" in result["msg"], "knows no kind Issuer" in result["msg"]) == (True, True, True)
+        assert (result["failed"], "not-yet" in result["msg"], "knows no kind Issuer" in result["msg"]) == (
+            True,
+            True,
+            True,
+        )
 
 
 def test_status_counts_a_record_but_no_other_config_map_with_its_label(cluster):

@@ -49,7 +49,10 @@ TOPOLOGY: dict[str, Any] = {
 def run_role(cluster: harness.Cluster, *, entry: str = "apply", check_mode: bool = False) -> dict[str, Any]:
     """Run the role with ansible-playbook. Return whether it changed something, and the output."""
     api = {"local": cluster.server, "port": int(cluster.server.rsplit(":", 1)[1])}
-    role = {"name": "Run the role", "ansible.builtin.import_role": {"name": "quorate.kubernetes.addons", "tasks_from": entry}}
+    role = {
+        "name": "Run the role",
+        "ansible.builtin.import_role": {"name": "quorate.kubernetes.addons", "tasks_from": entry},
+    }
     config_map = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "user-config"}, "data": {"a": "1"}}
     variables = {
         "cluster_topology": {**TOPOLOGY, "api": api},
@@ -58,7 +61,10 @@ def run_role(cluster: harness.Cluster, *, entry: str = "apply", check_mode: bool
         "ansible_facts": {"pki_authorities": {"kubernetes": {"chain_digest": "0123"}}},
     }
     hosts = cluster.folder / "hosts.yml"
-    hosts.write_text(yaml.safe_dump({"all": {"hosts": {"localhost": {"ansible_python_interpreter": sys.executable}}}}), encoding="utf-8")
+    hosts.write_text(
+        yaml.safe_dump({"all": {"hosts": {"localhost": {"ansible_python_interpreter": sys.executable}}}}),
+        encoding="utf-8",
+    )
     play = {"hosts": "localhost", "gather_facts": False, "connection": "local", "vars": variables, "tasks": [role]}
     playbook = cluster.folder / "addons.yml"
     playbook.write_text(yaml.safe_dump([play]), encoding="utf-8")
@@ -67,8 +73,18 @@ def run_role(cluster: harness.Cluster, *, entry: str = "apply", check_mode: bool
     state.mkdir(exist_ok=True)
     # Mount a temporary /var/lib, so that the role does not write its state to this machine.
     isolated = ["unshare", "--mount", "sh", "-c", f'mount --bind {state} /var/lib && exec "$@"', "sh"]
-    command = [*isolated, "ansible-playbook", "--inventory", str(hosts), "--diff", *(["--check"] if check_mode else []), str(playbook)]
-    done = subprocess.run(command, cwd=harness.ROOT, env=environment, capture_output=True, text=True, check=False, timeout=240)
+    command = [
+        *isolated,
+        "ansible-playbook",
+        "--inventory",
+        str(hosts),
+        "--diff",
+        *(["--check"] if check_mode else []),
+        str(playbook),
+    ]
+    done = subprocess.run(
+        command, cwd=harness.ROOT, env=environment, capture_output=True, text=True, check=False, timeout=240
+    )
     assert done.returncode == 0, done.stdout + done.stderr
     recap = done.stdout.rsplit("localhost", 1)[1]
     return {"changed": "changed=0" not in recap, "output": done.stdout}
@@ -91,7 +107,10 @@ def test_coredns_and_addons_objects(cluster: harness.Cluster) -> None:
     pod = cluster.get("deployment", "coredns", "--namespace", "kube-system")["spec"]["template"]["spec"]
     assert pod["containers"][0]["image"] == COREDNS
     assert pod["containers"][0]["securityContext"]["readOnlyRootFilesystem"]
-    assert "kubernetes cluster.local" in cluster.get("configmap", "coredns", "--namespace", "kube-system")["data"]["Corefile"]
+    assert (
+        "kubernetes cluster.local"
+        in cluster.get("configmap", "coredns", "--namespace", "kube-system")["data"]["Corefile"]
+    )
     assert cluster.get("configmap", "user-config")["data"] == {"a": "1"}
     assert can_i(cluster, "watch", "endpointslices.discovery.k8s.io", user="system:serviceaccount:kube-system:coredns")
     assert not can_i(cluster, "get", "secrets", user="system:serviceaccount:kube-system:coredns")
@@ -139,8 +158,15 @@ def condition(kind: str) -> dict[str, Any]:
         pytest.param(OWN, {"metadata": {"labels": {"a": "b"}}}, "labels", id="a label"),
         pytest.param(OWN, {"metadata": {"finalizers": ["quorate.test/stays"]}}, "finalizers", id="a finalizer"),
         pytest.param(OWN, condition("Ready"), "no condition", id="another condition"),
-        pytest.param(OWN, {"status": {"capacity": {"cpu": "900"}}}, "nothing else of its status", id="a new field of the status"),
-        pytest.param(OWN, {"status": {"nodeInfo": {"kubeletVersion": "v1.0.0"}}}, "nothing else of its status", id="a field of the status"),
+        pytest.param(
+            OWN, {"status": {"capacity": {"cpu": "900"}}}, "nothing else of its status", id="a new field of the status"
+        ),
+        pytest.param(
+            OWN,
+            {"status": {"nodeInfo": {"kubeletVersion": "v1.0.0"}}},
+            "nothing else of its status",
+            id="a field of the status",
+        ),
     ],
 )
 def test_flannel_can_change_only_its_own_node(flannel: Patch, node: str, patch: dict[str, Any], problem: str) -> None:
@@ -160,7 +186,13 @@ def flannel(cluster: harness.Cluster) -> Patch:
     def patch_status(node: str, patch: dict[str, Any]) -> str:
         path = f"/api/v1/nodes/{node}/status"
         try:
-            client.request("PATCH", path, query={"dryRun": "All"}, body=patch, content_type="application/strategic-merge-patch+json")
+            client.request(
+                "PATCH",
+                path,
+                query={"dryRun": "All"},
+                body=patch,
+                content_type="application/strategic-merge-patch+json",
+            )
         except _client.KubernetesError as error:
             return str(error)
         return ""

@@ -21,7 +21,9 @@ def cluster(tmp_path_factory):
 def create_daemon_set(cluster, name):
     pod = {"metadata": {"labels": {"app": name}}, "spec": {"containers": [{"name": "main", "image": "pause"}]}}
     spec = {"selector": {"matchLabels": {"app": name}}, "template": pod}
-    cluster.create({"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": name, "namespace": "default"}, "spec": spec})
+    cluster.create(
+        {"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": name, "namespace": "default"}, "spec": spec}
+    )
 
 
 def avoids_adopted_nodes(cluster, name):
@@ -37,7 +39,9 @@ def test_deleted_daemon_set_is_named_and_its_successor_leaves_adopted_nodes(clus
 
 
 def test_labels_come_back_after_a_restore_but_only_on_nodes_of_the_inventory(cluster):
-    run = functools.partial(cluster.run_module, "adopted_objects", state="adopted", daemon_sets=["default/network"], nodes=["known"])
+    run = functools.partial(
+        cluster.run_module, "adopted_objects", state="adopted", daemon_sets=["default/network"], nodes=["known"]
+    )
     create_daemon_set(cluster, "network")
     cluster.create_node("known")
     assert (run()["changed"], avoids_adopted_nodes(cluster, "network"), run()["changed"]) == (True, True, False)

@@ -21,11 +21,18 @@ def test_objects_are_valid_and_can_change(tmp_path):
             for settings in (ADDRESSES, {}):
                 kinds = [pair for name in TEMPLATES for pair in rendered(name, shape, **settings).items()]
                 text = yaml.safe_dump_all(thing for kind, things in kinds if kind not in CUSTOM for thing in things)
-                cluster.kubectl("apply", "--server-side", "--validate=strict", "--warnings-as-errors", "--filename=-", stdin=text)
+                cluster.kubectl(
+                    "apply", "--server-side", "--validate=strict", "--warnings-as-errors", "--filename=-", stdin=text
+                )
 
         def reads_secrets(account):
             user = f"--as=system:serviceaccount:{account}"
-            return cluster.kubectl("auth", "can-i", "list", "secrets", "--namespace=kube-system", user, check=False).strip() == "yes"
+            return (
+                cluster.kubectl(
+                    "auth", "can-i", "list", "secrets", "--namespace=kube-system", user, check=False
+                ).strip()
+                == "yes"
+            )
 
         on_workers = ["kube-system:local-path-helper", "kube-system:traefik", "metallb-system:metallb-speaker"]
         assert list(filter(reads_secrets, on_workers)) == ["kube-system:traefik"]

@@ -12,7 +12,12 @@ UNREACHABLE = "https://127.0.0.1:1"
 
 def lease(name: str, holder: str) -> dict[str, Any]:
     metadata = {"name": name, "namespace": "kube-system"}
-    return {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata, "spec": {"holderIdentity": holder}}
+    return {
+        "apiVersion": "coordination.k8s.io/v1",
+        "kind": "Lease",
+        "metadata": metadata,
+        "spec": {"holderIdentity": holder},
+    }
 
 
 def webhook(name: str, **settings: Any) -> dict[str, Any]:
@@ -21,14 +26,21 @@ def webhook(name: str, **settings: Any) -> dict[str, Any]:
         "admissionReviewVersions": ["v1"],
         "sideEffects": "None",
         "clientConfig": {"service": {"namespace": "default", "name": "gate"}},
-        "rules": [{"apiGroups": ["example.com"], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["things"]}],
+        "rules": [
+            {"apiGroups": ["example.com"], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["things"]}
+        ],
         **settings,
     }
 
 
 def webhooks(*entries: dict[str, Any]) -> dict[str, Any]:
     kind = "ValidatingWebhookConfiguration"
-    return {"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": {"name": "guard"}, "webhooks": list(entries)}
+    return {
+        "apiVersion": "admissionregistration.k8s.io/v1",
+        "kind": kind,
+        "metadata": {"name": "guard"},
+        "webhooks": list(entries),
+    }
 
 
 def pod(name: str, *, namespace: str) -> dict[str, Any]:
@@ -40,7 +52,12 @@ def pod(name: str, *, namespace: str) -> dict[str, Any]:
 
 def budget(name: str, *, namespace: str, app: str, minimum: int) -> dict[str, Any]:
     spec = {"minAvailable": minimum, "selector": {"matchLabels": {"app": app}}}
-    return {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": name, "namespace": namespace}, "spec": spec}
+    return {
+        "apiVersion": "policy/v1",
+        "kind": "PodDisruptionBudget",
+        "metadata": {"name": name, "namespace": namespace},
+        "spec": spec,
+    }
 
 
 def test_versions_and_readiness_of_each_api_server(cluster: harness.Cluster) -> None:
@@ -81,7 +98,9 @@ def test_leaders_and_risks_of_an_upgrade(cluster: harness.Cluster) -> None:
         f"{namespace}/one-budget": "info-1",
         f"{namespace}/two-budgets": "info-1",
     }
-    assert blocked[f"{namespace}/one-budget"]["cause"].startswith(f"PodDisruptionBudget {namespace}/one-budget allows no disruption")
+    assert blocked[f"{namespace}/one-budget"]["cause"].startswith(
+        f"PodDisruptionBudget {namespace}/one-budget allows no disruption"
+    )
     assert blocked[f"{namespace}/two-budgets"]["cause"].startswith("more than one PodDisruptionBudget covers it")
     assert result["unread"] == []
     cluster.kubectl("delete", "validatingwebhookconfiguration", "guard")
@@ -97,7 +116,14 @@ def test_addons_that_are_not_ready_have_a_reason(cluster: harness.Cluster) -> No
     labels = {"app": "status-test"}
     template = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "web", "image": "example.com/web:1"}]}}
     spec = {"replicas": 1, "selector": {"matchLabels": labels}, "template": template}
-    cluster.create({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web", "namespace": "kube-system"}, "spec": spec})
+    cluster.create(
+        {
+            "apiVersion": "apps/v1",
+            "kind": "Deployment",
+            "metadata": {"name": "web", "namespace": "kube-system"},
+            "spec": spec,
+        }
+    )
     result = cluster.run_module("cluster_info", servers={"m1": cluster.server}, gather=["addons"])
     [addon] = [one for one in result["addons"] if one["name"] == "web"]
     assert addon["kind"] == "Deployment"

@@ -34,12 +34,32 @@ class Backup:
     def drill(self, *options: str, remote: Path | None = None) -> dict[str, Any]:
         """The result of the action, with all that Ansible has printed as output."""
         client = self.folder / "client"
-        etcd = {"ca": client / "kubernetes/ca.crt", "certificate": client / "operator.crt", "key": client / "operator.key"}
-        etcd |= {"directory": self.folder / "drill", **{name: harness.program("etcd", name) for name in ("etcdctl", "etcdutl")}}
+        etcd = {
+            "ca": client / "kubernetes/ca.crt",
+            "certificate": client / "operator.crt",
+            "key": client / "operator.key",
+        }
+        etcd |= {
+            "directory": self.folder / "drill",
+            **{name: harness.program("etcd", name) for name in ("etcdctl", "etcdutl")},
+        }
         arguments = dict.fromkeys(("archive_directory", "snapshot_directory"), self.folder / "snapshots")
-        task = {**arguments, "archive_passphrase": "{{ passphrase }}", "pki_directory": self.folder / "pki", "etcd": etcd}
-        variables = {"cluster_topology": {"directory": self.folder, "remote": {"path": remote} if remote else {}}, "passphrase": PASSPHRASE}
-        play = {"hosts": "localhost", "gather_facts": False, "vars": variables, "tasks": [{"quorate.kubernetes.drill": task}]}
+        task = {
+            **arguments,
+            "archive_passphrase": "{{ passphrase }}",
+            "pki_directory": self.folder / "pki",
+            "etcd": etcd,
+        }
+        variables = {
+            "cluster_topology": {"directory": self.folder, "remote": {"path": remote} if remote else {}},
+            "passphrase": PASSPHRASE,
+        }
+        play = {
+            "hosts": "localhost",
+            "gather_facts": False,
+            "vars": variables,
+            "tasks": [{"quorate.kubernetes.drill": task}],
+        }
         (playbook := self.folder / "play.json").write_text(json.dumps([play], default=str))
         environment = {
             **os.environ,
@@ -52,7 +72,9 @@ class Backup:
         done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False, timeout=300)
         output = done.stdout + done.stderr
         assert [
-            one for one in (PASSPHRASE, PASSWORD, base64.b64encode(PASSWORD.encode()).decode(), self.key["secret"]) if one in output
+            one
+            for one in (PASSPHRASE, PASSWORD, base64.b64encode(PASSWORD.encode()).decode(), self.key["secret"])
+            if one in output
         ] == []
         assert not (self.folder / "drill").exists()
         assert record.exists(), output
@@ -66,22 +88,38 @@ def saved(tmp_path_factory: pytest.TempPathFactory) -> Backup:
     _authority_apply.AuthorityMaker(store, _authority_apply.Settings("", 365, "ecdsa-p256")).carry_out()
     harness.Authority(folder / "client").issue("operator", common_name="root")
     resources = [{"resources": ["secrets"], "providers": [{"secretbox": {"keys": store.encryption_keys()}}]}]
-    configuration = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration", "resources": resources}
+    configuration = {
+        "apiVersion": "apiserver.config.k8s.io/v1",
+        "kind": "EncryptionConfiguration",
+        "resources": resources,
+    }
     (running / "encryption.json").write_text(json.dumps(configuration))
     (folder / "snapshots").mkdir()
-    with harness.start_cluster(running, api_flags=[f"--encryption-provider-config={running}/encryption.json"]) as cluster:
+    with harness.start_cluster(
+        running, api_flags=[f"--encryption-provider-config={running}/encryption.json"]
+    ) as cluster:
         cluster.kubectl("create", "secret", "generic", "database", f"--from-literal=password={PASSWORD}")
         [endpoint] = set(re.findall(r'"advertise-client-urls":\["([^"]+)"', (running / "etcd.log").read_text()))
         etcdctl = [str(harness.program("etcd", "etcdctl")), f"--endpoints={endpoint}"]
         # So that the snapshot is sent in two parts.
         for number in range(33):
-            subprocess.run([*etcdctl, "put", f"/large/{number}"], input=b"x" * (1 << 20), capture_output=True, check=True)
+            subprocess.run(
+                [*etcdctl, "put", f"/large/{number}"], input=b"x" * (1 << 20), capture_output=True, check=True
+            )
         subprocess.run([*etcdctl, "snapshot", "save", folder / f"snapshots/{NAME}.db"], capture_output=True, check=True)
-        status = [harness.program("etcd", "etcdutl"), "snapshot", "status", folder / f"snapshots/{NAME}.db", "--write-out=json"]
+        status = [
+            harness.program("etcd", "etcdutl"),
+            "snapshot",
+            "status",
+            folder / f"snapshots/{NAME}.db",
+            "--write-out=json",
+        ]
         revision = json.loads(subprocess.run(status, capture_output=True, check=True).stdout)["revision"]
         count = [*etcdctl, "get", "/registry/", "--prefix", "--limit=1", f"--rev={revision}", "--write-out=json"]
         objects = json.loads(subprocess.run(count, capture_output=True, check=True).stdout)["count"]
-    (folder / f"snapshots/{NAME}.pki.vault").write_bytes(_archive.encrypted(_archive.files_of(store.directory), PASSPHRASE))
+    (folder / f"snapshots/{NAME}.pki.vault").write_bytes(
+        _archive.encrypted(_archive.files_of(store.directory), PASSPHRASE)
+    )
     return Backup(folder, store.encryption_keys()[0], objects)
 
 
@@ -102,7 +140,13 @@ def test_local_backup_passes_only_with_its_archive(backup: Backup) -> None:
 
 def test_with_a_remote_only_its_files_count(backup: Backup, tmp_path: Path) -> None:
     (remote := tmp_path / "remote").mkdir()
-    _state.State(backup.folder, backup.folder / "pki", _client.BackupStorage(str(remote)), PASSPHRASE, {"name": "a", "masters": ["m1"]}).send()
+    _state.State(
+        backup.folder,
+        backup.folder / "pki",
+        _client.BackupStorage(str(remote)),
+        PASSPHRASE,
+        {"name": "a", "masters": ["m1"]},
+    ).send()
     (remote / "snapshots").mkdir()
     whole = (backup.folder / f"snapshots/{NAME}.db").read_bytes()
     (remote / f"snapshots/{NAME}.db").write_bytes(whole[:-1] + bytes([whole[-1] ^ 1]))

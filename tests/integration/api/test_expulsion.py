@@ -57,7 +57,9 @@ def expelled(cluster: harness.Cluster) -> Iterator[None]:
 
 def reloads(cluster: harness.Cluster) -> dict[str, int]:
     text = cluster.client().text("/metrics")
-    found = re.findall(r'^apiserver_authorization_config_controller_automatic_reloads_total\{.*status="(\w+)"\} (\d+)', text, re.M)
+    found = re.findall(
+        r'^apiserver_authorization_config_controller_automatic_reloads_total\{.*status="(\w+)"\} (\d+)', text, re.M
+    )
     return {word: int(count) for word, count in found}
 
 
@@ -74,12 +76,19 @@ def test_only_the_expelled_host_is_refused(cluster: harness.Cluster) -> None:
     assert status(client(cluster, "x2")) == 200, "a user with the same name as the host was refused"
     metrics = cluster.client().text("/metrics")
     assert "apiserver_authorization_match_condition_evaluation_errors_total{" in metrics
-    assert "apiserver_authorization_webhook_evaluations_total{" not in metrics, "a request waited for the webhook, which is unreachable"
+    assert "apiserver_authorization_webhook_evaluations_total{" not in metrics, (
+        "a request waited for the webhook, which is unreachable"
+    )
 
 
 def pod(name: str) -> dict[str, Any]:
     secret = {"name": "data", "secret": {"secretName": "database"}}
-    spec = {"nodeName": "x2", "containers": [{"name": "c", "image": "c"}], "volumes": [secret], "terminationGracePeriodSeconds": 300}
+    spec = {
+        "nodeName": "x2",
+        "containers": [{"name": "c", "image": "c"}],
+        "volumes": [secret],
+        "terminationGracePeriodSeconds": 300,
+    }
     return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "namespace": NAMESPACE}, "spec": spec}
 
 
@@ -89,7 +98,10 @@ def test_nodes_and_pods_are_deleted_only_after_the_host_is_refused(cluster: harn
     cluster.create(pod("a"), pod("b"))
     arguments: dict[str, Any] = {"names": ["x2"], "servers": {"m1": cluster.server}}
     failed = cluster.run_playbook("expelled_nodes", wait_timeout=1, **arguments)
-    assert "Nothing was deleted, because the API server of m1 still lets in system:kube-proxy, system:node:x2, " in failed["msg"]
+    assert (
+        "Nothing was deleted, because the API server of m1 still lets in system:kube-proxy, system:node:x2, "
+        in failed["msg"]
+    )
     assert cluster.get("node", "x2")
 
     harness.authorization_file(cluster.folder, expelled=("x2",))
@@ -104,7 +116,10 @@ def test_nodes_and_pods_are_deleted_only_after_the_host_is_refused(cluster: harn
     assert done["secrets"] == [f"{NAMESPACE}/database"]
     assert any(f"{NAMESPACE}/database" in line for line in done["report"])
     assert (cluster.get("node", "x2"), cluster.get("pods", "--namespace", NAMESPACE)) == (None, None)
-    host, node = client(cluster, "system:node:x2", "system:nodes"), {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "x2"}}
+    host, node = (
+        client(cluster, "system:node:x2", "system:nodes"),
+        {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "x2"}},
+    )
     with pytest.raises(_client.KubernetesError, match="HTTP 500"):
         host.request("POST", "/api/v1/nodes", body=node)
     assert not cluster.run_playbook("expelled_nodes", **arguments)["changed"]

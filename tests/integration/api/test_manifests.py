@@ -34,7 +34,12 @@ CRD: dict[str, Any] = {
 
 
 def config_map(namespace: str, data: dict[str, str]) -> dict[str, Any]:
-    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "settings", "namespace": namespace}, "data": data}
+    return {
+        "apiVersion": "v1",
+        "kind": "ConfigMap",
+        "metadata": {"name": "settings", "namespace": namespace},
+        "data": data,
+    }
 
 
 def namespace(name: str) -> dict[str, Any]:
@@ -44,8 +49,17 @@ def namespace(name: str) -> dict[str, Any]:
 def deployment(namespace: str) -> dict[str, Any]:
     labels = {"app": "web"}
     pod = {"containers": [{"name": "web", "image": "example.com/web:1"}]}
-    spec = {"replicas": 2, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod}}
-    return {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web", "namespace": namespace}, "spec": spec}
+    spec = {
+        "replicas": 2,
+        "selector": {"matchLabels": labels},
+        "template": {"metadata": {"labels": labels}, "spec": pod},
+    }
+    return {
+        "apiVersion": "apps/v1",
+        "kind": "Deployment",
+        "metadata": {"name": "web", "namespace": namespace},
+        "spec": spec,
+    }
 
 
 def actions(outcome: dict[str, Any]) -> dict[str, str]:
@@ -82,7 +96,9 @@ def test_create_update_and_delete_objects(cluster: harness.Cluster) -> None:
 
 def test_only_managed_fields_are_reset(cluster: harness.Cluster) -> None:
     cluster.run_module("manifests", objects=[config_map("default", {"managed": "1"})])
-    cluster.kubectl("patch", "configmap", "settings", "--type", "merge", "--patch", '{"data": {"managed": "2", "unmanaged": "3"}}')
+    cluster.kubectl(
+        "patch", "configmap", "settings", "--type", "merge", "--patch", '{"data": {"managed": "2", "unmanaged": "3"}}'
+    )
     assert cluster.run_module("manifests", objects=[config_map("default", {"managed": "1"})])["changed"]
     assert cluster.get("configmap", "settings")["data"] == {"managed": "1", "unmanaged": "3"}
     cluster.kubectl("delete", "configmap", "settings")
@@ -109,7 +125,12 @@ def test_custom_resource_and_its_definition_can_be_created_in_one_call(cluster: 
 
 
 def test_all_invalid_objects_are_reported_and_nothing_is_changed(cluster: harness.Cluster) -> None:
-    invalid = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "wrong"}, "spec": {"ports": [{"port": 99999}]}}
+    invalid = {
+        "apiVersion": "v1",
+        "kind": "Service",
+        "metadata": {"name": "wrong"},
+        "spec": {"ports": [{"port": 99999}]},
+    }
     unknown = {"apiVersion": "example.com/v7", "kind": "Unknown", "metadata": {"name": "unknown"}}
     failed = cluster.run_module("manifests", objects=[config_map("default", {"a": "1"}), invalid, unknown])
     assert failed["failed"]
@@ -144,18 +165,32 @@ def test_timeout_reports_the_cause(cluster: harness.Cluster) -> None:
     cluster.kubectl("delete", "namespace", "timeout", "--wait=false")
 
 
-def test_record_shows_whether_objects_are_up_to_date(cluster: harness.Cluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_record_shows_whether_objects_are_up_to_date(
+    cluster: harness.Cluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(_object_record, "RECORD", str(tmp_path / "state/objects.json"))
     cluster.create_node("record-1")
     objects = [namespace("record"), config_map("record", {"a": "1"}), deployment("record"), CRD]
-    parameters = {"documents": json.dumps(objects), "state": "present", "field_manager": "quorate", "record": "test", "wait_part": None}
+    parameters = {
+        "documents": json.dumps(objects),
+        "state": "present",
+        "field_manager": "quorate",
+        "record": "test",
+        "wait_part": None,
+    }
     parameters |= {"shared": [], "lost_nodes": False}
 
     def apply(*, wait: bool = False) -> bool:
-        return bool(manifests.run({**parameters, **cluster.access(), "wait": wait, "wait_timeout": 60}, check_mode=False)["changed"])
+        return bool(
+            manifests.run({**parameters, **cluster.access(), "wait": wait, "wait_timeout": 60}, check_mode=False)[
+                "changed"
+            ]
+        )
 
     def is_up_to_date() -> bool:
-        return _object_record.observe(cluster.client()) == {"test": _object_record.wanted_digest(objects, manager="quorate")}
+        return _object_record.observe(cluster.client()) == {
+            "test": _object_record.wanted_digest(objects, manager="quorate")
+        }
 
     with harness.SimulatedKubelets(cluster, "record", nodes=["record-1"]):
         assert apply(wait=True)
@@ -168,12 +203,16 @@ def test_record_shows_whether_objects_are_up_to_date(cluster: harness.Cluster, t
         assert not is_up_to_date()
         assert apply()
         assert is_up_to_date()
-        manifests.run({**parameters, **cluster.access(), "state": "absent", "wait": True, "wait_timeout": 60}, check_mode=False)
+        manifests.run(
+            {**parameters, **cluster.access(), "state": "absent", "wait": True, "wait_timeout": 60}, check_mode=False
+        )
         assert not is_up_to_date()
 
 
 def test_check_mode_without_an_api_server(cluster: harness.Cluster) -> None:
-    predicted = cluster.run_module("manifests", objects=[namespace("new")], server="https://127.0.0.1:1", check_mode=True)
+    predicted = cluster.run_module(
+        "manifests", objects=[namespace("new")], server="https://127.0.0.1:1", check_mode=True
+    )
     assert predicted["changed"]
     assert "127.0.0.1:1" in predicted["msg"]
 
@@ -246,7 +285,9 @@ def test_long_wait_prints_its_progress(cluster: harness.Cluster) -> None:
 
 
 def test_check_mode_without_a_ca(cluster: harness.Cluster) -> None:
-    predicted = cluster.run_playbook("manifests", objects=[namespace("new")], pki_directory="/nonexistent", check_mode=True)
+    predicted = cluster.run_playbook(
+        "manifests", objects=[namespace("new")], pki_directory="/nonexistent", check_mode=True
+    )
     assert predicted["changed"]
     assert predicted["executions"] == 0
     assert (

@@ -42,11 +42,18 @@ def workload(namespace: str, *, kind: str = "Deployment") -> dict[str, Any]:
 
 def budget(namespace: str, *, minimum: int) -> dict[str, Any]:
     spec = {"minAvailable": minimum, "selector": {"matchLabels": {"app": "web"}}}
-    return {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": "web", "namespace": namespace}, "spec": spec}
+    return {
+        "apiVersion": "policy/v1",
+        "kind": "PodDisruptionBudget",
+        "metadata": {"name": "web", "namespace": namespace},
+        "spec": spec,
+    }
 
 
 def pods(cluster: harness.Cluster, node: str) -> list[str]:
-    found = (cluster.get("pods", "--all-namespaces", "--field-selector", f"spec.nodeName={node}") or {}).get("items", [])
+    found = (cluster.get("pods", "--all-namespaces", "--field-selector", f"spec.nodeName={node}") or {}).get(
+        "items", []
+    )
     return [entry["metadata"]["name"] for entry in found if not entry["metadata"].get("deletionTimestamp")]
 
 
@@ -78,7 +85,9 @@ def test_labels_and_taints(cluster: harness.Cluster) -> None:
 
 
 def test_many_nodes_in_one_call(cluster: harness.Cluster) -> None:
-    cluster.create(*({"apiVersion": "v1", "kind": "Node", "metadata": {"name": f"many-{number}"}} for number in range(200)))
+    cluster.create(
+        *({"apiVersion": "v1", "kind": "Node", "metadata": {"name": f"many-{number}"}} for number in range(200))
+    )
     nodes = [{"name": f"many-{number}", "labels": {"rack": str(number % 10)}} for number in range(200)]
     labelled = cluster.run_module("node", nodes=nodes)
     assert (labelled["changed"], len(labelled["nodes"])) == (True, 200)
@@ -98,7 +107,8 @@ def test_wait_for_ready_nodes(cluster: harness.Cluster) -> None:
     assert "node r3: it has not registered" in failed["msg"]
     assert "node r1" not in failed["msg"]
     assert (
-        "reports version v1.37.1, not 1.38.0" in cluster.run_module("node", wait_ready=["r1"], wait_version="1.38.0", wait_timeout=5)["msg"]
+        "reports version v1.37.1, not 1.38.0"
+        in cluster.run_module("node", wait_ready=["r1"], wait_version="1.38.0", wait_timeout=5)["msg"]
     )
 
 
@@ -185,10 +195,19 @@ def test_drain_waits_for_a_webhook_that_is_down(cluster: harness.Cluster, namesp
         "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods/eviction"]}],
     }
     kind = "ValidatingWebhookConfiguration"
-    cluster.create({"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": {"name": namespace}, "webhooks": [webhook]})
+    cluster.create(
+        {
+            "apiVersion": "admissionregistration.k8s.io/v1",
+            "kind": kind,
+            "metadata": {"name": namespace},
+            "webhooks": [webhook],
+        }
+    )
     cluster.create_node("h1", ready=False)
     cluster.create(pod("guarded", namespace=namespace, node="h1"))
-    failed = cluster.run_module("node", name="h1", state="drained", force=True, wait_timeout=1, uncordon_on_failure=True)
+    failed = cluster.run_module(
+        "node", name="h1", state="drained", force=True, wait_timeout=1, uncordon_on_failure=True
+    )
     assert "could not be drained within 1 s" in failed["msg"]
     assert 'failed calling webhook "guard.example.com"' in failed["msg"]
     with ThreadPoolExecutor(1) as pool:
@@ -229,7 +248,9 @@ def test_drain_that_would_lose_data_is_refused(cluster: harness.Cluster, namespa
     failed = cluster.run_module("node", name="l1", state="drained", force=True, wait_timeout=5)
     assert f"pod {namespace}/scratch: its emptyDir volumes (cache) would be lost" in failed["msg"]
     with harness.SimulatedKubelets(cluster, namespace, nodes=["l1"]):
-        done = cluster.run_module("node", name="l1", state="drained", force=True, delete_emptydir_data=True, wait_timeout=60)
+        done = cluster.run_module(
+            "node", name="l1", state="drained", force=True, delete_emptydir_data=True, wait_timeout=60
+        )
     assert not done.get("failed"), done["msg"]
     assert pods(cluster, "l1") == []
 
@@ -270,5 +291,9 @@ def test_nodes_info(cluster: harness.Cluster) -> None:
     found = cluster.run_module("nodes_info")
     entry = next(entry for entry in found["nodes"] if entry["name"] == "i1")
     assert not found["changed"]
-    assert (entry["ready"], entry["reason"], entry["version"]) == (False, "KubeletNotReady: cni plugin not initialized", "v1.36.4")
+    assert (entry["ready"], entry["reason"], entry["version"]) == (
+        False,
+        "KubeletNotReady: cni plugin not initialized",
+        "v1.36.4",
+    )
     assert (entry["cordoned"], entry["cordoned_by"]) == (True, "")

@@ -32,7 +32,9 @@ def deployment(app):
         "metadata": {"labels": {"app": app}},
         "spec": {"containers": [{"name": "web", "image": "example.com/web:1"}]},
     }
-    return manifest("apps/v1", "Deployment", spec={"replicas": 0, "selector": {"matchLabels": {"app": app}}, "template": template})
+    return manifest(
+        "apps/v1", "Deployment", spec={"replicas": 0, "selector": {"matchLabels": {"app": app}}, "template": template}
+    )
 
 
 def storage_class(**fields):
@@ -40,7 +42,9 @@ def storage_class(**fields):
 
 
 def claim(mode):
-    return manifest("v1", "PersistentVolumeClaim", spec={"accessModes": [mode], "resources": {"requests": {"storage": "1Gi"}}})
+    return manifest(
+        "v1", "PersistentVolumeClaim", spec={"accessModes": [mode], "resources": {"requests": {"storage": "1Gi"}}}
+    )
 
 
 class Objects:
@@ -64,7 +68,9 @@ class Objects:
         return self.client.get(self.path)["metadata"]["uid"]
 
     def want(self, body, *, manager="quorate", replace=True):
-        return Manifests(self.client, manager=manager, objects=[self.namespace, self.name_object(body)], replace=replace)
+        return Manifests(
+            self.client, manager=manager, objects=[self.namespace, self.name_object(body)], replace=replace
+        )
 
 
 @pytest.fixture
@@ -115,8 +121,12 @@ def test_object_is_replaced_once_and_a_copy_is_kept(objects, existing, wanted, t
 @pytest.mark.parametrize(
     ("existing", "wanted", "options", "reason"),
     [
-        pytest.param(binding("edit"), binding("view"), {"replace": False}, "roleRef.*delete rolebinding", id="of the user"),
-        pytest.param(binding("edit"), binding("view"), {"manager": "new"}, "roleRef.*delete rolebinding", id="never applied"),
+        pytest.param(
+            binding("edit"), binding("view"), {"replace": False}, "roleRef.*delete rolebinding", id="of the user"
+        ),
+        pytest.param(
+            binding("edit"), binding("view"), {"manager": "new"}, "roleRef.*delete rolebinding", id="never applied"
+        ),
         pytest.param(
             {**binding("edit"), "metadata": {"labels": {_replacement.MANAGED_BY: "Helm"}}},
             binding("view"),
@@ -134,7 +144,9 @@ def test_object_is_replaced_once_and_a_copy_is_kept(objects, existing, wanted, t
         pytest.param(claim("ReadWriteOnce"), claim("ReadWriteMany"), {}, "hold data", id="data"),
         pytest.param(service("10.96.0.46"), service("10.96.0.1"), {}, "default/kubernetes", id="address is taken"),
         pytest.param(service("10.96.0.47"), service("192.0.2.1"), {}, "dry run", id="address is out of range"),
-        pytest.param(service("10.96.0.48"), service("10.96.0.49", port=99999), {}, "dry run", id="replacement is invalid"),
+        pytest.param(
+            service("10.96.0.48"), service("10.96.0.49", port=99999), {}, "dry run", id="replacement is invalid"
+        ),
     ],
 )
 def test_object_stays(objects, existing, wanted, options, reason):
@@ -154,7 +166,10 @@ def test_object_stays_if_a_policy_forbids_a_step(cluster, objects, operation):
         "ValidatingAdmissionPolicyBinding": {"policyName": objects.name, "validationActions": ["Deny"]},
     }
     cluster.create(
-        *(manifest("admissionregistration.k8s.io/v1", kind, metadata={"name": objects.name}, spec=specs[kind]) for kind in specs)
+        *(
+            manifest("admissionregistration.k8s.io/v1", kind, metadata={"name": objects.name}, spec=specs[kind])
+            for kind in specs
+        )
     )
 
     def is_refused():

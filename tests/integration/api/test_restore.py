@@ -17,7 +17,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _s
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _restore_plan, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply, _pool_secrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _archive,
+    _authority,
+    _authority_apply,
+    _pool_secrets,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects
 from tests.integration.smoke.test_coredns import unpack
 
@@ -29,7 +34,9 @@ LARGE = base64.b64encode(os.urandom(300_000)).decode()
 
 def make_pki(folder):
     authority, store = harness.Authority(folder / "pki"), _authority.AuthorityStore(str(folder / "pki"))
-    _authority_apply.AuthorityMaker(store, _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256"), pools=True).carry_out()
+    _authority_apply.AuthorityMaker(
+        store, _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256"), pools=True
+    ).carry_out()
     return authority, store
 
 
@@ -55,7 +62,9 @@ def etcd(program, *arguments):
 
 
 def stored(cluster):
-    entries = json.loads(etcd("etcdctl", f"--endpoints={cluster.etcd}", "get", "/", "--prefix", "--write-out=json"))["kvs"]
+    entries = json.loads(etcd("etcdctl", f"--endpoints={cluster.etcd}", "get", "/", "--prefix", "--write-out=json"))[
+        "kvs"
+    ]
     return {base64.b64decode(entry["key"]).decode(): base64.b64decode(entry.get("value", "")) for entry in entries}
 
 
@@ -78,7 +87,13 @@ def prepare(folder, snapshot):
     network = {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]}
     topology = {"directory": str(folder), "remote": {}, "network": network, "pools": {"web": {"token_version": 2}}}
     places = dict.fromkeys(("snapshot_directory", "archive_directory"), str(snapshot.parent))
-    arguments = {"snapshot": "latest", "state": "prepared", "pki_directory": f"{folder}/pki", "archive_passphrase": "passphrase", **places}
+    arguments = {
+        "snapshot": "latest",
+        "state": "prepared",
+        "pki_directory": f"{folder}/pki",
+        "archive_passphrase": "passphrase",
+        **places,
+    }
     tasks = [
         {"quorate.kubernetes.restore_source": arguments, "register": "source"},
         {"command": f"cp {{{{ source.path }}}} {folder}/prepared.db"},
@@ -86,7 +101,9 @@ def prepare(folder, snapshot):
     play = {"hosts": "localhost", "gather_facts": False, "vars": {"cluster_topology": topology}, "tasks": tasks}
     (folder / "play.yml").write_text(json.dumps([play]))
     environment = {**os.environ, "ANSIBLE_CONFIG": str(harness.ROOT / "ansible.cfg")}
-    done = subprocess.run(["ansible-playbook", folder / "play.yml"], env=environment, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        ["ansible-playbook", folder / "play.yml"], env=environment, capture_output=True, text=True, check=False
+    )
     assert done.returncode == 0, done.stdout + done.stderr
     return folder / "prepared.db"
 
@@ -103,31 +120,56 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         ]
         token = secret("robot", type=_tokens.SECRET_TYPE)
         token["metadata"]["annotations"] = {"kubernetes.io/service-account.name": "robot"}
-        account = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "robot", "namespace": "kube-system"}}
+        account = {
+            "apiVersion": "v1",
+            "kind": "ServiceAccount",
+            "metadata": {"name": "robot", "namespace": "kube-system"},
+        }
         cluster.create(secret("large", data={"a": LARGE}), secret("changed"), secret("deleted"), account, token, *pools)
         cluster.create(
-            {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "w1"}, "spec": {"podCIDRs": ["10.244.1.0/24", "fd00::/64"]}}
+            {
+                "apiVersion": "v1",
+                "kind": "Node",
+                "metadata": {"name": "w1"},
+                "spec": {"podCIDRs": ["10.244.1.0/24", "fd00::/64"]},
+            }
         )
         cluster.patch(f"{SYSTEM}/secrets/changed", {"stringData": {"a": "second"}})
         cluster.kubectl("delete", "secret", "deleted", "--namespace=kube-system")
         old_token = entry_of(cluster, "secrets/robot", "token")
         assert entry_of(cluster, "configmaps/kube-root-ca.crt", "ca.crt") == old.trusted("kubernetes")
-        assert entry_of(cluster, "configmaps/extension-apiserver-authentication", "client-ca-file") == old.trusted("kubernetes")
+        assert entry_of(cluster, "configmaps/extension-apiserver-authentication", "client-ca-file") == old.trusted(
+            "kubernetes"
+        )
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "snapshot", "save", snapshot)
         in_etcd = {path: content for path, content in stored(cluster).items() if path.startswith("/registry/secrets/")}
     assert {value.path: value.content for value in _snapshot.values(snapshot) if value.resource == "secrets"} == in_etcd
     plan = _restore_plan.Plan(_restore_plan.Current(None, [], frozenset(), None, {}), None)
     for value in _snapshot.values(snapshot):
         plan.content(value)
-    assert list(map(str, [*plan.service_networks, *plan.node_subnets])) == ["10.96.0.0/16", "10.244.1.0/24", "fd00::/64"]
-    (backups / "20260101T000001Z.pki.vault").write_bytes(_archive.encrypted(_archive.files_of(old.directory), "passphrase"))
+    assert list(map(str, [*plan.service_networks, *plan.node_subnets])) == [
+        "10.96.0.0/16",
+        "10.244.1.0/24",
+        "fd00::/64",
+    ]
+    (backups / "20260101T000001Z.pki.vault").write_bytes(
+        _archive.encrypted(_archive.files_of(old.directory), "passphrase")
+    )
 
     authority, new = make_pki(after)
-    member = {"name": "default", "initial_cluster": "default=http://127.0.0.1:1", "token": "test", "peer_urls": "http://127.0.0.1:1"}
+    member = {
+        "name": "default",
+        "initial_cluster": "default=http://127.0.0.1:1",
+        "token": "test",
+        "peer_urls": "http://127.0.0.1:1",
+    }
     prepared, revision = prepare(after, snapshot), _snapshot_plan.revision_at(time.time())
     # It checks the structure of the file too.
     etcd("etcdutl", "snapshot", "status", prepared)
-    etcd("etcdutl", *_snapshot_plan.restore_arguments(member, path=str(prepared), target=str(after / "etcd"), bump=revision))
+    etcd(
+        "etcdutl",
+        *_snapshot_plan.restore_arguments(member, path=str(prepared), target=str(after / "etcd"), bump=revision),
+    )
     with start(after, authority, new) as cluster:
         listed = cluster.api.get(f"{SYSTEM}/secrets")
         secrets = {one["metadata"]["name"]: one.get("data") for one in listed["items"]}
@@ -136,14 +178,21 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         assert int(listed["metadata"]["resourceVersion"]) > revision
         new_token = entry_of(cluster, "secrets/robot", "token")
         signers = [_tokens.key_id(base64.b64decode(one).decode()) for one in (old_token, new_token)]
-        assert signers == [*_tokens.key_ids(old.service_account_trusted()), *_tokens.key_ids(new.service_account_trusted())]
+        assert signers == [
+            *_tokens.key_ids(old.service_account_trusted()),
+            *_tokens.key_ids(new.service_account_trusted()),
+        ]
         assert entry_of(cluster, "configmaps/kube-root-ca.crt", "ca.crt") == new.trusted("kubernetes")
-        assert entry_of(cluster, "configmaps/extension-apiserver-authentication", "client-ca-file") == new.trusted("kubernetes")
+        assert entry_of(cluster, "configmaps/extension-apiserver-authentication", "client-ca-file") == new.trusted(
+            "kubernetes"
+        )
         keys = set(filter(None, map(_encryption.encrypted_by, stored(cluster).values())))
         assert keys == {("secretbox", new.encryption_keys()[0]["name"])}
         # etcd splits and joins the pages of the copy.
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "del", "/registry/", "--prefix")
-        last = json.loads(etcd("etcdctl", f"--endpoints={cluster.etcd}", "put", "/last", "1", "--write-out=json"))["header"]["revision"]
+        last = json.loads(etcd("etcdctl", f"--endpoints={cluster.etcd}", "put", "/last", "1", "--write-out=json"))[
+            "header"
+        ]["revision"]
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "compact", "--physical", str(last))
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "snapshot", "save", after / "again.db")
     etcd("etcdutl", "snapshot", "status", after / "again.db")
@@ -154,7 +203,12 @@ def pod(name, *, node, labels=None, owner="ReplicaSet"):
     # No controller adopts or deletes a pod whose owner is none of its own.
     owners = [{"apiVersion": "apps/v1", "kind": owner, "name": "other", "uid": "1", "controller": True}]
     about = {"name": name, "namespace": "kube-system", "labels": labels or {}, "ownerReferences": owners}
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": about, "spec": {"nodeName": node, "containers": [{"name": "a", "image": "a"}]}}
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": about,
+        "spec": {"nodeName": node, "containers": [{"name": "a", "image": "a"}]},
+    }
 
 
 def is_deleted(cluster, name):
@@ -183,7 +237,8 @@ def test_run_waits_until_each_other_node_has_followed_or_is_not_ready(cluster):
 
     def run(**options):
         return cluster.run_module(
-            "restored_nodes", **{"restarted": ["m1"], "since": since, "wait_part": {"seconds": 0, "last": False}, **options}
+            "restored_nodes",
+            **{"restarted": ["m1"], "since": since, "wait_part": {"seconds": 0, "last": False}, **options},
         )
 
     assert run(check_mode=True)["changed"]
@@ -222,11 +277,17 @@ def test_dns_server_that_does_not_know_a_new_service_is_restarted(cluster, tmp_p
         cluster.kubectl(
             "apply",
             "--filename=-",
-            stdin=json.dumps({"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": about, **fields}),
+            stdin=json.dumps(
+                {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": about, **fields}
+            ),
         )
 
     def run(seconds=0, **options):
-        given = {"domain": "cluster.local", "since": int(time.time()) + 60, "wait_part": {"seconds": seconds, "last": True}}
+        given = {
+            "domain": "cluster.local",
+            "since": int(time.time()) + 60,
+            "wait_part": {"seconds": seconds, "last": True},
+        }
         return cluster.run_module("restored_dns", **{**given, **options})
 
     assert "no ready endpoint" in run()["msg"]
@@ -254,4 +315,8 @@ def test_dns_server_that_does_not_know_a_new_service_is_restarted(cluster, tmp_p
         serve("dns-silent")
         assert run(since=1)["failed"]
         assert "dns-silent" in str(run(since=1, own_network=True)["warnings"])
-    assert [one for one in cluster.api.get(f"{SYSTEM}/services")["items"] if one["metadata"]["name"].startswith("quorate-restore")] == []
+    assert [
+        one
+        for one in cluster.api.get(f"{SYSTEM}/services")["items"]
+        if one["metadata"]["name"].startswith("quorate-restore")
+    ] == []

@@ -26,12 +26,20 @@ def cluster(tmp_path_factory):
     with harness.start_cluster(tmp_path_factory.mktemp("addons")) as running, contextlib.ExitStack() as stack:
         for name, *flags in (["kube-scheduler"], ["kube-controller-manager", f"--controllers={CONTROLLERS}"]):
             flags += [f"--kubeconfig={running.kubeconfig}", "--leader-elect=false", "--secure-port=0"]
-            process = stack.enter_context(subprocess.Popen([harness.program("kubernetes", name), *flags], stderr=subprocess.DEVNULL))
+            process = stack.enter_context(
+                subprocess.Popen([harness.program("kubernetes", name), *flags], stderr=subprocess.DEVNULL)
+            )
             stack.callback(process.kill)
         running.create_node(NODE)
         running.patch(f"/api/v1/nodes/{NODE}", {"metadata": {"labels": {_objects.HOSTNAME: NODE}}})
-        running.patch(f"/api/v1/nodes/{NODE}/status", {"status": {"allocatable": {"cpu": "2", "memory": "1Gi", "pods": "110"}}})
-        storage = {"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": {"name": _objects.STORAGE_CLASS}}
+        running.patch(
+            f"/api/v1/nodes/{NODE}/status", {"status": {"allocatable": {"cpu": "2", "memory": "1Gi", "pods": "110"}}}
+        )
+        storage = {
+            "apiVersion": "storage.k8s.io/v1",
+            "kind": "StorageClass",
+            "metadata": {"name": _objects.STORAGE_CLASS},
+        }
         running.create(
             {**storage, "provisioner": PROVISIONER, "volumeBindingMode": "WaitForFirstConsumer"},
             {"apiVersion": "v1", "kind": "Service", "metadata": _objects.TRAEFIK, "spec": {"ports": [{"port": 80}]}},
@@ -48,8 +56,16 @@ def definition(group, version, kind):
     return {
         "apiVersion": "apiextensions.k8s.io/v1",
         "kind": "CustomResourceDefinition",
-        "metadata": {"name": f"{kind.lower()}s.{group}", "annotations": {"api-approved.kubernetes.io": "unapproved, a test"}},
-        "spec": {"group": group, "scope": "Namespaced", "names": {"kind": kind, "plural": f"{kind.lower()}s"}, "versions": versions},
+        "metadata": {
+            "name": f"{kind.lower()}s.{group}",
+            "annotations": {"api-approved.kubernetes.io": "unapproved, a test"},
+        },
+        "spec": {
+            "group": group,
+            "scope": "Namespaced",
+            "names": {"kind": kind, "plural": f"{kind.lower()}s"},
+            "versions": versions,
+        },
     }
 
 
@@ -63,7 +79,9 @@ def begin(cluster, monkeypatch):
         api = _cluster.Cluster(cluster.client(), objects.namespace)
         for thing in objects.foundation():
             api.apply(thing)
-        monkeypatch.setattr(_cluster, "wait", lambda done, seconds: wait(lambda: meanwhile() or done(), seconds=seconds))
+        monkeypatch.setattr(
+            _cluster, "wait", lambda done, seconds: wait(lambda: meanwhile() or done(), seconds=seconds)
+        )
         return _addon_checks.AddonChecks(api, objects, [NODE], seconds=seconds)
 
     return create
@@ -75,7 +93,9 @@ def provision(cluster, name, claim):
         "capacity": {"storage": "1Mi"},
         "claimRef": {key: claim[key] for key in ("name", "namespace", "uid")},
         "local": {"path": f"/srv/{name}"},
-        "nodeAffinity": {"required": _objects.on_hostname(NODE)["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]},
+        "nodeAffinity": {
+            "required": _objects.on_hostname(NODE)["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
+        },
         "persistentVolumeReclaimPolicy": "Retain",
         "storageClassName": _objects.STORAGE_CLASS,
     }
@@ -86,7 +106,10 @@ def provision(cluster, name, claim):
 def act_as_provisioner(cluster, namespace):
     volumes = {one["metadata"]["name"]: one for one in cluster.api.get(VOLUMES.path())["items"]}
     for claim in cluster.api.get(f"/api/v1/namespaces/{namespace}/persistentvolumeclaims")["items"]:
-        if "volume.kubernetes.io/selected-node" in claim["metadata"].get("annotations", {}) and namespace not in volumes:
+        if (
+            "volume.kubernetes.io/selected-node" in claim["metadata"].get("annotations", {})
+            and namespace not in volumes
+        ):
             provision(cluster, namespace, claim["metadata"])
     for name, volume in volumes.items():
         if (volume["status"]["phase"], volume["spec"]["persistentVolumeReclaimPolicy"]) == ("Released", "Delete"):
@@ -112,7 +135,12 @@ def said(outcome):
     ("is_corrupt", "expected"),
     [
         pytest.param(False, f"passed: a claim is bound, written and read on {NODE}", id="sound"),
-        pytest.param(True, "failed: a pod cannot read what another pod has written: exit code 1", id="corrupt", marks=pytest.mark.long),
+        pytest.param(
+            True,
+            "failed: a pod cannot read what another pod has written: exit code 1",
+            id="corrupt",
+            marks=pytest.mark.long,
+        ),
     ],
 )
 def test_volume_is_used_and_deleted(cluster, begin, tmp_path, is_corrupt, expected):
@@ -126,7 +154,9 @@ def test_volume_is_used_and_deleted(cluster, begin, tmp_path, is_corrupt, expect
     namespace = checks.objects.namespace
     assert said(checks.storage(image="example.com/busybox", masters=[])) == expected
     checks.cluster.remove(namespace)
-    harness.wait_for(lambda: namespace not in checks.cluster.tests(_client.NAMESPACES), description="the end of the namespace")
+    harness.wait_for(
+        lambda: namespace not in checks.cluster.tests(_client.NAMESPACES), description="the end of the namespace"
+    )
     assert checks.volumes_left() == []
     assert namespace not in cluster.kubectl("get", "persistentvolumes")
 
@@ -145,8 +175,12 @@ def test_only_volumes_of_tests_are_discarded(cluster, begin):
     }
     for volume, (namespace, name) in claims.items():
         provision(cluster, volume, {"namespace": namespace, "name": name, "uid": "1"})
-    assert [finding.what for finding in begin().volumes_left()] == ["the PersistentVolume killed of a test is not deleted"]
-    policies = [one["spec"]["persistentVolumeReclaimPolicy"] for one in cluster.get("persistentvolumes", *claims)["items"]]
+    assert [finding.what for finding in begin().volumes_left()] == [
+        "the PersistentVolume killed of a test is not deleted"
+    ]
+    policies = [
+        one["spec"]["persistentVolumeReclaimPolicy"] for one in cluster.get("persistentvolumes", *claims)["items"]
+    ]
     assert policies == ["Delete", "Retain", "Retain", "Retain"]
 
 
@@ -154,7 +188,9 @@ def test_only_volumes_of_tests_are_discarded(cluster, begin):
     ("events", "has_pool", "error", "expected"),
     [
         pytest.param({"IPAllocated": "", "nodeAssigned": ""}, True, "", f"passed: a Service at {ADDRESS}", id="works"),
-        pytest.param({"IPAllocated": "", "nodeAssigned": ""}, True, "no answer", f"failed: a request to {ADDRESS}", id="silent"),
+        pytest.param(
+            {"IPAllocated": "", "nodeAssigned": ""}, True, "no answer", f"failed: a request to {ADDRESS}", id="silent"
+        ),
         pytest.param({"IPAllocated": ""}, True, "", "failed: no node announces", id="no speaker"),
         pytest.param({}, True, "", "failed: a Service gets no address", id="no controller"),
         pytest.param(FULL, True, "", "skipped", id="exhausted"),
@@ -167,10 +203,17 @@ def test_load_balancer(cluster, begin, events, has_pool, error, expected):
             cluster.patch(f"{service}/status", {"status": {"loadBalancer": {"ingress": [{"ip": ADDRESS}]}}})
 
     checks, client = begin(allocate), cluster.client()
-    service, pool = checks.cluster.path("Service", _objects.BALANCED), _cluster.ADDRESS_POOLS.path(name="a", namespace="default")
+    service, pool = (
+        checks.cluster.path("Service", _objects.BALANCED),
+        _cluster.ADDRESS_POOLS.path(name="a", namespace="default"),
+    )
     client.delete(pool)
     if has_pool:
-        client.apply(pool, {"apiVersion": "metallb.io/v1beta1", "kind": "IPAddressPool", "metadata": {"name": "a"}}, manager="test")
+        client.apply(
+            pool,
+            {"apiVersion": "metallb.io/v1beta1", "kind": "IPAddressPool", "metadata": {"name": "a"}},
+            manager="test",
+        )
     event = {"apiVersion": "v1", "kind": "Event", "involvedObject": checks.objects.load_balancer()["metadata"]}
     for reason, message in events.items():
         checks.cluster.apply({**event, "metadata": {"name": reason.lower()}, "reason": reason, "message": message})
@@ -188,5 +231,9 @@ def test_load_balancer(cluster, begin, events, has_pool, error, expected):
 )
 def test_each_kind_of_route_has_to_answer(cluster, begin, monkeypatch, served, expected):
     checks = begin()
-    monkeypatch.setattr(_web, "problem", lambda _address, host: "" if host in str(cluster.get(served, "--all-namespaces")) else "HTTP 404")
+    monkeypatch.setattr(
+        _web,
+        "problem",
+        lambda _address, host: "" if host in str(cluster.get(served, "--all-namespaces")) else "HTTP 404",
+    )
     assert said(checks.ingress()).startswith(expected)

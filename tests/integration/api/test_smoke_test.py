@@ -54,7 +54,11 @@ def scheduler_and_kubelets(cluster: harness.Cluster) -> Iterator[None]:
                 if pod["metadata"].get("deletionTimestamp"):
                     cluster.api.request(path, method="DELETE", body={"gracePeriodSeconds": 0})
                 elif pod["spec"].get("nodeName") and pod["status"]["phase"] == "Pending":
-                    status = {"phase": "Running", "podIP": "127.77.1.1", "conditions": [{"type": "Ready", "status": "True"}]}
+                    status = {
+                        "phase": "Running",
+                        "podIP": "127.77.1.1",
+                        "conditions": [{"type": "Ready", "status": "True"}],
+                    }
                     with contextlib.suppress(AssertionError):  # the pod may be gone
                         cluster.patch(f"{path}/status", {"status": status})
 
@@ -73,11 +77,25 @@ def scheduler_and_kubelets(cluster: harness.Cluster) -> Iterator[None]:
 
 def run_check(cluster: harness.Cluster, check: str, *, wait_timeout: float = 120) -> _model.Outcome:
     """Run a check in a network that answers every query."""
-    unused: dict[str, Any] = {"api_servers": {}, "domain": "cluster.local", "dns_required": True, "sample": 10, "cordoned": False}
+    unused: dict[str, Any] = {
+        "api_servers": {},
+        "domain": "cluster.local",
+        "dns_required": True,
+        "sample": 10,
+        "cordoned": False,
+    }
     settings = _checks.Settings(
-        cluster.server, f"{_objects.PREFIX}a", "example.com/coredns", NODES, NODES[0], wait_timeout=wait_timeout, **unused
+        cluster.server,
+        f"{_objects.PREFIX}a",
+        "example.com/coredns",
+        NODES,
+        NODES[0],
+        wait_timeout=wait_timeout,
+        **unused,
     )
-    return _checks.Checks(settings, connect=lambda _server: cluster.client(), ask=lambda _query: "").run(check, preview=False)
+    return _checks.Checks(settings, connect=lambda _server: cluster.client(), ask=lambda _query: "").run(
+        check, preview=False
+    )
 
 
 def remains(cluster: harness.Cluster) -> list[str]:
@@ -88,7 +106,9 @@ def remains(cluster: harness.Cluster) -> list[str]:
 def test_all_checks(cluster: harness.Cluster) -> None:
     before = [node["spec"] for node in cluster.get("nodes", *NODES)["items"]]
     with scheduler_and_kubelets(cluster):
-        outcomes = {check: run_check(cluster, check, wait_timeout=1 if check == "logs" else 120) for check in _model.checks(())}
+        outcomes = {
+            check: run_check(cluster, check, wait_timeout=1 if check == "logs" else 120) for check in _model.checks(())
+        }
     # There is no kubelet that could answer.
     finding = outcomes.pop("logs").findings[0]
     assert "logs and exec" in finding.what
@@ -101,7 +121,9 @@ def test_all_checks(cluster: harness.Cluster) -> None:
 
 def test_exec_reads_the_status_from_the_websocket_of_the_api_server(cluster: harness.Cluster) -> None:
     spec = {"nodeName": NODES[1], "containers": [{"name": "a", "image": "example.com/a"}]}
-    cluster.create({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "smoke-exec", "namespace": "default"}, "spec": spec})
+    cluster.create(
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "smoke-exec", "namespace": "default"}, "spec": spec}
+    )
     pod = _client.PODS.path(name="smoke-exec", namespace="default")
     with pytest.raises(_client.KubernetesError, match="connection refused") as caught:
         cluster.client().execute(pod, ["true"])
@@ -120,7 +142,8 @@ def run_playbook(cluster: harness.Cluster, folder: Path, *options: str) -> tuple
         "smoke_test_timeout": 6,
     }
     hosts = {
-        name: {"hosts": {node: {"node_address": f"192.0.2.{number}"}}} for number, name, node in zip((1, 2), ("masters", "workers"), NODES)
+        name: {"hosts": {node: {"node_address": f"192.0.2.{number}"}}}
+        for number, name, node in zip((1, 2), ("masters", "workers"), NODES)
     }
     (folder / "hosts.json").write_text(json.dumps({"all": {"vars": variables}, **hosts}), encoding="utf-8")
     done = subprocess.run(
@@ -139,11 +162,16 @@ def test_playbook_removes_what_a_killed_run_has_left_also_if_it_fails(cluster: h
     killed = _objects.Objects(f"{_objects.PREFIX}killed", "example.com/coredns", lifetime=600)
     foreign = [
         {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": f"{_objects.PREFIX}mine"}},
-        {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "smoke-labelled", "labels": {_objects.LABEL: "true"}}},
+        {
+            "apiVersion": "v1",
+            "kind": "Namespace",
+            "metadata": {"name": "smoke-labelled", "labels": {_objects.LABEL: "true"}},
+        },
     ]
     cluster.create(*killed.foundation(), *foreign)
     harness.wait_for(
-        lambda: bool(cluster.kubectl("create", "-f-", stdin=json.dumps(killed.server(NODES[1])), check=False)), description="a pod"
+        lambda: bool(cluster.kubectl("create", "-f-", stdin=json.dumps(killed.server(NODES[1])), check=False)),
+        description="a pod",
     )
     before = remains(cluster)
 
@@ -158,5 +186,8 @@ def test_playbook_removes_what_a_killed_run_has_left_also_if_it_fails(cluster: h
     assert code == 2, output
     assert "smoke-m1, smoke-w1: a pod does not start" in output
     assert remains(cluster) == ["smoke-labelled"]
-    assert [cluster.get("namespace", one["metadata"]["name"])["status"]["phase"] for one in foreign] == ["Active", "Active"]
+    assert [cluster.get("namespace", one["metadata"]["name"])["status"]["phase"] for one in foreign] == [
+        "Active",
+        "Active",
+    ]
     cluster.kubectl("label", "namespace", "smoke-labelled", f"{_objects.LABEL}-")

@@ -42,14 +42,18 @@ HOUR = 3600
 def cluster(tmp_path_factory):
     folder = tmp_path_factory.mktemp("status")
     authority = harness.Authority(folder / "pki")
-    controllers = ["--controllers=deployment-controller,replicaset-controller,namespace-controller,statefulset-controller"]
+    controllers = [
+        "--controllers=deployment-controller,replicaset-controller,namespace-controller,statefulset-controller"
+    ]
     flags = ["--service-cluster-ip-range=127.77.0.0/16"]
     with harness.start_cluster(folder, authority=authority, api_flags=flags, controller_flags=controllers) as running:
         running.authority = authority
         for name in NODES:
             running.create_node(name)
         for name in examples.MASTERS:
-            running.patch(f"/api/v1/nodes/{name}", {"spec": {"taints": [taint("node-role.kubernetes.io/control-plane")]}})
+            running.patch(
+                f"/api/v1/nodes/{name}", {"spec": {"taints": [taint("node-role.kubernetes.io/control-plane")]}}
+            )
         yield running
 
 
@@ -88,15 +92,22 @@ class Status:
     def facts(self, *questions, later=0, access=None):
         """The example cluster with the answers of the API server, some seconds from now."""
         nodes = self.cluster.api.get("/api/v1/nodes")["items"]
-        source = _reader.Source({"m1": self.cluster.server}, context=_client.context_of(access or self.cluster.access()))
+        source = _reader.Source(
+            {"m1": self.cluster.server}, context=_client.context_of(access or self.cluster.access())
+        )
         answers = {question: {} for question in _symptoms_model.QUESTIONS}
         for question in questions:
             look = _reader.Look(source, time.time() + later, "cluster.local", nodes)
             answers[question] = dataclasses.asdict(_observe.answer(_observe.QUESTIONS[question], look))
-        result = {"servers": {"m1": {"version": "1.37.1"}}, "addons": [{"name": "coredns"}], "nodes": _node_plan.summaries(nodes)}
+        result = {
+            "servers": {"m1": {"version": "1.37.1"}},
+            "addons": [{"name": "coredns"}],
+            "nodes": _node_plan.summaries(nodes),
+        }
         facts = examples.facts()
         hosts = {
-            name: {**one, "taints": ["node-role.kubernetes.io/control-plane:NoSchedule"]} for name, one in facts.topology["hosts"].items()
+            name: {**one, "taints": ["node-role.kubernetes.io/control-plane:NoSchedule"]}
+            for name, one in facts.topology["hosts"].items()
         }
         api = _model.api(json.loads(json.dumps({**result, "symptoms": answers})), hosts={})
         return dataclasses.replace(facts, api=api, topology={**facts.topology, "hosts": hosts})
@@ -105,12 +116,18 @@ class Status:
         """Each finding as its state and its text. The output of its command is in `outputs`."""
         found = _findings.findings(self.facts(*questions, later=later))
         self.commands = [one.command for one in found]
-        self.outputs = [self.cluster.kubectl(*shlex.split(command)[1:]) for command in self.commands if command.startswith("kubectl ")]
+        self.outputs = [
+            self.cluster.kubectl(*shlex.split(command)[1:])
+            for command in self.commands
+            if command.startswith("kubectl ")
+        ]
         return [f"{one.state}: {one.what}" for one in found]
 
     def until(self, check, *questions, later=0):
         """API servers and controllers take a moment to notice an object."""
-        harness.wait_for(lambda: check(_findings.findings(self.facts(*questions, later=later))), description="the findings")
+        harness.wait_for(
+            lambda: check(_findings.findings(self.facts(*questions, later=later))), description="the findings"
+        )
         return self(*questions, later=later)
 
     def admits_again(self):
@@ -141,7 +158,10 @@ def lease(status, name, *, ago):
 
 def workload(name, *, labels=None):
     template = {"metadata": {"labels": {"app": name, **(labels or {})}}, "spec": SPEC}
-    return {"metadata": {"name": name}, "spec": {"replicas": 1, "selector": {"matchLabels": {"app": name}}, "template": template}}
+    return {
+        "metadata": {"name": name},
+        "spec": {"replicas": 1, "selector": {"matchLabels": {"app": name}}, "template": template},
+    }
 
 
 def deployment(status, name, **options):
@@ -155,14 +175,18 @@ def test_module_asks_everything_and_changes_nothing(cluster, status):
         "cluster_info", servers={"m1": cluster.server}, gather=["nodes"], symptoms=True, cluster_domain="cluster.local"
     )
     dns = result["symptoms"].pop("dns")
-    assert result["symptoms"] == {one: {"symptoms": [], "failure": "", "limits": []} for one in _symptoms_model.QUESTIONS if one != "dns"}
+    assert result["symptoms"] == {
+        one: {"symptoms": [], "failure": "", "limits": []} for one in _symptoms_model.QUESTIONS if one != "dns"
+    }
     assert [one["cause"] for one in dns["symptoms"]] == ["does not exist"]
     assert cluster.api.get("/api/v1/pods")["items"] == []
     assert 'dry_run="All",group="",resource="pods"' in cluster.api.request("/metrics").text
 
 
 def test_what_is_not_read_is_not_healthy(cluster, status, monkeypatch):
-    refused = _report.data(status.facts("webhooks", "pod_creation", access=cluster.access(user="nobody", group="nobody")))
+    refused = _report.data(
+        status.facts("webhooks", "pod_creation", access=cluster.access(user="nobody", group="nobody"))
+    )
     assert (refused["state"], refused["categories"]["admission"]) == ("warning", "unknown")
     assert "forbidden" in refused["findings"][0]["what"]
     cluster.kubectl(*shlex.split(refused["findings"][0]["command"])[1:])
@@ -184,13 +208,28 @@ def set_node(status, name, *conditions, **spec):
     status.cluster.patch(f"/api/v1/nodes/{name}/status", {"status": {"conditions": [ready, *entries]}})
     status.cluster.patch(f"/api/v1/nodes/{name}", {"spec": spec})
     status.stack.callback(status.cluster.set_node_status, name, ready=True)
-    status.stack.callback(status.cluster.patch, f"/api/v1/nodes/{name}", {"spec": {"taints": None, "unschedulable": None}})
+    status.stack.callback(
+        status.cluster.patch, f"/api/v1/nodes/{name}", {"spec": {"taints": None, "unschedulable": None}}
+    )
 
 
 def test_conditions_of_nodes(status):
-    set_node(status, "w1", ("DiskPressure", "True"), ("MemoryPressure", "False"), taints=[taint("node.kubernetes.io/disk-pressure")])
+    set_node(
+        status,
+        "w1",
+        ("DiskPressure", "True"),
+        ("MemoryPressure", "False"),
+        taints=[taint("node.kubernetes.io/disk-pressure")],
+    )
     set_node(status, "w2", ("KernelDeadlock", "True"), ("StorageReady", "False"))
-    set_node(status, "w3", ("KernelDeadlock", "False"), ("StorageReady", "True"), ("NetworkUnavailable", "False"), ("Other", "Unknown"))
+    set_node(
+        status,
+        "w3",
+        ("KernelDeadlock", "False"),
+        ("StorageReady", "True"),
+        ("NetworkUnavailable", "False"),
+        ("Other", "Unknown"),
+    )
     assert status("conditions", "taints", later=HOUR) == [
         "broken: w1 has DiskPressure (Why: so it is), so kubelet evicts pods and takes no new ones",
         "warning: w2 has KernelDeadlock (Why: so it is)",
@@ -225,7 +264,9 @@ def test_no_node_takes_pods(status):
 class Allow(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        body = json.dumps({**review, "request": None, "response": {"uid": review["request"]["uid"], "allowed": True}}).encode()
+        body = json.dumps(
+            {**review, "request": None, "response": {"uid": review["request"]["uid"], "allowed": True}}
+        ).encode()
         self.send_response(self.server.code)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(body)))
@@ -266,10 +307,14 @@ def gate(status, *, ready=True, **options):
     address = "127.77.0.50"
     port = serve(status, address, **options)
     status.create(
-        "/api/v1/namespaces/default/services", {"metadata": {"name": "gate"}, "spec": {"clusterIP": address, "ports": [{"port": port}]}}
+        "/api/v1/namespaces/default/services",
+        {"metadata": {"name": "gate"}, "spec": {"clusterIP": address, "ports": [{"port": port}]}},
     )
     # Nothing connects to the address of the endpoint.
-    endpoints = {"addressType": "IPv4", "endpoints": [{"addresses": ["192.0.2.1"], "conditions": {"ready": ready, "serving": ready}}]}
+    endpoints = {
+        "addressType": "IPv4",
+        "endpoints": [{"addresses": ["192.0.2.1"], "conditions": {"ready": ready, "serving": ready}}],
+    }
     metadata = {"name": "gate", "labels": {"kubernetes.io/service-name": "gate"}}
     status.create("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", {"metadata": metadata, **endpoints})
     return {"service": {"namespace": "default", "name": "gate", "port": port}}
@@ -280,10 +325,17 @@ def trusting(status, client):
 
 
 def webhook(status, client, *, kind="validating", rules=POD_RULES, policy="Fail"):
-    entry = {"name": "gate.example.com", "admissionReviewVersions": ["v1"], "sideEffects": "None", "failurePolicy": policy, "rules": rules}
+    entry = {
+        "name": "gate.example.com",
+        "admissionReviewVersions": ["v1"],
+        "sideEffects": "None",
+        "failurePolicy": policy,
+        "rules": rules,
+    }
     status.stack.callback(status.admits_again)
     status.create(
-        f"{ADMISSION}/{kind}webhookconfigurations", {"metadata": {"name": "guard"}, "webhooks": [{**entry, "clientConfig": client}]}
+        f"{ADMISSION}/{kind}webhookconfigurations",
+        {"metadata": {"name": "guard"}, "webhooks": [{**entry, "clientConfig": client}]},
     )
 
 
@@ -302,7 +354,9 @@ def stops_pods(found):
         pytest.param({"ready": False, "listens": False}, "has no ready endpoint", id="no pod"),
         pytest.param({"listens": False}, "does not answer (Connection refused)", id="closed port"),
         pytest.param({"hours": -1}, "has a certificate that is not trusted (certificate has expired)", id="expired"),
-        pytest.param({"name": "other.default.svc"}, "has a certificate that is not trusted (Hostname mismatch", id="other name"),
+        pytest.param(
+            {"name": "other.default.svc"}, "has a certificate that is not trusted (Hostname mismatch", id="other name"
+        ),
     ],
 )
 def test_webhook_that_stops_all_pods_is_one_finding(status, options, cause):
@@ -350,12 +404,17 @@ def test_webhook_for_conversion(status, versions):
     }
     path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
     status.create(path, {"metadata": {"name": f"{plural}.example.com"}, "spec": spec})
-    expected = "broken: the webhook things2.example.com (conversion) cannot be called: the Service default/gate does not exist"
+    expected = (
+        "broken: the webhook things2.example.com (conversion) cannot be called: the Service default/gate does not exist"
+    )
     assert [one.partition(". So")[0] for one in status("webhooks")] == [expected] * (len(versions) - 1)
 
 
 def policy(status, expression):
-    spec = {"matchConstraints": {"resourceRules": POD_RULES}, "validations": [{"expression": expression, "message": "not here"}]}
+    spec = {
+        "matchConstraints": {"resourceRules": POD_RULES},
+        "validations": [{"expression": expression, "message": "not here"}],
+    }
     status.stack.callback(status.admits_again)
     status.create(f"{ADMISSION}/validatingadmissionpolicies", {"metadata": {"name": "rule"}, "spec": spec})
     binding = {"metadata": {"name": "rule"}, "spec": {"policyName": "rule", "validationActions": ["Deny"]}}
@@ -404,7 +463,9 @@ def test_quota_is_a_warning_for_the_workloads_that_it_stops(cluster, status):
     cluster.patch("/api/v1/namespaces/default/resourcequotas/none/status", {"status": {**hard, "used": {"pods": "0"}}})
     deployment(status, "web")
     status.create("/apis/apps/v1/namespaces/default/statefulsets", workload("db"))
-    found = status.until(lambda found: all(any(name in one.what for one in found) for name in ("/web", "/db")), "controllers", later=100)
+    found = status.until(
+        lambda found: all(any(name in one.what for one in found) for name in ("/web", "/db")), "controllers", later=100
+    )
     assert all(one.startswith("warning: no pods are created for ") and "exceeded quota: none" in one for one in found)
     assert status("controllers", "pod_creation") == []
 
@@ -416,7 +477,9 @@ def test_leader_that_does_not_renew(status):
     lease(status, "kube-controller-manager", ago=5)
     lease(status, "kube-scheduler", ago=60)
     lease(status, "removed-operator", ago=HOUR)
-    assert status("leaders") == ["broken: kube-scheduler has no working leader: m2 does not renew the Lease, and no other takes it"]
+    assert status("leaders") == [
+        "broken: kube-scheduler has no working leader: m2 does not renew the Lease, and no other takes it"
+    ]
     assert status.commands == ["ssh root@m2 journalctl --unit=kube-scheduler --lines=50"]
 
 
@@ -430,7 +493,9 @@ def test_leader_with_a_slow_clock_is_no_finding(cluster, status, monkeypatch):
 
 def test_aggregated_api_that_was_left_behind(status):
     spec = {"group": "left.example.com", "version": "v1", "groupPriorityMinimum": 100, "versionPriority": 1, **MISSING}
-    status.create("/apis/apiregistration.k8s.io/v1/apiservices", {"metadata": {"name": "v1.left.example.com"}, "spec": spec})
+    status.create(
+        "/apis/apiregistration.k8s.io/v1/apiservices", {"metadata": {"name": "v1.left.example.com"}, "spec": spec}
+    )
     [found] = status.until(bool, "aggregated_apis")
     assert found.startswith("broken: the aggregated API v1.left.example.com does not answer")
     assert "ServiceNotFound" in found
@@ -439,7 +504,8 @@ def test_aggregated_api_that_was_left_behind(status):
 
 def test_dns_without_endpoints(status):
     status.create(
-        "/api/v1/namespaces/kube-system/services", {"metadata": {"name": "kube-dns"}, "spec": {"ports": [{"port": 53, "protocol": "UDP"}]}}
+        "/api/v1/namespaces/kube-system/services",
+        {"metadata": {"name": "kube-dns"}, "spec": {"ports": [{"port": 53, "protocol": "UDP"}]}},
     )
     assert status("dns") == ["broken: the Service kube-dns has no ready endpoint: it has no selector"]
 
@@ -455,12 +521,18 @@ FAILED = "FailedCreatePodSandBox"
     [
         pytest.param([(FAILED, 15), (FAILED, 0)], NO_ADDRESS, {}, "broken", id="again and again"),
         pytest.param([(FAILED, 15), (FAILED, 0)], NO_ADDRESS, {"phase": "Running"}, "broken", id="after a reboot"),
-        pytest.param([(FAILED, 15), (FAILED, 0)], 'no runtime for "kata" is configured', {}, "warning", id="fault of the pod"),
+        pytest.param(
+            [(FAILED, 15), (FAILED, 0)], 'no runtime for "kata" is configured', {}, "warning", id="fault of the pod"
+        ),
         pytest.param([(FAILED, 15)], NO_ADDRESS, {}, "", id="once"),
         pytest.param([(FAILED, 900), (FAILED, 800)], NO_ADDRESS, {}, "", id="long ago"),
         pytest.param([(FAILED, 30), (FAILED, 15), ("Pulling", 2)], NO_ADDRESS, {}, "", id="pulls by now"),
         pytest.param(
-            [(FAILED, 15), (FAILED, 0)], NO_ADDRESS, {"podIP": "10.244.1.2", "podIPs": [{"ip": "10.244.1.2"}]}, "", id="runs by now"
+            [(FAILED, 15), (FAILED, 0)],
+            NO_ADDRESS,
+            {"podIP": "10.244.1.2", "podIPs": [{"ip": "10.244.1.2"}]},
+            "",
+            id="runs by now",
         ),
     ],
 )
@@ -476,18 +548,28 @@ def test_pod_without_a_sandbox(cluster, status, events, cause, pod_status, state
             **dict.fromkeys(("firstTimestamp", "lastTimestamp"), moment(ago)),
         }
         status.create("/api/v1/namespaces/default/events", event)
-    assert status("sandboxes", later=20) == [f"{state}: pods get no sandbox on w2, such as default/web: {cause}"] * bool(state)
+    assert status("sandboxes", later=20) == [
+        f"{state}: pods get no sandbox on w2, such as default/web: {cause}"
+    ] * bool(state)
     assert all(cause in output for output in status.outputs)
 
 
 def test_pods_without_a_node(cluster, status):
-    messages = {"full": "0/6 nodes are available: 3 Insufficient cpu.", "choosy": "0/6 nodes are available: 6 node(s) didn't match."}
+    messages = {
+        "full": "0/6 nodes are available: 3 Insufficient cpu.",
+        "choosy": "0/6 nodes are available: 6 node(s) didn't match.",
+    }
     for name, message in messages.items():
         status.create(PODS, {"metadata": {"name": name}, "spec": SPEC})
         cluster.patch(
-            f"{PODS}/{name}/status", {"status": {"conditions": [{"type": "PodScheduled", "status": "False", "message": message}]}}
+            f"{PODS}/{name}/status",
+            {"status": {"conditions": [{"type": "PodScheduled", "status": "False", "message": message}]}},
         )
-    for name, spec in (("unseen", {}), ("gated", {"schedulingGates": [{"name": "later"}]}), ("foreign", {"schedulerName": "other"})):
+    for name, spec in (
+        ("unseen", {}),
+        ("gated", {"schedulingGates": [{"name": "later"}]}),
+        ("foreign", {"schedulerName": "other"}),
+    ):
         status.create(PODS, {"metadata": {"name": name}, "spec": {**SPEC, **spec}})
     assert status("scheduling") == []
     assert status("scheduling", later=HOUR) == [
@@ -503,7 +585,10 @@ def test_objects_that_hang_in_terminating(cluster, status):
     status.create("/api/v1/namespaces/default/configmaps", {"metadata": {"name": "held", **held}})
     status.create(PODS, {"metadata": {"name": "held", **held}, "spec": SPEC})
     status.create(PODS, {"metadata": {"name": "running", **held}, "spec": {**SPEC, "nodeName": "w1"}})
-    status.create(PODS, {"metadata": {"name": "patient"}, "spec": {**SPEC, "nodeName": "w1", "terminationGracePeriodSeconds": HOUR}})
+    status.create(
+        PODS,
+        {"metadata": {"name": "patient"}, "spec": {**SPEC, "nodeName": "w1", "terminationGracePeriodSeconds": HOUR}},
+    )
     for path in ("/api/v1/namespaces/old", "/api/v1/namespaces/default/configmaps/held", PODS):
         cluster.api.request(path, method="DELETE")
     assert status("terminating") == []

@@ -59,7 +59,11 @@ def servers(tmp_path, monkeypatch):
     result.files[f"{GITHUB}/kubernetes-sigs/gateway-api/releases/download/v1.6.99/standard-install.yaml"] = DEFINITIONS
     for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
         monkeypatch.delenv(name)
-    for name, value in {"HTTPS_PROXY": result.url, "HTTP_PROXY": result.url, "SSL_CERT_FILE": result.certificate}.items():
+    for name, value in {
+        "HTTPS_PROXY": result.url,
+        "HTTP_PROXY": result.url,
+        "SSL_CERT_FILE": result.certificate,
+    }.items():
         monkeypatch.setenv(name, str(value))
     yield result
     result.stop()
@@ -76,7 +80,9 @@ class TestDockerHub:
         (tmp_path / "netrc").write_text("default login user password secret")
         monkeypatch.setenv("NETRC", str(tmp_path / "netrc"))
         monkeypatch.setitem(_version.IMAGES["traefik"].digests, DEFAULTS["traefik"], f"sha256:{sha256(MANIFEST)}")
-        servers.files.update({f"{MANIFESTS}/sha256:{sha256(MANIFEST)}": MANIFEST, f"{MANIFESTS}/v{DEFAULTS['traefik']}": MANIFEST + b" "})
+        servers.files.update(
+            {f"{MANIFESTS}/sha256:{sha256(MANIFEST)}": MANIFEST, f"{MANIFESTS}/v{DEFAULTS['traefik']}": MANIFEST + b" "}
+        )
         assert list(examine("traefik").files.values()) == [sha256(MANIFEST)]
         assert servers.logins == [None, "Bearer anybody"]
 
@@ -93,12 +99,16 @@ class TestDockerHub:
 
     @pytest.mark.usefixtures("servers")
     def test_make_digests_names_the_line_for_a_new_image(self):
-        assert digests.main(["traefik=3.7.99"]).startswith(f'Add "3.7.99": "sha256:{sha256(MANIFEST)}" to traefik in IMAGES')
+        assert digests.main(["traefik=3.7.99"]).startswith(
+            f'Add "3.7.99": "sha256:{sha256(MANIFEST)}" to traefik in IMAGES'
+        )
 
 
 @pytest.mark.usefixtures("servers")
 def test_pin_covers_the_addons_that_are_on(checkout):
-    checkout.set(**{**NEW, "cluster_versions": {**NEW["cluster_versions"], "busybox": "1.99.0"}}, cluster_network="none")
+    checkout.set(
+        **{**NEW, "cluster_versions": {**NEW["cluster_versions"], "busybox": "1.99.0"}}, cluster_network="none"
+    )
     code, output = checkout.pin()
     assert code == 0, output
     assert checkout.pins() == {KEY: sha256(DEFINITIONS), "traefik/3.7.99/registry/manifest": sha256(MANIFEST)}
@@ -110,9 +120,15 @@ def ask(checkout, cases):
     (checkout.folder / "action_plugins/ask.py").write_text(ACTION)
     tasks = [{"ask": {}, "register": name, "ignore_errors": True, **keywords} for name, keywords in cases.items()]
     answers = {"content": {name: f"{{{{ {name}.msg }}}}" for name in cases}, "dest": str(checkout.folder / "answers")}
-    local = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": "{{ ansible_playbook_python }}"}
+    local = {
+        "ansible_connection": "local",
+        "ansible_become": False,
+        "ansible_python_interpreter": "{{ ansible_playbook_python }}",
+    }
     play = {"hosts": "m1", "gather_facts": False, "tasks": [*tasks, {"copy": answers, "vars": local}]}
-    (checkout.folder / "ask.yml").write_text(yaml.safe_dump([yaml.safe_load((ROOT / "playbooks/pin.yml").read_text())[0], play]))
+    (checkout.folder / "ask.yml").write_text(
+        yaml.safe_dump([yaml.safe_load((ROOT / "playbooks/pin.yml").read_text())[0], play])
+    )
     code, output = checkout.run("-i", "inventory/hosts.yml", "ask.yml")
     assert code == 0, output
     return json.loads((checkout.folder / "answers").read_text())
@@ -127,7 +143,10 @@ def test_definitions_from_each_source(servers, checkout, tmp_path):
         (tmp_path / name / _standalone.MANIFEST).write_text(json.dumps(manifest))
     servers.files.update({f"{RAW}/mirror/{KEY}": DEFINITIONS, f"{RAW}/changed/{KEY}": b"other"})
     checkout.set(**NEW)
-    accepted, mirror = {"artifacts_accept_unpinned": "gateway_api"}, {"artifacts_source": "mirror", "artifacts_delivery": "pull"}
+    accepted, mirror = (
+        {"artifacts_accept_unpinned": "gateway_api"},
+        {"artifacts_source": "mirror", "artifacts_delivery": "pull"},
+    )
 
     def directory(path):
         return {"vars": {"artifacts_source": "directory", "artifacts_directory": f"{{{{ inventory_dir }}}}/../{path}"}}
@@ -151,17 +170,26 @@ def test_definitions_from_each_source(servers, checkout, tmp_path):
 
     assert {found[name] for name in ("preview", "official", "mirror", "directory", "bundle")} == {DEFINITIONS.decode()}
     assert "pin_versions=gateway_api=1.6.99" in found["unpinned"], "the preview has pinned nothing"
-    assert all(f"expects SHA-256 {sha256(DEFINITIONS)}" in found[name] for name in ("changed_mirror", "changed_directory"))
+    assert all(
+        f"expects SHA-256 {sha256(DEFINITIONS)}" in found[name] for name in ("changed_mirror", "changed_directory")
+    )
     assert f"{KEY} is not in the directory" in found["empty_directory"]
     assert "is damaged" in found["changed_bundle"]
     assert checkout.pins() == {KEY: sha256(DEFINITIONS)}
     assert len([request for request in servers.requests if GITHUB in request]) == 1
-    of_addons = [name.removeprefix("artifacts/") for name in found["needed"] if name.split("/")[1] in _component_table.of_addons()]
+    of_addons = [
+        name.removeprefix("artifacts/")
+        for name in found["needed"]
+        if name.split("/")[1] in _component_table.of_addons()
+    ]
     assert of_addons == [KEY, "traefik/3.7.99/amd64/traefik.tar", "traefik/3.7.99/arm64/traefik.tar"]
 
 
 def test_lab_takes_the_official_traefik(servers, tmp_path):
-    release, content = f"{GITHUB}/traefik/traefik/releases/download/v3.7.1/traefik_v3.7.1", archive({"traefik": b"program"})
+    release, content = (
+        f"{GITHUB}/traefik/traefik/releases/download/v3.7.1/traefik_v3.7.1",
+        archive({"traefik": b"program"}),
+    )
     servers.files[f"{release}_checksums.txt"] = f"{sha256(content)}  traefik_v3.7.1_linux_amd64.tar.gz\n".encode()
     servers.files[f"{release}_linux_amd64.tar.gz"] = archive({"traefik": b"other"})
     with pytest.raises(LabError, match=r"(?s)expects SHA-256.*install micromamba"):

@@ -109,7 +109,9 @@ class Upstream(http.server.ThreadingHTTPServer):
     def _publish(self, name: str, package: dict[str, Any], architecture: str) -> None:
         def path(template: str, file: str) -> str:
             machine = {"amd64": "x86_64", "arm64": "aarch64"}[architecture]
-            return template.removeprefix("https://").format(version=VERSIONS[name], architecture=architecture, machine=machine, file=file)
+            return template.removeprefix("https://").format(
+                version=VERSIONS[name], architecture=architecture, machine=machine, file=file
+            )
 
         contents = {file: content(name, architecture, file) for file in package["files"]}
         if "member" in package:
@@ -121,17 +123,23 @@ class Upstream(http.server.ThreadingHTTPServer):
                     archive.addfile(member, io.BytesIO(data))
             published = {path(package["url"], ""): stream.getvalue()}
         else:
-            published = {path(package["url"], file): data for file, data in contents.items()} if "url" in package else {}
+            published = (
+                {path(package["url"], file): data for file, data in contents.items()} if "url" in package else {}
+            )
         self.files |= published
         names = {url: f"{name}/{VERSIONS[name]}/{architecture}/{url.rsplit('/', 1)[1]}" for url in published}
         self.digests |= {names[url]: sha256(data) for url, data in published.items()}
         if "checksum" in package:
             for file in contents:
                 listed = path(package["checksum"], file)
-                lines = [f"{sha256(data)}  {url.rsplit('/', 1)[1]}\n" for url, data in published.items() if listed != url]
+                lines = [
+                    f"{sha256(data)}  {url.rsplit('/', 1)[1]}\n" for url, data in published.items() if listed != url
+                ]
                 bare = listed.removesuffix(".sha256")
                 self.files[listed] = (
-                    sha256(published[bare]).encode() if bare in published else self.files.get(listed, b"") + "".join(lines).encode()
+                    sha256(published[bare]).encode()
+                    if bare in published
+                    else self.files.get(listed, b"") + "".join(lines).encode()
                 )
 
     def mirror(self, architecture: str) -> str:
@@ -191,17 +199,36 @@ class Site:
             "binaries": {"kubernetes": f"{self.folder}/{name}/kubernetes/1"},
             "directory": str(self.folder / "inventory"),
         }
-        common = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "ansible_remote_tmp": f"{self.folder}/tmp"}
+        common = {
+            "ansible_connection": "local",
+            "ansible_python_interpreter": sys.executable,
+            "ansible_remote_tmp": f"{self.folder}/tmp",
+        }
         self.hosts[name] = {**common, "cluster_topology": topology, **variables}
 
     def run(self, *arguments: str, code: int = 0, **variables: Any) -> str:
         (self.folder / "inventory/hosts.json").write_text(json.dumps({"all": {"hosts": self.hosts}}))
-        command = ["ansible-playbook", "-v", "-i", str(self.folder / "inventory"), str(self.folder / "play.yml"), *arguments]
-        settings = {"artifacts_cache": str(self.folder / "cache"), "__artifacts_digests": str(self.folder / "digests.txt")}
+        command = [
+            "ansible-playbook",
+            "-v",
+            "-i",
+            str(self.folder / "inventory"),
+            str(self.folder / "play.yml"),
+            *arguments,
+        ]
+        settings = {
+            "artifacts_cache": str(self.folder / "cache"),
+            "__artifacts_digests": str(self.folder / "digests.txt"),
+        }
         extra = {"artifacts_extra": self._extra, **settings, **variables}
         # Mount a temporary /var/lib, so that the role does not write its state to this machine.
         isolated = ["unshare", "--mount", "sh", "-c", f'mount --bind {self.folder}/state /var/lib && exec "$@"', "sh"]
-        environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "no_proxy": "*", "SSL_CERT_FILE": self.upstream.authority}
+        environment = {
+            **os.environ,
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            "no_proxy": "*",
+            "SSL_CERT_FILE": self.upstream.authority,
+        }
         environment["PATH"] = f"{Path(sys.executable).parent}:{environment['PATH']}"
         done = subprocess.run(
             [*isolated, *command, "--extra-vars", json.dumps(extra)],
@@ -265,7 +292,9 @@ def test_official_files(site: Site, upstream: Upstream) -> None:
     path = site.folder / f"etcd1/etcd/{ETCD}/etcdctl"
     assert path.read_bytes() == content("etcd", "amd64", "etcdctl")
     assert path.stat().st_mode & 0o7777 == 0o755
-    sums = subprocess.run(["sha256sum", "--check", "--quiet", site.lock], cwd=site.folder / "cache/official", check=False)
+    sums = subprocess.run(
+        ["sha256sum", "--check", "--quiet", site.lock], cwd=site.folder / "cache/official", check=False
+    )
     assert sums.returncode == 0, "sha256sum does not agree with the checksum file"
     assert not list(site.folder.glob("cache/bundles/*"))
     assert not list(site.folder.glob("tmp/*"))
@@ -280,7 +309,9 @@ def test_official_files(site: Site, upstream: Upstream) -> None:
     path.write_bytes(b"altered")
     inode = (path.parent / "etcd").stat().st_ino
     output = site.run("--diff")
-    assert re.findall(r"^[+~] .*", output, re.M) == [next(line for line in output.splitlines() if line.startswith(f"~ {path} (sha256"))]
+    assert re.findall(r"^[+~] .*", output, re.M) == [
+        next(line for line in output.splitlines() if line.startswith(f"~ {path} (sha256"))
+    ]
     assert path.read_bytes() == content("etcd", "amd64", "etcdctl")
     assert (path.parent / "etcd").stat().st_ino == inode
     assert counts(site.run(), "etcd1")["changed"] == 0
@@ -302,8 +333,12 @@ def test_both_architectures(site: Site) -> None:
     assert (site.folder / f"master1/kubernetes/{KUBERNETES}/kube-apiserver").read_bytes() == content(
         "kubernetes", "amd64", "kube-apiserver"
     )
-    assert (site.folder / f"worker1/flannel_cni/{FLANNEL_CNI}/flannel").read_bytes() == content("flannel_cni", "arm64", "flannel")
-    assert (site.folder / f"worker1/cni_plugins/{CNI_PLUGINS}/portmap").read_bytes() == content("cni_plugins", "arm64", "portmap")
+    assert (site.folder / f"worker1/flannel_cni/{FLANNEL_CNI}/flannel").read_bytes() == content(
+        "flannel_cni", "arm64", "flannel"
+    )
+    assert (site.folder / f"worker1/cni_plugins/{CNI_PLUGINS}/portmap").read_bytes() == content(
+        "cni_plugins", "arm64", "portmap"
+    )
     assert len(site.installed("master1")) == 18
     assert len(site.installed("worker1")) == 14
 
@@ -314,7 +349,10 @@ def test_wrong_checksum_stops_the_run_for_all_hosts(site: Site, upstream: Upstre
     path = next(path for path in upstream.files if path.endswith("runc.arm64"))
     upstream.files[path] = b"tampered"
     output = site.run(code=2, artifacts_accept_unpinned=["flannel", "flannel_cni"])
-    assert f"the list of official files in this collection expects SHA-256 {upstream.digests[f'runc/{RUNC}/arm64/runc.arm64']}" in output
+    assert (
+        f"the list of official files in this collection expects SHA-256 {upstream.digests[f'runc/{RUNC}/arm64/runc.arm64']}"
+        in output
+    )
     assert site.installed("etcd1") == set()
     assert not site.lock.exists() or "runc" not in site.lock.read_text()
 
@@ -327,7 +365,9 @@ def test_files_without_a_known_checksum(site: Site, upstream: Upstream) -> None:
         output = site.run(*arguments, code=2)
         assert f"are not known: flannel/{FLANNEL}/amd64/flanneld, flannel_cni/{FLANNEL_CNI}/amd64/flannel. " in output
         assert f"artifacts_accept_unpinned: [flannel={FLANNEL}, flannel_cni={FLANNEL_CNI}]" in output
-        assert re.search(rf"ansible-playbook -i (?!INVENTORY)\S+ quorate.kubernetes.pin -e pin_versions=flannel={FLANNEL},", output)
+        assert re.search(
+            rf"ansible-playbook -i (?!INVENTORY)\S+ quorate.kubernetes.pin -e pin_versions=flannel={FLANNEL},", output
+        )
         assert not [entry for entry in upstream.requests if "flannel" in entry]
         assert site.installed("etcd1") == set()
 
@@ -340,7 +380,11 @@ def test_files_without_a_known_checksum(site: Site, upstream: Upstream) -> None:
 
 def test_pull_from_a_mirror(site: Site, upstream: Upstream) -> None:
     site.host("etcd1", "etcd")
-    settings: dict[str, Any] = {"artifacts_source": "mirror", "artifacts_mirror": upstream.mirror("amd64"), "artifacts_delivery": "pull"}
+    settings: dict[str, Any] = {
+        "artifacts_source": "mirror",
+        "artifacts_mirror": upstream.mirror("amd64"),
+        "artifacts_delivery": "pull",
+    }
     output = site.run(artifacts_accept_unpinned=["etcd"], **settings)
     assert executions(output) == [0, 1]
     assert (site.folder / f"etcd1/etcd/{ETCD}/etcd").read_bytes() == content("etcd", "amd64", "etcd")
@@ -414,7 +458,9 @@ def test_node_gets_at_most_one_crictl(extra: dict[str, Any], runtime: str, packa
     assert [artifact.package for artifact in find_crictl(extra, runtime)] == packages
 
 
-@pytest.mark.parametrize(("source", "delivery"), [("official", "push"), ("mirror", "push"), ("mirror", "pull"), ("directory", "push")])
+@pytest.mark.parametrize(
+    ("source", "delivery"), [("official", "push"), ("mirror", "push"), ("mirror", "pull"), ("directory", "push")]
+)
 def test_crictl_may_be_absent_but_not_altered(
     site: Site, upstream: Upstream, source: str, delivery: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -434,7 +480,9 @@ def test_crictl_may_be_absent_but_not_altered(
 
     def resolve(run: str) -> list[str]:
         memory = RunMemory(str(site.folder / run), host="w1")
-        resolver = Resolver({**settings, "cache": str(site.folder / run / "cache")}, check=False, progress=print, memory=memory)
+        resolver = Resolver(
+            {**settings, "cache": str(site.folder / run / "cache")}, check=False, progress=print, memory=memory
+        )
         return [entry.digest for entry in resolver.resolve([crictl], everything=[crictl], observed={})]
 
     with monkeypatch.context() as empty:

@@ -38,7 +38,10 @@ def wheels(tmp_path_factory):
     """The proxy answers only for upstream, so pip gets its files from a directory."""
     folder = tmp_path_factory.mktemp("wheels")
     _control.wheels(
-        folder, ansible=metadata.version("ansible-core"), python=_standalone.python_version(), architecture=_standalone.architecture()
+        folder,
+        ansible=metadata.version("ansible-core"),
+        python=_standalone.python_version(),
+        architecture=_standalone.architecture(),
     )
     return folder
 
@@ -49,46 +52,87 @@ class Side:
     def __init__(self, folder, upstream, wheels, **variables):
         self.folder, self.upstream = folder, upstream
         (block,) = [block for block in pages.to_run(PAGE, "bundle") if block.path]
-        own = {"cluster_versions": UNPINNED, "artifacts_cache": str(folder / "cache"), "pki_passphrase": SECRET, "bundle_package_hosts": []}
+        own = {
+            "cluster_versions": UNPINNED,
+            "artifacts_cache": str(folder / "cache"),
+            "pki_passphrase": SECRET,
+            "bundle_package_hosts": [],
+        }
         (folder / block.path).parent.mkdir(parents=True)
         (folder / block.path).write_text(yaml.safe_dump({**yaml.safe_load(block.text), **own, **variables}))
         (folder / "inventory/hosts.yml").write_text(HOSTS)
         self.environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-        self.environment.update(HTTPS_PROXY=upstream.url, HTTP_PROXY=upstream.url, SSL_CERT_FILE=str(upstream.certificate))
-        self.environment.update(ANSIBLE_CONFIG=str(pages.ROOT / "ansible.cfg"), PIP_NO_INDEX="1", PIP_FIND_LINKS=str(wheels))
+        self.environment.update(
+            HTTPS_PROXY=upstream.url, HTTP_PROXY=upstream.url, SSL_CERT_FILE=str(upstream.certificate)
+        )
+        self.environment.update(
+            ANSIBLE_CONFIG=str(pages.ROOT / "ansible.cfg"), PIP_NO_INDEX="1", PIP_FIND_LINKS=str(wheels)
+        )
 
     def run(self, playbook, *arguments, code=0):
-        command = [sys.executable, "-m", "ansible", "playbook", "-i", "inventory/hosts.yml", f"quorate.kubernetes.{playbook}", *arguments]
+        command = [
+            sys.executable,
+            "-m",
+            "ansible",
+            "playbook",
+            "-i",
+            "inventory/hosts.yml",
+            f"quorate.kubernetes.{playbook}",
+            *arguments,
+        ]
         done = subprocess.run(
-            command, cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+            command,
+            cwd=self.folder,
+            env=self.environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
         )
         assert (done.returncode, self.upstream.refused) == (code, []), done.stdout + done.stderr
         return " ".join((done.stdout + done.stderr).split())
 
     def names(self, prefix):
         with tarfile.open(self.folder / "bundle.tar") as archive:
-            return {name.removeprefix(f"bundle/{prefix}") for name in archive.getnames() if name.startswith(f"bundle/{prefix}")}
+            return {
+                name.removeprefix(f"bundle/{prefix}")
+                for name in archive.getnames()
+                if name.startswith(f"bundle/{prefix}")
+            }
 
 
 def own_builds(**more):
     """The stand-ins do not have the official checksums."""
     names = [*FILES, "crio"]
-    return {"artifacts_extra": {name: {"official": False} for name in names}, "artifacts_accept_unpinned": names, **more}
+    return {
+        "artifacts_extra": {name: {"official": False} for name in names},
+        "artifacts_accept_unpinned": names,
+        **more,
+    }
 
 
 def keys(architecture, files=FILES):
-    return {f"{package}/{VERSIONS[package]}/{architecture}/{name}" for package, names in files.items() for name in names.split()}
+    return {
+        f"{package}/{VERSIONS[package]}/{architecture}/{name}"
+        for package, names in files.items()
+        for name in names.split()
+    }
 
 
 def test_from_upstream_to_an_empty_control_node(servers, wheels, tmp_path):  # noqa: F811
     publish(servers, ["amd64"])
     digest = servers.add_image("shop/web", "2", {"web": b"web"})
-    servers.files[f"{IMAGES}/v2/shop/web/manifests/sha256:{digest}"] = servers.files[f"{IMAGES}/v2/shop/web/manifests/2"]
+    servers.files[f"{IMAGES}/v2/shop/web/manifests/sha256:{digest}"] = servers.files[
+        f"{IMAGES}/v2/shop/web/manifests/2"
+    ]
     side = Side(tmp_path / "near", servers, wheels, **own_builds(bundle_images=[f"{OWN_IMAGE}@sha256:{digest}"]))
     archive = side.folder / "bundle.tar"
 
     assert "changed=1" in side.run("bundle", "--check")
-    assert {path.name for path in side.folder.glob("*/*") if path.parent.name == "inventory"} == {"group_vars", "hosts.yml"}
+    assert {path.name for path in side.folder.glob("*/*") if path.parent.name == "inventory"} == {
+        "group_vars",
+        "hosts.yml",
+    }
     assert not archive.exists()
 
     output = side.run("bundle")
@@ -113,7 +157,9 @@ def test_from_upstream_to_an_empty_control_node(servers, wheels, tmp_path):  # n
     install = pages.to_run(PAGE, "air_gap")[0].text
     script = f"{install}\n(cd bundle && sha256sum --check --quiet SHA256SUMS)\nansible-playbook -i inventory/hosts.yml quorate.kubernetes.check_bundle"
     empty = {"HOME": str(far), "PATH": f"{tools}:/usr/bin:/bin", "LANG": "C.UTF-8"}
-    done = subprocess.run(["sh", "-ec", script], cwd=far, env=empty, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        ["sh", "-ec", script], cwd=far, env=empty, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     assert done.returncode == 0, done.stdout + done.stderr
     assert "is intact, and has all" in done.stdout
     with tarfile.open(far / "bundle/artifacts" / own) as image:
@@ -128,7 +174,11 @@ def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path): 
     previous = {**_component_table.versions(_component_table.KUBERNETES[-2]), **UNPINNED}
     for package, about in _component_table.artifacts().items():
         for version in {VERSIONS.get(package), previous.get(package)}:
-            for name in [f"{package}/{version}/{architecture}/{file}" for file in about["files"] for architecture in ("amd64", "arm64")]:
+            for name in [
+                f"{package}/{version}/{architecture}/{file}"
+                for file in about["files"]
+                for architecture in ("amd64", "arm64")
+            ]:
                 servers.files[f"{IMAGES}/mirror/{name}"] = name.encode()
     pool = {"names": "web-*", "network": "192.0.2.0/24", "maximum": 3, "architectures": ["arm64"]}
     variables = {
@@ -137,7 +187,9 @@ def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path): 
         "artifacts_delivery": "pull",
         "artifacts_images": "archives",
         "bundle_versions": [previous["kubernetes"]],
-        "cluster_pools": {"web": {**pool, "settings": {"container_runtime_name": "crio", "artifacts_images": "registry"}}},
+        "cluster_pools": {
+            "web": {**pool, "settings": {"container_runtime_name": "crio", "artifacts_images": "registry"}}
+        },
     }
     side = Side(tmp_path, servers, wheels, **own_builds(**variables))
 
@@ -148,9 +200,14 @@ def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path): 
 
     assert side.names("control/bin/") == {"rclone"}
     found = side.names("artifacts/")
-    assert keys("amd64") | {f"kubernetes/{previous['kubernetes']}/amd64/kubelet", f"crio/{VERSIONS['crio']}/arm64/crio"} <= found
+    assert (
+        keys("amd64") | {f"kubernetes/{previous['kubernetes']}/amd64/kubelet", f"crio/{VERSIONS['crio']}/arm64/crio"}
+        <= found
+    )
     assert "runc/1.4.0/amd64/runc" in found
-    assert [name for name in found if "/arm64/" in name and name.endswith(("kube-apiserver", "etcd", "containerd", ".tar"))] == []
+    assert [
+        name for name in found if "/arm64/" in name and name.endswith(("kube-apiserver", "etcd", "containerd", ".tar"))
+    ] == []
     with tarfile.open(tmp_path / "bundle.tar") as archive:
         index = archive.extractfile(f"bundle/images/{IMAGES}/pause:3.9/manifest.json").read()
     assert index == servers.files[f"{IMAGES}/v2/pause/manifests/3.9"]
@@ -159,7 +216,11 @@ def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path): 
     subprocess.run(["tar", "-xf", "bundle.tar", "bundle/images"], cwd=tmp_path, check=True)
     (push,) = [block.text for block in pages.blocks(PAGE) if block.text.startswith("skopeo sync")]
     with own_registry(tmp_path / "registry") as address:
-        subprocess.run([*push.replace("registry.example.com", address).split(), "--dest-tls-verify=false"], cwd=tmp_path, check=True)
+        subprocess.run(
+            [*push.replace("registry.example.com", address).split(), "--dest-tls-verify=false"],
+            cwd=tmp_path,
+            check=True,
+        )
         pinned = f"docker://{address}/{IMAGES}/pause@sha256:{sha256(index)}"
         assert subprocess.check_output(["skopeo", "inspect", "--raw", "--tls-verify=false", pinned]) == index
 
@@ -168,11 +229,21 @@ def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path): 
 def own_registry(folder):
     """An empty registry on loopback."""
     folder.mkdir()
-    settings = {"version": "0.1", "storage": {"filesystem": {"rootdirectory": str(folder)}}, "http": {"addr": "127.0.0.1:0"}}
-    (folder / "config.yml").write_text(yaml.safe_dump({**settings, "log": {"level": "info", "accesslog": {"disabled": True}}}))
-    with subprocess.Popen(["docker-registry", "serve", folder / "config.yml"], stderr=subprocess.PIPE, text=True) as process:
+    settings = {
+        "version": "0.1",
+        "storage": {"filesystem": {"rootdirectory": str(folder)}},
+        "http": {"addr": "127.0.0.1:0"},
+    }
+    (folder / "config.yml").write_text(
+        yaml.safe_dump({**settings, "log": {"level": "info", "accesslog": {"disabled": True}}})
+    )
+    with subprocess.Popen(
+        ["docker-registry", "serve", folder / "config.yml"], stderr=subprocess.PIPE, text=True
+    ) as process:
         try:
-            address = next(found[1] for line in process.stderr if (found := re.search(r"listening on (127\.0\.0\.1:\d+)", line)))
+            address = next(
+                found[1] for line in process.stderr if (found := re.search(r"listening on (127\.0\.0\.1:\d+)", line))
+            )
             threading.Thread(target=process.stderr.read, daemon=True).start()
             yield address
         finally:
@@ -184,13 +255,19 @@ def test_image_of_another_architecture_is_refused(servers, tmp_path, monkeypatch
     servers.files[f"{IMAGES}/v2/pause/manifests/1"] = servers.files[f"{IMAGES}/v2/pause/manifests/{only['digest']}"]
     for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
         monkeypatch.delenv(name)
-    for name, value in {"HTTPS_PROXY": servers.url, "HTTP_PROXY": servers.url, "SSL_CERT_FILE": str(servers.certificate)}.items():
+    for name, value in {
+        "HTTPS_PROXY": servers.url,
+        "HTTP_PROXY": servers.url,
+        "SSL_CERT_FILE": str(servers.certificate),
+    }.items():
         monkeypatch.setenv(name, value)
     target = _plan.Target(kinds=None, versions={"pause": "1"}, architecture="arm64", destination="/opt", images=True)
     (artifact,) = _plan.expand({"pause": _component_table.artifacts()["pause"]}, target)
     cache, image = _cache.Cache(str(tmp_path / "cache")), f"{IMAGES}/pause:1"
     with pytest.raises(_plan.ArtifactError, match="only for amd64"):
-        _skopeo.archive(artifact, pulled=image, tagged=image, lock_file=_cache.LockFile("", cache), cache=cache, progress=print)
+        _skopeo.archive(
+            artifact, pulled=image, tagged=image, lock_file=_cache.LockFile("", cache), cache=cache, progress=print
+        )
 
 
 def test_charts_and_helm_cross_the_air_gap(servers, wheels, tmp_path):  # noqa: F811

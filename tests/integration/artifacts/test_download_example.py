@@ -77,11 +77,15 @@ class Servers(Upstream):
         def manifest(architecture):
             platform = {"os": "linux", "architecture": architecture}
             layer = add("blobs", "layer.v1.tar+gzip", archive(files))
-            config = add("blobs", "config.v1+json", json.dumps({**platform, "rootfs": {"diff_ids": [layer["digest"]]}}).encode())
+            config = add(
+                "blobs", "config.v1+json", json.dumps({**platform, "rootfs": {"diff_ids": [layer["digest"]]}}).encode()
+            )
             content = {"schemaVersion": 2, "mediaType": f"{OCI}.manifest.v1+json", "config": config, "layers": [layer]}
             return {**add("manifests", "manifest.v1+json", json.dumps(content).encode()), "platform": platform}
 
-        index = json.dumps({"schemaVersion": 2, "mediaType": f"{OCI}.index.v1+json", "manifests": list(map(manifest, ARCHITECTURES))})
+        index = json.dumps(
+            {"schemaVersion": 2, "mediaType": f"{OCI}.index.v1+json", "manifests": list(map(manifest, ARCHITECTURES))}
+        )
         self.files.update({f"{IMAGES}/v2/": b"{}", f"{IMAGES}/v2/{name}/manifests/{tag}": index.encode()})
         return sha256(index.encode())
 
@@ -101,7 +105,9 @@ def publish(servers, architectures):
     version = VERSIONS["kube_network_policies"]
     digest = servers.add_image("networking/kube-network-policies", f"v{version}", {"bin/netpol": b"netpol"})
     for architecture in architectures:
-        servers.publish(lambda package, name: f"{package} {name}".encode(), versions=VERSIONS, architecture=architecture)
+        servers.publish(
+            lambda package, name: f"{package} {name}".encode(), versions=VERSIONS, architecture=architecture
+        )
         servers.digests[f"kube_network_policies/{version}/{architecture}/v{version}"] = digest
 
 
@@ -109,7 +115,9 @@ def with_digests_of(servers, folder):
     """A copy of the example, in a collection whose official checksums are those of the stand-ins."""
     for name in (EXAMPLE, DIGESTS):
         (folder / name).parent.mkdir(parents=True)
-    (folder / DIGESTS).write_text("".join(f"{digest}  {name}\n" for name, digest in servers.digests.items() if "flannel" not in name))
+    (folder / DIGESTS).write_text(
+        "".join(f"{digest}  {name}\n" for name, digest in servers.digests.items() if "flannel" not in name)
+    )
     return shutil.copy(pages.ROOT / EXAMPLE, folder / EXAMPLE)
 
 
@@ -120,8 +128,20 @@ def download(playbook, servers, folder, **variables):
     environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
     environment.update(HTTPS_PROXY=servers.url, HTTP_PROXY=servers.url, SSL_CERT_FILE=str(servers.certificate))
     environment.update(ANSIBLE_CONFIG=str(pages.ROOT / "ansible.cfg"))
-    command = [sys.executable, "-m", "ansible", "playbook", "-i", "inventory/hosts.yml", playbook, "-e", json.dumps(variables)]
-    result = subprocess.run(command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    command = [
+        sys.executable,
+        "-m",
+        "ansible",
+        "playbook",
+        "-i",
+        "inventory/hosts.yml",
+        playbook,
+        "-e",
+        json.dumps(variables),
+    ]
+    result = subprocess.run(
+        command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     assert servers.refused == []
     return result.returncode, result.stdout + result.stderr
 
@@ -138,7 +158,13 @@ def found_by_a_run(folder, **source):
     own = folder / source["source"]
     own.mkdir()
     checksums = shutil.copy(folder / "inventory/artifacts.lock.txt", own)
-    settings = {"directory": "", "mirror": "", "delivery": "push", "accept_unpinned": [], "digests": folder / "collection" / DIGESTS}
+    settings = {
+        "directory": "",
+        "mirror": "",
+        "delivery": "push",
+        "accept_unpinned": [],
+        "digests": folder / "collection" / DIGESTS,
+    }
     settings.update(source, cache=str(own / "cache"), lock_file=checksums)
     resolver = Resolver(settings, check=False, progress=print, memory=RunMemory(str(own), host="m1"))
     return {entry.artifact.key for entry in resolver.resolve(wanted, everything=wanted, observed={})}

@@ -29,7 +29,13 @@ ROOT = Path(__file__).resolve().parents[3]
 MINOR = _component_table.KUBERNETES[-1]
 DEFAULTS = _component_table.versions(MINOR)
 # The collection has no checksums of these.
-NEW = {"kubernetes": f"{MINOR}.99", "runc": "1.5.99", "containerd": "2.4.99", "coredns": "1.15.99", "kube_network_policies": "1.1.99"}
+NEW = {
+    "kubernetes": f"{MINOR}.99",
+    "runc": "1.5.99",
+    "containerd": "2.4.99",
+    "coredns": "1.15.99",
+    "kube_network_policies": "1.1.99",
+}
 VERSIONS = {
     **DEFAULTS,
     **NEW,
@@ -64,10 +70,19 @@ class Gpg:
         for name, life in (("maintainer", "never"), ("expired", "1d"), ("stranger", "never")):
             self.run("--passphrase=", "--quick-generate-key", name, "ed25519", "sign", life)
         self.keys.mkdir()
-        (self.keys / "runc.asc").write_bytes(b"Two keys\n\n" + b"\n".join(self.run("--export", name) for name in ("expired", "maintainer")))
+        (self.keys / "runc.asc").write_bytes(
+            b"Two keys\n\n" + b"\n".join(self.run("--export", name) for name in ("expired", "maintainer"))
+        )
 
     def run(self, *arguments, content=b""):
-        command = ["gpg", f"--homedir={self.home}", "--batch", "--armor", "--faked-system-time=20200101T000000!", *arguments]
+        command = [
+            "gpg",
+            f"--homedir={self.home}",
+            "--batch",
+            "--armor",
+            "--faked-system-time=20200101T000000!",
+            *arguments,
+        ]
         return subprocess.run(command, input=content, capture_output=True, check=True).stdout
 
     def sign(self, content, key="maintainer"):
@@ -78,10 +93,14 @@ class Servers(Upstream):
     """Has all releases of VERSIONS, without signatures."""
 
     def __init__(self, folder):
-        super().__init__(folder, further_names=(API, STORAGE, sigstore.TUF, sigstore.REKOR), handler=sigstore.SearchableLog)
+        super().__init__(
+            folder, further_names=(API, STORAGE, sigstore.TUF, sigstore.REKOR), handler=sigstore.SearchableLog
+        )
         self.sigstore = sigstore.Sigstore(self.files)
         for architecture in ("arm64", "amd64"):
-            self.publish(lambda *file, of=architecture: program(*file, of), versions=VERSIONS, architecture=architecture)
+            self.publish(
+                lambda *file, of=architecture: program(*file, of), versions=VERSIONS, architecture=architecture
+            )
         sums = [f"{sha256(self.get(f'{RUNC}/runc.{one}'))}  runc.{one}\n" for one in _plan.ARCHITECTURES]
         self.put(f"{RUNC}/runc.sha256sum", "".join(sums).encode())
         self.files[f"{IMAGES}/v2/"] = b"{}"
@@ -100,7 +119,9 @@ class Servers(Upstream):
         """Returns the digest of its manifest."""
         layer = archive(files)
         kind = "application/vnd.oci.image.manifest.v1+json"
-        manifest = json.dumps({"schemaVersion": 2, "mediaType": kind, "layers": [{"digest": f"sha256:{sha256(layer)}"}]}).encode()
+        manifest = json.dumps(
+            {"schemaVersion": 2, "mediaType": kind, "layers": [{"digest": f"sha256:{sha256(layer)}"}]}
+        ).encode()
         self.files[f"{IMAGES}/v2/{name}/blobs/sha256:{sha256(layer)}"] = layer
         for reference in (f"v{version}", f"sha256:{sha256(manifest)}"):
             self.files[f"{IMAGES}/v2/{name}/manifests/{reference}"] = manifest
@@ -156,7 +177,9 @@ def cosign(real_cosign, tmp_path, monkeypatch):
 
 
 def release(package):
-    return _pin_plan.release(package, VERSIONS[package], catalogue=_component_table.artifacts(), architectures=["amd64"])
+    return _pin_plan.release(
+        package, VERSIONS[package], catalogue=_component_table.artifacts(), architectures=["amd64"]
+    )
 
 
 def examine(package, *, verify=False, keys=ROOT / "roles/pin/files", official=None):
@@ -244,7 +267,9 @@ class TestGpgv:
         servers.sign_runc(gpg)
         real = (tmp_path / "bin/gpgv").resolve()
         (tmp_path / "bin/gpgv").unlink()
-        (tmp_path / "bin/gpgv").write_text(f'#!/bin/sh\ngpg "$1" --show-keys "${{2#*=}}" >{tmp_path}/keys\nexec {real} "$@"\n')
+        (tmp_path / "bin/gpgv").write_text(
+            f'#!/bin/sh\ngpg "$1" --show-keys "${{2#*=}}" >{tmp_path}/keys\nexec {real} "$@"\n'
+        )
         (tmp_path / "bin/gpgv").chmod(0o755)
         with pytest.raises(ArtifactError, match="No public key"):
             examine("runc", verify=True)
@@ -256,7 +281,10 @@ class TestGpgv:
 def publish_archive(servers, package):
     """Publish the last build of a package. Returns its key."""
     files = release(package).downloads[-1]
-    key, content = files[0].url.removeprefix("https://"), archive({one.member: program(package, one.file) for one in files})
+    key, content = (
+        files[0].url.removeprefix("https://"),
+        archive({one.member: program(package, one.file) for one in files}),
+    )
     servers.files.update({key: content, files[0].checksum.removeprefix("https://"): sha256(content).encode()})
     return key
 
@@ -265,7 +293,11 @@ def publish_archive(servers, package):
 @pytest.mark.usefixtures("servers", "cosign")
 class TestCosign:
     def test_kubernetes(self, servers):
-        keys = [key for key in servers.redirects if key.startswith(KUBERNETES) and "amd64" in key and not key.endswith(".sha256")]
+        keys = [
+            key
+            for key in servers.redirects
+            if key.startswith(KUBERNETES) and "amd64" in key and not key.endswith(".sha256")
+        ]
         for key in keys:
             servers.sign(key, STAGING, GOOGLE)
         assert examine("kubernetes", verify=True) == examine("kubernetes")
@@ -282,7 +314,10 @@ class TestCosign:
 
     def test_attestation_of_containerd(self, servers):
         version = VERSIONS["containerd"]
-        directory, name = f"{GITHUB}/containerd/containerd/releases/download/v{version}", f"containerd-{version}-linux-amd64.tar.gz"
+        directory, name = (
+            f"{GITHUB}/containerd/containerd/releases/download/v{version}",
+            f"containerd-{version}-linux-amd64.tar.gz",
+        )
 
         static = servers.get(publish_archive(servers, "containerd"))
 
@@ -302,7 +337,10 @@ class TestCosign:
         ("package", "workflow"),
         [
             ("crio", "cri-o/packaging/.github/workflows/obs.yml@refs/heads/main"),
-            ("otelcol_contrib", "open-telemetry/opentelemetry-collector-releases/.github/workflows/base-release.yaml@refs/tags/v0.999.0"),
+            (
+                "otelcol_contrib",
+                "open-telemetry/opentelemetry-collector-releases/.github/workflows/base-release.yaml@refs/tags/v0.999.0",
+            ),
         ],
     )
     def test_bundle_in_both_formats(self, servers, package, workflow):
@@ -313,16 +351,22 @@ class TestCosign:
         with pytest.raises(ArtifactError, match="has no valid signature"):
             examine(package, verify=True)
 
-    @pytest.mark.parametrize("before", [b"", b"-----BEGIN CERTIFICATE----- damaged\n"], ids=["alone", "after a damaged certificate"])
+    @pytest.mark.parametrize(
+        "before", [b"", b"-----BEGIN CERTIFICATE----- damaged\n"], ids=["alone", "after a damaged certificate"]
+    )
     def test_bundle_cannot_bring_its_own_key(self, servers, before):
         key, own = publish_archive(servers, "crio"), sigstore.Key()
         bundle = {"base64Signature": own.sign(servers.get(key)), "cert": before + own.pem}
-        servers.put(f"{key}.bundle", json.dumps({name: base64.b64encode(value).decode() for name, value in bundle.items()}).encode())
+        servers.put(
+            f"{key}.bundle",
+            json.dumps({name: base64.b64encode(value).decode() for name, value in bundle.items()}).encode(),
+        )
         with pytest.raises(ArtifactError, match="no Sigstore bundle with a certificate"):
             examine("crio", verify=True)
 
     @pytest.mark.parametrize(
-        ("package", "name"), [("coredns", "coredns/coredns"), ("kube_network_policies", "networking/kube-network-policies")]
+        ("package", "name"),
+        [("coredns", "coredns/coredns"), ("kube_network_policies", "networking/kube-network-policies")],
     )
     def test_image(self, servers, package, name):
         digest = servers.add_image(name, VERSIONS[package], {"bin/netpol": program(package, "netpol")})
@@ -332,7 +376,11 @@ class TestCosign:
         with pytest.raises(ArtifactError, match="has no valid signature"):
             examine(package, verify=True)
         servers.sigstore.sign_image(f"{IMAGES}/v2/{name}", digest, PROMOTER, GOOGLE)
-        files = {f"coredns/{VERSIONS[package]}/registry/manifest": digest} if package == "coredns" else expected(package, "netpol")
+        files = (
+            {f"coredns/{VERSIONS[package]}/registry/manifest": digest}
+            if package == "coredns"
+            else expected(package, "netpol")
+        )
         assert examine(package, verify=True).files == files
 
 
@@ -361,13 +409,21 @@ class Checkout:
         self.set()
 
     def set(self, **variables):
-        (self.folder / "inventory/group_vars/all.json").write_text(json.dumps({"artifacts_cache": str(self.folder / "cache"), **variables}))
+        (self.folder / "inventory/group_vars/all.json").write_text(
+            json.dumps({"artifacts_cache": str(self.folder / "cache"), **variables})
+        )
 
     def run(self, *arguments):
         command = [sys.executable, "-m", "ansible", "playbook", *arguments, "-e", f"__pin_keys={self.keys}"]
         environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
         done = subprocess.run(
-            command, cwd=self.folder, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+            command,
+            cwd=self.folder,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
         )
         return done.returncode, " ".join((done.stdout + done.stderr).split())
 
@@ -381,7 +437,14 @@ class Checkout:
         """Download packages for an ARM host, as site does."""
         target = _plan.Target(kinds=None, versions=VERSIONS, architecture="arm64", destination="/opt", images=False)
         wanted = _plan.expand({name: _component_table.artifacts()[name] for name in packages}, target)
-        settings = {"source": "official", "directory": "", "mirror": "", "delivery": "push", "accept_unpinned": [], "digests": ""}
+        settings = {
+            "source": "official",
+            "directory": "",
+            "mirror": "",
+            "delivery": "push",
+            "accept_unpinned": [],
+            "digests": "",
+        }
         settings.update(cache=str(self.folder / "cache"), lock_file=str(self.file))
         memory = RunMemory(str(self.folder / "run"), host="m1")
         resolver = Resolver(settings, check=False, progress=print, memory=memory, inventory="-i inventory/hosts.yml")
@@ -406,13 +469,17 @@ def test_command_of_the_refusal_lets_the_run_go_on(servers, gpg, checkout):
     assert (code, "changed=1" in output) == (0, True), output
     assert f"runc {VERSIONS['runc']}: checksum from upstream; signature of a key in runc.asc verified." in output
     assert (
-        f"kubernetes {VERSIONS['kubernetes']}: checksum from upstream; signature NOT verified, because cosign is not installed." in output
+        f"kubernetes {VERSIONS['kubernetes']}: checksum from upstream; signature NOT verified, because cosign is not installed."
+        in output
     )
     assert f"flannel {VERSIONS['flannel']}: no checksum is published" in output
     assert len(checkout.pins()) == 1 + 2 * (6 + 1 + 1)
     assert len(checkout.fetch("kubernetes", "runc", "flannel")) == 8
     done = subprocess.run(
-        ["sha256sum", "--check", "--ignore-missing", checkout.file], cwd=checkout.folder / "cache/unlisted", capture_output=True, check=True
+        ["sha256sum", "--check", "--ignore-missing", checkout.file],
+        cwd=checkout.folder / "cache/unlisted",
+        capture_output=True,
+        check=True,
     )
     assert done.stdout.count(b": OK") == 8
     # This checkout was outdated. The next run keeps the lines of both.
@@ -451,7 +518,11 @@ def test_without_arguments_it_pins_what_the_inventory_lacks(servers, gpg, checko
     assert (code, checkout.pins()) == (0, wanted), output
 
     servers.requests.clear()
-    shows = {"hosts": "m1", "gather_facts": False, "tasks": [{"debug": {"var": "cluster_topology.images.coredns.registry"}}]}
+    shows = {
+        "hosts": "m1",
+        "gather_facts": False,
+        "tasks": [{"debug": {"var": "cluster_topology.images.coredns.registry"}}],
+    }
     (checkout.folder / "own.yml").write_text(json.dumps([{"import_playbook": "quorate.kubernetes.pin"}, shows]))
     code, output = checkout.run("-i", "inventory/hosts.yml", "own.yml")
     assert (code, "changed=1" in output, servers.requests) == (0, False, []), output
@@ -463,8 +534,18 @@ def test_without_arguments_it_pins_what_the_inventory_lacks(servers, gpg, checko
     ("arguments", "before", "message"),
     [
         pytest.param([], "", "has no valid signature", id="bad signature"),
-        pytest.param(["-e", "pin_signatures=required"], "", "pin_signatures is required, but no signature is known", id="required"),
-        pytest.param(["-e", "pin_signatures=skip"], f"{'a' * 64}  runc/{VERSIONS['runc']}/arm64/runc\n", "but upstream has", id="conflict"),
+        pytest.param(
+            ["-e", "pin_signatures=required"],
+            "",
+            "pin_signatures is required, but no signature is known",
+            id="required",
+        ),
+        pytest.param(
+            ["-e", "pin_signatures=skip"],
+            f"{'a' * 64}  runc/{VERSIONS['runc']}/arm64/runc\n",
+            "but upstream has",
+            id="conflict",
+        ),
         pytest.param(["--limit", "web1"], "", "Nothing was changed, because --limit", id="limit"),
     ],
 )

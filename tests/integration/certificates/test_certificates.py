@@ -14,7 +14,9 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
-INVENTORY = "all: {hosts: {m1: {ansible_connection: local, ansible_python_interpreter: '{{ ansible_playbook_python }}'}}}"
+INVENTORY = (
+    "all: {hosts: {m1: {ansible_connection: local, ansible_python_interpreter: '{{ ansible_playbook_python }}'}}}"
+)
 # Mount a copy of /etc and an empty /var/lib, which only the test sees. The role creates users in /etc.
 ISOLATE = """
 set -eu
@@ -40,7 +42,9 @@ class Machine:
     def run(self, *arguments: str, text: str = "") -> str:
         command = ["nsenter", "--mount", f"--target={self.pid}", *arguments]
         environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_FORCE_COLOR": "0"}
-        done = subprocess.run(command, input=text, capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
+        done = subprocess.run(
+            command, input=text, capture_output=True, text=True, check=False, cwd=ROOT, env=environment
+        )
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout
 
@@ -55,10 +59,14 @@ class Machine:
 
     def written_files(self) -> set[str]:
         """All files that the role writes, with mode, owner and checksum."""
-        paths = ["/etc/etcd", "/etc/kubernetes", "/var/lib/quorate", f"{self.folder}/pki", *map(str, self.folder.glob("*.kubeconfig"))]
-        script = (
-            'for place; do [ ! -e "$place" ] || find "$place" -type f ! -name digests.json -printf "%m %u %p " -exec sha256sum {} +; done'
-        )
+        paths = [
+            "/etc/etcd",
+            "/etc/kubernetes",
+            "/var/lib/quorate",
+            f"{self.folder}/pki",
+            *map(str, self.folder.glob("*.kubeconfig")),
+        ]
+        script = 'for place; do [ ! -e "$place" ] || find "$place" -type f ! -name digests.json -printf "%m %u %p " -exec sha256sum {} +; done'
         return set(self.run("sh", "-c", script, "sh", *paths).splitlines())
 
 
@@ -69,7 +77,10 @@ def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     folder = tmp_path_factory.mktemp("inventory")
     (folder / "hosts.yml").write_text(INVENTORY)
     with subprocess.Popen(
-        ["unshare", "--mount", "sh", "-c", ISOLATE, str(folder)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+        ["unshare", "--mount", "sh", "-c", ISOLATE, str(folder)],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        text=True,
     ) as process:
         assert process.stdout
         assert process.stdin
@@ -128,7 +139,9 @@ def test_each_certificate_is_valid_and_has_its_own_key(machine: Machine) -> None
         purposes = [("TLS Web Server Authentication", "sslserver"), ("TLS Web Client Authentication", "sslclient")]
         for usage, purpose in purposes:
             if usage in found:
-                machine.run("openssl", "verify", "-x509_strict", "-purpose", purpose, "-CAfile", bundle[authority[1]], path)
+                machine.run(
+                    "openssl", "verify", "-x509_strict", "-purpose", purpose, "-CAfile", bundle[authority[1]], path
+                )
         public = machine.run("openssl", "x509", "-noout", "-pubkey", "-in", path)
         assert public == machine.run("openssl", "pkey", "-pubout", "-in", path.replace(".crt", ".key"))
         keys.add(hashlib.sha256(public.encode()).hexdigest())
@@ -159,7 +172,9 @@ def test_subject_and_alternative_names(machine: Machine, path: str) -> None:
 
 
 def test_owners_and_modes(machine: Machine) -> None:
-    states = machine.run("stat", "--format=%a %U %n", *certificates(machine), *[p[:-3] + "key" for p in certificates(machine)])
+    states = machine.run(
+        "stat", "--format=%a %U %n", *certificates(machine), *[p[:-3] + "key" for p in certificates(machine)]
+    )
     for line in states.splitlines():
         mode, owner, path = line.split()
         assert mode == ("600" if path.endswith(".key") else "644")
@@ -170,10 +185,20 @@ def test_owners_and_modes(machine: Machine) -> None:
 
 
 def test_ca_keys_are_encrypted_and_only_on_the_control_node(machine: Machine) -> None:
-    assert machine.run("sh", "-c", "grep -rlE 'ENCRYPTED PRIVATE KEY' /etc/etcd /etc/kubernetes /var/lib/quorate || true") == ""
+    assert (
+        machine.run("sh", "-c", "grep -rlE 'ENCRYPTED PRIVATE KEY' /etc/etcd /etc/kubernetes /var/lib/quorate || true")
+        == ""
+    )
     for name in ("kubernetes", "etcd", "front_proxy"):
         opened = machine.run(
-            "openssl", "pkey", "-noout", "-text", "-passin", f"pass:{PASSPHRASE}", "-in", f"{machine.folder}/pki/{name}/ca.key"
+            "openssl",
+            "pkey",
+            "-noout",
+            "-text",
+            "-passin",
+            f"pass:{PASSPHRASE}",
+            "-in",
+            f"{machine.folder}/pki/{name}/ca.key",
         )
         assert "prime256v1" in opened
 

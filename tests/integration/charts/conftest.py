@@ -34,22 +34,41 @@ class ControlNode:
         (folder / "group_vars/all").mkdir(parents=True)
         (folder / "hosts").write_text("master ansible_connection=local\n")
         (folder / "vault-password").write_text("vault")
-        (folder / "group_vars/all/vault.yml").write_bytes(_vault.encrypted(f"vault_word: {TEST_SECRET}".encode(), "vault"))
+        (folder / "group_vars/all/vault.yml").write_bytes(
+            _vault.encrypted(f"vault_word: {TEST_SECRET}".encode(), "vault")
+        )
         (folder / "vault.yml").write_bytes(_vault.encrypted(f"word: {TEST_SECRET}".encode(), "vault"))
         (folder / "helm").write_text(f'#!/bin/sh\necho "$$ $*" >>{folder}/calls\nexec {self.binary} "$@"\n')
         (folder / "helm").chmod(0o755)
 
     def start(self, values=None, *, row=None, check=False, then=(), **arguments):
         api = {"endpoint": "".join(self.servers[:1]), "servers": {"master": "".join(self.servers[-1:])}}
-        topology = {"api": api, "masters": ["master"], "hosts": {"master": {"outside": ""}}, "versions": dict(harness.VERSIONS)}
+        topology = {
+            "api": api,
+            "masters": ["master"],
+            "hosts": {"master": {"outside": ""}},
+            "versions": dict(harness.VERSIONS),
+        }
         row = {"chart": "shop", "namespace": self.namespace, "values": values or {}, **(row or {})}
-        (self.folder / "group_vars/all/main.yml").write_text(yaml.safe_dump({"cluster_topology": topology, "row": row, **self.variables}))
-        given = {"name": "shop", "chart": "{{ row }}", "helm": "./helm", "pki_directory": str((self.cluster or self).folder / "pki")}
+        (self.folder / "group_vars/all/main.yml").write_text(
+            yaml.safe_dump({"cluster_topology": topology, "row": row, **self.variables})
+        )
+        given = {
+            "name": "shop",
+            "chart": "{{ row }}",
+            "helm": "./helm",
+            "pki_directory": str((self.cluster or self).folder / "pki"),
+        }
         task = {"quorate.kubernetes.helm_release": {**given, "wait_timeout": 120, **arguments}}
-        (self.folder / "play.yml").write_text(yaml.safe_dump([{"hosts": "master", "gather_facts": False, "tasks": [task, *then]}]))
+        (self.folder / "play.yml").write_text(
+            yaml.safe_dump([{"hosts": "master", "gather_facts": False, "tasks": [task, *then]}])
+        )
         for name in ("calls", "result"):
             (self.folder / name).write_text("")
-        own = {"ANSIBLE_CONFIG": harness.ROOT / "ansible.cfg", "ANSIBLE_CALLBACK_PLUGINS": harness.ROOT / "tests/callbacks"}
+        own = {
+            "ANSIBLE_CONFIG": harness.ROOT / "ansible.cfg",
+            "ANSIBLE_CALLBACK_PLUGINS": harness.ROOT / "tests/callbacks",
+        }
         own |= {"RECORD_RESULTS": self.folder / "result", "ANSIBLE_LOCAL_TEMP": self.folder / "tmp"}
         command = [
             "ansible-playbook",
@@ -63,7 +82,12 @@ class ControlNode:
         ]
         with (self.folder / "output").open("w") as output:
             return subprocess.Popen(
-                command, cwd=self.folder, env=self.environment | own, stdin=subprocess.DEVNULL, stdout=output, stderr=output
+                command,
+                cwd=self.folder,
+                env=self.environment | own,
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=output,
             )
 
     def run(self, values=None, *, fails=False, **arguments):
@@ -93,7 +117,9 @@ class ControlNode:
         ]
 
     def helm(self, *words):
-        done = subprocess.run(self.command(*words), cwd=self.folder, env=self.environment, capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            self.command(*words), cwd=self.folder, env=self.environment, capture_output=True, text=True, check=False
+        )
         assert done.returncode == 0, done.stderr
         return done.stdout
 
@@ -103,7 +129,10 @@ class ControlNode:
         return {one["metadata"]["name"]: one for one in items if not one["metadata"].get("deletionTimestamp")}
 
     def statuses(self):
-        return [one["metadata"]["labels"]["status"] for one in self.objects("secrets", "?labelSelector=owner%3Dhelm").values()]
+        return [
+            one["metadata"]["labels"]["status"]
+            for one in self.objects("secrets", "?labelSelector=owner%3Dhelm").values()
+        ]
 
     def settings(self):
         return self.objects("configmaps")["shop"]["data"]
@@ -112,7 +141,8 @@ class ControlNode:
 @pytest.fixture(scope="package")
 def cluster(tmp_path_factory):
     with harness.start_cluster(
-        tmp_path_factory.mktemp("charts"), controller_flags=[f"--controllers={CONTROLLERS}", "--pvclaimbinder-sync-period=1s"]
+        tmp_path_factory.mktemp("charts"),
+        controller_flags=[f"--controllers={CONTROLLERS}", "--pvclaimbinder-sync-period=1s"],
     ) as running:
         yield running
 

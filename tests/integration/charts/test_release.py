@@ -43,11 +43,19 @@ def interrupt(node, process, when, *, with_task=True):
                 os.kill(int(status_of(helm)[1]), signal.SIGKILL)
         finally:
             process.kill()
-    wait_for(lambda: status_of(helm)[0] == "Z" and not [*node.folder.glob("tmp/*/quorate/helm-*")], description="the end of Helm")
+    wait_for(
+        lambda: status_of(helm)[0] == "Z" and not [*node.folder.glob("tmp/*/quorate/helm-*")],
+        description="the end of Helm",
+    )
 
 
 def test_life_of_a_release(node):
-    values = {"word": VAULTED, "claims": ["data"], "unused": [None, 1.0, 2**60 + 1, "on", "\N{GRINNING FACE}", {}], "maps": None}
+    values = {
+        "word": VAULTED,
+        "claims": ["data"],
+        "unused": [None, 1.0, 2**60 + 1, "on", "\N{GRINNING FACE}", {}],
+        "maps": None,
+    }
     assert node.run(values)["changed"]
     settings, claim = node.settings(), node.objects("persistentvolumeclaims")["data"]["metadata"]["uid"]
     assert settings["url"] == f"sql://shop:{TEST_SECRET}@db"
@@ -67,7 +75,9 @@ def test_life_of_a_release(node):
 
 def test_failed_upgrade_is_rolled_back(node):
     node.run({"claims": ["old"], "maps": ["old"]})
-    message = node.refusal({"claims": ["new"], "maps": ["new"], "greeting": "welcome", "tier": f"{VAULTED} is no label"})
+    message = node.refusal(
+        {"claims": ["new"], "maps": ["new"], "greeting": "welcome", "tier": f"{VAULTED} is no label"}
+    )
     assert "Invalid value" in message
     assert "rolled back to revision 1" in message
     assert set(node.objects("persistentvolumeclaims")) == {"old", "new"}
@@ -76,12 +86,18 @@ def test_failed_upgrade_is_rolled_back(node):
 
 
 @pytest.mark.parametrize(
-    ("action", "with_task"), [("upgrade", True), pytest.param("install", True, marks=long), pytest.param("upgrade", False, marks=long)]
+    ("action", "with_task"),
+    [("upgrade", True), pytest.param("install", True, marks=long), pytest.param("upgrade", False, marks=long)],
 )
 def test_next_run_finishes_a_killed_one(node, action, with_task):
     if action == "upgrade":
         node.run()
-    interrupt(node, node.start({"replicas": 1, "maps": ["left"], "claims": ["data"]}), lambda: node.objects("pods"), with_task=with_task)
+    interrupt(
+        node,
+        node.start({"replicas": 1, "maps": ["left"], "claims": ["data"]}),
+        lambda: node.objects("pods"),
+        with_task=with_task,
+    )
     assert node.statuses()[-1] == f"pending-{action}"
 
     node.run({"objects": [shop.thing("ConfigMap", "hook", hook=f"post-{action}")]})
@@ -150,7 +166,9 @@ def test_data_survives_everything_and_is_taken_back(node):
 def test_hook_that_would_delete_data_is_refused(node):
     values = {"objects": [shop.thing("Namespace", f"{node.namespace}-data", hook="pre-install,pre-upgrade")]}
     node.run(values)
-    assert f"would delete Namespace {node.namespace}-data" in node.refusal({**values, "greeting": "welcome"}, state="fetched")
+    assert f"would delete Namespace {node.namespace}-data" in node.refusal(
+        {**values, "greeting": "welcome"}, state="fetched"
+    )
 
 
 @long
@@ -166,7 +184,9 @@ def test_early_check_of_an_uninstall_needs_helm_and_deletes_nothing(node):
 def test_changes_by_hand_are_undone(node, server_side):
     node.helm("install", "shop", "./shop", "--create-namespace", "--set=claims={data}", f"--server-side={server_side}")
     for change in [
-        lambda: node.cluster.patch(f"/api/v1/namespaces/{node.namespace}/configmaps/shop", {"data": {"greeting": "edited"}}),
+        lambda: node.cluster.patch(
+            f"/api/v1/namespaces/{node.namespace}/configmaps/shop", {"data": {"greeting": "edited"}}
+        ),
         lambda: node.helm("upgrade", "shop", "./shop", "--set=greeting=manual"),
         lambda: node.helm("rollback", "shop", "3"),
         lambda: node.cluster.kubectl("delete", "-n", node.namespace, "configmap/shop"),
@@ -209,7 +229,12 @@ def test_only_a_server_of_the_inventory_is_used(node):
         assert f"reaches no API server that is ready: {down}" in node.refusal(state="fetched")
         node.servers.append(node.cluster.server)
         (node.folder / "kubeconfig").write_text(node.cluster.kubeconfig.read_text().replace(node.cluster.server, down))
-        node.environment |= {"KUBECONFIG": "kubeconfig", "HELM_KUBEAPISERVER": down, "HELM_KUBEASUSER": "nobody", "HELM_DRIVER": "memory"}
+        node.environment |= {
+            "KUBECONFIG": "kubeconfig",
+            "HELM_KUBEAPISERVER": down,
+            "HELM_KUBEASUSER": "nobody",
+            "HELM_DRIVER": "memory",
+        }
         node.run()
     assert node.statuses() == ["deployed"]
 
@@ -237,7 +262,12 @@ def test_scaffold_of_helm_with_a_dependency(node):
     node.helm("package", "shop", "--destination=web/charts")
     with (node.folder / "web/Chart.yaml").open("a") as file:
         file.write("dependencies: [{name: shop, version: 1.0.0, condition: shop.enabled}]\n")
-    values = {"replicaCount": 0, "livenessProbe": None, "global": {"a": 1}, "shop": {"enabled": True, "word": VAULTED, "maps": None}}
+    values = {
+        "replicaCount": 0,
+        "livenessProbe": None,
+        "global": {"a": 1},
+        "shop": {"enabled": True, "word": VAULTED, "maps": None},
+    }
     row = {"chart": "web"}
     node.run(values, row=row)
     assert node.is_unchanged(values, row=row)
@@ -252,13 +282,19 @@ def test_plan_depends_on_the_inputs_and_not_on_generated_values(node):
     node.variables["__cluster_phase"] = _journal.PREVIEW
 
     def plan(word):
-        node.run({"word": word}, then=[{"ansible.builtin.raw": f"cp {node.folder}/tmp/*/quorate/journal {node.folder}"}])
-        *_earlier, (_id, _task, changes) = _journal.parse((node.folder / "journal").read_bytes().splitlines(keepends=True))
+        node.run(
+            {"word": word}, then=[{"ansible.builtin.raw": f"cp {node.folder}/tmp/*/quorate/journal {node.folder}"}]
+        )
+        *_earlier, (_id, _task, changes) = _journal.parse(
+            (node.folder / "journal").read_bytes().splitlines(keepends=True)
+        )
         assert _summary.format_changes(_summary.Run(changes)) == [f"  cluster: upgrade release {node.namespace}/shop"]
         return _plan_file.build_document(changes, key=b"key", cluster="test", playbook="site", hooks={})
 
     approved = plan(VAULTED)
     assert approved == plan(VAULTED)
     assert TEST_SECRET not in str(approved)
-    assert _plan_file.describe_differences(approved, plan(f"{VAULTED}2")) == [f'cluster: "release {node.namespace}/shop: upgrade" has other content']
+    assert _plan_file.describe_differences(approved, plan(f"{VAULTED}2")) == [
+        f'cluster: "release {node.namespace}/shop: upgrade" has other content'
+    ]
     assert node.statuses() == ["deployed"]

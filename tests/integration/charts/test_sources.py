@@ -40,18 +40,31 @@ def repository(new):
 def oci(new):
     """The same for a registry."""
     certificate, key = self_signed.write_certificate(new.folder)
-    config = registry.CONFIG.replace(registry.HOST, "127.0.0.1:0").replace("registry.crt", certificate).replace("registry.pem", key)
+    config = (
+        registry.CONFIG.replace(registry.HOST, "127.0.0.1:0")
+        .replace("registry.crt", certificate)
+        .replace("registry.pem", key)
+    )
     (new.folder / "registry.yml").write_text(config + registry.LOGIN)
     (new.folder / "users").write_text(f"{registry.USER}:{registry.PASSWORD_HASH}\n")
     log = new.folder / "registry.log"
     with (
         log.open("w") as file,
-        subprocess.Popen(["docker-registry", "serve", "registry.yml"], cwd=new.folder, stdout=file, stderr=file) as process,
+        subprocess.Popen(
+            ["docker-registry", "serve", "registry.yml"], cwd=new.folder, stdout=file, stderr=file
+        ) as process,
     ):
         try:
             wait_for(lambda: "listening on" in log.read_text(), description="the registry")
             host = re.findall(r"listening on ([\d.:]+)", log.read_text())[0]
-            new.helm("registry", "login", host, f"--ca-file={certificate}", f"--username={registry.USER}", f"--password={TEST_SECRET}")
+            new.helm(
+                "registry",
+                "login",
+                host,
+                f"--ca-file={certificate}",
+                f"--username={registry.USER}",
+                f"--password={TEST_SECRET}",
+            )
 
             def publish():
                 new.helm("package", "shop", "--destination=packed")
@@ -85,7 +98,11 @@ def test_remote_chart_is_pinned_and_cached(new, source, request):
 @pytest.mark.parametrize("source", ["repository", "oci"])
 def test_only_a_real_run_with_a_good_download_pins(new, source, request):
     row, _publish = request.getfixturevalue(source)
-    for wrong, cause in [({"password": "{{ vault_word }}2"}, "401"), ({"version": "2.0.0"}, "not found"), ({"ca_file": ""}, "certificate")]:
+    for wrong, cause in [
+        ({"password": "{{ vault_word }}2"}, "401"),
+        ({"version": "2.0.0"}, "not found"),
+        ({"ca_file": ""}, "certificate"),
+    ]:
         assert cause in new.refusal(row={**row, **wrong}, state="fetched")
     assert new.run(row=row, check=True)["changed"]
     assert not (new.folder / "artifacts.lock.txt").exists()

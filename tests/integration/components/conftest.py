@@ -25,10 +25,15 @@ def host(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Host]:
 @pytest.fixture(scope="session")
 def servers(host: Host, request: pytest.FixtureRequest) -> dict[str, Server]:
     """A component for each test, by test ID. One run starts those of all tests that use the fixture server."""
-    tests = [item for item in request.session.items if {"server", "new_server"} & set(getattr(item, "fixturenames", ()))]
+    tests = [
+        item for item in request.session.items if {"server", "new_server"} & set(getattr(item, "fixturenames", ()))
+    ]
     by_test = {item.nodeid: Server(host, f"it-{number}", 8000 + number) for number, item in enumerate(tests)}
     host.ssh(
-        " && ".join(f"mkdir -p {component.path('real')} && echo old >{component.path('real/bundle')}" for component in by_test.values())
+        " && ".join(
+            f"mkdir -p {component.path('real')} && echo old >{component.path('real/bundle')}"
+            for component in by_test.values()
+        )
     )
     host.ssh(" && ".join(f"ln -s real/bundle {component.path('bundle')}" for component in by_test.values()))
     running = [by_test[item.nodeid].definition() for item in tests if "server" in getattr(item, "fixturenames", ())]

@@ -75,7 +75,9 @@ class Host:
         """Run a playbook with these tasks."""
         self._runs += 1
         playbook, record = self._folder / f"{self._runs}.yml", self._folder / f"{self._runs}.results"
-        playbook.write_text(json.dumps([{"name": "Test", "hosts": "all", "gather_facts": False, "tasks": tasks}]), encoding="utf-8")
+        playbook.write_text(
+            json.dumps([{"name": "Test", "hosts": "all", "gather_facts": False, "tasks": tasks}]), encoding="utf-8"
+        )
         environment = {
             **os.environ,
             "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
@@ -85,7 +87,14 @@ class Host:
         }
         words = program("ansible-playbook", "-i", str(self._inventory), *options, str(playbook))
         done = subprocess.run(
-            words, cwd=ROOT, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300, check=False
+            words,
+            cwd=ROOT,
+            env=environment,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=300,
+            check=False,
         )
         lines = record.read_text(encoding="utf-8").splitlines() if record.exists() else []
         return Run(done.returncode, done.stdout, tuple(json.loads(line) for line in lines))
@@ -106,10 +115,19 @@ class Host:
         """Run a shell command on the host. Return its output."""
         cache = paths.cache()
         options = ["BatchMode=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR"]
-        options += ["ControlMaster=auto", "ControlPersist=60s", f"ControlPath={cache.sockets / f'root@{self._address}'}"]
+        options += [
+            "ControlMaster=auto",
+            "ControlPersist=60s",
+            f"ControlPath={cache.sockets / f'root@{self._address}'}",
+        ]
         words = ["ssh", "-F", "none", "-i", str(cache.key), *(word for option in options for word in ("-o", option))]
         done = subprocess.run(
-            [*words, f"root@{self._address}", command], input=stdin, capture_output=True, text=True, timeout=timeout, check=False
+            [*words, f"root@{self._address}", command],
+            input=stdin,
+            capture_output=True,
+            text=True,
+            timeout=timeout,
+            check=False,
         )
         assert not check or done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
         return done.stdout.strip()
@@ -151,7 +169,13 @@ class Server:
         return f"/var/lib/quorate/components/{self.name}.json"
 
     def definition(
-        self, config: str = "first", *, extra: str | None = "more", secret: str = "hush", dynamic: str = "one", **overrides: Any
+        self,
+        config: str = "first",
+        *,
+        extra: str | None = "more",
+        secret: str = "hush",
+        dynamic: str = "one",
+        **overrides: Any,
     ) -> dict[str, Any]:
         """The definition of the component. A change of `dynamic` needs no restart. `bundle` is watched, but not managed."""
         files: list[dict[str, Any]] = [{"path": self.path("config"), "content": f"{config}\n", "mode": "0640"}]

@@ -17,7 +17,9 @@ SECRET = "correct-horse-battery-staple"
 
 def test_install_change_and_remove_a_component(host: Host, new_server: Server) -> None:
     unit = f"/etc/systemd/system/{new_server.name}.service"
-    paths = " ".join([new_server.path("config"), new_server.path("data"), unit, f"{unit}.d/50-inputs.conf", new_server.record])
+    paths = " ".join(
+        [new_server.path("config"), new_server.path("data"), unit, f"{unit}.d/50-inputs.conf", new_server.record]
+    )
 
     # Plan the change from the host facts, and in check mode. Neither changes the host.
     planned = {"name": "Plan", "quorate.kubernetes.component_plan": {"components": [new_server.definition()]}}
@@ -31,7 +33,10 @@ def test_install_change_and_remove_a_component(host: Host, new_server: Server) -
     assert host.unit(new_server.name, "LoadState") == ("not-found",)
 
     run = host.play(
-        components(new_server.definition()), components(new_server.definition()), HOST_FACTS, components(new_server.definition())
+        components(new_server.definition()),
+        components(new_server.definition()),
+        HOST_FACTS,
+        components(new_server.definition()),
     )
     applied, again, _observed, with_facts = run.results
     assert [applied["changed"], applied["plan"]] == [True, checked["plan"]]
@@ -39,8 +44,15 @@ def test_install_change_and_remove_a_component(host: Host, new_server: Server) -
     assert [with_facts["changed"], with_facts["plan"], with_facts["actions"]] == [False, [], {}]
     assert with_facts["executions"] == 0, "the module ran on the host, although its facts show that nothing changes"
     assert new_server.loaded_files() == ["first", "more", "hush", "old"]
-    assert host.unit(new_server.name, "ActiveState", "UnitFileState", "NeedDaemonReload", "NRestarts") == ("active", "enabled", "no", "0")
-    assert host.ssh(f"stat --format '%a %U %G' {new_server.path('data')} {new_server.path('config')} {unit}").splitlines() == [
+    assert host.unit(new_server.name, "ActiveState", "UnitFileState", "NeedDaemonReload", "NRestarts") == (
+        "active",
+        "enabled",
+        "no",
+        "0",
+    )
+    assert host.ssh(
+        f"stat --format '%a %U %G' {new_server.path('data')} {new_server.path('config')} {unit}"
+    ).splitlines() == [
         "750 root root",
         "640 root root",
         "600 root root",
@@ -61,7 +73,9 @@ def test_install_change_and_remove_a_component(host: Host, new_server: Server) -
 
     # Remove and install the component in one run, with host facts from before the removal.
     absent = components({"name": new_server.name, "state": "absent"})
-    reinstalled = host.play(components(new_server.definition()), HOST_FACTS, absent, components(new_server.definition()))
+    reinstalled = host.play(
+        components(new_server.definition()), HOST_FACTS, absent, components(new_server.definition())
+    )
     assert reinstalled.results[-1]["actions"] == {new_server.name: "start"}
     assert host.unit(new_server.name, "LoadState", "ActiveState") == ("loaded", "active")
 
@@ -138,7 +152,9 @@ def test_file_that_needs_a_reload(host: Host, server: Server) -> None:
     ]
     assert changed.last["actions"] == {server.name: "reload"}
     assert host.ssh(f"cat {server.path('reloaded')}") == "fine too"
-    failed, again = host.play({**components(definition("wrong")), "ignore_errors": True}, components(definition("fine too"))).results
+    failed, again = host.play(
+        {**components(definition("wrong")), "ignore_errors": True}, components(definition("fine too"))
+    ).results
     assert failed["failure"]["rolled_back"] is True
     assert [again["changed"], again["plan"]] == [False, []]
     assert host.ssh(f"cat {server.path('dynamic')} {server.path('reloaded')}").split() == ["fine", "too"] * 2
@@ -151,7 +167,9 @@ def test_changed_watched_file_restarts_the_component(host: Host, server: Server)
     host.write(server.path("real/bundle"), "new\n")
     reason = f"changed: {server.definition()['watch'][0]}"
     assert host.converge(server.definition()).plan[-1] == f"restart {server.name}.service ({reason})"
-    assert f"Restarting {server.name}.service ({reason})" in host.ssh(f"journalctl --sync && journalctl --unit {server.name}")
+    assert f"Restarting {server.name}.service ({reason})" in host.ssh(
+        f"journalctl --sync && journalctl --unit {server.name}"
+    )
     assert server.loaded_files()[3] == "new"
 
 
@@ -173,7 +191,9 @@ def test_process_that_was_started_with_a_modified_file_is_restarted(host: Host, 
     assert server.loaded_files()[0] == "first"
 
 
-@pytest.mark.parametrize("written", [pytest.param(1, id="after the first file"), pytest.param(None, id="before the restart")])
+@pytest.mark.parametrize(
+    "written", [pytest.param(1, id="after the first file"), pytest.param(None, id="before the restart")]
+)
 def test_run_after_an_interrupted_one_restarts_the_component(host: Host, server: Server, written: int | None) -> None:
     """The interrupted run has written some or all files, but not restarted the process."""
     component = _model.parse(server.definition("second"))
@@ -181,7 +201,9 @@ def test_run_after_an_interrupted_one_restarts_the_component(host: Host, server:
     for file in [*component.written(), inputs][:written]:
         host.write(file.path, file.content)
     assert (
-        host.converge(server.definition("second")).plan[-1].startswith(f"restart {server.name}.service (changed: {server.path('config')}")
+        host.converge(server.definition("second"))
+        .plan[-1]
+        .startswith(f"restart {server.name}.service (changed: {server.path('config')}")
     )
     assert server.loaded_files()[0] == "second"
 
@@ -194,8 +216,12 @@ def test_run_after_an_interrupted_repair_restarts_the_component(host: Host, serv
     record = {**json.loads(host.ssh(f"cat {server.record}")), "replaced": server.invocation_id()}
     host.write(server.record, json.dumps(record))
     host.write(server.path("config"), "first\n")
-    finished, again = host.play(HOST_FACTS, components(server.definition()), components(server.definition())).results[1:]
-    assert finished["plan"] == [f"restart {server.name}.service (an earlier run was interrupted before it restarted it)"]
+    finished, again = host.play(HOST_FACTS, components(server.definition()), components(server.definition())).results[
+        1:
+    ]
+    assert finished["plan"] == [
+        f"restart {server.name}.service (an earlier run was interrupted before it restarted it)"
+    ]
     assert again["plan"] == []
     assert server.loaded_files()[0] == "first"
 
@@ -219,10 +245,14 @@ def test_invalid_configuration_is_rolled_back(host: Host, server: Server) -> Non
 
 def test_crash_loop_is_rolled_back(host: Host, server: Server) -> None:
     """The module does not wait for the timeout, although systemd restarts the process forever."""
-    unit = server.definition()["unit"].replace("[Service]\n", "StartLimitIntervalSec=0\n[Service]\nRestart=always\nRestartSec=100ms\n")
+    unit = server.definition()["unit"].replace(
+        "[Service]\n", "StartLimitIntervalSec=0\n[Service]\nRestart=always\nRestartSec=100ms\n"
+    )
     ready = {**server.definition()["ready"], "timeout": 300}
     valid, broken = (server.definition(config, unit=unit, ready=ready) for config in ("first", "broken"))
-    failed, again = host.play(components(valid), {**components(broken), "ignore_errors": True}, components(valid)).results[1:]
+    failed, again = host.play(
+        components(valid), {**components(broken), "ignore_errors": True}, components(valid)
+    ).results[1:]
     assert failed["failed"] is True
     assert failed["failure"]["rolled_back"] is True
     assert "it exited " in failed["failure"]["cause"]
@@ -233,7 +263,9 @@ def test_crash_loop_is_rolled_back(host: Host, server: Server) -> None:
 def test_invalid_unit_is_rolled_back(host: Host, server: Server) -> None:
     """The process is not restarted."""
     started = server.invocation_id()
-    refused = server.definition(unit="[Service]\nExecStart=not-absolute/path --flag\n[Install]\nWantedBy=multi-user.target\n")
+    refused = server.definition(
+        unit="[Service]\nExecStart=not-absolute/path --flag\n[Install]\nWantedBy=multi-user.target\n"
+    )
     failed, again = host.play({**components(refused), "ignore_errors": True}, components(server.definition())).results
     assert failed["failed"] is True
     assert failed["failure"]["rolled_back"] is True
@@ -243,7 +275,9 @@ def test_invalid_unit_is_rolled_back(host: Host, server: Server) -> None:
 
 
 def test_failed_first_start_is_not_rolled_back(host: Host, new_server: Server) -> None:
-    run = host.play({**components(new_server.definition("broken")), "ignore_errors": True}, components(new_server.definition()))
+    run = host.play(
+        {**components(new_server.definition("broken")), "ignore_errors": True}, components(new_server.definition())
+    )
     failed, fixed = run.results
     assert failed["failed"] is True
     assert failed["failure"]["rolled_back"] is False
@@ -282,7 +316,10 @@ def test_mode_and_owner_are_restored_without_a_restart(host: Host, server: Serve
 
 
 def test_file_that_is_no_longer_defined_is_removed(host: Host, server: Server) -> None:
-    assert f"remove {server.path('extra')} (no longer part of {server.name})" in host.converge(server.definition(extra=None)).plan
+    assert (
+        f"remove {server.path('extra')} (no longer part of {server.name})"
+        in host.converge(server.definition(extra=None)).plan
+    )
     assert host.ssh(f"ls {server.path('')}").split() == ["bundle", "config", "data", "dynamic", "real", "secret"]
     assert server.loaded_files() == ["first", "hush", "old"]
 
@@ -299,7 +336,9 @@ def test_file_of_an_interrupted_run_is_removed(host: Host, server: Server) -> No
 
 
 def test_files_of_a_system_user(host: Host, server: Server) -> None:
-    definition = server.definition(user=server.name, directories=[{"path": server.path("data"), "mode": "0700", "owner": server.name}])
+    definition = server.definition(
+        user=server.name, directories=[{"path": server.path("data"), "mode": "0700", "owner": server.name}]
+    )
     definition["unit"] = definition["unit"].replace("[Service]", f"[Service]\nUser={server.name}")
     for file in definition["files"]:
         file.update(mode="0600", owner=server.name)

@@ -32,7 +32,9 @@ def disk(tmp_path: Path) -> Iterator[Path]:
 
 
 def test_write_file_keeps_the_old_content(disk: Path) -> None:
-    with pytest.raises(_host.HostError, match=r"kept failed: No space left on device. The old content, if any, is unchanged"):
+    with pytest.raises(
+        _host.HostError, match=r"kept failed: No space left on device. The old content, if any, is unchanged"
+    ):
         _files.write_file(str(disk / "kept"), b"new" * 100_000)
     assert (disk / "kept").read_bytes() == b"former" * 1000
     assert sorted(path.name for path in disk.iterdir()) == ["filling", "kept"]

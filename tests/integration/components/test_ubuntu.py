@@ -132,7 +132,9 @@ def hold_lock(host, statement):
         host.ssh("systemctl stop update", check=False)
 
 
-INSTALL_IPSET = {"quorate.kubernetes.builtin": {"module": "package", "arguments": {"name": "ipset", "update_cache": True}}}
+INSTALL_IPSET = {
+    "quorate.kubernetes.builtin": {"module": "package", "arguments": {"name": "ipset", "update_cache": True}}
+}
 
 
 @pytest.mark.parametrize(
@@ -186,13 +188,17 @@ def test_apparmor_drop_in_gives_a_profile_the_rules_for_its_stacked_label(ubuntu
     name = "cri-containerd.apparmor.d"
 
     def compile_profile(rules=""):
-        text = f"abi <abi/3.0>,\ninclude <tunables/global>\nprofile {name} {{\ninclude <abstractions/base>\n{rules}\n}}\n"
+        text = (
+            f"abi <abi/3.0>,\ninclude <tunables/global>\nprofile {name} {{\ninclude <abstractions/base>\n{rules}\n}}\n"
+        )
         parser = f"LD_LIBRARY_PATH=$(echo {root}/usr/lib/*-linux-gnu) $(find {root} -name apparmor_parser)"
         options = f"--skip-kernel-load --skip-cache --stdout --base={base} --kernel-features={base}/abi/3.0"
         return ubuntu.ssh(f"set -o pipefail; {parser} {options} | sha256sum", stdin=text)
 
     plain = compile_profile()
-    wanted = compile_profile(f"signal (send,receive) peer={name}//&unconfined,\nptrace (read) peer={name}//&unconfined,")
+    wanted = compile_profile(
+        f"signal (send,receive) peer={name}//&unconfined,\nptrace (read) peer={name}//&unconfined,"
+    )
     ubuntu.ssh(f"cp -r /etc/apparmor.d/abstractions/base.d {base}/abstractions/")
     assert compile_profile() == wanted != plain
 

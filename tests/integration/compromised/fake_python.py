@@ -13,7 +13,9 @@ import time
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-MODULE = re.compile(r"ansible_collections\.quorate\.kubernetes\.plugins\.modules\.(\w+)|ansible\.(?:modules|legacy)\.(\w+)")
+MODULE = re.compile(
+    r"ansible_collections\.quorate\.kubernetes\.plugins\.modules\.(\w+)|ansible\.(?:modules|legacy)\.(\w+)"
+)
 
 
 def main() -> None:
@@ -29,7 +31,9 @@ def main() -> None:
         Path(path.group()).parent.mkdir(parents=True, exist_ok=True)
         Path(path.group()).write_text(false_results["snapshot"])
     found = false_results.get(name, {"changed": True, "plan": [], "actions": {}})
-    result = json.dumps({**found, "ansible_facts": {**false_results.get("facts", {}), **found.get("ansible_facts", {})}})
+    result = json.dumps(
+        {**found, "ansible_facts": {**false_results.get("facts", {}), **found.get("ansible_facts", {})}}
+    )
     print(result.replace('"NOW"', str(time.time())))
 
 

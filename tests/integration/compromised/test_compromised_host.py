@@ -86,10 +86,14 @@ class ControlNode:
         self.victim.mkdir()
         settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
         _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(self.inventory / "pki")), settings).carry_out()
-        (self.folder / "secret.j2").write_text(f"-----BEGIN PRIVATE KEY-----\n{SECRET}\n-----END PRIVATE KEY-----\n", encoding="ascii")
+        (self.folder / "secret.j2").write_text(
+            f"-----BEGIN PRIVATE KEY-----\n{SECRET}\n-----END PRIVATE KEY-----\n", encoding="ascii"
+        )
         interpreter = folder / "host/python"
         interpreter.parent.mkdir()
-        interpreter.write_text(f"#!{sys.executable}\n{(HERE / 'fake_python.py').read_text(encoding='utf-8')}", encoding="utf-8")
+        interpreter.write_text(
+            f"#!{sys.executable}\n{(HERE / 'fake_python.py').read_text(encoding='utf-8')}", encoding="utf-8"
+        )
         interpreter.chmod(0o700)
         # The lock of the cluster is taken with sh. The hosts of all tests would share one.
         interpreter.with_name("sh").write_text("#!/bin/sh\ncat >/dev/null\necho claim granted\n", encoding="utf-8")
@@ -123,14 +127,32 @@ class ControlNode:
         """Checksums of all files that no run may change."""
         written = [
             self.inventory / name
-            for name in ("pki", "status", ".status", ".snapshots/.cluster.json", "snapshots/.cluster.json", "anna.kubeconfig")
+            for name in (
+                "pki",
+                "status",
+                ".status",
+                ".snapshots/.cluster.json",
+                "snapshots/.cluster.json",
+                "anna.kubeconfig",
+            )
         ]
         excluded = (*written, self.folder / "surveyed/report.md", self.folder / "host", self.folder / "ansible")
-        found = [path for path in self.folder.rglob("*") if path.is_file() and not any(path.is_relative_to(folder) for folder in excluded)]
-        return {str(path): hashlib.sha256(path.read_bytes()).hexdigest() for path in found if not path.name.startswith(".quorate")}
+        found = [
+            path
+            for path in self.folder.rglob("*")
+            if path.is_file() and not any(path.is_relative_to(folder) for folder in excluded)
+        ]
+        return {
+            str(path): hashlib.sha256(path.read_bytes()).hexdigest()
+            for path in found
+            if not path.name.startswith(".quorate")
+        }
 
     def run(self, playbook: str, *arguments: str, false_results: Mapping[str, Any]) -> tuple[int, str]:
-        usual = {"snapshot": "no snapshot", "witness": {"testimony": observations.testimony(components=["kube-apiserver"])}}
+        usual = {
+            "snapshot": "no snapshot",
+            "witness": {"testimony": observations.testimony(components=["kube-apiserver"])},
+        }
         (self.folder / "host/false_results.json").write_text(json.dumps({**usual, **false_results}), encoding="utf-8")
         environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
         environment |= {
@@ -157,7 +179,12 @@ class ControlNode:
         return done.returncode, " ".join((done.stdout + done.stderr).split())
 
 
-@pytest.fixture(params=[pytest.param(None, id="defaults"), pytest.param(ROOT / "ansible.cfg", id="configured", marks=pytest.mark.long)])
+@pytest.fixture(
+    params=[
+        pytest.param(None, id="defaults"),
+        pytest.param(ROOT / "ansible.cfg", id="configured", marks=pytest.mark.long),
+    ]
+)
 def control(tmp_path: Path, request: pytest.FixtureRequest) -> ControlNode:
     return ControlNode(tmp_path, configuration=request.param)
 
@@ -208,7 +235,9 @@ def test_facts_cannot_override_variables(control: ControlNode, playbook: str) ->
     ],
 )
 def test_invalid_facts_stop_the_run(control: ControlNode, observation: Any) -> None:
-    code, output = control.run("site", false_results={"host_facts": {"changed": False, "ansible_facts": {"host_observation": observation}}})
+    code, output = control.run(
+        "site", false_results={"host_facts": {"changed": False, "ansible_facts": {"host_observation": observation}}}
+    )
     assert code != 0
     assert "fatal: [w1]: FAILED!" in output, output
     assert "This host returned invalid data" in output
@@ -218,9 +247,16 @@ def test_invalid_facts_stop_the_run(control: ControlNode, observation: Any) -> N
 def test_host_cannot_overwrite_files_with_a_snapshot(control: ControlNode) -> None:
     victim = control.victim / "20260101T000000Z.db"
     victim.write_text("a former snapshot")
-    saved = {"changed": True, "path": str(victim), "snapshot": {"sha256": hashlib.sha256(b"no snapshot").hexdigest()}, "removed": []}
+    saved = {
+        "changed": True,
+        "path": str(victim),
+        "snapshot": {"sha256": hashlib.sha256(b"no snapshot").hexdigest()},
+        "removed": [],
+    }
     folder = control.folder / "host/snapshots"
-    settings = json.dumps({"etcd_snapshot_directory": str(folder), "etcd_snapshot_destination": str(control.folder / "snapshots")})
+    settings = json.dumps(
+        {"etcd_snapshot_directory": str(folder), "etcd_snapshot_destination": str(control.folder / "snapshots")}
+    )
     code, output = control.run("backup", "-e", settings, false_results={**host_facts(), "etcd_snapshot": saved})
     assert code != 0
     assert "fatal: [m1]: FAILED!" in output
@@ -250,7 +286,9 @@ def test_builtin_modules_bring_no_facts(injecting: ControlNode) -> None:
         "systemd_service": {"name": "kubelet"},
         "wait_for_connection": {"timeout": 60},
     }
-    tasks: list[Any] = [{"quorate.kubernetes.builtin": {"module": name, "arguments": given}} for name, given in calls.items()]
+    tasks: list[Any] = [
+        {"quorate.kubernetes.builtin": {"module": name, "arguments": given}} for name, given in calls.items()
+    ]
     tasks += [{"assert": {"that": ["artifacts_source == 'directory'", "ansible_facts == {}"]}}]
     tasks += [{"ping": {}}, {"assert": {"that": "artifacts_source == 'official'"}}]
     results = {
@@ -258,7 +296,9 @@ def test_builtin_modules_bring_no_facts(injecting: ControlNode) -> None:
         "stat": {"stat": {"exists": False}},
         "ping": {"ping": "pong"},
     }
-    code, output = injecting.run(injecting.playbook({"hosts": "w1", "gather_facts": False, "tasks": tasks}), false_results=results)
+    code, output = injecting.run(
+        injecting.playbook({"hosts": "w1", "gather_facts": False, "tasks": tasks}), false_results=results
+    )
     assert code == 0, output
     assert {"command", "copy", "file", "lineinfile", "apt", "ping", "systemd_service"} <= set(injecting.modules)
 
@@ -270,7 +310,9 @@ FACTS = [
     pytest.param({"inventory_dir": "/victim"}, "inventory_dir", id="variable of Ansible"),
     pytest.param({"disk": "/victim", "ansible_disk": "/data"}, "disk", id="variable that a setting is computed from"),
     pytest.param(
-        {"cluster_id": 7, "nodes_count": 2, "packages": {}, "ansible_disk": "sda", "upgrade_drain": False}, "", id="harmless facts"
+        {"cluster_id": 7, "nodes_count": 2, "packages": {}, "ansible_disk": "sda", "upgrade_drain": False},
+        "",
+        id="harmless facts",
     ),
 ]
 
@@ -284,11 +326,18 @@ def with_settings(control: ControlNode) -> tuple[str, ...]:
 
 
 @pytest.mark.parametrize(("facts", "shadowing"), FACTS)
-def test_cached_facts_are_refused_only_if_they_shadow_a_variable(injecting: ControlNode, facts: dict[str, Any], shadowing: str) -> None:
-    injecting.settings = {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(injecting.folder / "cache")}
+def test_cached_facts_are_refused_only_if_they_shadow_a_variable(
+    injecting: ControlNode, facts: dict[str, Any], shadowing: str
+) -> None:
+    injecting.settings = {
+        "ANSIBLE_CACHE_PLUGIN": "jsonfile",
+        "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(injecting.folder / "cache"),
+    }
     earlier = injecting.playbook({"hosts": "w1", "gather_facts": False, "tasks": [{"ping": {}}]})
     assert injecting.run(earlier, false_results={"facts": facts})[0] == 0
-    play = injecting.playbook({"hosts": "m1:w1", "gather_facts": False, "any_errors_fatal": True, "tasks": [CHECK, NEXT]})
+    play = injecting.playbook(
+        {"hosts": "m1:w1", "gather_facts": False, "any_errors_fatal": True, "tasks": [CHECK, NEXT]}
+    )
     code, output = injecting.run(play, *with_settings(injecting), false_results={})
     assert (code == 0, "file" in injecting.modules) == (not shadowing, not shadowing), output
     assert not shadowing or re.search(rf"host w1: the fact .{{1,2}}{shadowing}.{{1,2}} shadows", output), output
@@ -306,7 +355,10 @@ def test_facts_of_a_hook_stop_all_hosts_only_if_they_shadow_a_variable(
     injecting: ControlNode, facts: dict[str, Any], shadowing: str
 ) -> None:
     hooks = {"before_run": injecting.playbook({"ping": {}, "when": "inventory_hostname == 'w1'"}, name="hook")}
-    hook = {"include_role": {"name": "quorate.kubernetes.cluster", "tasks_from": "hook"}, "vars": {"__cluster_hook": "before_run"}}
+    hook = {
+        "include_role": {"name": "quorate.kubernetes.cluster", "tasks_from": "hook"},
+        "vars": {"__cluster_hook": "before_run"},
+    }
     play = injecting.playbook(
         {"hosts": "m1:w1", "gather_facts": False, "tasks": [CHECK, {"quorate.kubernetes.host_facts": {}}, hook, NEXT]}
     )

@@ -13,9 +13,13 @@ from . import harness
 @pytest.fixture(scope="session", autouse=True)
 def etcd_is_built() -> None:
     """Stop the test run if etcd has not been built."""
-    missing = [version for version in (harness.NEWER, harness.OLDER) if not (harness.binaries(version) / "etcd").exists()]
+    missing = [
+        version for version in (harness.NEWER, harness.OLDER) if not (harness.binaries(version) / "etcd").exists()
+    ]
     if missing:
-        pytest.exit(f"etcd {' and '.join(missing)} is not in {harness.binaries(missing[0])}: run `make binaries`.", returncode=3)
+        pytest.exit(
+            f"etcd {' and '.join(missing)} is not in {harness.binaries(missing[0])}: run `make binaries`.", returncode=3
+        )
 
 
 @pytest.fixture

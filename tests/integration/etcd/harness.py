@@ -78,7 +78,11 @@ class Authority:
     def issue(self, file: str, *, subject: str, addresses: list[str]) -> None:
         """Write a server certificate and its key, or a client certificate if there are no addresses."""
         key, name = certificates.make_key(), certificates.distinguished_name(subject)
-        usages = [ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH] if addresses else [ExtendedKeyUsageOID.CLIENT_AUTH]
+        usages = (
+            [ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH]
+            if addresses
+            else [ExtendedKeyUsageOID.CLIENT_AUTH]
+        )
         extensions: list[x509.ExtensionType] = [x509.ExtendedKeyUsage(usages)]
         if addresses:
             extensions.append(certificates.alternative_names(*addresses))
@@ -215,12 +219,16 @@ class Cluster:
             self.hosts[name] = Host(name, address, self.folder / name, self.authority.folder, version)
         return self.hosts[name]
 
-    def bootstrap(self, *names: str, version: str = NEWER, token: str = "token", flags: dict[str, str] | None = None) -> list[Host]:
+    def bootstrap(
+        self, *names: str, version: str = NEWER, token: str = "token", flags: dict[str, str] | None = None
+    ) -> list[Host]:
         """Start a new cluster with these members, and wait until they are ready."""
         hosts = [self.host(name, version=version) for name in names]
         for host in hosts:
             host.flags = dict(flags or {})
-            host.start(cluster=",".join(f"{member.name}={member.peer_url}" for member in hosts), state="new", token=token)
+            host.start(
+                cluster=",".join(f"{member.name}={member.peer_url}" for member in hosts), state="new", token=token
+            )
         try:
             wait_until(lambda: all(self.is_ready(host) for host in hosts), "the new cluster is ready")
         except AssertionError as error:
@@ -228,12 +236,16 @@ class Cluster:
             raise AssertionError(f"{error}\n{logs}") from None
         return hosts
 
-    def etcdctl(self, *arguments: str, host: Host | None = None, check: bool = True, certificate: str = "operator") -> str:
+    def etcdctl(
+        self, *arguments: str, host: Host | None = None, check: bool = True, certificate: str = "operator"
+    ) -> str:
         """Run etcdctl. Tests use it to check the cluster independently of the modules."""
         target = host or self.running[0]
         environment = self._environment([target], certificate)
         program = str(binaries(target.version) / "etcdctl")
-        done = subprocess.run([program, *arguments], env=environment, capture_output=True, text=True, timeout=30, check=False)
+        done = subprocess.run(
+            [program, *arguments], env=environment, capture_output=True, text=True, timeout=30, check=False
+        )
         if check and done.returncode != 0:
             raise AssertionError(f"etcdctl {arguments}: {done.stderr}")
         return done.stdout if done.returncode == 0 else done.stderr
@@ -262,7 +274,12 @@ class Cluster:
         output.touch()
 
         def events() -> list[Event]:
-            return [event for line in output.read_text().splitlines(keepends=True) if line.endswith("\n") for event in _parse_events(line)]
+            return [
+                event
+                for line in output.read_text().splitlines(keepends=True)
+                if line.endswith("\n")
+                for event in _parse_events(line)
+            ]
 
         def keep_watching() -> None:
             with output.open("ab") as stdout, (self.folder / "watch.log").open("ab") as log:
@@ -270,7 +287,9 @@ class Cluster:
                     hosts, next_revision = self.running, max((event.revision for event in events()), default=0) + 1
                     program = str(binaries(hosts[0].version) / "etcdctl")
                     command = [program, "watch", "--prefix", prefix, f"--rev={next_revision}", "--write-out=json"]
-                    process = subprocess.Popen(command, env=self._environment(hosts, "operator"), stdout=stdout, stderr=log)
+                    process = subprocess.Popen(
+                        command, env=self._environment(hosts, "operator"), stdout=stdout, stderr=log
+                    )
                     while process.poll() is None and not stop.wait(0.05):
                         pass
                     process.kill()
@@ -304,7 +323,9 @@ class Cluster:
         """Whether a linearizable read succeeds. The key does not exist, so etcdctl prints nothing."""
         return self.etcdctl("get", "nothing", host=host, check=False) == ""
 
-    def module(self, module: str, /, *, check: bool = False, via: Host | None = None, **arguments: Any) -> dict[str, Any]:
+    def module(
+        self, module: str, /, *, check: bool = False, via: Host | None = None, **arguments: Any
+    ) -> dict[str, Any]:
         """Run an etcd module against this cluster, as if on the host `via`."""
         host = via or next(iter(self.hosts.values()))
         pki = self.authority.folder
@@ -361,14 +382,18 @@ class Writer:
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         self._context = ssl.create_default_context(cafile=cluster.authority.path)
-        self._context.load_cert_chain(cluster.authority.folder / "operator.crt", cluster.authority.folder / "operator.key")
+        self._context.load_cert_chain(
+            cluster.authority.folder / "operator.crt", cluster.authority.folder / "operator.key"
+        )
         self._connections: dict[str, http.client.HTTPSConnection] = {}
         self._paused_until: dict[str, float] = {}
         self._turns = itertools.count()
 
     def put(self, key: str, value: str) -> bool:
         """Whether a member has acknowledged the write."""
-        addresses = [host.address for host in self._cluster.running if self._paused_until.get(host.address, 0) < time.monotonic()]
+        addresses = [
+            host.address for host in self._cluster.running if self._paused_until.get(host.address, 0) < time.monotonic()
+        ]
         if not addresses:
             return False
         address = addresses[next(self._turns) % len(addresses)]
@@ -417,7 +442,9 @@ def continuous_writes(cluster: Cluster) -> Iterator[list[str]]:
         finally:
             stop.set()
         attempts = writer.result()
-        wait_until(lambda: any(event.value == acknowledged[-1] for event in events()), "the watcher receives the last write")
+        wait_until(
+            lambda: any(event.value == acknowledged[-1] for event in events()), "the watcher receives the last write"
+        )
         received = events()
     stored = cluster.etcdctl("get", "probe/", "--prefix", "--print-value-only").split()
     assert set(acknowledged) <= set(stored), "an acknowledged write was lost"

@@ -30,7 +30,9 @@ def test_flannel_is_limited_to_its_prefix(cluster: Cluster, version: str) -> Non
     cluster.etcdctl("put", "/registry/secrets/x", "hidden")
     predicted = cluster.module("etcd_access", check=True, **ACCESS)
     assert predicted["changed"]
-    assert "hidden" in cluster.etcdctl("get", "/registry/secrets/x", certificate="flannel"), "check mode changed something"
+    assert "hidden" in cluster.etcdctl("get", "/registry/secrets/x", certificate="flannel"), (
+        "check mode changed something"
+    )
     applied = cluster.module("etcd_access", **ACCESS)
     assert applied["plan"] == predicted["plan"]
     assert not cluster.module("etcd_access", **ACCESS)["changed"]
@@ -47,13 +49,18 @@ def test_flannel_is_limited_to_its_prefix(cluster: Cluster, version: str) -> Non
     assert _store.Leases(flags).config() == _model.Config("vxlan", {"type": "vxlan"})
     with pytest.raises(_host.HostError, match="refused"):
         _store.Etcd(
-            [cluster.host("m1").client_url], ca=flags["etcd-cafile"], certificate=flags["etcd-certfile"], key=flags["etcd-keyfile"]
+            [cluster.host("m1").client_url],
+            ca=flags["etcd-cafile"],
+            certificate=flags["etcd-certfile"],
+            key=flags["etcd-keyfile"],
         ).read("/registry/secrets/x")
 
     removed: dict[str, Any] = {"users": [{"name": "flannel", "state": "absent"}]}
     assert cluster.module("etcd_access", **removed)["plan"] == ["Delete the user flannel."]
     assert not cluster.module("etcd_access", **removed)["changed"]
-    assert "permission denied" in cluster.etcdctl("get", "/coreos.com/network/", "--prefix", certificate="flannel", check=False)
+    assert "permission denied" in cluster.etcdctl(
+        "get", "/coreos.com/network/", "--prefix", certificate="flannel", check=False
+    )
 
     # The quorum checks also work while access control is enabled.
     info = cluster.module("etcd_info")
@@ -97,7 +104,9 @@ def test_flannel_network_reserves_subnets_for_new_dual_stack_nodes(cluster: Clus
     assert len(predicted["plan"]) == 149
     assert cluster.module("flannel_network", config=config, new_nodes=nodes)["plan"] == predicted["plan"]
     assert not cluster.module("flannel_network", config=config, new_nodes=nodes)["changed"]
-    pairs = [key.removeprefix(prefix).split("&") for key in cluster.etcdctl("get", prefix, "--prefix", "--keys-only").split()]
+    pairs = [
+        key.removeprefix(prefix).split("&") for key in cluster.etcdctl("get", prefix, "--prefix", "--keys-only").split()
+    ]
     assert ["10.244.1.0-24", "fd00:10:244:1::-64"] in pairs
     assert len(pairs) == len({ipv4 for ipv4, _ipv6 in pairs}) == len({ipv6 for _ipv4, ipv6 in pairs}) == 150
     more = [f"198.51.100.{number}" for number in range(1, 111)]

@@ -27,7 +27,9 @@ def observation(cluster: Cluster, host: Host) -> dict[str, Any]:
         "run": "now",
         "probes": {WAL: "filled" if (host.data / "member/wal").exists() else "absent"},
         "contents": {BOOTSTRAP: "ETCD_INITIAL_CLUSTER_STATE=existing\n"},
-        "components": {"etcd": {"unit": {"active": "activating" if has_exited(host) else "active" if host.process else "inactive"}}},
+        "components": {
+            "etcd": {"unit": {"active": "activating" if has_exited(host) else "active" if host.process else "inactive"}}
+        },
         "etcd": {
             "quorum": _etcd_observe.etcd_quorum(f"{host.client_url}/health", str(cluster.authority.folder)),
             "member": member_id,

@@ -29,8 +29,15 @@ class Drill:
     directory: Path
 
     def module(self, state: str, **options: Any) -> dict[str, Any]:
-        fixed = {"etcdutl": str(binaries(self.cluster.running[0].version) / "etcdutl"), "directory": str(self.directory)}
-        given = {"size": len(self.snapshot), "sha256": hashlib.sha256(self.snapshot).hexdigest(), "names": [SECRET, "/registry/none"]}
+        fixed = {
+            "etcdutl": str(binaries(self.cluster.running[0].version) / "etcdutl"),
+            "directory": str(self.directory),
+        }
+        given = {
+            "size": len(self.snapshot),
+            "sha256": hashlib.sha256(self.snapshot).hexdigest(),
+            "names": [SECRET, "/registry/none"],
+        }
         return self.cluster.module("etcd_drill", state=state, **{**fixed, **given, **options})
 
     def send(self, **options: Any) -> dict[str, Any]:
@@ -56,7 +63,11 @@ class Drill:
         etcdctl.chmod(0o755)
         with ThreadPoolExecutor(1) as pool:
             result = pool.submit(self.module, "drilled", etcdctl=str(etcdctl), timeout=120)
-            wait_until(lambda: (self.directory / "client:0").exists() or result.done(), "the throwaway etcd listens", timeout=120)
+            wait_until(
+                lambda: (self.directory / "client:0").exists() or result.done(),
+                "the throwaway etcd listens",
+                timeout=120,
+            )
             etcd = self.processes()["etcd"]
             yield etcd, int((etcd / "stat").read_text().split()[3]), result
 
@@ -78,14 +89,21 @@ def test_snapshot_is_served_and_nothing_stays(cluster: Cluster, version: str, mo
     drill = drill_of(cluster, version=version)
     cluster.etcdctl("put", SECRET, "changed later")
     before = cluster.etcdctl("get", "", "--prefix", "--write-out=json")
-    assert drill.module("prepared", check=True) | {"invocation": 0} == {"changed": False, "diff": {"prepared": ""}, "invocation": 0}
+    assert drill.module("prepared", check=True) | {"invocation": 0} == {
+        "changed": False,
+        "diff": {"prepared": ""},
+        "invocation": 0,
+    }
     assert not drill.directory.exists()
     assert not drill.send()["changed"]
     assert [path.stat().st_mode & 0o077 for path in (drill.directory, drill.directory / "snapshot.db")] == [0, 0]
     # A login shell may have the settings of the member.
     monkeypatch.setenv("ETCD_WAL_DIR", str(cluster.running[0].data / "member/wal"))
     result = drill.module("drilled")
-    assert (result.get("objects"), result.get("digests")) == (2, {SECRET: hashlib.sha256(VALUE.encode()).hexdigest()}), result
+    assert (result.get("objects"), result.get("digests")) == (
+        2,
+        {SECRET: hashlib.sha256(VALUE.encode()).hexdigest()},
+    ), result
     assert (drill.directory.exists(), drill.processes()) == (False, {})
     assert cluster.etcdctl("get", "", "--prefix", "--write-out=json") == before
 
@@ -96,7 +114,10 @@ def test_failures_leave_nothing(cluster: Cluster) -> None:
     assert "lacks the etcd binaries" in drill.module("prepared", etcdutl=str(cluster.folder / "etcdutl"))["msg"]
     assert not drill.directory.exists()
     damaged = dataclasses.replace(drill, snapshot=drill.snapshot[:-1] + bytes([drill.snapshot[-1] ^ 1]))
-    flannel = {"certificate": str(cluster.authority.folder / "flannel.crt"), "key": str(cluster.authority.folder / "flannel.key")}
+    flannel = {
+        "certificate": str(cluster.authority.folder / "flannel.crt"),
+        "key": str(cluster.authority.folder / "flannel.key"),
+    }
     for one, options, words in (
         (drill, {"sha256": "0" * 64}, "damaged on its way"),
         (damaged, {}, "'etcdutl snapshot restore' failed"),
@@ -113,7 +134,11 @@ def test_etcd_stands_back_and_has_only_unix_sockets(cluster: Cluster) -> None:
     drill.send()
     with drill.stalled() as (etcd, module, result):
         targets = {os.path.realpath(descriptor).rpartition("/")[2] for descriptor in (etcd / "fd").iterdir()}
-        tables = "".join(Path("/proc/net", name).read_text() for name in ("tcp", "udp", "tcp6", "udp6") if Path("/proc/net", name).exists())
+        tables = "".join(
+            Path("/proc/net", name).read_text()
+            for name in ("tcp", "udp", "tcp6", "udp6")
+            if Path("/proc/net", name).exists()
+        )
         of_network = {f"socket:[{line.split()[9]}]" for line in tables.splitlines()}
         priority, score = os.getpriority(os.PRIO_PROCESS, int(etcd.name)), (etcd / "oom_score_adj").read_text()
         io_class = subprocess.run(["ionice", "-p", etcd.name], capture_output=True, text=True, check=False).stdout

@@ -23,13 +23,21 @@ SCRIPT = Path(__file__).resolve().parents[3] / "roles/etcd/files/save_snapshot.p
 def views(cluster: Cluster, *hosts: Host) -> dict[str, _healing_plan.View]:
     """The result of etcd_info on each host, which queries only the local member. A host without a process counts as unreachable."""
     return {
-        host.name: _healing_plan.view_of(cluster.module("etcd_info", via=host, endpoints=[], required=False) if host.process else None)
+        host.name: _healing_plan.view_of(
+            cluster.module("etcd_info", via=host, endpoints=[], required=False) if host.process else None
+        )
         for host in hosts
     }
 
 
 def add_spare(cluster: Cluster, host: Host, *, replaces: list[str], **options: Any) -> dict[str, Any]:
-    fixed = {"name": host.name, "peer_urls": [host.peer_url], "data_directory": str(host.data), "unit": "", "state": "learner"}
+    fixed = {
+        "name": host.name,
+        "peer_urls": [host.peer_url],
+        "data_directory": str(host.data),
+        "unit": "",
+        "state": "learner",
+    }
     return cluster.module("etcd_member", via=host, replaces=replaces, **{**fixed, **options})
 
 
@@ -39,7 +47,9 @@ def test_spare_replaces_a_dead_member(cluster: Cluster, version: str) -> None:
     assert _healing_plan.state(views(cluster, *hosts)).dead == ()
     cluster.etcdctl("put", "a", "b", host=hosts[0])
     hosts[1].stop(signal.SIGKILL)
-    wait_until(lambda: _healing_plan.state(views(cluster, *hosts)).dead == ("e2",), "the other members report e2 as dead")
+    wait_until(
+        lambda: _healing_plan.state(views(cluster, *hosts)).dead == ("e2",), "the other members report e2 as dead"
+    )
 
     spare = cluster.host("s1", version=version)
     predicted = add_spare(cluster, spare, replaces=["e2"], check=True)
@@ -57,7 +67,9 @@ def test_spare_replaces_a_dead_member(cluster: Cluster, version: str) -> None:
     old_member = hosts[1]
     old_member.start()
     assert old_member.process
-    wait_until(lambda: old_member.process is not None and old_member.process.poll() is not None, "the former member exits")
+    wait_until(
+        lambda: old_member.process is not None and old_member.process.poll() is not None, "the former member exits"
+    )
     assert "removed" in old_member.log
 
 
@@ -128,7 +140,9 @@ def test_script_saves_a_valid_snapshot_and_deletes_the_oldest(
         (folder / name).write_bytes(b"old")
     path = Path(script.save(str(folder), keep=2, binaries=str(binaries(version)), data=str(host.data)))
     assert sorted(entry.name for entry in folder.iterdir()) == sorted(["20260102T000000Z.db", path.name, "mine.db"])
-    verified = cluster.module("etcd_snapshot", path=str(path), state="verified", etcdutl=str(binaries(version) / "etcdutl"), unit="")
+    verified = cluster.module(
+        "etcd_snapshot", path=str(path), state="verified", etcdutl=str(binaries(version) / "etcdutl"), unit=""
+    )
     assert verified["snapshot"]["keys"] == 1
     assert _snapshot_plan.expired([path.name, "99991231T000000Z.db"], 1) == [path.name], (
         "the playbook backup does not recognize the file name"
@@ -140,9 +154,14 @@ def test_script_saves_a_snapshot_of_a_full_database(
 ) -> None:
     (host,) = cluster.bootstrap("m1", flags={"quota-backend-bytes": str(2 << 20)})
     monkeypatch.setattr(script, "ENDPOINT", host.client_url)
-    wait_until(lambda: "database space exceeded" in cluster.etcdctl("put", "k", "x" * 100_000, check=False), "the database is full")
+    wait_until(
+        lambda: "database space exceeded" in cluster.etcdctl("put", "k", "x" * 100_000, check=False),
+        "the database is full",
+    )
     assert "NOSPACE" in cluster.etcdctl("alarm", "list")
-    assert Path(script.save(str(tmp_path / "snapshots"), keep=2, binaries=str(binaries(NEWER)), data=str(host.data))).exists()
+    assert Path(
+        script.save(str(tmp_path / "snapshots"), keep=2, binaries=str(binaries(NEWER)), data=str(host.data))
+    ).exists()
 
 
 def test_script_deletes_no_snapshot_if_etcd_is_down(
@@ -166,7 +185,12 @@ def test_script_deletes_no_snapshot_if_etcd_is_down(
     ],
 )
 def test_script_detects_a_damaged_snapshot(
-    cluster: Cluster, script: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kept_part: slice, message: str
+    cluster: Cluster,
+    script: ModuleType,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    kept_part: slice,
+    message: str,
 ) -> None:
     (host,) = cluster.bootstrap("m1")
     monkeypatch.setattr(script, "ENDPOINT", host.client_url)
@@ -177,6 +201,8 @@ def test_script_detects_a_damaged_snapshot(
 
 
 def test_script_reports_its_failure(tmp_path: Path) -> None:
-    done = subprocess.run([sys.executable, SCRIPT, tmp_path / "s", "3", tmp_path, tmp_path], capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [sys.executable, SCRIPT, tmp_path / "s", "3", tmp_path, tmp_path], capture_output=True, text=True, check=False
+    )
     assert done.returncode == 1
     assert done.stderr.startswith("No snapshot was saved, and none was dropped: ")

@@ -38,7 +38,10 @@ def test_members_are_defragmented_one_at_a_time_without_failed_writes(cluster: C
     # Compact in a separate step, because the space becomes free only later.
     assert cluster.module("etcd_maintenance", compact="always", retain_revisions=0, defragment="never")["changed"]
     # Members compact in the background, and update their statistics with the next write.
-    wait_until(lambda: bool(cluster.etcdctl("put", "next", "write")) and min(free_bytes(cluster)) > 2_000_000, "there is free space")
+    wait_until(
+        lambda: bool(cluster.etcdctl("put", "next", "write")) and min(free_bytes(cluster)) > 2_000_000,
+        "there is free space",
+    )
     predicted = cluster.module("etcd_maintenance", check=True, **ANY_SIZE)
     leader = cluster.leader()
     assert predicted["plan"][-1] == f"Defragment {leader.name}."
@@ -60,14 +63,19 @@ def test_members_are_defragmented_one_at_a_time_without_failed_writes(cluster: C
     writer.join()
     assert done["plan"] == predicted["plan"]
     assert failures == []
-    assert cluster.leader() is leader, "leadership was transferred, which interrupts writes longer than defragmenting a small database"
+    assert cluster.leader() is leader, (
+        "leadership was transferred, which interrupts writes longer than defragmenting a small database"
+    )
     assert max(free_bytes(cluster)) < 1_000_000
     assert not cluster.module("etcd_maintenance", **ANY_SIZE, threshold=90)["changed"]
 
 
 def fill_database(cluster: Cluster) -> None:
     """Write revisions of one key until etcd accepts no more. Compaction can free their space."""
-    wait_until(lambda: "database space exceeded" in cluster.etcdctl("put", "k", "x" * 100_000, check=False), "the database is full")
+    wait_until(
+        lambda: "database space exceeded" in cluster.etcdctl("put", "k", "x" * 100_000, check=False),
+        "the database is full",
+    )
 
 
 def bootstrap_with_more_data_than_quota(cluster: Cluster, *names: str) -> list[Host]:
@@ -147,7 +155,9 @@ def test_alarm_stays_if_no_space_can_be_freed(cluster: Cluster) -> None:
 
 def ignored_alarms(tasks: str) -> dict[str, list[str]]:
     """The ignore_alarms of each etcd_quorum task in a file of the role, by action."""
-    calls = [task.get("quorate.kubernetes.etcd_quorum") for task in yaml.safe_load((ROLE / "tasks" / tasks).read_text())]
+    calls = [
+        task.get("quorate.kubernetes.etcd_quorum") for task in yaml.safe_load((ROLE / "tasks" / tasks).read_text())
+    ]
     return {call["action"]: call.get("ignore_alarms", []) for call in calls if call}
 
 
@@ -157,13 +167,20 @@ def test_quota_can_be_raised_while_the_database_is_full(cluster: Cluster) -> Non
     alarms = {**ignored_alarms("check_quorum.yml"), **ignored_alarms("confirm.yml")}
     for host in hosts:
         restart = cluster.module(
-            "etcd_quorum", action="restart", name=host.name, via=host, transfer_leadership=True, ignore_alarms=alarms["restart"]
+            "etcd_quorum",
+            action="restart",
+            name=host.name,
+            via=host,
+            transfer_leadership=True,
+            ignore_alarms=alarms["restart"],
         )
         assert restart.get("allowed"), restart
         host.stop()
         host.flags["quota-backend-bytes"] = str(64 << 20)
         host.start()
-        confirmed = cluster.module("etcd_quorum", action="confirm", name=host.name, via=host, wait=60, ignore_alarms=alarms["confirm"])
+        confirmed = cluster.module(
+            "etcd_quorum", action="confirm", name=host.name, via=host, wait=60, ignore_alarms=alarms["confirm"]
+        )
         assert confirmed.get("allowed"), confirmed
     assert cluster.module("etcd_info")["alarms"], "the alarm was disarmed too early"
     done = cluster.module("etcd_maintenance")
@@ -188,7 +205,9 @@ def readiness_path() -> str:
 
 def http_status(cluster: Cluster, host: Host, path: str) -> int:
     pki = cluster.authority.folder
-    context = _http.tls_context(ca=str(pki / "ca.crt"), certificate=str(pki / "operator.crt"), key=str(pki / "operator.key"))
+    context = _http.tls_context(
+        ca=str(pki / "ca.crt"), certificate=str(pki / "operator.crt"), key=str(pki / "operator.key")
+    )
     return _http.http_request(f"{host.client_url}{path}", context=context, timeout=5).status
 
 
@@ -225,7 +244,9 @@ def test_corrupt_member_is_backed_up_and_replaced(cluster: Cluster, tmp_path: Pa
     corrupt.stop()
     assert http_status(cluster, via, "/readyz") == 503, "the alarm of the removed member was disarmed"
     assert http_status(cluster, via, readiness_path()) == 200
-    maintained = cluster.module("etcd_maintenance", via=via, compact="always", retain_revisions=0, defragment="always", downtime=2)
+    maintained = cluster.module(
+        "etcd_maintenance", via=via, compact="always", retain_revisions=0, defragment="always", downtime=2
+    )
     assert maintained.get("changed"), maintained
     assert maintained["cluster"]["alarms"] == []
     joined = cluster.module(
@@ -260,7 +281,9 @@ def test_snapshot_with_an_alarm_can_be_restored(cluster: Cluster, tmp_path: Path
         assert restore(cluster, path, host, hosts)["changed"]
     for host in hosts:
         host.start()
-    confirmed = cluster.module("etcd_quorum", action="confirm", name="m1", wait=60, ignore_alarms=ignored_alarms("restore.yml")["confirm"])
+    confirmed = cluster.module(
+        "etcd_quorum", action="confirm", name="m1", wait=60, ignore_alarms=ignored_alarms("restore.yml")["confirm"]
+    )
     assert confirmed.get("allowed"), confirmed
     assert alarm in str(confirmed["cluster"]["alarms"])
     # This also disarms the alarm of a full database. If the database is still full, etcd raises the alarm again.

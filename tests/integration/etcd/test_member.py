@@ -46,7 +46,11 @@ def test_grow_to_three_members_and_shrink_to_one(cluster: Cluster, version: str)
     assert cluster.members() == {"m1": "voter"}, "check mode changed something"
     added = add_learner(cluster, second)
     assert added["plan"] == predicted["plan"]
-    assert added["initial_cluster"] == predicted["initial_cluster"] == f"m1={cluster.host('m1').peer_url},m2={second.peer_url}"
+    assert (
+        added["initial_cluster"]
+        == predicted["initial_cluster"]
+        == f"m1={cluster.host('m1').peer_url},m2={second.peer_url}"
+    )
     assert not add_learner(cluster, second)["changed"], "the learner was added twice"
     with continuous_writes(cluster) as acknowledged:
         join(cluster, second)
@@ -70,7 +74,10 @@ def test_grow_to_three_members_and_shrink_to_one(cluster: Cluster, version: str)
     assert "force" in remove_member(cluster, other, wait=5)["msg"]
     removed = remove_member(cluster, other, force=True)
     assert removed["changed"], removed
-    assert len(cluster.members(host=next(host for host in cluster.hosts.values() if host.process and host is not other))) == 1
+    assert (
+        len(cluster.members(host=next(host for host in cluster.hosts.values() if host.process and host is not other)))
+        == 1
+    )
 
 
 def log_times(host: Host, message: str) -> list[float]:
@@ -186,7 +193,10 @@ def test_quorum_survives_the_loss_of_a_learner_and_a_voter(cluster: Cluster, lea
     for host in (fourth, hosts[0]):
         host.stop(signal.SIGKILL)
     # If the leader was killed, the first write can fail.
-    wait_until(lambda: cluster.etcdctl("put", "a", "b", check=False).strip() == "OK", "a write succeeds with two of three voters")
+    wait_until(
+        lambda: cluster.etcdctl("put", "a", "b", check=False).strip() == "OK",
+        "a write succeeds with two of three voters",
+    )
     assert "m1 is not" in add_learner(cluster, fifth, wait=0)["msg"]
     hosts[0].start()
     wait_until(lambda: cluster.is_ready(hosts[0]), "m1 is ready again")

@@ -15,7 +15,9 @@ def test_info_returns_members_leader_and_health(cluster: Cluster, version: str) 
     info = cluster.module("etcd_info")
     assert not info["changed"]
     assert [member["name"] for member in info["members"]] == ["m1", "m2", "m3"]
-    assert all(member["healthy"] and member["version"] == version and not member["learner"] for member in info["members"])
+    assert all(
+        member["healthy"] and member["version"] == version and not member["learner"] for member in info["members"]
+    )
     assert info["leader"] == cluster.leader().name
     assert info["cluster_id"] == f"{cluster.cluster_id():x}"
     assert info["quorum"] == {"voters": 3, "healthy": 3, "learners": 0, "quorum": 2, "spare": 1}
@@ -50,7 +52,9 @@ def test_restart_is_allowed_only_if_quorum_remains(cluster: Cluster) -> None:
     assert result["failed"]
     assert "m3 is not (" in result["msg"]
     assert "quorum is 2" in result["msg"]
-    assert cluster.module("etcd_quorum", action="restart", name="m3", wait=0)["allowed"], "the restart of the failed member was refused"
+    assert cluster.module("etcd_quorum", action="restart", name="m3", wait=0)["allowed"], (
+        "the restart of the failed member was refused"
+    )
     result = cluster.module("etcd_quorum", action="restart", name="m1", wait=0, required=False)
     assert not result["allowed"]
     assert "failed" not in result
@@ -112,10 +116,15 @@ def test_confirm_waits_for_the_member(cluster: Cluster) -> None:
 
 def test_alarm_prevents_a_restart(cluster: Cluster) -> None:
     cluster.bootstrap("m1", flags={"quota-backend-bytes": str(100 * 1024)})
-    wait_until(lambda: "database space exceeded" in cluster.etcdctl("put", "x", "y" * 50000, check=False), "the database is full")
+    wait_until(
+        lambda: "database space exceeded" in cluster.etcdctl("put", "x", "y" * 50000, check=False),
+        "the database is full",
+    )
     result = cluster.module("etcd_quorum", action="restart", name="m1", wait=0, downtime=1)
     assert "NOSPACE on m1" in result["msg"]
-    assert cluster.module("etcd_quorum", action="restart", name="m1", wait=0, downtime=1, ignore_alarms=["NOSPACE"])["allowed"]
+    assert cluster.module("etcd_quorum", action="restart", name="m1", wait=0, downtime=1, ignore_alarms=["NOSPACE"])[
+        "allowed"
+    ]
 
 
 def test_leadership_is_transferred_before_the_leader_restarts(cluster: Cluster) -> None:
@@ -143,11 +152,20 @@ def test_check_mode_does_not_wait_for_members_that_it_has_not_started(cluster: C
     )
     assert cluster.module("etcd_quorum", check=True, action="confirm", name="m3", assume_healthy=["m3"])["allowed"]
 
-    new = {"name": "m4", "peer_urls": ["https://192.0.2.4:2380"], "data_directory": str(hosts[0].data / "m4"), "unit": ""}
-    assert cluster.module("etcd_member", check=True, state="learner", assume_healthy=["m3"], **new)["plan"][0].startswith(
-        "Add m4 as a learner"
+    new = {
+        "name": "m4",
+        "peer_urls": ["https://192.0.2.4:2380"],
+        "data_directory": str(hosts[0].data / "m4"),
+        "unit": "",
+    }
+    assert cluster.module("etcd_member", check=True, state="learner", assume_healthy=["m3"], **new)["plan"][
+        0
+    ].startswith("Add m4 as a learner")
+    assert cluster.module("etcd_member", check=True, name="m4", assume_healthy=["m4"])["plan"][0].startswith(
+        "Promote m4"
     )
-    assert cluster.module("etcd_member", check=True, name="m4", assume_healthy=["m4"])["plan"][0].startswith("Promote m4")
 
     hosts[1].stop()
-    assert cluster.module("etcd_quorum", check=True, action="restart", name="m1", assume_healthy=["m2", "m3"])["allowed"]
+    assert cluster.module("etcd_quorum", check=True, action="restart", name="m1", assume_healthy=["m2", "m3"])[
+        "allowed"
+    ]

@@ -7,7 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _rotation,
+    _x509,
+)
 
 from .harness import NEWER, OLDER, Cluster, Host, continuous_writes, wait_until
 
@@ -44,7 +49,9 @@ class Pki:
         files = {"ca": self._store.trusted("etcd")}
         for name, key in self._keys.items():
             subject = _x509.Subject(name, addresses=self._addresses.get(name, ()), usages=("server", "client"))
-            files[name] = self._store.sign("etcd", subject, public_key=key.public_key(), life=datetime.timedelta(days=1))
+            files[name] = self._store.sign(
+                "etcd", subject, public_key=key.public_key(), life=datetime.timedelta(days=1)
+            )
         for name, content in files.items():
             new = self._cluster.authority.folder / "new"
             new.write_text(content, encoding="ascii")
@@ -65,7 +72,9 @@ def ahead(cluster: Cluster, folder: Path, *, version: str = NEWER) -> tuple[Pki,
 def restart_in_turn(cluster: Cluster, hosts: list[Host]) -> None:
     """Restart members with the checks of the playbooks."""
     for host in hosts:
-        allowed = cluster.module("etcd_quorum", action="restart", name=host.name, via=host, transfer_leadership=True, wait=60)
+        allowed = cluster.module(
+            "etcd_quorum", action="restart", name=host.name, via=host, transfer_leadership=True, wait=60
+        )
         assert allowed["allowed"], allowed
         host.stop()
         host.start()

@@ -17,9 +17,17 @@ from tests import snapshots
 from .harness import NEWER, OLDER, Cluster, Host, binaries, wait_until
 
 
-def snapshot(cluster: Cluster, path: Path, *, via: Host | None = None, check: bool = False, **options: Any) -> dict[str, Any]:
+def snapshot(
+    cluster: Cluster, path: Path, *, via: Host | None = None, check: bool = False, **options: Any
+) -> dict[str, Any]:
     version = (via or next(iter(cluster.hosts.values()))).version
-    fixed = {"path": str(path), "etcdutl": str(binaries(version) / "etcdutl"), "unit": "", "owner": "root", "group": "root"}
+    fixed = {
+        "path": str(path),
+        "etcdutl": str(binaries(version) / "etcdutl"),
+        "unit": "",
+        "owner": "root",
+        "group": "root",
+    }
     return cluster.module("etcd_snapshot", check=check, via=via, **{**fixed, **options})
 
 
@@ -51,7 +59,9 @@ def test_save_and_verify(cluster: Cluster, tmp_path: Path, version: str) -> None
     assert [entry.name for entry in path.parent.iterdir()] == ["one.db"]
     # Compare the result with etcdutl.
     program = str(binaries(version) / "etcdutl")
-    status = json.loads(subprocess.run([program, "snapshot", "status", str(path), "-w", "json"], capture_output=True, check=True).stdout)
+    status = json.loads(
+        subprocess.run([program, "snapshot", "status", str(path), "-w", "json"], capture_output=True, check=True).stdout
+    )
     assert status["hash"] == saved["snapshot"]["hash"]
     assert not snapshot(cluster, path)["changed"]
     assert snapshot(cluster, path, state="verified")["snapshot"] == saved["snapshot"]
@@ -120,7 +130,9 @@ def test_restore_after_the_permanent_loss_of_two_members(cluster: Cluster, tmp_p
     assert "lost" not in cluster.etcdctl("get", "later")
     revision = json.loads(cluster.etcdctl("get", "kept", "-w", "json"))["header"]["revision"]
     assert revision >= before + 1_000_000_000
-    assert "compacted" in cluster.etcdctl("get", "kept", f"--rev={before}", check=False), "watchers do not detect the restore"
+    assert "compacted" in cluster.etcdctl("get", "kept", f"--rev={before}", check=False), (
+        "watchers do not detect the restore"
+    )
     assert not restore(cluster, path, new[0], new)["changed"], "the running member was restored again"
 
 
@@ -186,7 +198,9 @@ def test_host_that_is_not_in_initial_cluster_is_refused(cluster: Cluster, tmp_pa
 
 
 @pytest.mark.parametrize("version", [OLDER, NEWER])
-def test_control_node_reads_what_etcd_writes_and_etcd_restores_its_copy(cluster: Cluster, tmp_path: Path, version: str) -> None:
+def test_control_node_reads_what_etcd_writes_and_etcd_restores_its_copy(
+    cluster: Cluster, tmp_path: Path, version: str
+) -> None:
     def bring_back(path: Path, **options: Any) -> None:
         restored = restore(cluster, path, host, [host], token=path.name, **options)
         assert restored.get("changed"), restored
@@ -201,7 +215,10 @@ def test_control_node_reads_what_etcd_writes_and_etcd_restores_its_copy(cluster:
     cluster.etcdctl("del", "/v/1", "--prefix")
     cluster.etcdctl("put", "/v/200", "second")
     cluster.etcdctl("role", "add", "reader")
-    expected = {**{path: content for path, content in expected.items() if not path.startswith("/v/1")}, "/v/200": b"second"}
+    expected = {
+        **{path: content for path, content in expected.items() if not path.startswith("/v/1")},
+        "/v/200": b"second",
+    }
     snapshot(cluster, tmp_path / "saved.db")
     host.stop()
     assert {value.path: value.content for value in _snapshot.values(tmp_path / "saved.db")} == expected

@@ -13,7 +13,9 @@ def change_version(cluster: Cluster, version: str) -> list[str]:
         host = cluster.hosts[name]
         restart = cluster.module("etcd_quorum", action="restart", name=name)
         assert restart["allowed"], restart
-        assert restart["leader"] is (len(remaining) == 1 and len(order) + 1 == len(cluster.hosts)), "the leader is not the last member"
+        assert restart["leader"] is (len(remaining) == 1 and len(order) + 1 == len(cluster.hosts)), (
+            "the leader is not the last member"
+        )
         host.stop()
         host.version = version
         host.start()

@@ -62,7 +62,9 @@ class Host:
         with self.pod_log.open("a", encoding="utf-8") as pod, self.audit_log.open("a", encoding="utf-8") as audit:
             for text in texts:
                 pod.write(f"{now} stdout F {text}\n")
-                audit.write(json.dumps({"kind": "Event", "verb": "get", "requestURI": f"/{text}", "stageTimestamp": now}) + "\n")
+                audit.write(
+                    json.dumps({"kind": "Event", "verb": "get", "requestURI": f"/{text}", "stageTimestamp": now}) + "\n"
+                )
 
     def stored_bytes(self) -> int:
         """Size of the files with the queue and the positions."""
@@ -75,11 +77,16 @@ class Host:
             logs.config(KINDS, log_shipper_endpoint=endpoint, masters_audit_directory=str(self.audit_log.parent)),
             {
                 "extensions": {
-                    "file_storage": {"directory": f"{self._folder}/state", "compaction": {"directory": f"{self._folder}/state"}}
+                    "file_storage": {
+                        "directory": f"{self._folder}/state",
+                        "compaction": {"directory": f"{self._folder}/state"},
+                    }
                 },
                 "receivers": {
                     "journald": {"journalctl_path": f"{self._folder}/journalctl"},
-                    "file_log/pods": {"include": [f"{self._folder}/pods/*/*/*.log", f"{self._folder}/pods/*/*/*.log.????????-??????"]},
+                    "file_log/pods": {
+                        "include": [f"{self._folder}/pods/*/*/*.log", f"{self._folder}/pods/*/*/*.log.????????-??????"]
+                    },
                 },
             },
             changes,
@@ -118,7 +125,11 @@ def host(tmp_path: Path) -> Host:
 
 def test_all_logs_arrive_also_after_the_endpoint_was_unreachable(host: Host) -> None:
     sink = logs.LogSink()
-    otlp = {"exporters": {"otlp_http": {"encoding": "json", "retry_on_failure": {"initial_interval": "1s", "max_interval": "1s"}}}}
+    otlp = {
+        "exporters": {
+            "otlp_http": {"encoding": "json", "retry_on_failure": {"initial_interval": "1s", "max_interval": "1s"}}
+        }
+    }
 
     def arrive(text: str, number: int) -> None:
         wait_until(f"{text} arrives", lambda: len(sink.with_text(text)) >= number, within=90)
@@ -141,7 +152,12 @@ def test_all_logs_arrive_also_after_the_endpoint_was_unreachable(host: Host) -> 
     assert [len(sink.with_text(text)) for text in ("early", "from the journal")] == [2, 1], "an entry was sent twice"
     assert sink.headers["Authorization"] == HEADERS["Authorization"]
     [pod] = [entry for entry in sink.with_text("early") if entry.body == "early"]
-    names = {"k8s.cluster.name": "production", "k8s.node.name": "m1", "k8s.namespace.name": "shop", "k8s.pod.name": "web-1"}
+    names = {
+        "k8s.cluster.name": "production",
+        "k8s.node.name": "m1",
+        "k8s.namespace.name": "shop",
+        "k8s.pod.name": "web-1",
+    }
     assert {name: pod.resource[name] for name in names} == names
     [event] = [entry.body for entry in sink.with_text("early") if entry.body != "early"]
     assert (event["verb"], event["requestURI"]) == ("get", "/early")
@@ -165,7 +181,9 @@ def test_full_queue_loses_nothing_and_stays_small(host: Host) -> None:
         assert queued_bytes() <= limit
         assert host.stored_bytes() < 3 * limit
         with sink:
-            wait_until("all lines", lambda: expected <= {str(entry.body) for entry in list(sink.entries)}, within=120, every=1)
+            wait_until(
+                "all lines", lambda: expected <= {str(entry.body) for entry in list(sink.entries)}, within=120, every=1
+            )
 
 
 @contextmanager

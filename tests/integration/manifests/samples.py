@@ -14,12 +14,58 @@ y Y n N yes Yes YES yEs no No NO on On ON oN off Off OFF true True TRUE tRue fal
 9223372036854775807 9223372036854775808 -9223372036854775808 -9223372036854775809 18446744073709551615 18446744073709551616 +9223372036854775808
 1234567890123456789.0 0xFFFFFFFFFFFFFFFF 0x10000000000000000 07777777777777777777777 123456789012345678901234567890 ١٢٣ Grüße 日本語 🔥
 """.split()  # noqa: SIM905 - one a line would take pages
-RARE = [".inf", "-.Inf", ".NaN", "*x", "{{ .Values.x }}", "@a", "`a", "%a", "- a", "a: b", "!!binary a", "!!timestamp 1", "\x07", "\ufeff"]
+RARE = [
+    ".inf",
+    "-.Inf",
+    ".NaN",
+    "*x",
+    "{{ .Values.x }}",
+    "@a",
+    "`a",
+    "%a",
+    "- a",
+    "a: b",
+    "!!binary a",
+    "!!timestamp 1",
+    "\x07",
+    "\ufeff",
+]
 NUMERIC = [*"0011789", *"+-._eExXoObB:f", "0x", "0b", "0o", "e-", "99999999"]
-ESCAPES = [*(f"\\{one}" for one in [*"nt\\\"'0aeN_LP ", "x41", "xe9", "u00e9", "U0001F525"]), " ", "'", "#", "{{ a }}", "\t", "\n    "]
-TAGGED = ["!!str 1", "!!str", "!!int '0x10'", "!!float 1", "!!bool 'y'", "!!null ''", "! 1", "!own 1", "!!binary aGk=", "!!binary /+KCrA=="]
-SEPARATORS = ["---\n"] * 6 + ["--- # next\n", "---\t\n", "---\n---\n", "---\n# nothing\n---\n", "...\n---\n", "---\nnull\n---\n", "---#a\n"]
-ENCODINGS = [(b"", "utf-8")] * 5 + [(codecs.BOM_UTF8, "utf-8"), (codecs.BOM_UTF16_LE, "utf-16-le"), (codecs.BOM_UTF16_BE, "utf-16-be")]
+ESCAPES = [
+    *(f"\\{one}" for one in [*"nt\\\"'0aeN_LP ", "x41", "xe9", "u00e9", "U0001F525"]),
+    " ",
+    "'",
+    "#",
+    "{{ a }}",
+    "\t",
+    "\n    ",
+]
+TAGGED = [
+    "!!str 1",
+    "!!str",
+    "!!int '0x10'",
+    "!!float 1",
+    "!!bool 'y'",
+    "!!null ''",
+    "! 1",
+    "!own 1",
+    "!!binary aGk=",
+    "!!binary /+KCrA==",
+]
+SEPARATORS = ["---\n"] * 6 + [
+    "--- # next\n",
+    "---\t\n",
+    "---\n---\n",
+    "---\n# nothing\n---\n",
+    "...\n---\n",
+    "---\nnull\n---\n",
+    "---#a\n",
+]
+ENCODINGS = [(b"", "utf-8")] * 5 + [
+    (codecs.BOM_UTF8, "utf-8"),
+    (codecs.BOM_UTF16_LE, "utf-16-le"),
+    (codecs.BOM_UTF16_BE, "utf-16-be"),
+]
 EMPTY_LIST = "---\napiVersion: v1\nkind: List\nitems:\n"
 TYPOS = [*" \t\n\r:-#'\"[]{},&*|>\\", "", "", "---", "...", "\x85", "\u2028", "\xa0"]
 
@@ -36,7 +82,9 @@ class Samples:
         if self._chance(0.2):
             text = self._pick(["", "\n", " \t"]) + self._pick(["", "\n", " ", "\n---\n"]).join(map(self._json, names))
         else:
-            text = self._pick(["", "", "---\n", "# first\n", "\n---\n"]) + self._pick(SEPARATORS).join(map(self._yaml, names))
+            text = self._pick(["", "", "---\n", "# first\n", "\n---\n"]) + self._pick(SEPARATORS).join(
+                map(self._yaml, names)
+            )
         if self._chance(0.25) and (body := text.rfind("spec")) > 0:
             at = self._random.randrange(body, len(text.removesuffix(EMPTY_LIST)))
             # No real tag has a bracket, which only go-yaml allows there.
@@ -56,7 +104,20 @@ class Samples:
         return range(self._random.randint(1, most))
 
     def _json(self, name: str) -> str:
-        values = ["1.0", "1e3", "1E-5", "-0", "0.1", "9223372036854775808", "1e20", '"\\ud83d\\udd25"', '"\\ud83d"', '"é🔥"', "null", '"y"']
+        values = [
+            "1.0",
+            "1e3",
+            "1E-5",
+            "-0",
+            "0.1",
+            "9223372036854775808",
+            "1e20",
+            '"\\ud83d\\udd25"',
+            '"\\ud83d"',
+            '"é🔥"',
+            "null",
+            '"y"',
+        ]
         spec = ", ".join(f'"{self._pick("abc")}": {self._pick(values)}' for _ in self._some(4))
         thing = {"apiVersion": "example.com/v1", "kind": "Thing", "metadata": {"name": name}, "spec": "SPEC"}
         if self._chance(0.3):
@@ -93,8 +154,13 @@ class Samples:
         lines = []
         for number in self._some(4):
             if self._chance(0.15):
-                parts = [f"*{name}" for name, is_mapping in self._anchors.items() if is_mapping] + ["{a: 1, b: 2}", "{b: 3, c: 4}"]
-                lines.append(f"{indent}<<: {self._pick([self._pick(parts), f'[{self._pick(parts)}, {self._pick(parts)}]'])}\n")
+                parts = [f"*{name}" for name, is_mapping in self._anchors.items() if is_mapping] + [
+                    "{a: 1, b: 2}",
+                    "{b: 3, c: 4}",
+                ]
+                lines.append(
+                    f"{indent}<<: {self._pick([self._pick(parts), f'[{self._pick(parts)}, {self._pick(parts)}]'])}\n"
+                )
             lines.append(f"{indent}{self._key(number if indent == '  ' else 1)}:{self._value(indent + '  ')}")
         return "\n" + "".join(lines)
 
@@ -112,9 +178,16 @@ class Samples:
             text = self._pick([f" [{', '.join(items)}]\n", f" {{{items[0]}: {items[-1]}}}\n"])
         elif roll < 0.62:
             lines = [self._pick(["", " more", "# no comment", "a \t", "{{ b }}", "--- c"]) for _ in self._some(3)]
-            text = f" {self._pick('|>')}{self._pick(['', '', '-', '+', '2'])}\n" + "".join(f"{indent}{line}\n" for line in ["a", *lines])
+            text = f" {self._pick('|>')}{self._pick(['', '', '-', '+', '2'])}\n" + "".join(
+                f"{indent}{line}\n" for line in ["a", *lines]
+            )
         else:
-            text = self._pick("   \t") + self._scalar() + self._pick(["", "", "", " # c", "\t# c", " ", f"\n{indent}more"]) + "\n"
+            text = (
+                self._pick("   \t")
+                + self._scalar()
+                + self._pick(["", "", "", " # c", "\t# c", " ", f"\n{indent}more"])
+                + "\n"
+            )
         if anchor:
             self._anchors[anchor] = roll < 0.3
         return f" &{anchor}{text}" if anchor else text

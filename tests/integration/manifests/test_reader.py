@@ -38,7 +38,9 @@ def kubectl(folder, *paths):
     environment = {"KUBECONFIG": os.devnull, "HOME": str(folder)}
     done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, check=False, timeout=300)
     # Go writes a float without a point if it is whole.
-    decoder = json.JSONDecoder(parse_int=lambda digits: int(digits) if -(2**63) <= int(digits) < 2**63 else float(digits))
+    decoder = json.JSONDecoder(
+        parse_int=lambda digits: int(digits) if -(2**63) <= int(digits) < 2**63 else float(digits)
+    )
     objects, text, end = [], done.stdout.decode(), 0
     while (start := text.find("{", end)) >= 0:
         thing, end = decoder.raw_decode(text, start)
@@ -69,18 +71,24 @@ def test_files_have_the_objects_that_kubectl_reads(seed, tmp_path):
             is_right = bool(ours.problems)
         elif ours.problems:
             stricter += 1
-            is_right = all(STRICTER.search(problem.what) or ONLY_APPLY.search(problem.what) for problem in ours.problems)
+            is_right = all(
+                STRICTER.search(problem.what) or ONLY_APPLY.search(problem.what) for problem in ours.problems
+            )
         else:
             is_right = exactly(ours.objects) == exactly(theirs)
         if not is_right:
             said = [line for line in errors.splitlines() if f"{name}.yaml" in line]
-            differences.append(f"{content!r}\n  ours: {ours.problems or exactly(ours.objects)}\n  kubectl: {said or exactly(theirs)}")
+            differences.append(
+                f"{content!r}\n  ours: {ours.problems or exactly(ours.objects)}\n  kubectl: {said or exactly(theirs)}"
+            )
     assert not differences, "\n".join(sorted(differences, key=len)[:5])
     assert stricter < FILES * 0.05
 
 
 @pytest.mark.parametrize(
-    "paths", [["app"], ["app/", "app/sub"], ["app/*.y*ml"], ["app/[^b]*"], ["app/notes.txt", "app/b.yml"], ["a*/s*"]], ids=str
+    "paths",
+    [["app"], ["app/", "app/sub"], ["app/*.y*ml"], ["app/[^b]*"], ["app/notes.txt", "app/b.yml"], ["a*/s*"]],
+    ids=str,
 )
 def test_paths_name_the_files_that_kubectl_reads_in_its_order(paths, tmp_path):
     names = [

@@ -31,7 +31,9 @@ def problem(words):
 
 @pytest.mark.parametrize("page", pages.everything(), ids=pages.label)
 def test_commands_are_known(page):
-    commands = [words for words in shell.of_page(page) if words[0] in PACKAGES and words[1:] and words[1] not in KUBECTL_PLUGINS]
+    commands = [
+        words for words in shell.of_page(page) if words[0] in PACKAGES and words[1:] and words[1] not in KUBECTL_PLUGINS
+    ]
     assert {" ".join(words): found for words in commands if (found := problem(words))} == {}
 
 

@@ -15,7 +15,13 @@ from tests.manual.pages import ROOT
 
 pytestmark = pytest.mark.long
 
-OFFLINE = ["--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"]
+OFFLINE = [
+    "--disable-quic",
+    "--no-first-run",
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-sync",
+]
 
 
 @pytest.fixture(scope="module")
@@ -29,7 +35,14 @@ def search(site, tmp_path):
     """Returns the addresses that the page of the search lists."""
     if not (browser := shutil.which("chromium")):
         pytest.skip("needs the Debian package chromium")
-    command = [browser, "--headless", "--disable-gpu", *OFFLINE, f"--user-data-dir={tmp_path}", *["--no-sandbox"] * (os.geteuid() == 0)]
+    command = [
+        browser,
+        "--headless",
+        "--disable-gpu",
+        *OFFLINE,
+        f"--user-data-dir={tmp_path}",
+        *["--no-sandbox"] * (os.geteuid() == 0),
+    ]
 
     def results(query):
         url = f"{site.as_uri()}/search.html?{urlencode({'q': query})}"
@@ -42,13 +55,19 @@ def search(site, tmp_path):
 @pytest.mark.parametrize(
     ("message", "section"),
     [
-        ("Error from server: rpc error on db-7.example.net: etcdserver: mvcc: database space exceeded", "etcd.html#the-database-is-full"),
+        (
+            "Error from server: rpc error on db-7.example.net: etcdserver: mvcc: database space exceeded",
+            "etcd.html#the-database-is-full",
+        ),
         (
             "Unable to connect to the server: tls: failed to verify certificate: x509: certificate has expired or is not yet valid: "
             "current time 2027-03-01T10:00:00Z is after 2027-02-01T09:00:00Z",
             "troubleshooting.html#kubectl-does-not-work",
         ),
-        ('fatal: [node-17]: FAILED! => {"msg": "The nodes could not be drained: shop/web-5d9 allows no disruption"}', "cannot-be-drained"),
+        (
+            'fatal: [node-17]: FAILED! => {"msg": "The nodes could not be drained: shop/web-5d9 allows no disruption"}',
+            "cannot-be-drained",
+        ),
         ("node-17: The host is down. See docs/howto/node-not-ready.md.", "troubleshooting.html#a-node-is-notready"),
     ],
 )

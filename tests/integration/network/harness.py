@@ -39,9 +39,14 @@ class Namespace:
 
     def __init__(self, stack, command, **options):
         self.stack = stack
-        script = f"mount -t tmpfs none /run && mount -t tmpfs none /var/lib && ip link set lo up && echo && exec {command}"
+        script = (
+            f"mount -t tmpfs none /run && mount -t tmpfs none /var/lib && ip link set lo up && echo && exec {command}"
+        )
         self.process = self.start(
-            ["unshare", "--net", "--mount", "sh", "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, **options
+            ["unshare", "--net", "--mount", "sh", "-c", script],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            **options,
         )
         assert self.process.stdout.readline() == "\n"
         self.enter = ["nsenter", f"--target={self.process.pid}", "--net", "--mount"]
@@ -52,7 +57,9 @@ class Namespace:
         return process
 
     def run(self, script, *, stdin="", check=True):
-        done = subprocess.run([*self.enter, "sh", "-ec", script], input=stdin, capture_output=True, text=True, check=False, timeout=60)
+        done = subprocess.run(
+            [*self.enter, "sh", "-ec", script], input=stdin, capture_output=True, text=True, check=False, timeout=60
+        )
         assert done.returncode == 0 or not check, f"{script}: {done.stdout}{done.stderr}"
         return done.stdout
 
@@ -66,7 +73,9 @@ class Switch(Namespace):
     def __init__(self, stack, folder):
         super().__init__(stack, "cat")
         self.folder = folder
-        self.run("ip link add name switch type bridge && ip address add 192.0.2.1/24 dev switch && ip link set switch up")
+        self.run(
+            "ip link add name switch type bridge && ip address add 192.0.2.1/24 dev switch && ip link set switch up"
+        )
         flags = ["--data-dir=/var/lib/etcd", f"--listen-client-urls={ETCD}", f"--advertise-client-urls={ETCD}"]
         self.start([*self.enter, programs("etcd") / "etcd", *flags], stderr=subprocess.DEVNULL)
 
@@ -85,11 +94,23 @@ class Node(Namespace):
         self.flanneld = None
         self.pods = {}
         # There is no systemd, so this ends flanneld.
-        (self.folder / "systemctl").write_text(f'#!/bin/sh\n[ "$1" != kill ] || kill -KILL "$(cat {self.folder}/pid)"\n')
+        (self.folder / "systemctl").write_text(
+            f'#!/bin/sh\n[ "$1" != kill ] || kill -KILL "$(cat {self.folder}/pid)"\n'
+        )
         (self.folder / "systemctl").chmod(0o755)
-        environment = {**os.environ, "PYTHONPATH": str(ROOT / "collections"), "PATH": f"{self.folder}:{os.environ['PATH']}"}
-        super().__init__(switch.stack, f"{sys.executable} {Path(__file__).with_name('node.py')} {programs('cni_plugins')}", env=environment)
-        switch.run(f"ip link add name n{number} up mtu 9000 master switch type veth peer name eth0 mtu 1500 netns {self.process.pid}")
+        environment = {
+            **os.environ,
+            "PYTHONPATH": str(ROOT / "collections"),
+            "PATH": f"{self.folder}:{os.environ['PATH']}",
+        }
+        super().__init__(
+            switch.stack,
+            f"{sys.executable} {Path(__file__).with_name('node.py')} {programs('cni_plugins')}",
+            env=environment,
+        )
+        switch.run(
+            f"ip link add name n{number} up mtu 9000 master switch type veth peer name eth0 mtu 1500 netns {self.process.pid}"
+        )
         self.run(
             f"ip address add {self.address}/24 dev eth0; ip address add {self.address_ipv6}/64 dev eth0 nodad; ip link set eth0 up;"
             "sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1 net.ipv6.conf.default.accept_dad=0"
@@ -106,10 +127,17 @@ class Node(Namespace):
         if self.flanneld:
             self.flanneld.kill()
             self.flanneld.wait()
-        flags = [f"--etcd-endpoints={ETCD}", f"--iface={self.address}", f"--public-ipv6={self.address_ipv6}", "--ip-masq=true"]
+        flags = [
+            f"--etcd-endpoints={ETCD}",
+            f"--iface={self.address}",
+            f"--public-ipv6={self.address_ipv6}",
+            "--ip-masq=true",
+        ]
         log = self.folder / "flanneld.log"
         with log.open("w") as file:
-            self.flanneld = self.start([*self.enter, programs("flannel") / "flanneld", *flags, "--iptables-resync=3600"], stderr=file)
+            self.flanneld = self.start(
+                [*self.enter, programs("flannel") / "flanneld", *flags, "--iptables-resync=3600"], stderr=file
+            )
         (self.folder / "pid").write_text(str(self.flanneld.pid))
         wait_until(f"flanneld is ready, see {log}", lambda: "Running backend" in log.read_text(), within=60, every=0.05)
 
@@ -120,7 +148,9 @@ class Node(Namespace):
         self.call("repair")
 
     def settings(self):
-        return dict(line.removeprefix("FLANNEL_").split("=") for line in self.run("cat /run/flannel/subnet.env").split())
+        return dict(
+            line.removeprefix("FLANNEL_").split("=") for line in self.run("cat /run/flannel/subnet.env").split()
+        )
 
     def subnet(self, key="SUBNET"):
         return ipaddress.ip_interface(self.settings()[key]).network
@@ -129,12 +159,25 @@ class Node(Namespace):
         """What the container runtime and flannel's plugin do. Returns the addresses of the pod."""
         common, namespace = {"name": "cbr0", "cniVersion": "0.3.1"}, f"/run/netns/{name}"
         ranges = [[{"subnet": str(self.subnet(key))}] for key in ("SUBNET", "IPV6_SUBNET")]
-        bridge = {"type": "bridge", "mtu": int(self.settings()["MTU"]), "ipam": {"type": "host-local", "ranges": ranges}}
+        bridge = {
+            "type": "bridge",
+            "mtu": int(self.settings()["MTU"]),
+            "ipam": {"type": "host-local", "ranges": ranges},
+        }
         plugin = f"CNI_COMMAND=ADD CNI_CONTAINERID={name} CNI_NETNS={namespace} CNI_IFNAME=eth0 CNI_PATH={programs('cni_plugins')} {programs('cni_plugins')}"
         self.run(f"ip netns add {name}")
-        result = json.loads(self.run(f"{plugin}/bridge", stdin=json.dumps({**common, **bridge, **CNI["plugins"][0]["delegate"]})))
-        given = {"portMappings": [{"HostPort": host_port, "ContainerPort": 80, "Protocol": "tcp", "HostIP": ""}] if host_port else None}
-        self.run(f"{plugin}/portmap", stdin=json.dumps({**common, **CNI["plugins"][1], "runtimeConfig": given, "prevResult": result}))
+        result = json.loads(
+            self.run(f"{plugin}/bridge", stdin=json.dumps({**common, **bridge, **CNI["plugins"][0]["delegate"]}))
+        )
+        given = {
+            "portMappings": [{"HostPort": host_port, "ContainerPort": 80, "Protocol": "tcp", "HostIP": ""}]
+            if host_port
+            else None
+        }
+        self.run(
+            f"{plugin}/portmap",
+            stdin=json.dumps({**common, **CNI["plugins"][1], "runtimeConfig": given, "prevResult": result}),
+        )
         cached = {
             "containerId": name,
             "ifName": "eth0",
@@ -144,7 +187,8 @@ class Node(Namespace):
             "result": result,
         }
         self.write(
-            f"/var/lib/cni/results/cbr0-{name}-eth0", json.dumps({**cached, "config": base64.b64encode(json.dumps(CNI).encode()).decode()})
+            f"/var/lib/cni/results/cbr0-{name}-eth0",
+            json.dumps({**cached, "config": base64.b64encode(json.dumps(CNI).encode()).decode()}),
         )
         self.pods[name] = [one["address"].partition("/")[0] for one in result["ips"]]
         self.write("/run/sandboxes.json", json.dumps(dict.fromkeys(self.pods, True)))
@@ -157,7 +201,11 @@ class Node(Namespace):
 
     def mtus(self, pod=""):
         links = json.loads(self.run(f"ip {f'-netns {pod}' if pod else ''} -json link"))
-        return {"veth" if one["ifname"].startswith("veth") else one["ifname"]: one["mtu"] for one in links if one["ifname"] != "lo"}
+        return {
+            "veth" if one["ifname"].startswith("veth") else one["ifname"]: one["mtu"]
+            for one in links
+            if one["ifname"] != "lo"
+        }
 
 
 @contextlib.contextmanager

@@ -7,7 +7,13 @@ import sys
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld, _host_ports, _model, _pods, _rules
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import (
+    _flanneld,
+    _host_ports,
+    _model,
+    _pods,
+    _rules,
+)
 
 SANDBOXES = Path("/run/sandboxes.json")
 """In place of a container runtime. The scenario troubles asks a real one."""

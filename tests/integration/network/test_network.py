@@ -29,7 +29,9 @@ def nodes(shared):
 
 def assert_whole(node, other):
     wait_until_empty(
-        "no difference", lambda: [text for one in (node, other) for text in (*one.call("losses"), *one.call("repairs"))], within=10
+        "no difference",
+        lambda: [text for one in (node, other) for text in (*one.call("losses"), *one.call("repairs"))],
+        within=10,
     )
     for address in node.pods["web"]:
         wait_until(f"{address} answers", lambda address=address: other.reaches("web", address), within=15)
@@ -37,7 +39,12 @@ def assert_whole(node, other):
 
 
 def damage(node, other, script):
-    names = {"own": node.subnet(), "other": other.subnet(), "own6": node.subnet("IPV6_SUBNET"), "other6": other.subnet("IPV6_SUBNET")}
+    names = {
+        "own": node.subnet(),
+        "other": other.subnet(),
+        "own6": node.subnet("IPV6_SUBNET"),
+        "other6": other.subnet("IPV6_SUBNET"),
+    }
     node.run(script.format(**names, first=node.subnet()[0], gateway=node.subnet()[1], peer=other.subnet()[0]))
 
 
@@ -146,7 +153,9 @@ def test_only_addresses_that_nothing_uses_are_released(nodes):
     owners = {200: "stopped", 201: "connecting", 202: "starting", 203: "", 204: "gone"}
     for number, owner in owners.items():
         node.write(f"{RESERVATIONS}/{subnet[number]}", owner and f"{owner}\r\neth0")
-    node.run(f"ip netns add starting; ip -netns starting address add {subnet[202]}/32 dev lo; cp /bin/sleep /run/bridge")
+    node.run(
+        f"ip netns add starting; ip -netns starting address add {subnet[202]}/32 dev lo; cp /bin/sleep /run/bridge"
+    )
     plugin = node.start([*node.enter, "env", "CNI_CONTAINERID=connecting", "/run/bridge", "600"])
     wait_until("the plugin runs", lambda: node.run(f"cat /proc/{plugin.pid}/comm") == "bridge\n", within=10)
 
@@ -156,10 +165,15 @@ def test_only_addresses_that_nothing_uses_are_released(nodes):
     assert node.call("repairs") == [f"2 leaked addresses are reserved in {RESERVATIONS} for pods that no longer exist"]
     node.call("repair")
     assert set(node.run(f"ls {RESERVATIONS}").split()) - before == {str(subnet[number]) for number in (200, 201, 202)}
-    assert json.loads(node.run("cat /var/lib/quorate/released-addresses.json")) == {str(subnet[203]): "", str(subnet[204]): "gone"}
+    assert json.loads(node.run("cat /var/lib/quorate/released-addresses.json")) == {
+        str(subnet[203]): "",
+        str(subnet[204]): "gone",
+    }
 
     plugin.kill()
-    node.run(f"ip netns delete starting; cd {RESERVATIONS}; for n in $(seq 3 254); do echo gone >{str(subnet[0])[:-1]}$n; done")
+    node.run(
+        f"ip netns delete starting; cd {RESERVATIONS}; for n in $(seq 3 254); do echo gone >{str(subnet[0])[:-1]}$n; done"
+    )
     assert node.call("repairs") == [
         f"252 leaked addresses are reserved in {RESERVATIONS} for pods that no longer exist, and no address is free"
     ]
@@ -174,7 +188,11 @@ def test_mtu_follows_the_uplink_and_the_configuration(tmp_path):
         def check(expected, uplink, pods, tunnel_ipv6):
             assert node.call("losses") == [f"the MTU of new pods is {expected}"]
             node.restart()
-            assert node.mtus() == {"eth0": uplink, "flannel-v6.1": tunnel_ipv6, **dict.fromkeys(("flannel.1", "cni0", "veth"), pods)}
+            assert node.mtus() == {
+                "eth0": uplink,
+                "flannel-v6.1": tunnel_ipv6,
+                **dict.fromkeys(("flannel.1", "cni0", "veth"), pods),
+            }
             assert node.mtus("web") == {"eth0": pods}
             assert (node.call("repairs"), node.call("outdated_pods")) == ([], "")
 
@@ -225,11 +243,16 @@ def test_node_gets_other_subnets_without_its_file_and_its_lease(tmp_path):
     with two_nodes(tmp_path) as (switch, node, _other):
         before = node.subnet(), node.subnet("IPV6_SUBNET")
         node.run("rm /run/flannel/subnet.env")
-        assert switch.etcdctl("del", f"{PREFIX}/subnets/" + "&".join(str(one).replace("/", "-") for one in before)) == "1\n"
+        assert (
+            switch.etcdctl("del", f"{PREFIX}/subnets/" + "&".join(str(one).replace("/", "-") for one in before))
+            == "1\n"
+        )
         node.flanneld.wait(timeout=60)
         # Two other nodes have them.
         for number, key in enumerate([f"{before[0]}&fd00:10:244:ff::/64", f"10.244.255.0/24&{before[1]}"]):
-            switch.etcdctl("put", f"{PREFIX}/subnets/{key.replace('/', '-')}", json.dumps({"PublicIP": f"192.0.2.{number + 20}"}))
+            switch.etcdctl(
+                "put", f"{PREFIX}/subnets/{key.replace('/', '-')}", json.dumps({"PublicIP": f"192.0.2.{number + 20}"})
+            )
         node.restart()
         assert node.call("observe")["stale"] == f"its subnet has changed from {before[0]} to {node.subnet()}"
 
@@ -237,7 +260,9 @@ def test_node_gets_other_subnets_without_its_file_and_its_lease(tmp_path):
 def test_flanneld_takes_over_reserved_subnets(shared, nodes):
     """The module flannel_network writes such a lease."""
     switch, (node, other) = shared[0], nodes
-    switch.etcdctl("put", f"{PREFIX}/subnets/10.244.200.0-24&fd00:10:244:c8::-64", json.dumps({"PublicIP": "192.0.2.13"}))
+    switch.etcdctl(
+        "put", f"{PREFIX}/subnets/10.244.200.0-24&fd00:10:244:c8::-64", json.dumps({"PublicIP": "192.0.2.13"})
+    )
     assert_whole(node, other)
     new = Node(switch, 13)
     new.start_flanneld()

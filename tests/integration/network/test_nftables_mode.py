@@ -22,7 +22,10 @@ def write_settings(switch, node, mode):
     """What the role writes."""
     config = {**NETWORKS, "Backend": {"Type": "vxlan"}, "EnableNFTables": mode == "nftables"}
     switch.etcdctl("put", f"{PREFIX}/config", json.dumps(config))
-    node.write("/run/flannel.conflist", json.dumps({**CNI, "plugins": [CNI["plugins"][0], {**CNI["plugins"][1], "backend": mode}]}))
+    node.write(
+        "/run/flannel.conflist",
+        json.dumps({**CNI, "plugins": [CNI["plugins"][0], {**CNI["plugins"][1], "backend": mode}]}),
+    )
     template = jinja2.Template((ROOT / "roles/flannel/templates/nftables-mode.sh.j2").read_text(), trim_blocks=True)
     topology = {"network": {"pods": [NETWORKS["Network"], NETWORKS["IPv6Network"]]}}
     node.write("/run/nftables-mode.sh", template.render({"cluster_topology": topology, "__flannel_forwards": True}))
@@ -43,7 +46,9 @@ def assert_host_port_works(node, other):
 
 def host_ports(node):
     """The number of rules for the port in iptables and in nftables."""
-    return node.run("iptables-save; ip6tables-save").count("-j DNAT"), node.run("nft list ruleset").count('80 comment "web"')
+    return node.run("iptables-save; ip6tables-save").count("-j DNAT"), node.run("nft list ruleset").count(
+        '80 comment "web"'
+    )
 
 
 @pytest.fixture(scope="module")
@@ -68,7 +73,9 @@ def test_host_ports_of_running_pods_move(switched):
         assert_host_port_works(node, other)
 
 
-@pytest.mark.parametrize("damage", ["nft flush ruleset", "nft flush table ip6 cni_hostport", "nft flush chain ip cni_hostport prerouting"])
+@pytest.mark.parametrize(
+    "damage", ["nft flush ruleset", "nft flush table ip6 cni_hostport", "nft flush chain ip cni_hostport prerouting"]
+)
 def test_rules_come_back_once(switched, damage):
     _switch, node, other, _before = switched
     node.run(damage)
@@ -95,7 +102,9 @@ def test_pods_get_through_a_firewall_that_drops_forwarded_packets(switched):
     _switch, node, other, _before = switched
     node.run("for program in iptables ip6tables; do $program --flush FORWARD; $program --policy FORWARD DROP; done")
     assert not other.reaches("web", node.pods["web"][0])
-    assert node.call("repairs") == [f"{program} drops the packets that the node forwards" for program in ("iptables", "ip6tables")]
+    assert node.call("repairs") == [
+        f"{program} drops the packets that the node forwards" for program in ("iptables", "ip6tables")
+    ]
     node.call("repair")
     for address in node.pods["web"]:
         wait_until(f"{address} answers", lambda address=address: other.reaches("web", address), within=15)

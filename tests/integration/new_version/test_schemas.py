@@ -11,7 +11,11 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _partial_settings, _schema, _validation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import (
+    _partial_settings,
+    _schema,
+    _validation,
+)
 from lab import paths, platform
 from lab.versions import NEWEST
 from tests.new_version import schemas, trial
@@ -33,7 +37,9 @@ def make_validator(name: str) -> _validation.Validator:
 
 
 def run(name: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([BINARIES / name, *arguments], capture_output=True, text=True, env={}, timeout=trial.TIMEOUT, check=False)
+    return subprocess.run(
+        [BINARIES / name, *arguments], capture_output=True, text=True, env={}, timeout=trial.TIMEOUT, check=False
+    )
 
 
 def read_config(name: str, config: dict[str, Any], directory: Path, *flags: str) -> str:
@@ -41,7 +47,11 @@ def read_config(name: str, config: dict[str, Any], directory: Path, *flags: str)
     path = directory / "config.yaml"
     path.write_text(yaml.safe_dump({**HEADERS[name], **config}), encoding="utf-8")
     stop = {
-        "kubelet": [f"--tls-cipher-suites={trial.LAST_CIPHER_SUITE}", "--tls-cert-file=none", "--tls-private-key-file=none"],
+        "kubelet": [
+            f"--tls-cipher-suites={trial.LAST_CIPHER_SUITE}",
+            "--tls-cert-file=none",
+            "--tls-private-key-file=none",
+        ],
         "kube-proxy": [f"--write-config-to={directory}/written.yaml"],
     }
     return run(name, f"--config={path}", *stop[name], *flags).stderr
@@ -51,7 +61,9 @@ def test_schema_has_all_that_the_help_documents() -> None:
     assert list(schemas.compare_with_help(VERSION, BINARIES)) == []
 
 
-@pytest.mark.parametrize("flag", ["fail-swap-on", "max-pods", "max_open_files", "eviction-hard", "kube-reserved", "feature-gates"])
+@pytest.mark.parametrize(
+    "flag", ["fail-swap-on", "max-pods", "max_open_files", "eviction-hard", "kube-reserved", "feature-gates"]
+)
 def test_types_of_flags(flag: str) -> None:
     for value in VALUES:
         is_refused = any(mistake.is_error for mistake in make_validator("kubelet").validate_flags({flag: value}))
@@ -81,7 +93,9 @@ def test_types_of_keys(name: str, path: str, tmp_path: Path) -> None:
             config = {key: config}
         mistakes = list(make_validator(name).validate_config(config))
         log = read_config(name, config, tmp_path)
-        assert any(mistake.is_error for mistake in mistakes) == bool(re.search("cannot unmarshal|quantities must", log)), (value, log)
+        assert any(mistake.is_error for mistake in mistakes) == bool(
+            re.search("cannot unmarshal|quantities must", log)
+        ), (value, log)
         assert any(not mistake.is_error for mistake in mistakes) == ("unknown field" in log), (value, log)
 
 

@@ -43,9 +43,23 @@ def test_defaults_have_no_errors(rendered, tmp_path):
     [
         pytest.param("kubelet", f"{UNITS}/kubelet.service", "--node-ip", "--gone", id="flag of kubelet"),
         pytest.param("kubelet", f"{SETTINGS}/kubelet/config.yaml", "podPidsLimit", "gone", id="field of kubelet"),
-        pytest.param("kubelet", f"{SETTINGS}/kubelet/config.yaml", "kind:", "featureGates: {gone: false}\nkind:", id="feature gate"),
-        pytest.param("kube-proxy", f"{SETTINGS}/kube-proxy/config.yaml", "clusterCIDR", "gone", id="field of kube-proxy"),
-        pytest.param("kube-proxy", f"{SETTINGS}/kube-proxy/config.yaml", "k8s.io/v1", "k8s.io/gone", id="version of a configuration"),
+        pytest.param(
+            "kubelet",
+            f"{SETTINGS}/kubelet/config.yaml",
+            "kind:",
+            "featureGates: {gone: false}\nkind:",
+            id="feature gate",
+        ),
+        pytest.param(
+            "kube-proxy", f"{SETTINGS}/kube-proxy/config.yaml", "clusterCIDR", "gone", id="field of kube-proxy"
+        ),
+        pytest.param(
+            "kube-proxy",
+            f"{SETTINGS}/kube-proxy/config.yaml",
+            "k8s.io/v1",
+            "k8s.io/gone",
+            id="version of a configuration",
+        ),
     ],
 )
 def test_settings_of_nodes(rendered, tmp_path, place, path, old, new):
@@ -58,7 +72,13 @@ def test_settings_of_nodes(rendered, tmp_path, place, path, old, new):
     ("place", "path", "old", "new"),
     [
         pytest.param("etcd", f"{UNITS}/etcd.service", "CompactHashCheck", "gone", id="feature gate of etcd"),
-        pytest.param("kube-apiserver", f"{SETTINGS}/kube-apiserver/authentication.yaml", "anonymous", "gone", id="field of the API server"),
+        pytest.param(
+            "kube-apiserver",
+            f"{SETTINGS}/kube-apiserver/authentication.yaml",
+            "anonymous",
+            "gone",
+            id="field of the API server",
+        ),
     ],
 )
 def test_settings_of_the_control_plane(rendered, tmp_path, place, path, old, new):

@@ -37,14 +37,23 @@ def run(*words, **options):
 
 def build(directory, name, version, *fields, architecture=OWN):
     """Write a package. Returns its file, and its entry for an index."""
-    lines = [f"Package: {name}", f"Version: {version}", f"Architecture: {architecture}", "Maintainer: Nobody <nobody@example.com>", *fields]
+    lines = [
+        f"Package: {name}",
+        f"Version: {version}",
+        f"Architecture: {architecture}",
+        "Maintainer: Nobody <nobody@example.com>",
+        *fields,
+    ]
     control, path = "\n".join([*lines, "Description: a test\n"]), directory / f"{name}-{architecture}.deb"
     with tempfile.TemporaryDirectory() as tree:
         Path(tree, "DEBIAN").mkdir()
         Path(tree, "DEBIAN").chmod(0o755)
         Path(tree, "DEBIAN/control").write_text(control)
         run("dpkg-deb", "-Znone", "--root-owner-group", "--build", tree, path)
-    return path, f"{control}Filename: ./{path.name}\nSize: {path.stat().st_size}\nSHA256: {hashlib.sha256(path.read_bytes()).hexdigest()}\n"
+    return (
+        path,
+        f"{control}Filename: ./{path.name}\nSize: {path.stat().st_size}\nSHA256: {hashlib.sha256(path.read_bytes()).hexdigest()}\n",
+    )
 
 
 @pytest.fixture(scope="module")
@@ -54,7 +63,11 @@ def distribution():
         directory, home = Path(name, "archive"), Path(name, "gpg")
         directory.mkdir()
         home.mkdir(mode=0o700)
-        entries = [build(directory, package, *fields, architecture=one)[1] for package, fields in PUBLISHED.items() for one in (OWN, OTHER)]
+        entries = [
+            build(directory, package, *fields, architecture=one)[1]
+            for package, fields in PUBLISHED.items()
+            for one in (OWN, OTHER)
+        ]
         index = "\n".join(entries).encode()
         (directory / "Packages").write_bytes(index)
         release = f"Date: Mon, 01 Jan 2024 00:00:00 UTC\nSHA256:\n {hashlib.sha256(index).hexdigest()} {len(index)} Packages\n"
@@ -86,7 +99,9 @@ class Machine:
         run("dpkg", *self.dpkg, "--install", build(self.root, name, *fields)[0])
 
     def installed(self):
-        listed = run("dpkg-query", f"--admindir={self.root}/var/lib/dpkg", "--show", "--showformat=${Package} ${Version}\n")
+        listed = run(
+            "dpkg-query", f"--admindir={self.root}/var/lib/dpkg", "--show", "--showformat=${Package} ${Version}\n"
+        )
         return dict(line.split() for line in listed.splitlines())
 
     def files(self, below):
@@ -104,7 +119,9 @@ def download(directory, architecture=OWN, names=("tool",)):
 
 
 @pytest.mark.parametrize("architecture", [OWN, OTHER])
-def test_repository_has_all_dependencies_whatever_the_machine_has_installed(architecture, distribution, tmp_path, monkeypatch):
+def test_repository_has_all_dependencies_whatever_the_machine_has_installed(
+    architecture, distribution, tmp_path, monkeypatch
+):
     machine = Machine(tmp_path / "machine", monkeypatch, sources=distribution)
     machine.has("base", "2")
     before = machine.files(".")
@@ -127,7 +144,9 @@ def test_repository_has_all_dependencies_whatever_the_machine_has_installed(arch
             id="bad signature",
         ),
         pytest.param(
-            lambda path: shutil.copy(path / f"base-{OTHER}.deb", path / f"base-{OWN}.deb"), "Hash Sum mismatch", id="other package"
+            lambda path: shutil.copy(path / f"base-{OTHER}.deb", path / f"base-{OWN}.deb"),
+            "Hash Sum mismatch",
+            id="other package",
         ),
     ],
 )
@@ -149,17 +168,32 @@ def test_by_default_this_machine_downloads_what_the_inventory_needs(distribution
     hosts = {"m1": {"node_packages": {"tool": "tool"}}, "w1": {"node_packages_from_bundle": False}}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": hosts, "vars": {"ansible_become": True}}}))
     task = {"ansible.builtin.import_role": {"name": "quorate.kubernetes.bundle", "tasks_from": "packages"}}
-    (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": "all", "run_once": True, "gather_facts": False, "tasks": [task]}]))
+    (tmp_path / "play.yml").write_text(
+        yaml.safe_dump([{"hosts": "all", "run_once": True, "gather_facts": False, "tasks": [task]}])
+    )
     topology = {"hosts": {name: {"kinds": ["node"]} for name in hosts}, "api": {"balanced": False}}
-    variables = {"cluster_topology": topology, "__bundle_staging": str(tmp_path / "staging"), "bundle_architectures": "amd64,arm64"}
+    variables = {
+        "cluster_topology": topology,
+        "__bundle_staging": str(tmp_path / "staging"),
+        "bundle_architectures": "amd64,arm64",
+    }
     monkeypatch.setenv("ANSIBLE_CONFIG", str(ROOT / "ansible.cfg"))
     command = [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.yml", "play.yml", "-e", json.dumps(variables)]
     done = subprocess.run(command, cwd=tmp_path, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
-    files = {str(path.relative_to(tmp_path / "staging")): path for path in (tmp_path / "staging").rglob("*") if path.is_file()}
+    files = {
+        str(path.relative_to(tmp_path / "staging")): path
+        for path in (tmp_path / "staging").rglob("*")
+        if path.is_file()
+    }
     found = _packages.repositories(files, lambda name: files[name].read_bytes())
-    assert [(one.architecture, one.requested) for one in found] == [("amd64", ["apparmor", "tool"]), ("arm64", ["apparmor", "tool"])]
-    assert set(files) == {one.in_bundle(name) for one in found for name in (*one.index, *one.packages.values(), "repository.json")}
+    assert [(one.architecture, one.requested) for one in found] == [
+        ("amd64", ["apparmor", "tool"]),
+        ("arm64", ["apparmor", "tool"]),
+    ]
+    assert set(files) == {
+        one.in_bundle(name) for one in found for name in (*one.index, *one.packages.values(), "repository.json")
+    }
 
 
 @pytest.fixture(scope="module")
@@ -214,7 +248,9 @@ def test_host_gets_only_what_it_needs(has, planned, base, host, repository, plac
     [
         pytest.param([("library", "3")], r"library \(= 2\) but 3 is to be installed", id="downgrade"),
         pytest.param([("rival", "1", "Conflicts: tool")], "remove is disabled", id="conflict"),
-        pytest.param([("library", "1"), ("sibling", "1", "Depends: library (= 1)")], "remove is disabled", id="dependent"),
+        pytest.param(
+            [("library", "1"), ("sibling", "1", "Depends: library (= 1)")], "remove is disabled", id="dependent"
+        ),
     ],
 )
 def test_plan_refuses_to_downgrade_or_remove(has, reason, host, places):

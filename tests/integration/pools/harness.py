@@ -43,7 +43,10 @@ class Pools:
 
     def apply(self, objects: list) -> None:
         self.cluster.kubectl(
-            "apply", "--server-side", "--filename=-", stdin=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
+            "apply",
+            "--server-side",
+            "--filename=-",
+            stdin=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}),
         )
 
     @contextlib.contextmanager
@@ -68,26 +71,59 @@ class Pools:
 def start(folder: Path, pools: dict[str, _model.Pool], *, forget_after: int = 0) -> Iterator[Pools]:
     authority = harness.Authority(folder / "pki")
     store = _authority.AuthorityStore(str(folder / "pki"))
-    _authority_apply.AuthorityMaker(store, _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256"), pools=True).carry_out()
+    _authority_apply.AuthorityMaker(
+        store, _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256"), pools=True
+    ).carry_out()
     (folder / "bundle.crt").write_text(_pool_secrets.kubelet_bundle(store))
     (folder / "approver.zip").write_bytes(_program.archive("approver"))
-    api_flags = [f"--client-ca-file={folder}/bundle.crt", "--enable-bootstrap-token-auth", "--enable-admission-plugins=NodeRestriction"]
+    api_flags = [
+        f"--client-ca-file={folder}/bundle.crt",
+        "--enable-bootstrap-token-auth",
+        "--enable-admission-plugins=NodeRestriction",
+    ]
     signers = [
         f"--cluster-signing-kubelet-{usage}-{part}-file={store.path(f'pools/ca.{ending}')}"
         for usage in ("client", "serving")
         for part, ending in (("cert", "crt"), ("key", "key"))
     ]
     # The approver of Kubernetes runs too, and must approve nothing.
-    controllers = "--controllers=certificatesigningrequest-signing-controller,certificatesigningrequest-approving-controller"
-    with harness.start_cluster(folder, authority=authority, api_flags=api_flags, controller_flags=[*signers, controllers]) as cluster:
+    controllers = (
+        "--controllers=certificatesigningrequest-signing-controller,certificatesigningrequest-approving-controller"
+    )
+    with harness.start_cluster(
+        folder, authority=authority, api_flags=api_flags, controller_flags=[*signers, controllers]
+    ) as cluster:
         tokens = {name: _pool_secrets.token(store, name, 1) for name in pools}
         target = Target(cluster.api, store.trusted("kubernetes"), tokens, NETWORK, ("m1", f"{NETWORK}.11"))
-        running = Pools(cluster, target, folder / "approver.zip", authority.issue("approver", common_name="quorate:pool-approver"))
-        variables = {"cluster_topology": topology(pools), "ansible_facts": {}, "__pools_flannel_prefix": "flannel.alpha.coreos.com/"}
+        running = Pools(
+            cluster, target, folder / "approver.zip", authority.issue("approver", common_name="quorate:pool-approver")
+        )
+        variables = {
+            "cluster_topology": topology(pools),
+            "ansible_facts": {},
+            "__pools_flannel_prefix": "flannel.alpha.coreos.com/",
+        }
         template = (harness.ROOT / "roles/pools/templates/pool-access.yml.j2").read_text()
-        running.apply(list(yaml.safe_load_all(templar_with(variables).template(trust_as_template(template), escape_backslashes=False))))
-        settings = _objects.of_approver(topology(pools), forget_after=forget_after, flannel_prefix="flannel.alpha.coreos.com/")
-        running.apply([settings, *(one for name in pools for one in _objects.of_pool(name, token=tokens[name], definition={}, agent=b""))])
+        running.apply(
+            list(
+                yaml.safe_load_all(
+                    templar_with(variables).template(trust_as_template(template), escape_backslashes=False)
+                )
+            )
+        )
+        settings = _objects.of_approver(
+            topology(pools), forget_after=forget_after, flannel_prefix="flannel.alpha.coreos.com/"
+        )
+        running.apply(
+            [
+                settings,
+                *(
+                    one
+                    for name in pools
+                    for one in _objects.of_pool(name, token=tokens[name], definition={}, agent=b"")
+                ),
+            ]
+        )
         cluster.create_node("m1")
         secret = f"/api/v1/namespaces/kube-system/secrets/{_model.secret_name('web')}"
         harness.wait_for(lambda: Machine(target, "web-1").request(secret).status == 200, description="the token")

@@ -57,12 +57,16 @@ def release_of(pools):
 
 
 def release(pools, **options):
-    return pools.cluster.run_module("pool_nodes", names=["web-1", "web-gone", "m1"], revisions={"web": "new"}, **options)
+    return pools.cluster.run_module(
+        "pool_nodes", names=["web-1", "web-gone", "m1"], revisions={"web": "new"}, **options
+    )
 
 
 def answer_release(pools, machine, **values):
     """Report something as soon as the node has a release."""
-    thread = threading.Thread(target=lambda: wait_until("a release", lambda: release_of(pools), within=60) and report(machine, **values))
+    thread = threading.Thread(
+        target=lambda: wait_until("a release", lambda: release_of(pools), within=60) and report(machine, **values)
+    )
     thread.start()
     return thread
 
@@ -92,7 +96,11 @@ def test_request_that_cannot_be_answered_stops_nobody(target):
     try:
         assert "has its maximum of 0" in Machine(target, "full-1", pool="full").ask()
         assert "does not match web-*" in machine.ask()
-        assert [one["status"] for one in target.admin.get(_request.PATH)["items"] if one["metadata"]["name"].startswith("0ä")] == [{}]
+        assert [
+            one["status"]
+            for one in target.admin.get(_request.PATH)["items"]
+            if one["metadata"]["name"].startswith("0ä")
+        ] == [{}]
     finally:
         target.admin.request(_request.PATH, method="DELETE")
 
@@ -115,7 +123,9 @@ def test_release_is_taken_back_from_a_node_that_fails_or_is_silent(pools, node):
     assert "node web-1: kubelet did not become ready[2J." in failed["msg"]
     # The problem of the first attempt does not count for the second.
     silent = release(pools, wait_timeout=1)
-    assert "within 1 s, so no others are changed: node web-1: its agent has not applied the revision new" in silent["msg"]
+    assert (
+        "within 1 s, so no others are changed: node web-1: its agent has not applied the revision new" in silent["msg"]
+    )
     assert release_of(pools) == ""
 
 

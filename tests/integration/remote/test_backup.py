@@ -37,4 +37,8 @@ def test_backup_saves_both_parts_or_fails(tmp_path):
     archives = list(saved.glob("*.pki.vault"))
     (pki / "front_proxy/ca.key").unlink()
     run = cluster.playbook("backup", "--extra-vars=cluster_remote=none")
-    assert (run.code, "lacks front_proxy/ca.key" in run.output, list(saved.glob("*.pki.vault"))) == (2, True, archives), run.output
+    assert (run.code, "lacks front_proxy/ca.key" in run.output, list(saved.glob("*.pki.vault"))) == (
+        2,
+        True,
+        archives,
+    ), run.output

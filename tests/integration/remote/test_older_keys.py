@@ -61,7 +61,10 @@ def pki(state):
 
 
 def replaced(state):
-    return [_archive.open_archive(path.read_bytes(), PASSPHRASE) for path in (state.directory / _state.REPLACED_DIRECTORY).glob("*.vault")]
+    return [
+        _archive.open_archive(path.read_bytes(), PASSPHRASE)
+        for path in (state.directory / _state.REPLACED_DIRECTORY).glob("*.vault")
+    ]
 
 
 @pytest.fixture
@@ -78,7 +81,12 @@ def test_worse_pki_beside_a_current_base_is_not_sent_but_replaced_and_kept(store
     with pytest.raises(StorageError, match="is older"):
         send(anna, worse)
     assert "was replaced" in fetch(anna)
-    assert (pki(anna), replaced(anna), anna.list_changes(), len(list(store.rglob("*.vault")))) == (new(), [worse], [], 2)
+    assert (pki(anna), replaced(anna), anna.list_changes(), len(list(store.rglob("*.vault")))) == (
+        new(),
+        [worse],
+        [],
+        2,
+    )
     assert (anna.directory / _state.REPLACED_DIRECTORY).stat().st_mode & 0o777 == 0o700
 
 

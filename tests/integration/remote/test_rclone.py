@@ -19,7 +19,13 @@ from tests.cluster.wait import wait_until
 from tests.s3_server import s3_server
 
 PASSWORD = "correct-horse-battery-staple"  # it could be Base64, as an obscured one is
-S3 = {"type": "s3", "provider": "Other", "endpoint": "http://127.0.0.1:1", "access_key_id": "a", "secret_access_key": PASSWORD}
+S3 = {
+    "type": "s3",
+    "provider": "Other",
+    "endpoint": "http://127.0.0.1:1",
+    "access_key_id": "a",
+    "secret_access_key": PASSWORD,
+}
 SFTP = {"type": "sftp", "host": "127.0.0.1", "known_hosts_file": "none"}
 
 
@@ -55,9 +61,17 @@ def assert_works(remote):
         ("b/p", {**S3, "type": None}, "type is missing"),
         ("b/p", {**S3, "type": "S3"}, "Write s3"),
         ("b/p", {**S3, "type": "minio"}, "Write s3"),
-        ("b/p", {**without(S3, "access_key_id"), "access_key": "a"}, "access_key is no option.*Rename it to access_key_id"),
+        (
+            "b/p",
+            {**without(S3, "access_key_id"), "access_key": "a"},
+            "access_key is no option.*Rename it to access_key_id",
+        ),
         ("b/p", {**without(S3, "secret_access_key"), "secretKey": PASSWORD}, "Rename it to secret_access_key"),
-        ("b/p", {**without(S3, "secret_access_key"), "AWS_SECRET_ACCESS_KEY": PASSWORD}, "Rename it to secret_access_key"),
+        (
+            "b/p",
+            {**without(S3, "secret_access_key"), "AWS_SECRET_ACCESS_KEY": PASSWORD},
+            "Rename it to secret_access_key",
+        ),
         ("b/p", {**without(S3, "endpoint"), "endpoint_url": S3["endpoint"]}, "Rename it to endpoint"),
         ("b/p", {**S3, "regoin": "a"}, "Rename it to region"),
         ("production", {**S3, "bucket": "backups"}, "Make it part of cluster_remote"),
@@ -103,7 +117,8 @@ def fetch(folder, **variables):
     defaults = {name: _expressions.known().default(name) for name in _expressions.known().specs}
     settings = _value_checks.Settings(values, values, _expressions.known())
     return _remote_state.fetch(
-        _reader.Read(Inventory({"masters": ["m1"]}, values, {}, defaults), settings, {}, {}, [], []), directory=str(folder)
+        _reader.Read(Inventory({"masters": ["m1"]}, values, {}, defaults), settings, {}, {}, [], []),
+        directory=str(folder),
     )
 
 
@@ -129,8 +144,22 @@ def test_old_rclone_is_refused_although_it_can_read(tmp_path, monkeypatch):
 
 def test_flags_of_the_user_change_nothing(tmp_path, monkeypatch):
     (store := tmp_path / "store").mkdir()
-    flags = {"PROGRESS": "true", "VERBOSE": "2", "DRY_RUN": "true", "INTERACTIVE": "true", "EXCLUDE": "*", "MIN_AGE": "1d", "HEAD": "1"}
-    for name, value in {**flags, "FORMAT": "sp", "LOG_FILE": str(store / "log"), "BASE64": "true", "LOG_LEVEL": "nonsense"}.items():
+    flags = {
+        "PROGRESS": "true",
+        "VERBOSE": "2",
+        "DRY_RUN": "true",
+        "INTERACTIVE": "true",
+        "EXCLUDE": "*",
+        "MIN_AGE": "1d",
+        "HEAD": "1",
+    }
+    for name, value in {
+        **flags,
+        "FORMAT": "sp",
+        "LOG_FILE": str(store / "log"),
+        "BASE64": "true",
+        "LOG_LEVEL": "nonsense",
+    }.items():
         monkeypatch.setenv(f"RCLONE_{name}", value)
     _rclone.list_backends.cache_clear()
     assert_works(BackupStorage(str(store)))
@@ -144,7 +173,11 @@ def test_remotes_of_the_user_are_found(tmp_path, config, monkeypatch):
     (store / "one").touch()
     assert BackupStorage("variable:").list_files() == ["one"]
     monkeypatch.delenv("RCLONE_ALIAS_REMOTE")
-    assert BackupStorage("file:").list_files() == BackupStorage("", {"type": "alias", "remote": "file:"}).list_files() == ["one"]
+    assert (
+        BackupStorage("file:").list_files()
+        == BackupStorage("", {"type": "alias", "remote": "file:"}).list_files()
+        == ["one"]
+    )
 
 
 @pytest.mark.parametrize("password", ["a", "pass wörd", PASSWORD, "0123456789abcdef0123456789abcdef", "x" * 22])
@@ -163,12 +196,28 @@ def sftp(tmp_path_factory):
     lines = [f"[127.0.0.1]:{port} {(folder / f'{kind}.pub').read_text()}" for kind in ("ed25519", "ecdsa")]
     (folder / "one").write_text(lines[0])
     (folder / "all").write_text("".join(lines))
-    options = [f"--addr=127.0.0.1:{port}", f"--key={folder}/ecdsa", f"--key={folder}/ed25519", f"--authorized-keys={folder}/ed25519.pub"]
+    options = [
+        f"--addr=127.0.0.1:{port}",
+        f"--key={folder}/ecdsa",
+        f"--key={folder}/ed25519",
+        f"--authorized-keys={folder}/ed25519.pub",
+    ]
     variables = {"RCLONE_CONFIG": os.devnull, "RCLONE_USER": "anna", "RCLONE_PASS": PASSWORD, "HOME": str(folder)}
-    with subprocess.Popen([shutil.which("rclone"), "serve", "sftp", "--quiet", *options, folder / "store"], env=variables) as server:
+    with subprocess.Popen(
+        [shutil.which("rclone"), "serve", "sftp", "--quiet", *options, folder / "store"], env=variables
+    ) as server:
         try:
             wait_until("the SFTP server", lambda: is_listening(port), within=60)
-            yield folder, {**SFTP, "port": port, "user": "anna", "pass": f"{PASSWORD}\n", "known_hosts_file": str(folder / "all")}
+            yield (
+                folder,
+                {
+                    **SFTP,
+                    "port": port,
+                    "user": "anna",
+                    "pass": f"{PASSWORD}\n",
+                    "known_hosts_file": str(folder / "all"),
+                },
+            )
         finally:
             server.kill()
 
@@ -176,7 +225,10 @@ def sftp(tmp_path_factory):
 def test_sftp_takes_a_plain_password_and_writes_no_configuration(sftp, config):
     folder, settings = sftp
     assert_works(BackupStorage("/", settings))
-    assert BackupStorage("/", {**without(settings, "pass"), "key_pem": (folder / "ed25519").read_text()}).list_files() == []
+    assert (
+        BackupStorage("/", {**without(settings, "pass"), "key_pem": (folder / "ed25519").read_text()}).list_files()
+        == []
+    )
     assert not config.exists()
     options = {**settings, "pass": rclone("obscure", PASSWORD)}
     config.write_text(text := "[backups]\n" + "".join(f"{name} = {value}\n" for name, value in options.items()))
@@ -208,7 +260,11 @@ def key_for_one_folder(settings):
             "Resource": ["arn:aws:s3:::backups/production/*"],
         },
     ]
-    fields = {"Action": "AssumeRole", "Version": "2011-06-15", "Policy": json.dumps({"Version": "2012-10-17", "Statement": statements})}
+    fields = {
+        "Action": "AssumeRole",
+        "Version": "2011-06-15",
+        "Policy": json.dumps({"Version": "2012-10-17", "Statement": statements}),
+    }
     command = ["curl", "--silent", "--fail", "--retry", "5", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:sts"]
     command += ["--user", f"{settings['access_key_id']}:{settings['secret_access_key']}", f"{settings['endpoint']}/"]
     command += [word for name, value in fields.items() for word in ("--data-urlencode", f"{name}={value}")]
@@ -224,7 +280,9 @@ def test_key_that_may_only_use_its_folder(tmp_path, monkeypatch):
         with pytest.raises(StorageError, match="AccessDenied"):
             BackupStorage("backups/production", {**server, **key, "no_check_bucket": False}).write("state/one", b"")
         from_vault = {name: f"{value}\n" for name, value in key.items()}
-        assert_works(BackupStorage("backups/production", {**server, **from_vault, "region": None, "force_path_style": None}))
+        assert_works(
+            BackupStorage("backups/production", {**server, **from_vault, "region": None, "force_path_style": None})
+        )
         # The environment gives what the inventory leaves open, and nothing else.
         for name, value in {**key, "endpoint": "http://127.0.0.1:1", "version_at": "2020-01-01"}.items():
             monkeypatch.setenv(f"RCLONE_S3_{name.upper()}", value)

@@ -34,7 +34,9 @@ def store(tmp_path):
 
 def control_node(store, name, files=(), **changes):
     (folder := store.with_name(name)).mkdir()
-    state = dataclasses.replace(_state.State(folder, folder / "pki", _client.BackupStorage(str(store)), PASSPHRASE, OWNER), **changes)
+    state = dataclasses.replace(
+        _state.State(folder, folder / "pki", _client.BackupStorage(str(store)), PASSPHRASE, OWNER), **changes
+    )
     return edit(state, dict(files))
 
 
@@ -52,13 +54,19 @@ def fetch(state, *, take_over=False):
 
 def content(state):
     files = _archive.files_of(str(state.directory)).items()
-    return {name: _revision.REVISION_COMMENT.sub("", data.decode()) for name, data in files if not name.startswith(_state.REPLACED_DIRECTORY)}
+    return {
+        name: _revision.REVISION_COMMENT.sub("", data.decode())
+        for name, data in files
+        if not name.startswith(_state.REPLACED_DIRECTORY)
+    }
 
 
 @pytest.fixture
 def anna(store):
     state = control_node(
-        store, "anna", {KEY: "first key", "pki/etcd/next/key": "next", "pki/etcd/sign": "", RECORD: OLDER, PINS: f"{PIN}a\n"}
+        store,
+        "anna",
+        {KEY: "first key", "pki/etcd/next/key": "next", "pki/etcd/sign": "", RECORD: OLDER, PINS: f"{PIN}a\n"},
     )
     fetch(state)
     state.send()
@@ -68,7 +76,11 @@ def anna(store):
 def test_empty_folder_gets_all_and_follows_changes(store, anna):
     bert = control_node(store, "bert")
     assert (fetch(bert), content(bert), bert.list_changes()) == ([], content(anna), [])
-    assert [(bert.directory / name).stat().st_mode & 0o777 for name in (KEY, "pki/etcd", "pki/etcd/sign")] == [0o600, 0o700, 0o700]
+    assert [(bert.directory / name).stat().st_mode & 0o777 for name in (KEY, "pki/etcd", "pki/etcd/sign")] == [
+        0o600,
+        0o700,
+        0o700,
+    ]
     shutil.rmtree(anna.pki / "etcd/next")
     edit(anna, {KEY: "second key"}).send()
     _files.write(str(bert.directory), RECORD, NEWER)
@@ -128,7 +140,9 @@ def test_other_masters_can_take_over(store, anna):
 def test_master_that_leaves_opens_the_remote_for_the_last_time(store, anna):
     old, new = OWNER["masters"][0], "192.0.2.9"
     values = {name: {"pki_archive_passphrase": PASSPHRASE} for name in (old, new)}
-    defaults = {name: _expressions.known().default(name) for name in _expressions.known().specs} | {"cluster_remote": str(store)}
+    defaults = {name: _expressions.known().default(name) for name in _expressions.known().specs} | {
+        "cluster_remote": str(store)
+    }
 
     def run_with(**groups):
         settings = _value_checks.Settings(values, values, _expressions.known())
@@ -158,10 +172,14 @@ def test_remote_that_has_lost_an_archive_gets_it_again_only_on_request(store, an
 
 def snapshot_task(store, *options, prefix=(), **arguments):
     task = {"quorate.kubernetes.remote_snapshot": {"remote": str(store), **arguments}}
-    (play := store.with_name("play.yml")).write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}]))
+    (play := store.with_name("play.yml")).write_text(
+        json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}])
+    )
     environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections")}
     command = [*prefix, "ansible-playbook", play, *options]
-    return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, env=environment, check=False)
+    return subprocess.run(
+        command, stdin=subprocess.DEVNULL, capture_output=True, text=True, env=environment, check=False
+    )
 
 
 def test_remote_that_lists_but_returns_nothing_counts_as_down(anna, tmp_path, monkeypatch):

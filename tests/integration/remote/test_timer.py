@@ -44,29 +44,53 @@ def project(tmp_path):
     runtime = collection / "meta/runtime.yml"
     runtime.write_text(
         runtime.read_text().replace(
-            " timer: {action_plugin: quorate.kubernetes.host_module", " timer: {action_plugin: quorate.kubernetes.write_unit"
+            " timer: {action_plugin: quorate.kubernetes.host_module",
+            " timer: {action_plugin: quorate.kubernetes.write_unit",
         )
     )
     for name in ("bin", "inventory", "store"):
         (tmp_path / name).mkdir()
-    (tmp_path / "bin/rclone").write_text(f'#!/bin/sh\necho "$LOGNAME" >> {tmp_path}/rclone.log\nexec {shutil.which("rclone")} "$@"\n')
+    (tmp_path / "bin/rclone").write_text(
+        f'#!/bin/sh\necho "$LOGNAME" >> {tmp_path}/rclone.log\nexec {shutil.which("rclone")} "$@"\n'
+    )
     (tmp_path / "bin/rclone").chmod(0o700)
     keys.write(tmp_path / "inventory/pki", keys.made())
     (tmp_path / "vault 100%").write_text("password of the vault")
-    (tmp_path / "secret.yml").write_bytes(_vault.encrypted(f"pki_archive_passphrase: {PASSPHRASE}".encode(), "password of the vault"))
+    (tmp_path / "secret.yml").write_bytes(
+        _vault.encrypted(f"pki_archive_passphrase: {PASSPHRASE}".encode(), "password of the vault")
+    )
     return tmp_path
 
 
 def schedule(project, playbook, *options, host=(), **variables):
-    master = {"node_address": "198.18.0.10", "ansible_connection": "local", "ansible_python_interpreter": sys.executable, **dict(host)}
+    master = {
+        "node_address": "198.18.0.10",
+        "ansible_connection": "local",
+        "ansible_python_interpreter": sys.executable,
+        **dict(host),
+    }
     variables = {"pki_renewal_user": pwd.getpwuid(os.getuid()).pw_name, **variables}
     groups = {name: {"hosts": {"m1": master}} for name in ("masters", "workers")}
     (project / "inventory/hosts.json").write_text(json.dumps({"all": {"vars": variables}, **groups}))
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(project / "collections"), "PATH": f"{project}/bin:{os.environ['PATH']}"}
+    environment |= {
+        "ANSIBLE_COLLECTIONS_PATH": str(project / "collections"),
+        "PATH": f"{project}/bin:{os.environ['PATH']}",
+    }
     environment |= {"LOGNAME": "installer", "ONLY_IN_THE_SHELL": sys.executable}
-    command = [sys.executable, "-m", "ansible", "playbook", "-i", "inventory/hosts.json", f"quorate.kubernetes.{playbook}", *options]
-    done = subprocess.run(command, cwd=project, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    command = [
+        sys.executable,
+        "-m",
+        "ansible",
+        "playbook",
+        "-i",
+        "inventory/hosts.json",
+        f"quorate.kubernetes.{playbook}",
+        *options,
+    ]
+    done = subprocess.run(
+        command, cwd=project, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     assert PASSPHRASE not in done.stdout + done.stderr
     return done.returncode, " ".join((done.stdout + done.stderr).split())
 
@@ -75,10 +99,14 @@ def run_service(unit, playbook):
     """Run the command of a unit with another playbook."""
     lines = [line.replace("%%", "%").partition("=") for line in unit.read_text().splitlines()]
     settings = {name: value for name, _sign, value in lines}
-    environment = dict(word.split("=", 1) for name, _sign, value in lines if name == "Environment" for word in shlex.split(value))
+    environment = dict(
+        word.split("=", 1) for name, _sign, value in lines if name == "Environment" for word in shlex.split(value)
+    )
     command = [*shlex.split(settings["ExecStart"])[:-1], playbook]
     directory = settings["WorkingDirectory"].removeprefix("-")
-    return subprocess.run(command, cwd=directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    return subprocess.run(
+        command, cwd=directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
 
 
 def keys_that_the_service_saves(project):
@@ -109,7 +137,9 @@ def test_timer_that_is_set_up_as_its_page_says_saves_the_keys(project):
 
 
 def test_timer_gets_its_arguments_and_the_path_of_the_user(project):
-    code, output = schedule(project, "schedule_backup", *ARGUMENTS, pki_backup_arguments=ARGUMENTS, cluster_remote=str(project / "store"))
+    code, output = schedule(
+        project, "schedule_backup", *ARGUMENTS, pki_backup_arguments=ARGUMENTS, cluster_remote=str(project / "store")
+    )
     assert code == 0, output
     (project / "rclone.log").unlink()
     assert (keys_that_the_service_saves(project), (project / "rclone.log").exists()) == (keys.made(), True)
@@ -118,9 +148,26 @@ def test_timer_gets_its_arguments_and_the_path_of_the_user(project):
 @pytest.mark.parametrize(
     ("playbook", "variables", "cause"),
     [
-        pytest.param("schedule_backup", {"pki_backup_arguments": ARGUMENTS[1:]}, "does not get pki_archive_passphrase", id="no passphrase"),
-        pytest.param("schedule_renewal", {"pki_renewal_arguments": ARGUMENTS[:1]}, "vault secrets", id="no vault", marks=pytest.mark.long),
-        pytest.param("schedule_backup", {"pki_backup_user": "nobody-at-all"}, "no user nobody-at-all", id="user", marks=pytest.mark.long),
+        pytest.param(
+            "schedule_backup",
+            {"pki_backup_arguments": ARGUMENTS[1:]},
+            "does not get pki_archive_passphrase",
+            id="no passphrase",
+        ),
+        pytest.param(
+            "schedule_renewal",
+            {"pki_renewal_arguments": ARGUMENTS[:1]},
+            "vault secrets",
+            id="no vault",
+            marks=pytest.mark.long,
+        ),
+        pytest.param(
+            "schedule_backup",
+            {"pki_backup_user": "nobody-at-all"},
+            "no user nobody-at-all",
+            id="user",
+            marks=pytest.mark.long,
+        ),
         pytest.param(
             "schedule_renewal",
             {"host": {"ansible_python_interpreter": "{{ lookup('env', 'ONLY_IN_THE_SHELL') or '/no/python' }}"}},
@@ -138,12 +185,16 @@ def test_timer_that_would_fail_is_not_installed(project, playbook, variables, ca
 @pytest.mark.long
 def test_timer_without_any_passphrase_is_installed_with_a_warning(project):
     code, output = schedule(project, "schedule_backup")
-    assert (code, "saves only snapshots" in output, (project / "quorate-backup.service").exists()) == (0, True, True), output
+    assert (code, "saves only snapshots" in output, (project / "quorate-backup.service").exists()) == (0, True, True), (
+        output
+    )
 
 
 @pytest.mark.long
 def test_drill_timer_has_the_arguments_of_the_backup_timer(project):
     code, output = schedule(project, "schedule_drill", *ARGUMENTS, pki_backup_arguments=ARGUMENTS)
     assert code == 0, output
-    [command] = [line for line in (project / "quorate-drill.service").read_text().splitlines() if line.startswith("ExecStart=")]
+    [command] = [
+        line for line in (project / "quorate-drill.service").read_text().splitlines() if line.startswith("ExecStart=")
+    ]
     assert shlex.split(command.replace("%%", "%"))[-3:] == [*ARGUMENTS, "quorate.kubernetes.drill"]

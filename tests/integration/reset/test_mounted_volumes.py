@@ -90,7 +90,9 @@ def test_volume_inside_a_runtime_directory_is_kept(tmp_path, bind, planned, know
         (tmp_path / "storage").symlink_to(tmp_path / "kubelet/big")
     elif known_by == "bind mount":
         bind(tmp_path / "kubelet/big", "storage")
-    reset, steps = planned(storage_directory=str(tmp_path / "storage"), volume_paths=[str(data.parent)] if known_by == "API" else [])
+    reset, steps = planned(
+        storage_directory=str(tmp_path / "storage"), volume_paths=[str(data.parent)] if known_by == "API" else []
+    )
     reset.apply(steps)
     assert (data.exists(), other.exists()) == (True, False)
     assert reset.warnings == [f"{data.parent} is kept, because it is a volume."]

@@ -27,7 +27,13 @@ CLUSTER_DNS = """cluster.local:1053 {
 
 
 def unpack(folder: Path) -> Path:
-    archive = paths.cache().artifacts / "coredns" / _version.NEWEST.packages["coredns"] / platform.architecture() / "coredns.tar"
+    archive = (
+        paths.cache().artifacts
+        / "coredns"
+        / _version.NEWEST.packages["coredns"]
+        / platform.architecture()
+        / "coredns.tar"
+    )
     program = folder / "coredns"
     with tarfile.open(archive) as image:
         (layer,) = json.load(image.extractfile("manifest.json"))[0]["Layers"]
@@ -47,7 +53,9 @@ def pod(program: Path, corefile: str, address: str) -> Iterator[None]:
         try:
             # The check of logs looks for this line too.
             assert any("CoreDNS-" in line for line in process.stdout)
-            assert _cluster.wait(lambda: "refused" not in _dns.problem(_dns.Query(address, 1053, "a", True, "a")), seconds=30)
+            assert _cluster.wait(
+                lambda: "refused" not in _dns.problem(_dns.Query(address, 1053, "a", True, "a")), seconds=30
+            )
             yield
         finally:
             process.kill()
@@ -56,7 +64,9 @@ def pod(program: Path, corefile: str, address: str) -> Iterator[None]:
 @pytest.fixture(scope="module")
 def _pods(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     program = unpack(tmp_path_factory.mktemp("coredns"))
-    client = _objects.client_corefile("client-a", targets={"server-a": f"{SERVER}:1053", "dead": f"{NOBODY}:1053"}, domain="cluster.local")
+    client = _objects.client_corefile(
+        "client-a", targets={"server-a": f"{SERVER}:1053", "dead": f"{NOBODY}:1053"}, domain="cluster.local"
+    )
     with contextlib.ExitStack() as stack:
         for corefile, address in ((_objects.server_corefile("server-a"), SERVER), (client, CLIENT), (CLUSTER_DNS, DNS)):
             stack.enter_context(pod(program, corefile, address))
@@ -78,7 +88,9 @@ def test_queries(monkeypatch: pytest.MonkeyPatch) -> None:
         assert problem(_objects.question("server-a"), "server-a", tcp=tcp) == ""
         assert "'server-a'" in problem(_objects.question("server-a"), "server-b", tcp=tcp)
         assert problem(_objects.question("dead"), "server", tcp=tcp) in ("SERVFAIL", "no answer")
-        assert problem(_objects.question(), "client-a", tcp=tcp, address=NOBODY) == ("Connection refused" if tcp else "no answer")
+        assert problem(_objects.question(), "client-a", tcp=tcp, address=NOBODY) == (
+            "Connection refused" if tcp else "no answer"
+        )
         assert problem("web.shop.svc.cluster.local", "10.96.0.70", tcp=tcp, record=_dns.A) == ""
         assert "10.96.0.70" in problem("web.shop.svc.cluster.local", "10.96.0.7", tcp=tcp, record=_dns.A)
     large = _objects.question("server-a", large=True)

@@ -23,7 +23,10 @@ def test_changes(output: str, expected: int) -> None:
 
 
 def test_restarts_are_added_up() -> None:
-    assert bench.restart_seconds("m1: etcd is ready again after 1.5 s\nok: [m1]\nm2: etcd is ready again after 12.0 s\n") == 13.5
+    assert (
+        bench.restart_seconds("m1: etcd is ready again after 1.5 s\nok: [m1]\nm2: etcd is ready again after 12.0 s\n")
+        == 13.5
+    )
 
 
 @pytest.mark.parametrize(

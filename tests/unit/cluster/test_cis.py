@@ -54,7 +54,9 @@ def authorization_file(*kinds: str) -> Change:
     def change(host: dict[str, Any]) -> None:
         host["flags"]["kube-apiserver"].pop("authorization-mode", None)
         host["flags"]["kube-apiserver"]["authorization-config"] = "/authorization.yaml"
-        host["texts"]["/authorization.yaml"] = yaml.safe_dump({"authorizers": [{"type": kind, "name": kind.lower()} for kind in kinds]})
+        host["texts"]["/authorization.yaml"] = yaml.safe_dump(
+            {"authorizers": [{"type": kind, "name": kind.lower()} for kind in kinds]}
+        )
 
     return change
 
@@ -63,11 +65,15 @@ def authorization_file(*kinds: str) -> Change:
     ("change", "numbers"),
     [
         pytest.param(lambda _host: None, [], id="unchanged"),
-        pytest.param(file("/etc/systemd/system/etcd.service", mode="0644"), ["1.1.7"], id="unit file readable for everyone"),
+        pytest.param(
+            file("/etc/systemd/system/etcd.service", mode="0644"), ["1.1.7"], id="unit file readable for everyone"
+        ),
         pytest.param(file("/etc/kubernetes/pki/ca.crt", owner="etcd:etcd"), ["1.1.19"], id="file with another owner"),
         pytest.param(file("/etc/kubernetes/admin.conf"), ["1.1.13", "1.1.14"], id="kubeconfig of an administrator"),
         pytest.param(
-            file("/etc/kubernetes/kube-scheduler/kubeconfig", owner="root:root"), ["1.1.16"], id="exception that is no longer needed"
+            file("/etc/kubernetes/kube-scheduler/kubeconfig", owner="root:root"),
+            ["1.1.16"],
+            id="exception that is no longer needed",
         ),
         pytest.param(flag("kube-apiserver", "token-auth-file", "/tokens"), ["1.2.2"], id="forbidden flag"),
         pytest.param(flag("kube-apiserver", "kubelet-client-key", None), ["1.2.4"], id="one of two flags missing"),
@@ -88,7 +94,9 @@ def authorization_file(*kinds: str) -> Change:
             id="setting in the file of kubelet",
         ),
         pytest.param(
-            text("/etc/kubernetes/kube-proxy/config.yaml", "127.0.0.1:10249", "0.0.0.0:10249"), ["4.3.1"], id="metrics on all addresses"
+            text("/etc/kubernetes/kube-proxy/config.yaml", "127.0.0.1:10249", "0.0.0.0:10249"),
+            ["4.3.1"],
+            id="metrics on all addresses",
         ),
     ],
 )

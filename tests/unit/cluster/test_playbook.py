@@ -28,7 +28,9 @@ time.sleep(120)
 
 # Only some of the signals arrive in the middle of a fork.
 @pytest.mark.parametrize("milliseconds", range(20))
-def test_worker_that_starts_during_the_kill_does_not_survive(monkeypatch: pytest.MonkeyPatch, milliseconds: int) -> None:
+def test_worker_that_starts_during_the_kill_does_not_survive(
+    monkeypatch: pytest.MonkeyPatch, milliseconds: int
+) -> None:
     process_tree = playbook.process_tree
 
     def slow_process_tree(pid: int) -> Iterator[int]:

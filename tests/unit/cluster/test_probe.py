@@ -24,7 +24,9 @@ class FakeServer:
         max_requests: the number of requests after which it is unavailable.
     """
 
-    def __init__(self, *, loses_first_object: bool = False, third_write_seconds: float = 0.0, max_requests: int = 10**9) -> None:
+    def __init__(
+        self, *, loses_first_object: bool = False, third_write_seconds: float = 0.0, max_requests: int = 10**9
+    ) -> None:
         self._objects: list[str] = []
         self._loses_first_object = loses_first_object
         self._third_write_seconds = third_write_seconds
@@ -55,7 +57,12 @@ def probe(server: FakeServer) -> ProbeProcess:
 
 
 def wait(running_probe: ProbeProcess, *, writes: int) -> None:
-    wait_until(f"{writes} writes", lambda: len(running_probe.fetch_result().acknowledged_writes) >= writes, within=120, every=0.01)
+    wait_until(
+        f"{writes} writes",
+        lambda: len(running_probe.fetch_result().acknowledged_writes) >= writes,
+        within=120,
+        every=0.01,
+    )
 
 
 @pytest.mark.parametrize("loses_first_object", [False, True])

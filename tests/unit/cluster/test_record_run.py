@@ -23,10 +23,14 @@ def test_results_and_command_lines_are_recorded(tmp_path: Path) -> None:
     }
     program = Path(sys.executable).with_name("ansible-playbook")
     with subprocess.Popen(["sleep", "60"], env={}) as other:
-        completed = subprocess.run([program, tmp_path / "play.yml"], env=environment, capture_output=True, text=True, check=True)
+        completed = subprocess.run(
+            [program, tmp_path / "play.yml"], env=environment, capture_output=True, text=True, check=True
+        )
         other.kill()
     assert "0.731" not in completed.stdout
-    assert '"invocation": {"module_args": {"_raw_params": "sleep 0.731"' in (records / "output.log").read_text(encoding="utf-8")
+    assert '"invocation": {"module_args": {"_raw_params": "sleep 0.731"' in (records / "output.log").read_text(
+        encoding="utf-8"
+    )
     commands = (records / "processes.txt").read_text(encoding="utf-8").splitlines()
     assert "sleep 0.731" in commands
     assert "sleep 60" not in commands

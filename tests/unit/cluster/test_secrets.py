@@ -15,7 +15,11 @@ from tests.cluster import secrets
 
 KEY_TYPES = ("ecdsa-p256", "ecdsa-p384", "rsa-2048")
 KEYS = {name: _x509.private_pem(_x509.make_key(name)).decode() for name in KEY_TYPES}
-SECRETS = {**KEYS, "encryption key": base64.b64encode(bytes(range(200, 232))).decode(), "passphrase": 'correct "horse"/battery'}
+SECRETS = {
+    **KEYS,
+    "encryption key": base64.b64encode(bytes(range(200, 232))).decode(),
+    "passphrase": 'correct "horse"/battery',
+}
 PATTERNS = secrets.search_patterns(SECRETS)
 
 
@@ -46,7 +50,9 @@ def found_secrets(folder: Path, logs: Mapping[str, str]) -> dict[str, set[str]]:
 
 @pytest.mark.parametrize("name", SECRETS)
 def test_secret_is_found_in_each_encoding(tmp_path: Path, name: str) -> None:
-    assert found_secrets(tmp_path, {form: write(SECRETS[name]) for form, write in FORMS.items()}) == {form: {name} for form in FORMS}
+    assert found_secrets(tmp_path, {form: write(SECRETS[name]) for form, write in FORMS.items()}) == {
+        form: {name} for form in FORMS
+    }
 
 
 @pytest.mark.parametrize("name", KEYS)
@@ -55,7 +61,9 @@ def test_key_is_found_in_hexadecimal(tmp_path: Path, name: str) -> None:
     assert found_secrets(tmp_path, {"lower": content, "upper": content.upper()}) == {"lower": {name}, "upper": {name}}
 
 
-@pytest.mark.parametrize(("name", "line"), [("ecdsa-p256", 1), ("ecdsa-p256", 2), ("ecdsa-p384", 2), ("rsa-2048", 9), ("rsa-2048", 10)])
+@pytest.mark.parametrize(
+    ("name", "line"), [("ecdsa-p256", 1), ("ecdsa-p256", 2), ("ecdsa-p384", 2), ("rsa-2048", 9), ("rsa-2048", 10)]
+)
 def test_single_line_of_a_key_is_found(tmp_path: Path, name: str, line: int) -> None:
     assert found_secrets(tmp_path, {"log": KEYS[name].splitlines()[line]}) == {"log": {name}}
 
@@ -73,7 +81,9 @@ def test_public_data_is_ignored(tmp_path: Path) -> None:
     keys = [_x509.read_private_key(pem.encode()) for pem in KEYS.values()]
     certificates = _x509.bundle_pem(_x509.make_authority("any", key, days=1, now=now) for key in keys)
     public = "\n".join([certificates, *(_x509.public_pem(key.public_key()) for key in keys)])
-    assert found_secrets(tmp_path, {form: write(public) for form, write in FORMS.items()}) == {form: set() for form in FORMS}
+    assert found_secrets(tmp_path, {form: write(public) for form, write in FORMS.items()}) == {
+        form: set() for form in FORMS
+    }
 
 
 def test_search_in_an_output() -> None:

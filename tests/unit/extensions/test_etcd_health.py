@@ -37,7 +37,12 @@ def program(folder: Path, *actions: str) -> Path:
     """A fake ansible-playbook. Each call writes the next of these decisions, and the last one repeats."""
     path = folder / "ansible-playbook"
     decisions = [
-        json.dumps({"looked": 1, "decision": {"action": action, "reason": "because", "members": [] if action == "nothing" else ["e2"]}})
+        json.dumps(
+            {
+                "looked": 1,
+                "decision": {"action": action, "reason": "because", "members": [] if action == "nothing" else ["e2"]},
+            }
+        )
         for action in actions
     ]
     lines = ["#!/bin/sh", f'echo "$@" >> {folder}/calls', f"n=$(wc -l < {folder}/calls)"]
@@ -68,7 +73,9 @@ def events(source: ModuleType, count: int, **args: Any) -> list[dict[str, Any]]:
     return asyncio.run(collect())
 
 
-def test_events_are_sent_for_new_decisions_and_for_each_actionable_one(source: ModuleType, tmp_path: Path, inventory: Path) -> None:
+def test_events_are_sent_for_new_decisions_and_for_each_actionable_one(
+    source: ModuleType, tmp_path: Path, inventory: Path
+) -> None:
     fake = program(tmp_path, "nothing", "nothing", "wait", "wait", "heal", "heal", "cancel", "cancel", "nothing")
     result = events(source, 7, inventory=str(inventory), ansible_playbook=str(fake))
     assert [event["action"] for event in result] == ["nothing", "wait", "heal", "heal", "cancel", "cancel", "nothing"]

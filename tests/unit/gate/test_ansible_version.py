@@ -30,7 +30,9 @@ def run(tmp_path):
 
     def run_script(name, *arguments, **variables):
         environment = {"PATH": f"{tmp_path}/bin:/usr/bin:/bin", "HOME": str(tmp_path), **variables}
-        return subprocess.run([tmp_path / name, *arguments], env=environment, capture_output=True, text=True, check=False)
+        return subprocess.run(
+            [tmp_path / name, *arguments], env=environment, capture_output=True, text=True, check=False
+        )
 
     return run_script
 
@@ -40,7 +42,9 @@ def run(tmp_path):
     [
         pytest.param(["9.11"], [], [], "2.19.15", "bin/python9.11", id="only an old Python"),
         pytest.param(["9.11", "9.12"], [], [], "2.21.6", "bin/python9.12", id="a newer one on PATH"),
-        pytest.param(["9.11"], ["9.12", "9.13"], [], "2.22.0", ".pyenv/versions/9.13.0/bin/python3", id="a newer one in pyenv"),
+        pytest.param(
+            ["9.11"], ["9.12", "9.13"], [], "2.22.0", ".pyenv/versions/9.13.0/bin/python3", id="a newer one in pyenv"
+        ),
         pytest.param(["9.11"], ["9.13"], ["2.19"], "2.19.15", "bin/python9.11", id="a version gets its oldest Python"),
         pytest.param([], ["9.13"], ["2.19"], "2.19.15", ".pyenv/versions/9.13.0/bin/python3", id="or a later one"),
     ],
@@ -69,7 +73,8 @@ def test_version_that_cannot_be_had_is_an_error(run, tmp_path, version):
 
 
 @pytest.mark.parametrize(
-    ("python", "ci", "release", "code"), [("9.13", "true", "2.22.0", 0), ("9.12", "true", "2.21.6", 1), ("9.12", "", "2.21.6", 0)]
+    ("python", "ci", "release", "code"),
+    [("9.13", "true", "2.22.0", 0), ("9.12", "true", "2.21.6", 1), ("9.12", "", "2.21.6", 0)],
 )
 def test_only_ci_needs_the_newest(run, tmp_path, python, ci, release, code):
     write_python(tmp_path / f"bin/python{python}", python)

@@ -35,7 +35,9 @@ def test_suffix_of_a_version_is_replaced_with_it(tmp_path):
 
 
 def test_files_have_the_versions_of_the_table():
-    assert [str(path) for path, text in default_versions.generated().items() if path.read_text("utf-8") != text] == [], "run: make docs"
+    assert [
+        str(path) for path, text in default_versions.generated().items() if path.read_text("utf-8") != text
+    ] == [], "run: make docs"
 
 
 def test_no_scenario_repeats_a_default_version():
@@ -46,5 +48,6 @@ def test_no_scenario_repeats_a_default_version():
         f"{path}: {line}"
         for path in files
         for line in path.read_text("utf-8").splitlines()
-        if defaults.intersection(re.findall(default_versions.VERSION, line)) and not default_versions.MARKED.search(line)
+        if defaults.intersection(re.findall(default_versions.VERSION, line))
+        and not default_versions.MARKED.search(line)
     ] == []

@@ -22,11 +22,21 @@ def assets(**named: str) -> str:
     """A release as GitHub describes it, by architecture."""
     names = {"runc": "runc.{}", "flannel": "flannel-v0.28.4-linux-{}.tar.gz"}
     result = [[*word.split("_"), digest] for word, digest in named.items()]
-    return json.dumps({"assets": [{"name": names[package].format(arch), "digest": f"sha256:{digest}"} for package, arch, digest in result]})
+    return json.dumps(
+        {
+            "assets": [
+                {"name": names[package].format(arch), "digest": f"sha256:{digest}"} for package, arch, digest in result
+            ]
+        }
+    )
 
 
-def add(package: str, version: str, *, web: Mapping[str, str], known: Mapping[str, str] | None = None) -> dict[str, str]:
-    return digests.additions(digests.official_files([(package, version)]), known or {}, lambda url: web.get(url, "").encode())
+def add(
+    package: str, version: str, *, web: Mapping[str, str], known: Mapping[str, str] | None = None
+) -> dict[str, str]:
+    return digests.additions(
+        digests.official_files([(package, version)]), known or {}, lambda url: web.get(url, "").encode()
+    )
 
 
 def test_two_sources_with_the_same_digests() -> None:
@@ -46,16 +56,27 @@ def test_one_source_is_enough() -> None:
 
 
 def test_kubernetes_is_compared_with_kops() -> None:
-    names = [f"v1.37.1/bin/linux/{arch}/{file}" for arch in ("amd64", "arm64") for file in ("kubelet", "kubectl", "kube-proxy")]
+    names = [
+        f"v1.37.1/bin/linux/{arch}/{file}"
+        for arch in ("amd64", "arm64")
+        for file in ("kubelet", "kubectl", "kube-proxy")
+    ]
     names += [
-        f"v1.37.1/bin/linux/{arch}/kube-{file}" for arch in ("amd64", "arm64") for file in ("apiserver", "scheduler", "controller-manager")
+        f"v1.37.1/bin/linux/{arch}/kube-{file}"
+        for arch in ("amd64", "arm64")
+        for file in ("apiserver", "scheduler", "controller-manager")
     ]
     web = {f"https://dl.k8s.io/{name}.sha256": A for name in names}
-    web[KOPS] = "files:\n" + "".join(f"- name: {name}\n  sha256: {B if name.endswith('arm64/kubelet') else A}\n" for name in names)
+    web[KOPS] = "files:\n" + "".join(
+        f"- name: {name}\n  sha256: {B if name.endswith('arm64/kubelet') else A}\n" for name in names
+    )
     with pytest.raises(digests.DigestError) as error:
         add("kubernetes", "1.37.1", web=web)
     [mismatch, last] = str(error.value).splitlines()
-    assert mismatch == f"kubernetes/1.37.1/arm64/kubelet: https://dl.k8s.io/v1.37.1/bin/linux/arm64/kubelet.sha256 has {A}, {KOPS} has {B}"
+    assert (
+        mismatch
+        == f"kubernetes/1.37.1/arm64/kubelet: https://dl.k8s.io/v1.37.1/bin/linux/arm64/kubelet.sha256 has {A}, {KOPS} has {B}"
+    )
     assert last == "Nothing was written."
 
 

@@ -38,9 +38,17 @@ def test_a_new_minor_version_takes_no_package_back() -> None:
     [
         pytest.param({}, [], id="defaults"),
         pytest.param({"kubernetes": f"{NEWEST['kubernetes']}00"}, ["kubernetes gets"], id="patch"),
-        pytest.param({"kubernetes": f"{NEXT}.0"}, ["KUBERNETES", "kubernetes gets", "etcd gets", "coredns gets", "crio gets"], id="minor"),
-        pytest.param({"etcd": f"{_version.NEXT['etcd']}.0"}, ["etcd gets", "ETCD_SUPPORTED"], id="minor version of etcd"),
-        pytest.param({"coredns": "1.100.0"}, ["coredns gets", "coredns:v1.100.0 to IMAGES"], id="image without a digest"),
+        pytest.param(
+            {"kubernetes": f"{NEXT}.0"},
+            ["KUBERNETES", "kubernetes gets", "etcd gets", "coredns gets", "crio gets"],
+            id="minor",
+        ),
+        pytest.param(
+            {"etcd": f"{_version.NEXT['etcd']}.0"}, ["etcd gets", "ETCD_SUPPORTED"], id="minor version of etcd"
+        ),
+        pytest.param(
+            {"coredns": "1.100.0"}, ["coredns gets", "coredns:v1.100.0 to IMAGES"], id="image without a digest"
+        ),
     ],
 )
 def test_edits(changes: dict[str, str], expected: list[str]) -> None:
@@ -48,8 +56,12 @@ def test_edits(changes: dict[str, str], expected: list[str]) -> None:
     assert [words in edit for words, edit in zip(expected, edits, strict=True)] == [True] * len(expected), edits
 
 
-@pytest.mark.parametrize(("build", "is_reachable", "added"), [(False, True, True), (False, False, False), (True, True, False)])
-def test_checksums_are_added_or_left_for_later(monkeypatch: pytest.MonkeyPatch, build: bool, is_reachable: bool, added: bool) -> None:
+@pytest.mark.parametrize(
+    ("build", "is_reachable", "added"), [(False, True, True), (False, False, False), (True, True, False)]
+)
+def test_checksums_are_added_or_left_for_later(
+    monkeypatch: pytest.MonkeyPatch, build: bool, is_reachable: bool, added: bool
+) -> None:
     calls: list[list[str]] = []
     monkeypatch.setattr(command._web, "is_available", lambda _url, **_options: is_reachable)
     monkeypatch.setattr(command.digests, "main", calls.append)

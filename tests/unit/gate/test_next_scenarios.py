@@ -47,7 +47,10 @@ def test_damaged_record_is_reported_and_replaced(text, tmp_path, capsys):
 @pytest.fixture
 def run_next(tmp_path):
     """Runs the real scripts. Molecule does nothing, and fails for the scenario `broken`."""
-    for name, line in {"make": 'exec tests/gate/molecule.sh "${2#SCENARIO=}"', "molecule": '[ "$1 $4" != "test broken" ]'}.items():
+    for name, line in {
+        "make": 'exec tests/gate/molecule.sh "${2#SCENARIO=}"',
+        "molecule": '[ "$1 $4" != "test broken" ]',
+    }.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{line}\n")
         (tmp_path / name).chmod(0o700)
 
@@ -56,7 +59,11 @@ def run_next(tmp_path):
         environment = {**os.environ, "HOME": str(tmp_path), "PATH": path, "QUORATE_TEST_SHORT": short}
         command = [sys.executable, "-m", "tests.gate.next_scenarios", *arguments]
         done = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
-        return done.returncode, " ".join(done.stdout.split()), sorted(passes.read(tmp_path / ".cache/quorate/passes.json"))
+        return (
+            done.returncode,
+            " ".join(done.stdout.split()),
+            sorted(passes.read(tmp_path / ".cache/quorate/passes.json")),
+        )
 
     return run
 

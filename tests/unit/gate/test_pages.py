@@ -15,7 +15,13 @@ SPECS: dict[str, Any] = {
         "options": {
             "etcd_flags": {"type": "dict", "default": {}, "description": "Flags. See O(etcd_port) and V(a|b)."},
             "etcd_name": {"type": "str", "required": True, "description": ["The name."]},
-            "etcd_mode": {"type": "list", "elements": "str", "default": ["x"], "choices": ["x", "y"], "description": "Modes."},
+            "etcd_mode": {
+                "type": "list",
+                "elements": "str",
+                "default": ["x"],
+                "choices": ["x", "y"],
+                "description": "Modes.",
+            },
         },
     },
     "plan": {"short_description": "Compare"},
@@ -64,18 +70,28 @@ def test_modules_are_listed_by_their_fragment() -> None:
         {"module": "step", "short_description": "Be a step", "extends_documentation_fragment": [pages.INTERNAL]},
         {"module": "former", "short_description": "Be replaced", "deprecated": {"why": "Renamed."}},
     ]
-    text = pages.with_modules(f"{pages.MODULES}\n| --- | --- |\n| `gone` | |\n\n{pages.INTERNAL_MODULES}\n| --- | --- |\n", modules)
-    assert [table.splitlines()[2:] for table in text.split("\n\n")] == [["| `alone` | Work alone |"], ["| `step` | Be a step |"]]
+    text = pages.with_modules(
+        f"{pages.MODULES}\n| --- | --- |\n| `gone` | |\n\n{pages.INTERNAL_MODULES}\n| --- | --- |\n", modules
+    )
+    assert [table.splitlines()[2:] for table in text.split("\n\n")] == [
+        ["| `alone` | Work alone |"],
+        ["| `step` | Be a step |"],
+    ]
 
 
 def test_addresses_become_links() -> None:
-    text = pages.linked("See docs/reference/ports.md#metrics. Copy `docs/alerts.md`.", directory=pages.ROOT / "roles/node")
+    text = pages.linked(
+        "See docs/reference/ports.md#metrics. Copy `docs/alerts.md`.", directory=pages.ROOT / "roles/node"
+    )
     assert text == "See [Ports](../../docs/reference/ports.md#metrics). Copy `docs/alerts.md`."
 
 
 def test_playbook_is_described_by_its_comment() -> None:
     comment = "---\n# Runs the playbook heal: ansible-playbook a.b\n# More.\n# Usual variables: a_b, c\n"
-    assert pages.playbook_row("x", f"{comment}# Manual: docs/etcd.md#y\n") == "| [`x`](../etcd.md#y) | Runs `heal`. | `a_b`, `c` |"
+    assert (
+        pages.playbook_row("x", f"{comment}# Manual: docs/etcd.md#y\n")
+        == "| [`x`](../etcd.md#y) | Runs `heal`. | `a_b`, `c` |"
+    )
     with pytest.raises(ValueError, match="Manual:"):
         pages.playbook_row("x", comment)
 

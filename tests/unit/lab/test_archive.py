@@ -60,4 +60,6 @@ def test_program_and_scripts_lie_above_the_base() -> None:
 
 
 def test_images_have_the_names_that_the_collection_uses() -> None:
-    assert {name: IMAGES[name].name for name in _version.IMAGES} == {name: image.tagged for name, image in _version.IMAGES.items()}
+    assert {name: IMAGES[name].name for name in _version.IMAGES} == {
+        name: image.tagged for name, image in _version.IMAGES.items()
+    }

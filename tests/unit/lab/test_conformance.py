@@ -32,7 +32,9 @@ def save(folder: Path, *attempts: tuple[str, str]) -> None:
         (folder / f"{number}.json").write_text(json.dumps(result), encoding="utf-8")
 
 
-@pytest.mark.parametrize(("text", "index"), [("conformance", 0), ("Pods w.rk", 1), ("network-policy", 2), ("dual-stack", 3)])
+@pytest.mark.parametrize(
+    ("text", "index"), [("conformance", 0), ("Pods w.rk", 1), ("network-policy", 2), ("dual-stack", 3)]
+)
 def test_a_focus_selects_its_tests(text: str, index: int) -> None:
     assert focus.select(NAMES, focus.parse(text)) == [NAMES[index]]
 
@@ -55,7 +57,9 @@ def test_ginkgo_gets_exactly_the_chosen_tests() -> None:
     assert [name for name in names if pattern.search(f"{suite.DESCRIPTION} {name}")] == names[:450]
 
 
-@pytest.mark.parametrize(("repeat", "expected"), [((), ["d"]), (("failed",), ["b", "d"]), (("passed", "skipped"), ["a", "c", "d"])])
+@pytest.mark.parametrize(
+    ("repeat", "expected"), [((), ["d"]), (("failed",), ["b", "d"]), (("passed", "skipped"), ["a", "c", "d"])]
+)
 def test_a_run_resumes(tmp_path: Path, repeat: tuple[str, ...], expected: list[str]) -> None:
     save(tmp_path, ("a", "passed"), ("b", "passed"), ("b", "timedout"), ("c", "skipped"), ("other", "failed"))
     assert results.remaining(results.read(tmp_path, ["a", "b", "c", "d"]), repeat=repeat) == expected
@@ -76,7 +80,12 @@ def test_the_summary_shows_reasons_and_earlier_failures(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(
     ("states", "expected"),
-    [(["passed", "skipped"], True), (["skipped"], False), (["passed", "failed"], False), (["passed", "not run"], False)],
+    [
+        (["passed", "skipped"], True),
+        (["skipped"], False),
+        (["passed", "failed"], False),
+        (["passed", "not run"], False),
+    ],
 )
 def test_success(states: list[str], expected: bool) -> None:
     assert results.is_success({state: results.Result(state) for state in states}) is expected
@@ -90,7 +99,9 @@ def test_a_damaged_result_is_named(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("chain", ["output", "forward"])
 def test_the_firewall_rejects_other_networks(chain: str) -> None:
-    rules = re.findall(rf"add rule {hosts.TABLE} {chain} (.*)", hosts.firewall_rules(["192.168.77.11/24", "fd00:1::/64"]))
+    rules = re.findall(
+        rf"add rule {hosts.TABLE} {chain} (.*)", hosts.firewall_rules(["192.168.77.11/24", "fd00:1::/64"])
+    )
     assert {"ip daddr 192.168.77.0/24 accept", "ip6 daddr fd00:1::/64 accept"} < set(rules)
     assert rules[-1] == "reject"
 
@@ -108,7 +119,9 @@ def test_only_programs_are_executable(tmp_path: Path) -> None:
 
 def test_the_registry_serves_a_whole_image(tmp_path: Path) -> None:
     (tmp_path / "layer").write_bytes(b"content")
-    with registry.serving(registry.catalog({"a:1": registry.Image((tmp_path / "layer",))}, architecture="amd64")) as port:
+    with registry.serving(
+        registry.catalog({"a:1": registry.Image((tmp_path / "layer",))}, architecture="amd64")
+    ) as port:
 
         def get(path: str) -> tuple[int, bytes]:
             connection = http.client.HTTPConnection("127.0.0.1", port, timeout=30)

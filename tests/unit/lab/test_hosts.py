@@ -14,7 +14,15 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.lab import machine
-from ansible_collections.quorate.kubernetes.lab.hosts import Container, Plan, arguments, containers, go_threads, plan, specification
+from ansible_collections.quorate.kubernetes.lab.hosts import (
+    Container,
+    Plan,
+    arguments,
+    containers,
+    go_threads,
+    plan,
+    specification,
+)
 from ansible_collections.quorate.kubernetes.lab.inventory import CONTAINER, MACHINE, Host
 from ansible_collections.quorate.kubernetes.lab.process import LabError
 
@@ -47,16 +55,40 @@ X9 = Host(name="x9", address="192.168.77.99")
     [
         pytest.param([], False, [], ["m1", "w1"], [], [], id="no containers"),
         pytest.param([container(M1), container(W1)], False, [], [], [], ["m1", "w1"], id="all running"),
-        pytest.param([container(M1), container(W1)], True, ["m1", "w1"], ["m1", "w1"], [], [], id="fresh hosts requested"),
-        pytest.param([container(M1, running=False)], False, [], ["w1"], ["m1"], [], id="stopped"),
-        pytest.param([container(M1, image="image:0"), container(W1)], False, ["m1"], ["m1"], [], ["w1"], id="older image"),
-        pytest.param([container(M1_ELSEWHERE), container(W1)], False, ["m1"], ["m1"], [], ["w1"], id="changed address"),
-        pytest.param([container(M1), container(W1), container(X9)], False, ["x9"], [], [], ["m1", "w1"], id="no longer in the inventory"),
         pytest.param(
-            [container(M1, inventory=OTHER), container(W1)], False, ["m1"], ["m1"], [], ["w1"], id="name used by another inventory"
+            [container(M1), container(W1)], True, ["m1", "w1"], ["m1", "w1"], [], [], id="fresh hosts requested"
+        ),
+        pytest.param([container(M1, running=False)], False, [], ["w1"], ["m1"], [], id="stopped"),
+        pytest.param(
+            [container(M1, image="image:0"), container(W1)], False, ["m1"], ["m1"], [], ["w1"], id="older image"
+        ),
+        pytest.param([container(M1_ELSEWHERE), container(W1)], False, ["m1"], ["m1"], [], ["w1"], id="changed address"),
+        pytest.param(
+            [container(M1), container(W1), container(X9)],
+            False,
+            ["x9"],
+            [],
+            [],
+            ["m1", "w1"],
+            id="no longer in the inventory",
         ),
         pytest.param(
-            [container(E1_AT_M1, inventory=OTHER), container(W1)], False, ["e1"], ["m1"], [], ["w1"], id="address used by another inventory"
+            [container(M1, inventory=OTHER), container(W1)],
+            False,
+            ["m1"],
+            ["m1"],
+            [],
+            ["w1"],
+            id="name used by another inventory",
+        ),
+        pytest.param(
+            [container(E1_AT_M1, inventory=OTHER), container(W1)],
+            False,
+            ["e1"],
+            ["m1"],
+            [],
+            ["w1"],
+            id="address used by another inventory",
         ),
         pytest.param(
             [container(X9, inventory=OTHER), container(M1), container(W1)],
@@ -67,14 +99,32 @@ X9 = Host(name="x9", address="192.168.77.99")
             ["m1", "w1"],
             id="container of another inventory",
         ),
-        pytest.param([replace(container(M1), dead=True), container(W1)], False, ["m1"], ["m1"], [], ["w1"], id="killed"),
         pytest.param(
-            [container(M1), container(W1_MACHINE, image="machine:1")], False, ["w1"], ["w1"], [], ["m1"], id="another kind of host"
+            [replace(container(M1), dead=True), container(W1)], False, ["m1"], ["m1"], [], ["w1"], id="killed"
         ),
-        pytest.param([Container(name="database", running=True)], True, [], ["m1", "w1"], [], [], id="container not created by the lab"),
+        pytest.param(
+            [container(M1), container(W1_MACHINE, image="machine:1")],
+            False,
+            ["w1"],
+            ["w1"],
+            [],
+            ["m1"],
+            id="another kind of host",
+        ),
+        pytest.param(
+            [Container(name="database", running=True)],
+            True,
+            [],
+            ["m1", "w1"],
+            [],
+            [],
+            id="container not created by the lab",
+        ),
     ],
 )
-def test_plan(existing: list[Container], fresh: bool, removed: list[str], created: list[str], started: list[str], kept: list[str]) -> None:
+def test_plan(
+    existing: list[Container], fresh: bool, removed: list[str], created: list[str], started: list[str], kept: list[str]
+) -> None:
     result = plan([M1, W1], existing, inventory=HERE, images=IMAGES, fresh=fresh)
     assert [old.name for old, _why in result.remove] == removed
     assert [host.name for host in result.create] == created

@@ -27,7 +27,9 @@ Components: main
         pytest.param("Types: deb\nSuites: bookworm-security\nComponents: main\n", True, id="security"),
         pytest.param("deb http://mirror.example.org/debian bookworm main contrib\n", True, id="one line"),
         pytest.param("deb https://packages.example.com/apt cloud-sdk-bookworm main\n", False, id="vendor's suite"),
-        pytest.param("deb [arch=amd64] https://download.example.com/debian bookworm stable\n", False, id="vendor's component"),
+        pytest.param(
+            "deb [arch=amd64] https://download.example.com/debian bookworm stable\n", False, id="vendor's component"
+        ),
         pytest.param("deb http://mirror.example.org/debian trixie main\n", False, id="another release"),
     ],
 )
@@ -39,7 +41,9 @@ def test_package_sources_of_the_machine_are_used(tmp_path: Path) -> None:
     (tmp_path / "sources.list.d").mkdir()
     (tmp_path / "sources.list").write_text("# deb http://mirror.example.org/debian bookworm main\n")
     (tmp_path / "sources.list.d" / "debian.sources").write_text(DEBIAN)
-    (tmp_path / "sources.list.d" / "vendor.list.disabled").write_text("deb http://mirror.example.org/debian bookworm main\n")
+    (tmp_path / "sources.list.d" / "vendor.list.disabled").write_text(
+        "deb http://mirror.example.org/debian bookworm main\n"
+    )
     assert image.sources(tmp_path) == [tmp_path / "sources.list.d" / "debian.sources"]
 
 
@@ -62,7 +66,10 @@ def test_tag_depends_on_the_content_of_the_image(monkeypatch: pytest.MonkeyPatch
 
 
 def test_each_distribution_has_an_image_of_its_own() -> None:
-    names = {suite: image.tag(public_key="one", architecture="amd64", suite=suite) for suite in ("bookworm", "trixie", "noble")}
+    names = {
+        suite: image.tag(public_key="one", architecture="amd64", suite=suite)
+        for suite in ("bookworm", "trixie", "noble")
+    }
     # An image of one distribution is not an outdated one of another, which would be removed.
     assert len({name.partition(":")[0] for name in names.values()}) == 3
     assert "haproxy" in image.packages("bookworm")

@@ -15,7 +15,11 @@ from ansible_collections.quorate.kubernetes.lab.process import LabError
 
 
 def listing(**hosts: dict[str, Any]) -> dict[str, Any]:
-    return {"_meta": {"hostvars": hosts}, "all": {"children": ["ungrouped", "masters"]}, "masters": {"hosts": list(hosts)}}
+    return {
+        "_meta": {"hostvars": hosts},
+        "all": {"children": ["ungrouped", "masters"]},
+        "masters": {"hosts": list(hosts)},
+    }
 
 
 def test_hosts_are_sorted_and_have_a_network() -> None:
@@ -42,7 +46,9 @@ def test_control_node_is_skipped() -> None:
         pytest.param({"m1": {"ansible_host": "8.8.8.8"}}, "private networks", id="public"),
         pytest.param({"m1": {"ansible_host": "127.0.0.1"}}, "private networks", id="loopback"),
         pytest.param({"m1": {"ansible_host": "192.168.77.1"}}, "which is reserved", id="gateway"),
-        pytest.param({"m1": {"ansible_host": "192.168.77.11", "lab_kind": "vm"}}, "lab_kind of m1 is 'vm'", id="unknown kind"),
+        pytest.param(
+            {"m1": {"ansible_host": "192.168.77.11", "lab_kind": "vm"}}, "lab_kind of m1 is 'vm'", id="unknown kind"
+        ),
         pytest.param({"m_1": {"ansible_host": "192.168.77.11"}}, "RFC 1123", id="underscore"),
         pytest.param({"--rm": {"ansible_host": "192.168.77.11"}}, "RFC 1123", id="option as the name"),
         pytest.param(
@@ -58,7 +64,9 @@ def test_invalid_hosts_are_an_error(hosts: dict[str, Any], message: str) -> None
 
 
 def test_host_can_be_a_machine() -> None:
-    hosts = parse(listing(m1={"ansible_host": "192.168.77.11"}, w1={"ansible_host": "192.168.77.21", "lab_kind": "machine"}))
+    hosts = parse(
+        listing(m1={"ansible_host": "192.168.77.11"}, w1={"ansible_host": "192.168.77.21", "lab_kind": "machine"})
+    )
     assert [host.kind for host in hosts] == ["container", "machine"]
 
 
@@ -75,5 +83,9 @@ def test_host_without_variables_is_an_error() -> None:
 
 
 def test_hosts_without_an_ssh_key() -> None:
-    result = listing(a={"ansible_host": "192.168.77.11"}, b={"ansible_ssh_private_key_file": "key"}, c={"ansible_connection": "local"})
+    result = listing(
+        a={"ansible_host": "192.168.77.11"},
+        b={"ansible_ssh_private_key_file": "key"},
+        c={"ansible_connection": "local"},
+    )
     assert without_ssh_key(result) == ["a"]

@@ -63,8 +63,12 @@ def test_endpoint_is_a_balancer_of_all_masters():
 
 def test_kubeadm_gets_exact_versions_and_pulls_nothing():
     first, whole, *_others = yaml.safe_load_all(settings.init(HOSTS, PREVIOUS))
-    upgrade, join = map(yaml.safe_load, (settings.upgrade(NEWEST), settings.join(HOSTS, HOSTS.workers[0], init_output=PRINTED)))
-    assert [one["kubernetesVersion"] for one in (whole, upgrade["apply"])] == [f"v{one['kubernetes']}" for one in (PREVIOUS, NEWEST)]
+    upgrade, join = map(
+        yaml.safe_load, (settings.upgrade(NEWEST), settings.join(HOSTS, HOSTS.workers[0], init_output=PRINTED))
+    )
+    assert [one["kubernetesVersion"] for one in (whole, upgrade["apply"])] == [
+        f"v{one['kubernetes']}" for one in (PREVIOUS, NEWEST)
+    ]
     pulling = (first["nodeRegistration"], join["nodeRegistration"], upgrade["apply"], upgrade["node"])
     assert {one["imagePullPolicy"] for one in pulling} == {"Never"}
 
@@ -77,7 +81,11 @@ def test_new_tags_keep_the_data_directory():
 def test_only_masters_join_with_the_certificate_key():
     master, worker = (yaml.safe_load(settings.join(HOSTS, host, init_output=PRINTED)) for host in HOSTS.nodes[1:])
     assert (master["controlPlane"]["certificateKey"], "controlPlane" in worker) == ("34", False)
-    assert worker["discovery"]["bootstrapToken"] == {"apiServerEndpoint": HOSTS.endpoint, "token": "a.b", "caCertHashes": ["sha256:12"]}
+    assert worker["discovery"]["bootstrapToken"] == {
+        "apiServerEndpoint": HOSTS.endpoint,
+        "token": "a.b",
+        "caCertHashes": ["sha256:12"],
+    }
     with pytest.raises(LabError, match="printed no --token"):
         settings.join(HOSTS, HOSTS.workers[0], init_output="")
 
@@ -98,16 +106,24 @@ def test_flannel_has_the_pod_network_and_the_images_of_the_lab():
     objects = {one["kind"]: one for one in yaml.safe_load(settings.flannel(PREVIOUS))["items"]}
     assert json.loads(objects["ConfigMap"]["data"]["net-conf.json"])["Network"] == settings.POD_NETWORK
     pod, names = objects["DaemonSet"]["spec"]["template"]["spec"], settings.image_names(PREVIOUS)
-    assert {one["image"] for one in pod["initContainers"] + pod["containers"]} == {names["flannel"], names["flannel_cni"]}
+    assert {one["image"] for one in pod["initContainers"] + pod["containers"]} == {
+        names["flannel"],
+        names["flannel_cni"],
+    }
 
 
 def test_dpkg_reads_the_package_of_kubelet(tmp_path):
     (tmp_path / "kubelet").write_bytes(b"program")
-    described = {one.name: one for one in packages.describe(PREVIOUS, folder_of=lambda _name: tmp_path, kubeadm=tmp_path)}
+    described = {
+        one.name: one for one in packages.describe(PREVIOUS, folder_of=lambda _name: tmp_path, kubeadm=tmp_path)
+    }
     packages.write(tmp_path / "kubelet.deb", packages.content(described["kubelet"], architecture="amd64"))
     root = tmp_path / "root"
     subprocess.run(["dpkg-deb", "--raw-extract", tmp_path / "kubelet.deb", root], check=True)
-    assert [(root / name).stat().st_mode & 0o777 for name in ("usr/bin/kubelet", "etc/default/kubelet")] == [0o755, 0o644]
+    assert [(root / name).stat().st_mode & 0o777 for name in ("usr/bin/kubelet", "etc/default/kubelet")] == [
+        0o755,
+        0o644,
+    ]
     assert "/etc/default/kubelet\n" in (root / "DEBIAN/conffiles").read_text(encoding="utf-8")
     assert "stop kubelet.service" in (root / "DEBIAN/prerm").read_text(encoding="utf-8")
     for script in ("postinst", "prerm", "postrm"):

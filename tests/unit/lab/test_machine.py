@@ -26,7 +26,8 @@ def test_tag_depends_on_the_content_of_the_image(monkeypatch: pytest.MonkeyPatch
 
 
 @pytest.mark.parametrize(
-    ("kind", "emulator", "console"), [("machine", "qemu-system-x86_64", "ttyS0"), ("arm64", "qemu-system-aarch64", "ttyAMA0")]
+    ("kind", "emulator", "console"),
+    [("machine", "qemu-system-x86_64", "ttyS0"), ("arm64", "qemu-system-aarch64", "ttyAMA0")],
 )
 def test_container_starts_the_emulator_of_the_processor(kind: str, emulator: str, console: str) -> None:
     script, name, *arguments = machine.command(Host(name="w1", address="192.168.77.21", kind=kind))[2:]

@@ -78,7 +78,12 @@ def test_go_mod_of_kubernetes() -> None:
 
 def test_coredns_is_built_without_cloud_plugins() -> None:
     plugins = 'package plugin\n\nimport (\n\t// Include all plugins.\n\t_ "github.com/coredns/caddy/onevent"\n'
-    plugins += "".join(f'\t_ "github.com/coredns/coredns/plugin/{name}"\n' for name in ("kubernetes", "azure", "forward", "trace")) + ")\n"
+    plugins += (
+        "".join(
+            f'\t_ "github.com/coredns/coredns/plugin/{name}"\n' for name in ("kubernetes", "azure", "forward", "trace")
+        )
+        + ")\n"
+    )
     text = programs.coredns_main(plugins)
     assert [line.strip() for line in text.splitlines() if line.startswith("\t")] == [
         '"github.com/coredns/coredns/coremain"',
@@ -106,7 +111,15 @@ def test_agnhost_uses_the_lock_of_kubernetes() -> None:
 
 @pytest.mark.parametrize(
     ("reported", "expected"),
-    [("go1.26.8", True), ("go1.26", True), ("go1.27rc1", True), ("go2.0", True), ("go1.25.9", False), ("devel", False), ("", False)],
+    [
+        ("go1.26.8", True),
+        ("go1.26", True),
+        ("go1.27rc1", True),
+        ("go2.0", True),
+        ("go1.25.9", False),
+        ("devel", False),
+        ("", False),
+    ],
 )
 def test_go_is_new_enough(reported: str, expected: bool) -> None:
     assert programs.is_newer_go(reported) is expected
@@ -129,9 +142,21 @@ def test_repository_contains_go_checksums_of_tested_versions(package: str, versi
     [
         pytest.param({}, [DEFAULT["kubernetes"]], [NEWEST["etcd"]], id="default"),
         pytest.param({"kubernetes": ["1.36.4"]}, ["1.36.4"], [ETCD["1.36"]], id="matching etcd"),
-        pytest.param({"kubernetes": ["1.37.1", "1.36.4"]}, ["1.37.1", "1.36.4"], [ETCD["1.37"], ETCD["1.36"]], id="two versions"),
-        pytest.param({"kubernetes": ["1.36.3", "1.36.4"]}, ["1.36.3", "1.36.4"], [ETCD["1.36"]], id="two versions with the same etcd"),
-        pytest.param({"kubernetes": ["1.99.0"], "etcd": ["4.0.0"], "coredns": ["2.0.0"]}, ["1.99.0"], ["4.0.0"], id="all versions given"),
+        pytest.param(
+            {"kubernetes": ["1.37.1", "1.36.4"]}, ["1.37.1", "1.36.4"], [ETCD["1.37"], ETCD["1.36"]], id="two versions"
+        ),
+        pytest.param(
+            {"kubernetes": ["1.36.3", "1.36.4"]},
+            ["1.36.3", "1.36.4"],
+            [ETCD["1.36"]],
+            id="two versions with the same etcd",
+        ),
+        pytest.param(
+            {"kubernetes": ["1.99.0"], "etcd": ["4.0.0"], "coredns": ["2.0.0"]},
+            ["1.99.0"],
+            ["4.0.0"],
+            id="all versions given",
+        ),
     ],
 )
 def test_chosen_versions(requested: dict[str, list[str]], kubernetes: list[str], etcd: list[str]) -> None:
@@ -178,7 +203,9 @@ def test_a_module_that_needs_an_unknown_go_is_refused() -> None:
         programs.go_for(["go 1.99.0\n"], installed="go1.26.8")
 
 
-@pytest.mark.parametrize(("locked", "newest"), [([], ""), (["0-rc.0", "0-beta.1"], "0-rc.0"), (["0-rc.1", "0"], "0"), (["9", "10"], "10")])
+@pytest.mark.parametrize(
+    ("locked", "newest"), [([], ""), (["0-rc.0", "0-beta.1"], "0-rc.0"), (["0-rc.1", "0"], "0"), (["9", "10"], "10")]
+)
 def test_the_newest_lock_of_the_next_minor_version_is_tried(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, locked: list[str], newest: str
 ) -> None:
@@ -186,4 +213,6 @@ def test_the_newest_lock_of_the_next_minor_version_is_tried(
         (tmp_path / "kubernetes" / name).mkdir(parents=True)
     monkeypatch.setattr(versions, "LOCKS", tmp_path)
     assert versions.whole_range()[-1] == (f"{versions.NEXT_MINOR}.{newest}" if newest else NEWEST["kubernetes"])
-    assert {version for name, version in packages_to_build({"kubernetes": versions.whole_range()}) if name == "etcd"} == {*ETCD.values()}
+    assert {
+        version for name, version in packages_to_build({"kubernetes": versions.whole_range()}) if name == "etcd"
+    } == {*ETCD.values()}

@@ -68,7 +68,9 @@ class Web:
     def __init__(self, folder: Path, address: str) -> None:
         self.folder = folder
         self.cache = Cache(folder / "cache")
-        text = json.dumps(releases.CATALOGUE).replace("https://dl.k8s.io", address).replace("https://github.com", address)
+        text = (
+            json.dumps(releases.CATALOGUE).replace("https://dl.k8s.io", address).replace("https://github.com", address)
+        )
         self.catalogue: dict[str, Any] = json.loads(text)
         self.digests = folder / "digests.txt"
         lines = []
@@ -85,7 +87,9 @@ class Web:
         Builder(self.cache, find_downloads=find).ensure(packages, architectures=["amd64"])
 
     def program(self, package: str, version: str, name: str) -> str:
-        return (self.cache.artifact(package=package, version=version, architecture="amd64") / name).read_text(errors="replace")
+        return (self.cache.artifact(package=package, version=version, architecture="amd64") / name).read_text(
+            errors="replace"
+        )
 
 
 @pytest.fixture(autouse=True)
@@ -121,8 +125,12 @@ def test_official_releases_are_downloaded(web: Web, capsys: pytest.CaptureFixtur
         for name in ("etcd", "etcdctl", "etcdutl"):
             assert web.program("etcd", version, name) == f"official etcd-v{version}-linux-amd64/{name}"
     folder = web.cache.artifact(package="etcd", version=NEWER, architecture="amd64")
-    assert {path.name: path.stat().st_mode & 0o777 for path in folder.iterdir()} == dict.fromkeys(("etcd", "etcdctl", "etcdutl"), 0o755)
-    assert "official coredns" in web.program("coredns", "1.15.0", "coredns.tar"), "the image contains the official program"
+    assert {path.name: path.stat().st_mode & 0o777 for path in folder.iterdir()} == dict.fromkeys(
+        ("etcd", "etcdctl", "etcdutl"), 0o755
+    )
+    assert "official coredns" in web.program("coredns", "1.15.0", "coredns.tar"), (
+        "the image contains the official program"
+    )
     assert not [path for path in web.cache.build.iterdir() if path.suffix != ".lock"]
     output = capsys.readouterr().out.splitlines()
     assert output[0] == "official releases: reachable"
@@ -151,7 +159,9 @@ def test_programs_are_built_if_a_server_cannot_be_reached(
             silent.close()
         web.ensure([("etcd", NEWER), ("etcd", OLDER)])
     assert {web.program("etcd", version, "etcdctl") for version in (NEWER, OLDER)} == {"built\n"}
-    assert capsys.readouterr().out.startswith("official releases: not reachable: building from Go modules, about 15 minutes\n")
+    assert capsys.readouterr().out.startswith(
+        "official releases: not reachable: building from Go modules, about 15 minutes\n"
+    )
 
 
 def test_only_the_programs_of_an_unreachable_server_are_built(web: Web, capsys: pytest.CaptureFixture[str]) -> None:
@@ -169,7 +179,9 @@ def test_file_with_a_wrong_digest_is_an_error(web: Web) -> None:
     file.write_bytes(content("", [f"etcd-v{NEWER}-linux-amd64/etcd"]))
     with pytest.raises(LabError, match=rf"cannot download etcd {NEWER}:\n.* expects SHA-256 .*\n.*binaries --build"):
         web.ensure([("etcd", NEWER)])
-    assert not [path for path in web.cache.root.rglob("etcd*") if path.suffix != ".lock"], "it is neither kept nor built"
+    assert not [path for path in web.cache.root.rglob("etcd*") if path.suffix != ".lock"], (
+        "it is neither kept nor built"
+    )
 
 
 def test_downloads_have_the_files_that_the_lab_builds() -> None:
@@ -184,8 +196,18 @@ def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatc
     """Kubernetes takes most of the time to build. The upgrade tests also need the version before, with its etcd."""
     monkeypatch.setattr(releases, "_unreachable_servers", lambda _artifacts: set())
     wanted: list[Item] = [
-        (*item, architecture) for item in packages_to_build({"kubernetes": [NEWEST["kubernetes"], PREVIOUS["kubernetes"]]})
+        (*item, architecture)
+        for item in packages_to_build({"kubernetes": [NEWEST["kubernetes"], PREVIOUS["kubernetes"]]})
     ]
     built = {package for package, _version, _architecture in set(wanted) - releases.downloads(wanted).keys()}
     images = {"busybox", "local_path_provisioner", "metallb_controller", "metallb_speaker", "traefik"}
-    assert built == {*images, "flannel", "flannel_cni", "pause", "metrics_server", "agnhost", "cloud_controller", "kwok"}
+    assert built == {
+        *images,
+        "flannel",
+        "flannel_cni",
+        "pause",
+        "metrics_server",
+        "agnhost",
+        "cloud_controller",
+        "kwok",
+    }

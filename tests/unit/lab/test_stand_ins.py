@@ -41,7 +41,9 @@ def test_pinns_pins_new_namespaces_and_those_of_the_host(tmp_path: Path) -> None
         nsenter --net=netns/pod cat /proc/sys/net/ipv4/ip_unprivileged_port_start /proc/sys/net/ipv4/ping_group_range
     """
     # With namespaces of its own, the test leaves no mount and no setting on this machine.
-    done = subprocess.run(["unshare", "--mount", "--net", "sh", "-ec", script], cwd=tmp_path, capture_output=True, text=True, check=True)
+    done = subprocess.run(
+        ["unshare", "--mount", "--net", "sh", "-ec", script], cwd=tmp_path, capture_output=True, text=True, check=True
+    )
     ipc, net, uts, *settings = map(int, done.stdout.split())
     own = {kind: os.stat(f"/proc/self/ns/{kind}").st_ino for kind in ("ipc", "net", "uts")}
     assert (ipc == own["ipc"], net == own["net"], uts == own["uts"]) == (True, False, False)

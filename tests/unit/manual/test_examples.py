@@ -29,7 +29,12 @@ def test_examples_are_valid(page, checker):
 
 
 def test_output_is_filled_in():
-    empty = [str(block) for page in pages.for_users() for block in pages.blocks(page) if block.output and not block.text.strip()]
+    empty = [
+        str(block)
+        for page in pages.for_users()
+        for block in pages.blocks(page)
+        if block.output and not block.text.strip()
+    ]
     assert empty == [], "the scenario manual fills these blocks"
 
 

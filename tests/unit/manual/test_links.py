@@ -48,11 +48,15 @@ def test_broken_links(text, broken, page_with, tmp_path):
 
 
 def broken_addresses(text):
-    return [found[0] for found in re.finditer(rf"(?<![\w/]){ADDRESS}", text) if not exists(pages.ROOT / found[1], found[2])]
+    return [
+        found[0] for found in re.finditer(rf"(?<![\w/]){ADDRESS}", text) if not exists(pages.ROOT / found[1], found[2])
+    ]
 
 
 def test_addresses_in_the_code_exist():
-    files = [path for name in CODE for path in (pages.ROOT / name).rglob("*") if path.suffix in SUFFIXES and path.is_file()]
+    files = [
+        path for name in CODE for path in (pages.ROOT / name).rglob("*") if path.suffix in SUFFIXES and path.is_file()
+    ]
     assert {str(path): broken for path in files if (broken := broken_addresses(path.read_text(encoding="utf-8")))} == {}
 
 

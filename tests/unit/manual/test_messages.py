@@ -11,7 +11,9 @@ PAGES = [*pages.for_users(), *pages.of_roles(), pages.ROOT / "SECURITY.md"]
 
 @pytest.mark.parametrize("page", PAGES, ids=pages.label)
 def test_quoted_messages_exist(page):
-    assert messages.unknown(page) == [], f"Quote the current wording. Add a message of another program to {messages.FOREIGN.name}"
+    assert messages.unknown(page) == [], (
+        f"Quote the current wording. Add a message of another program to {messages.FOREIGN.name}"
+    )
 
 
 def test_each_foreign_message_is_quoted():

@@ -8,7 +8,12 @@ from tests.manual import names, pages
 
 
 def unknown(page):
-    return names.unknown_variables(page) | names.unknown_content(page) | names.unknown_targets(page) | names.unknown_units(page)
+    return (
+        names.unknown_variables(page)
+        | names.unknown_content(page)
+        | names.unknown_targets(page)
+        | names.unknown_units(page)
+    )
 
 
 @pytest.mark.parametrize("page", [page for page in pages.for_users() if page.name != "deprecated.md"], ids=pages.label)
@@ -16,7 +21,9 @@ def test_names_exist(page):
     assert unknown(page) == set()
 
 
-@pytest.mark.parametrize("page", [page for page in pages.everything() if page not in pages.for_users()], ids=pages.label)
+@pytest.mark.parametrize(
+    "page", [page for page in pages.everything() if page not in pages.for_users()], ids=pages.label
+)
 def test_commands_of_other_pages_exist(page):
     assert names.unknown_targets(page) | names.unknown_units(page) == set()
 

@@ -51,7 +51,10 @@ def test_blocks(page):
         ("a.md:19", "text", None, None, "build"),
         ("a.md:25", "yaml", None, None, None),
     ]
-    assert [one.text for one in pages.to_run(page, "build")] == ["# inventory/hosts.yml\nall: {}\n", "# example.com is not a path\ntrue\n"]
+    assert [one.text for one in pages.to_run(page, "build")] == [
+        "# inventory/hosts.yml\nall: {}\n",
+        "# example.com is not a path\ntrue\n",
+    ]
 
 
 def test_output_replaces_only_its_block(page):

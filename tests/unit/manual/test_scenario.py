@@ -23,8 +23,15 @@ PLAY RECAP ***
 @pytest.mark.parametrize(("kind", "call"), [("run", r"follow\(|blocks\(|to_run\(.*, "), ("output", r"sees\(")])
 def test_markers_are_those_that_tests_use(kind, call):
     sources = [*pages.ROOT.glob("molecule/*/tests/*.py"), *pages.ROOT.glob("tests/integration/**/*.py")]
-    used = {name for path in sources for name in re.findall(rf'\b(?:{call})"([\w-]+)"', path.read_text(encoding="utf-8"))}
-    marked = {(getattr(block, kind), page) for page in pages.for_users() for block in pages.blocks(page) if getattr(block, kind)}
+    used = {
+        name for path in sources for name in re.findall(rf'\b(?:{call})"([\w-]+)"', path.read_text(encoding="utf-8"))
+    }
+    marked = {
+        (getattr(block, kind), page)
+        for page in pages.for_users()
+        for block in pages.blocks(page)
+        if getattr(block, kind)
+    }
     assert {name for name, _page in marked} == used
     assert kind == "output" or len(marked) == len(used), "the blocks of one task must be on one page"
 
@@ -37,7 +44,10 @@ def test_markers_are_those_that_tests_use(kind, call):
         ("The run has made these changes:\nDowntime:", "Downtime:"),
         ("Downtime:\n...\nThe run has made these changes:", "The run has made these changes:"),
         ("  m1, m2: restart etcd (changed: flag --event-ttl)", "  m1, m2: restart etcd (changed: flag --event-ttl)"),
-        ("  m1: restart kube-apiserver (changed: flag --event-ttl)", "  m1: restart kube-apiserver (changed: flag --event-ttl)"),
+        (
+            "  m1: restart kube-apiserver (changed: flag --event-ttl)",
+            "  m1: restart kube-apiserver (changed: flag --event-ttl)",
+        ),
         ("Downtime", "Downtime"),
         ("...\n", "(the block is empty)"),
     ],
@@ -66,7 +76,11 @@ def test_excerpt_ends_before_ansible_speaks():
 def test_long_excerpt_loses_its_middle_and_still_matches():
     real = "\n".join(f"line {letter}" for letter in "abcdefghijklmnopqrstuvwxyz")
     shown = output.excerpt(real, "line a")
-    assert (len(shown.splitlines()), shown.splitlines()[-1], output.first_difference(shown, real)) == (output.MOST_LINES, "line z", None)
+    assert (len(shown.splitlines()), shown.splitlines()[-1], output.first_difference(shown, real)) == (
+        output.MOST_LINES,
+        "line z",
+        None,
+    )
 
 
 def test_variables_of_a_page_are_added_to_those_of_the_lab():

@@ -36,7 +36,13 @@ def paths_in(cell: str) -> list[str]:
 
 
 def read_table() -> list[Row]:
-    lines = (pages.DOCS / "certificates.md").read_text(encoding="utf-8").partition(HEADER)[2].partition("\n\n")[0].splitlines()[2:]
+    lines = (
+        (pages.DOCS / "certificates.md")
+        .read_text(encoding="utf-8")
+        .partition(HEADER)[2]
+        .partition("\n\n")[0]
+        .splitlines()[2:]
+    )
     cells = [line.strip("| ").split(" | ") for line in lines]
     return [Row(key, paths_in(path), owner, paths_in(copies), rotation) for key, path, owner, copies, rotation in cells]
 
@@ -58,7 +64,9 @@ def test_each_certificate_of_a_host_has_its_key_and_owner_in_the_table() -> None
     table = VARIABLES["__pki_certificates"]
     certificates = [one for of_kind in _standalone.with_certificates(table, node="w1").values() for one in of_kind]
     wanted = {one.get("key") or key_of(one["path"]): one.get("owner", "root") for one in certificates}
-    listed = {path: row.owner for row in ROWS for path in row.paths if path.startswith("/") and row.rotation == "`rotate_ca`"}
+    listed = {
+        path: row.owner for row in ROWS for path in row.paths if path.startswith("/") and row.rotation == "`rotate_ca`"
+    }
     assert listed == wanted
 
 
@@ -90,7 +98,9 @@ def test_each_secret_file_that_a_role_sends_is_in_the_table() -> None:
     from_the_inventory = {"/etc/kubernetes/log-shipper/secrets.yaml"}
     assert {path for row in ROWS for path in row.copies} == sent - from_the_inventory | {_agent.JOIN}
     # The pattern finds all of them.
-    assert len(sent) == sum(len(re.findall(r"^ +secret:", text, re.MULTILINE)) for text in sources("roles/*/vars/**/*.yml").values())
+    assert len(sent) == sum(
+        len(re.findall(r"^ +secret:", text, re.MULTILINE)) for text in sources("roles/*/vars/**/*.yml").values()
+    )
 
 
 def test_each_key_file_that_the_code_names_is_in_the_table() -> None:
@@ -118,7 +128,8 @@ def test_each_place_that_creates_keys_has_its_rows() -> None:
         "roles/pki/tasks/user.yml": "Administrator, break-glass and users",
     }
     creates = re.compile(
-        r"make_key\b|\.issue\(|generate_private_key|token_bytes|genpkey|genrsa|-newkey|^  quorate\.kubernetes\.kubeconfig:", re.M
+        r"make_key\b|\.issue\(|generate_private_key|token_bytes|genpkey|genrsa|-newkey|^  quorate\.kubernetes\.kubeconfig:",
+        re.M,
     )
     texts = sources("plugins/**/*.py", "roles/*/files/*.py", "roles/*/tasks/*.yml", "roles/*/templates/*")
     assert {name for name, text in texts.items() if creates.search(EXAMPLES.sub("", text))} == set(rows)

@@ -12,7 +12,12 @@ from tests.bench.played.machine import CHECK
 
 def shop(*names):
     return {
-        "shop": {"objects": [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name, "namespace": "shop"}} for name in names]}
+        "shop": {
+            "objects": [
+                {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name, "namespace": "shop"}}
+                for name in names
+            ]
+        }
     }
 
 
@@ -36,7 +41,10 @@ def colleague(built, tmp_path):
 
 def test_unchanged_add_ons_cost_no_call(colleague):
     run = colleague.playbook("site").ok()
-    assert (run.changed, {"manifests", "addon_records"} & {module for _host, module, _given in run.calls}) == ([], set())
+    assert (run.changed, {"manifests", "addon_records"} & {module for _host, module, _given in run.calls}) == (
+        [],
+        set(),
+    )
 
 
 def test_outdated_checkout_stops_before_any_change_and_deletes_when_told(colleague):
@@ -68,7 +76,12 @@ def test_approved_plan_deletes_from_another_checkout(built, tmp_path):
 @pytest.mark.long
 def test_add_on_without_a_record_is_reported_and_dns_is_never_deleted(colleague):
     def deleted(run):
-        return {one["name"] for _host, module, given in run.calls if module == "addon_records" for one in given.get("delete", ())}
+        return {
+            one["name"]
+            for _host, module, given in run.calls
+            if module == "addon_records"
+            for one in given.get("delete", ())
+        }
 
     colleague.host("m1").addon_records({"records": {"headlamp": ""}})
     colleague.variables |= {"addons_headlamp": False, "addons_coredns": False}
@@ -87,8 +100,17 @@ def test_definitions_come_first_and_the_other_objects_last(colleague):
         "x": {"objects": [thing("Service", "x")], "needs": ["y"]},
         "y": {"objects": [thing("Service", "y")]},
     }
-    calls = [given for _host, module, given in colleague.playbook("site").ok().calls if module == "manifests" and not given.get(CHECK)]
-    assert [one["metadata"]["name"] for given in calls for one in json.loads(given["documents"])] == ["first", "y", "x", "last"]
+    calls = [
+        given
+        for _host, module, given in colleague.playbook("site").ok().calls
+        if module == "manifests" and not given.get(CHECK)
+    ]
+    assert [one["metadata"]["name"] for given in calls for one in json.loads(given["documents"])] == [
+        "first",
+        "y",
+        "x",
+        "last",
+    ]
 
 
 @pytest.mark.long
@@ -99,4 +121,7 @@ def test_headlamp_stays_while_another_master_has_it(tmp_path):
     cluster.playbook("site").ok()
     cluster.variables["addons_headlamp"] = "{{ inventory_hostname == 'm3' }}"
     run = cluster.playbook("site").ok()
-    assert (run.changed, [given for _host, module, given in run.calls if module == "addon_records" and given.get("delete")]) == ([], [])
+    assert (
+        run.changed,
+        [given for _host, module, given in run.calls if module == "addon_records" and given.get("delete")],
+    ) == ([], [])

@@ -46,7 +46,9 @@ ADMIT = """
 @pytest.fixture
 def run(tmp_path):
     hosts, masking = raw(encrypting()), ROLES.parent / "plugins/module_utils/_adoption/_survey_mask.py"
-    (tmp_path / "answers.json").write_text(json.dumps({**hosts, "private": private_files(hosts), "masking": str(masking)}))
+    (tmp_path / "answers.json").write_text(
+        json.dumps({**hosts, "private": private_files(hosts), "masking": str(masking)})
+    )
     (tmp_path / "ssh").write_text(f"#!{sys.executable}{SSH}")
     (tmp_path / "ssh").chmod(0o700)
     (tmp_path / "empty.cfg").touch()
@@ -60,7 +62,15 @@ def run(tmp_path):
 
     def playbook(*arguments, code=0):
         command = [sys.executable, "-m", "ansible", "playbook", *arguments]
-        done = subprocess.run(command, cwd=tmp_path, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            command,
+            cwd=tmp_path,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         assert done.returncode == code, done.stdout[-3000:] + done.stderr
         return done.stdout + done.stderr
 

@@ -19,7 +19,12 @@ EMPTY_HOST: dict[str, Any] = {
     **{name: {} for name in ("artifacts", "certificates", "components", "files")},
     "commands": {"haproxy": "/usr/sbin/haproxy", "nft": "/usr/sbin/nft"},
     "contents": dict.fromkeys(
-        ["/etc/etcd/bootstrap.env", "/etc/kubernetes/cluster.json", "/etc/kubernetes/flanneld/net-conf.json", "/sys/fs/selinux/enforce"]
+        [
+            "/etc/etcd/bootstrap.env",
+            "/etc/kubernetes/cluster.json",
+            "/etc/kubernetes/flanneld/net-conf.json",
+            "/sys/fs/selinux/enforce",
+        ]
     ),
     "etcd": {"free": 10**12, "trouble": None, "quorum": False, "member": "", "cluster": "", "sd_card": False},
     "kernel": {
@@ -62,7 +67,9 @@ def rendered(folder: Path, **settings: str) -> dict[str, Any]:
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(folder), "RECORD": str(record), **settings}
     command = [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.json", "play.yml"]
-    run = subprocess.run(command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    run = subprocess.run(
+        command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     assert run.returncode == 0, run.stdout + run.stderr
     return {one["name"]: one for line in record.read_text(encoding="utf-8").splitlines() for one in json.loads(line)}
 
@@ -76,11 +83,18 @@ def test_native_jinja_injected_facts_and_private_role_variables_change_no_compon
     host = {"hosts": {"m1": {"ansible_host": "192.0.2.11", "ansible_connection": "local", "node_metrics": True}}}
     (tmp_path / "hosts.json").write_text(json.dumps({"masters": host, "workers": host}), encoding="utf-8")
     steps = [("cluster", "check"), ("pki", "authorities"), ("etcd", "plan"), ("masters", "plan"), ("workers", "plan")]
-    tasks: list[Any] = [{"include_role": {"name": f"quorate.kubernetes.{role}", "tasks_from": entry}} for role, entry in steps]
+    tasks: list[Any] = [
+        {"include_role": {"name": f"quorate.kubernetes.{role}", "tasks_from": entry}} for role, entry in steps
+    ]
     tasks.insert(1, {"set_fact": {"host_observation": EMPTY_HOST, "cacheable": True}})
     # The token of a bootstrap has the ID of the run.
     play = {"hosts": "m1", "gather_facts": False, "vars": {"__cluster_run": "fixed"}, "tasks": tasks}
     (tmp_path / "play.yml").write_text(json.dumps([play]), encoding="utf-8")
     usual = rendered(tmp_path)
     assert {"etcd", "kube-apiserver", "kubelet", "containerd"} <= set(usual)
-    assert rendered(tmp_path, ANSIBLE_JINJA2_NATIVE="true", ANSIBLE_INJECT_FACT_VARS="false", ANSIBLE_PRIVATE_ROLE_VARS="true") == usual
+    assert (
+        rendered(
+            tmp_path, ANSIBLE_JINJA2_NATIVE="true", ANSIBLE_INJECT_FACT_VARS="false", ANSIBLE_PRIVATE_ROLE_VARS="true"
+        )
+        == usual
+    )

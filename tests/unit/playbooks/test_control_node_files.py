@@ -38,7 +38,11 @@ KUBECONFIG = {**role("pki", "kubeconfig"), "run_once": True}
 
 
 def run(
-    inventory: Path, *tasks: dict[str, Any], network: str = "192.0.2", between: Sequence[dict[str, Any]] = (), options: Sequence[str] = ()
+    inventory: Path,
+    *tasks: dict[str, Any],
+    network: str = "192.0.2",
+    between: Sequence[dict[str, Any]] = (),
+    options: Sequence[str] = (),
 ) -> tuple[int, str]:
     groups = {"masters": {"m1": {"ansible_host": f"{network}.1"}}, "workers": {"w1": {"ansible_host": f"{network}.2"}}}
     inventory.write_text(yaml.safe_dump({name: {"hosts": hosts} for name, hosts in groups.items()}), encoding="utf-8")
@@ -85,7 +89,9 @@ def test_second_cluster_is_refused_and_the_first_one_can_move(folder: Path, tmp_
         assert code == 0, output
 
 
-@pytest.mark.parametrize("task", [AUTHORITIES, {**role("reset", "preflight"), "vars": {"reset_confirmed": True}}], ids=["site", "reset"])
+@pytest.mark.parametrize(
+    "task", [AUTHORITIES, {**role("reset", "preflight"), "vars": {"reset_confirmed": True}}], ids=["site", "reset"]
+)
 def test_denial_of_a_master_returns_to_the_record(folder: Path, task: dict[str, Any]) -> None:
     code, output = run(folder / "hosts.yml", refusing("w9"), task)
     assert code == 0, output
@@ -100,10 +106,14 @@ def test_expelled_host_in_an_inventory_without_the_record_is_refused(folder: Pat
 
 
 def test_kubeconfig_follows_a_virtual_address_that_is_added_and_removed(folder: Path) -> None:
-    (folder / "masters.ini").write_text("[masters]\nm2 ansible_host=192.0.2.12\nm3 ansible_host=192.0.2.13\n", encoding="utf-8")
+    (folder / "masters.ini").write_text(
+        "[masters]\nm2 ansible_host=192.0.2.12\nm3 ansible_host=192.0.2.13\n", encoding="utf-8"
+    )
     servers = []
     for options in ([], ["-e", "cluster_api_virtual_address=192.0.2.10"], []):
-        code, output = run(folder / "hosts.yml", AUTHORITIES, KUBECONFIG, options=["-i", str(folder / "masters.ini"), *options])
+        code, output = run(
+            folder / "hosts.yml", AUTHORITIES, KUBECONFIG, options=["-i", str(folder / "masters.ini"), *options]
+        )
         assert code == 0, output
         servers.append(yaml.safe_load((folder / "admin.kubeconfig").read_bytes())["clusters"][0]["cluster"]["server"])
     assert servers == ["https://192.0.2.1:6443", "https://192.0.2.10:6443", "https://192.0.2.1:6443"]

@@ -39,7 +39,9 @@ def test_archive_has_what_the_hosts_could_give_and_no_secret(cluster):
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a"}, "stringData": {"a": secrets["Secret"]}}
     cluster.variables |= {
         "of_my_company": TEST_SECRET,
-        "container_runtime_registries": {"registry.example.com": {"username": "anna", "password": "{{ of_my_company }}"}},
+        "container_runtime_registries": {
+            "registry.example.com": {"username": "anna", "password": "{{ of_my_company }}"}
+        },
         "addons_objects": [secret],
         "masters_scheduler_flags": {"v": 3},
     }
@@ -56,13 +58,17 @@ def test_archive_has_what_the_hosts_could_give_and_no_secret(cluster):
     assert json.loads(files["status.json"])["state"] == "broken"
     plan = json.loads(files["plan.json"])
     assert plan["not_compared"] == ["w0002", "w0003"]
-    assert {("kube-scheduler", "m1"), ("containerd", "w0001")} <= {(one["name"], host) for one in plan["changes"] for host in one["hosts"]}
+    assert {("kube-scheduler", "m1"), ("containerd", "w0001")} <= {
+        (one["name"], host) for one in plan["changes"] for host in one["hosts"]
+    }
     assert "Secret a" in files["plan.md"]
     assert "site, by " in files["history.txt"]
     versions = json.loads(files["versions.json"])
     assert {"collection", "ansible-core", "python"} <= versions["control_node"].keys()
     assert {one["components"]["kubelet"] for one in versions["hosts"]} == {cluster.variables["cluster_version"]}
-    assert ("w0002" in files["README.txt"], "of w0003: No space left" in files["README.txt"]) == (True, True), files["README.txt"]
+    assert ("w0002" in files["README.txt"], "of w0003: No space left" in files["README.txt"]) == (True, True), files[
+        "README.txt"
+    ]
 
 
 @pytest.mark.long
@@ -101,7 +107,9 @@ def test_refusal_for_all_hosts_is_named(tmp_path):
     cluster.host("m3").empty()
     cluster.variables["workers_kubelet_flags"] = {"v": 3}
     _run, files = diagnose(cluster, "--limit=m3,w0001")
-    assert ("plan of m3: " in files["README.txt"], "all of m1, m2: outside" in files["README.txt"]) == (True, True), files["README.txt"]
+    assert ("plan of m3: " in files["README.txt"], "all of m1, m2: outside" in files["README.txt"]) == (True, True), (
+        files["README.txt"]
+    )
 
 
 @pytest.mark.long
@@ -116,10 +124,16 @@ def test_outdated_checkout_sends_hosts_only_questions(cluster):
         "history_info",
         "units_info",
     }
-    assert ("plan: site would refuse" in files["README.txt"], "hosts/w0001/kubelet.log" in files) == (True, True), files["README.txt"]
+    assert ("plan: site would refuse" in files["README.txt"], "hosts/w0001/kubelet.log" in files) == (True, True), (
+        files["README.txt"]
+    )
 
 
 @pytest.mark.long
 def test_unknown_host_is_refused(cluster):
     run = cluster.playbook("diagnose", "--extra-vars=diagnose_hosts=w9")
-    assert (run.code, "diagnose_hosts has w9" in run.output, {module for _host, module, _arguments in run.calls}) == (2, True, {"witness"})
+    assert (run.code, "diagnose_hosts has w9" in run.output, {module for _host, module, _arguments in run.calls}) == (
+        2,
+        True,
+        {"witness"},
+    )

@@ -35,13 +35,17 @@ def status(cluster):
     """The snapshot of the last passed drill, and the findings about backups."""
     cluster.playbook("status")
     report = json.loads((cluster.inventory / "status/status.json").read_text())
-    return (report["last_passed_drill"] or {}).get("snapshot"), [one["what"] for one in report["findings"] if one["category"] == "backups"]
+    return (report["last_passed_drill"] or {}).get("snapshot"), [
+        one["what"] for one in report["findings"] if one["category"] == "backups"
+    ]
 
 
 def test_only_a_real_drill_of_the_latest_backup_counts(cluster):
     [snapshot] = (cluster.inventory / "snapshots").glob("*.db")
     assert drilled_on(cluster.playbook("drill", "--check").ok()) == []
-    assert drilled_on(cluster.playbook("drill", "--limit=m3", f"--extra-vars=drill_snapshot=snapshots/{snapshot.name}").ok()) == ["m3"]
+    assert drilled_on(
+        cluster.playbook("drill", "--limit=m3", f"--extra-vars=drill_snapshot=snapshots/{snapshot.name}").ok()
+    ) == ["m3"]
     assert status(cluster) == (None, [])
     run = cluster.playbook("drill").ok()
     assert (drilled_on(run), run.changed) == (["m2"], [])

@@ -23,7 +23,10 @@ def test_site_refuses_a_damaged_bundle_and_installs_from_an_intact_one(tmp_path)
     files = _archive.below(tmp_path / "programs", prefix="artifacts/")
     files[f"artifacts/{package}/{image['version']}/amd64/{package}.tar"] = _archive.File.of(b"dashboard")
     _archive.write(
-        str(tmp_path / "bundle.tar"), files, about={"collection": "1.0.0", "python": "3.13", "architecture": "amd64"}, progress=print
+        str(tmp_path / "bundle.tar"),
+        files,
+        about={"collection": "1.0.0", "python": "3.13", "architecture": "amd64"},
+        progress=print,
     )
     subprocess.run(["tar", "-xf", "bundle.tar"], cwd=tmp_path, check=True)
     cluster.variables |= {"artifacts_bundle": str(tmp_path / "bundle"), "artifacts_directory": "/nonexistent"}
@@ -41,9 +44,19 @@ def test_site_refuses_a_damaged_bundle_and_installs_from_an_intact_one(tmp_path)
     kubelet.write_bytes(content)
     calls = cluster.playbook("site").ok().calls
 
-    (path,) = {one["path"] for _host, module, given in calls if module == "artifacts" for one in given["files"] if package in one["path"]}
-    assert f"images import --local {path}" in json.dumps([given for _host, module, given in calls if module == "components"])
+    (path,) = {
+        one["path"]
+        for _host, module, given in calls
+        if module == "artifacts"
+        for one in given["files"]
+        if package in one["path"]
+    }
+    assert f"images import --local {path}" in json.dumps(
+        [given for _host, module, given in calls if module == "components"]
+    )
     applied = [one for _host, module, given in calls if module == "manifests" for one in json.loads(given["documents"])]
-    images = [one["spec"]["template"]["spec"]["containers"][0]["image"] for one in applied if one["kind"] == "Deployment"]
+    images = [
+        one["spec"]["template"]["spec"]["containers"][0]["image"] for one in applied if one["kind"] == "Deployment"
+    ]
     assert DASHBOARD in images
     assert [image for image in images if "@" in image] == []

@@ -60,7 +60,10 @@ class Heal:
         (actions / "host_module.py").write_text(FAKE_ACTION, encoding="utf-8")
         groups = {"masters": ["m1"], "workers": ["m1"], "etcd": ["e1", "e2", "e3"], "etcd_spares": ["s1"]}
         addresses = {name: f"192.0.2.{number}" for number, name in enumerate(["m1", "e1", "e2", "e3", "s1"], 1)}
-        hosts = {group: {"hosts": {name: {"ansible_host": addresses[name]} for name in names}} for group, names in groups.items()}
+        hosts = {
+            group: {"hosts": {name: {"ansible_host": addresses[name]} for name in names}}
+            for group, names in groups.items()
+        }
         hosts["all"] = {"vars": {"ansible_ssh_executable": str(ssh)}}
         (self.inventory / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
         self.record.write_text(RECORD, encoding="utf-8")
@@ -96,7 +99,12 @@ class Heal:
 
     def _environment(self) -> Mapping[str, str]:
         kept = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-        settings = {"COLLECTIONS_PATH": str(self._folder), "HOST_PATTERN_MISMATCH": "error", "INJECT_FACT_VARS": "false", "NOCOLOR": "1"}
+        settings = {
+            "COLLECTIONS_PATH": str(self._folder),
+            "HOST_PATTERN_MISMATCH": "error",
+            "INJECT_FACT_VARS": "false",
+            "NOCOLOR": "1",
+        }
         return {**kept, **{f"ANSIBLE_{name}": value for name, value in settings.items()}}
 
 
@@ -125,7 +133,11 @@ def test_mode_look_writes_only_its_memory(heal: Heal) -> None:
     code, output = heal.run("look", [])
     assert code == 0, output
     assert "cancel: e2 answers again" in output
-    assert sorted(path.name for path in heal.inventory.iterdir()) == [".quorate-watch.json", "etcd_replaced.txt", "hosts.yml"]
+    assert sorted(path.name for path in heal.inventory.iterdir()) == [
+        ".quorate-watch.json",
+        "etcd_replaced.txt",
+        "hosts.yml",
+    ]
     assert heal.record.read_text(encoding="utf-8") == RECORD
 
 
@@ -156,7 +168,9 @@ def test_members_are_asked_again_after_the_hook_has_made_a_spare(heal: Heal, tmp
     groups = yaml.safe_load((heal.inventory / "hosts.yml").read_text(encoding="utf-8"))
     spares = {"etcd_spares": groups.pop("etcd_spares")}
     write = {"dest": str(heal.inventory / "spare.yml"), "content": yaml.safe_dump(spares)}
-    (tmp_path / "hook.yml").write_text(yaml.safe_dump([{"name": "Make it", "ansible.builtin.copy": write}]), encoding="utf-8")
+    (tmp_path / "hook.yml").write_text(
+        yaml.safe_dump([{"name": "Make it", "ansible.builtin.copy": write}]), encoding="utf-8"
+    )
     groups["all"] = {"vars": {"cluster_hooks": {"new_spare": str(tmp_path / "hook.yml")}}}
     (heal.inventory / "hosts.yml").write_text(yaml.safe_dump(groups), encoding="utf-8")
     code, output = heal.run("at_once", ["e2"], [])

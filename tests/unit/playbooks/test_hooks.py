@@ -29,7 +29,10 @@ def test_each_hook_runs() -> None:
 def test_hooks_before_and_after_a_run() -> None:
     """The hooks of upgrade run inside of those for each run."""
     found = {name: hooks_in(ROOT / f"playbooks/{name}.yml") for name in ("site", "upgrade")}
-    assert found == {"site": ["before_run", "after_run"], "upgrade": ["before_run", "before_upgrade", "after_upgrade", "after_run"]}
+    assert found == {
+        "site": ["before_run", "after_run"],
+        "upgrade": ["before_run", "before_upgrade", "after_upgrade", "after_run"],
+    }
 
 
 @pytest.mark.long
@@ -49,7 +52,10 @@ def test_handlers_of_a_hook_run_before_the_next_master_restarts(tmp_path: Path) 
     cluster = Cluster(tmp_path / "cluster")
     cluster.groups["workers"]["m1"] = {}
     cluster.playbook("site").ok()
-    cluster.variables["cluster_hooks"] = {"before_host": str(tmp_path / "before.yml"), "after_host": str(tmp_path / "after.yml")}
+    cluster.variables["cluster_hooks"] = {
+        "before_host": str(tmp_path / "before.yml"),
+        "after_host": str(tmp_path / "after.yml"),
+    }
     cluster.variables["masters_api_server_flags"] = {"event-ttl": "2h"}
     calls = re.findall(r"<((?:leave|join|reload) m\d)>", cluster.playbook("site").ok().output)
     assert calls == [f"{word} {host}" for host in ("m1", "m2", "m3") for word in ("leave", "join", "reload")]

@@ -40,7 +40,10 @@ class ControlNode:
         collection = folder / "ansible_collections/quorate/kubernetes"
         actions = collection / "plugins/action"
         actions.mkdir(parents=True)
-        for source, target, skipped in ((ROOT, collection, "plugins"), (ROOT / "plugins", collection / "plugins", "action")):
+        for source, target, skipped in (
+            (ROOT, collection, "plugins"),
+            (ROOT / "plugins", collection / "plugins", "action"),
+        ):
             _link(source, target, skip=skipped)
         _link(ROOT / "plugins/action", actions, skip="manifests.py")
         (actions / "manifests.py").write_text(FAKE_ACTION, encoding="utf-8")
@@ -52,14 +55,29 @@ class ControlNode:
         masters["m1"] |= {"ansible_connection": "ssh", "ansible_ssh_executable": str(no_connection)}
         self.inventory.mkdir()
         (self.inventory / "hosts.yml").write_text(
-            yaml.safe_dump({"masters": {"hosts": masters}, "workers": {"hosts": dict.fromkeys(masters)}}), encoding="utf-8"
+            yaml.safe_dump({"masters": {"hosts": masters}, "workers": {"hosts": dict.fromkeys(masters)}}),
+            encoding="utf-8",
         )
         settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
         _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(self.inventory / "pki")), settings).carry_out()
 
     def run(self, **variables: str) -> tuple[int, str]:
-        command = [sys.executable, "-m", "ansible", "playbook", "-i", str(self.inventory / "hosts.yml"), "-e", json.dumps(variables)]
-        settings = {"COLLECTIONS_PATH": str(self._folder), "HOST_PATTERN_MISMATCH": "error", "INJECT_FACT_VARS": "false", "NOCOLOR": "1"}
+        command = [
+            sys.executable,
+            "-m",
+            "ansible",
+            "playbook",
+            "-i",
+            str(self.inventory / "hosts.yml"),
+            "-e",
+            json.dumps(variables),
+        ]
+        settings = {
+            "COLLECTIONS_PATH": str(self._folder),
+            "HOST_PATTERN_MISMATCH": "error",
+            "INJECT_FACT_VARS": "false",
+            "NOCOLOR": "1",
+        }
         environment = {
             **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
             **{f"ANSIBLE_{name}": value for name, value in settings.items()},
@@ -104,7 +122,9 @@ def test_any_reachable_master_gives_the_user_rights(node: ControlNode) -> None:
     [
         pytest.param({"pki_user": "admin"}, id="administrator"),
         pytest.param({"pki_user": "break-glass"}, id="emergencies"),
-        pytest.param({"pki_user": "ops", "pki_admin_kubeconfig": "/srv/ops.kubeconfig"}, id="file of the administrator"),
+        pytest.param(
+            {"pki_user": "ops", "pki_admin_kubeconfig": "/srv/ops.kubeconfig"}, id="file of the administrator"
+        ),
     ],
 )
 def test_reserved_name_is_refused(node: ControlNode, variables: dict[str, str]) -> None:

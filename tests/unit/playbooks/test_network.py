@@ -29,7 +29,10 @@ def test_policies_begin_only_when_the_inventory_asks(tmp_path):
     assert "Nothing enforces the NetworkPolicies shop/deny" in unchanged.output
     assert ENGINE not in cluster.host("m1").state["components"]
 
-    assert f"enforced on m1, {worker}:\n  shop/deny" in cluster.playbook("site", "-ecluster_network_policy=enforce").ok().output
+    assert (
+        f"enforced on m1, {worker}:\n  shop/deny"
+        in cluster.playbook("site", "-ecluster_network_policy=enforce").ok().output
+    )
     assert ENGINE in cluster.host(worker).state["components"]
 
 

@@ -24,7 +24,9 @@ def differences(cluster, folder):
     """The step in which compare_host finds the first difference of each host, and the hosts that the preview has changes for."""
     run = cluster.playbook("site", "--check", "-v", f"--extra-vars=cluster_plan_json={folder}/plan.json").ok()
     found = dict(re.findall(r"ok: \[(\w+)\] => \n +changed: false\n +differs: '?([^'\n]*)", run.output))
-    return found, {host for change in json.loads((folder / "plan.json").read_text())["changes"] for host in change["hosts"]}
+    return found, {
+        host for change in json.loads((folder / "plan.json").read_text())["changes"] for host in change["hosts"]
+    }
 
 
 def test_hosts_are_left_alone_only_if_the_preview_has_nothing_for_them(built, tmp_path):
@@ -34,7 +36,12 @@ def test_hosts_are_left_alone_only_if_the_preview_has_nothing_for_them(built, tm
     workers["w0001"] |= {"workers_kubelet_flags": {"v": "{{ own }}"}, "own": 3}
     workers["w0002"]["pki_key_type"] = "rsa-2048"
     found, previewed = differences(cluster, tmp_path)
-    assert found == {"m1": "Compare the etcd member", "w0001": "Compare the node", "w0002": "Install the certificates", "w0003": ""}
+    assert found == {
+        "m1": "Compare the etcd member",
+        "w0001": "Compare the node",
+        "w0002": "Install the certificates",
+        "w0003": "",
+    }
     assert previewed == {"m1", "w0001", "w0002"}
 
 

@@ -24,9 +24,13 @@ def test_site_says_what_waits_and_waits_only_for_pods_that_run_on_masters(tmp_pa
     del cluster.groups["workers"]
     run = cluster.playbook("site").ok()
     assert WAITS in run.output
-    applied = [one for _host, module, given in run.calls if module == "manifests" for one in json.loads(given["documents"])]
+    applied = [
+        one for _host, module, given in run.calls if module == "manifests" for one in json.loads(given["documents"])
+    ]
     pods = {one["metadata"]["name"]: one["spec"]["template"]["spec"] for one in applied if one["kind"] == "Deployment"}
-    tolerant = {name for name, pod in pods.items() if "node-role.kubernetes.io/control-plane" in str(pod.get("tolerations"))}
+    tolerant = {
+        name for name, pod in pods.items() if "node-role.kubernetes.io/control-plane" in str(pod.get("tolerations"))
+    }
     assert tolerant == set(pods) >= {"coredns", "headlamp"}
 
 

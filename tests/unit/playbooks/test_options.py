@@ -30,12 +30,18 @@ def run(tmp_path):
     }
     (tmp_path / "hosts.json").write_text(json.dumps(hosts), encoding="utf-8")
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "ANSIBLE_NOCOLOR": "1", "ANSIBLE_INJECT_FACT_VARS": "false"}
+    environment |= {
+        "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
+        "ANSIBLE_NOCOLOR": "1",
+        "ANSIBLE_INJECT_FACT_VARS": "false",
+    }
 
     def run_playbook(*arguments, plays=()):
         (tmp_path / "own.yml").write_text(json.dumps(plays), encoding="utf-8")
         command = [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.json", *arguments]
-        done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, timeout=900, check=False)
+        done = subprocess.run(
+            command, cwd=tmp_path, env=environment, capture_output=True, text=True, timeout=900, check=False
+        )
         return done.returncode, " ".join((done.stdout + done.stderr).split())
 
     return run_playbook
@@ -118,7 +124,9 @@ def test_limit_without_a_host_that_the_playbook_works_on_is_refused(playbook, li
     assert f"Leave --limit out, or add {needed} to it" in output
 
 
-@pytest.mark.parametrize(("given", "interval"), [("", "10"), ("-o ServerAliveInterval=45", "45")], ids=["default", "own setting"])
+@pytest.mark.parametrize(
+    ("given", "interval"), [("", "10"), ("-o ServerAliveInterval=45", "45")], ids=["default", "own setting"]
+)
 def test_ssh_has_keepalives(given, interval, run, tmp_path):
     """With -G, ssh prints the settings that it would use, and does not connect."""
     ssh = tmp_path / "ssh"
@@ -132,7 +140,9 @@ def test_ssh_has_keepalives(given, interval, run, tmp_path):
 def test_each_play_names_a_field_of_the_plan(run):
     code, output = run("--syntax-check", *PLAYBOOKS)
     assert (code, "WARNING" in output) == (0, False), output
-    code, output = run("--syntax-check", "own.yml", plays=[{"hosts": "{{ lookup('quorate.kubernetes.plan', 'order.restart_ectd') }}"}])
+    code, output = run(
+        "--syntax-check", "own.yml", plays=[{"hosts": "{{ lookup('quorate.kubernetes.plan', 'order.restart_ectd') }}"}]
+    )
     assert code != 0
     assert "has no field order.restart_ectd" in output
 

@@ -33,7 +33,10 @@ def cluster(built):
 
 def changes(run):
     """The calls that take the pods of a node away and bring them back, in their order."""
-    steps = [(given.get("name"), given.get("state")) if module == "node" else (host, module) for host, module, given in run.calls]
+    steps = [
+        (given.get("name"), given.get("state")) if module == "node" else (host, module)
+        for host, module, given in run.calls
+    ]
     return [step for step in steps if step[1] in ("drained", "host_reset", "components", "uncordoned")]
 
 

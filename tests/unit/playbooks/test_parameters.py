@@ -8,7 +8,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 FILES = [*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/**/*.yml"), *ROOT.glob("roles/*/templates/*")]
 TEXT = "\n".join(
-    re.sub(r"(?m)(^| )#(?!\}).*$", "", path.read_text("utf-8")) if path.suffix == ".yml" else path.read_text("utf-8") for path in FILES
+    re.sub(r"(?m)(^| )#(?!\}).*$", "", path.read_text("utf-8")) if path.suffix == ".yml" else path.read_text("utf-8")
+    for path in FILES
 )
 PLUGINS = "\n".join(path.read_text("utf-8") for path in ROOT.glob("plugins/**/*.py"))
 

@@ -46,7 +46,10 @@ def job(cluster, folder, playbook, **variables):
 
 def changing(run):
     """The modules that ran outside of check mode, except the one that observes."""
-    return {module for _host, module, arguments in run.calls if not arguments.get("_ansible_check_mode")} - {"host_facts", "witness"}
+    return {module for _host, module, arguments in run.calls if not arguments.get("_ansible_check_mode")} - {
+        "host_facts",
+        "witness",
+    }
 
 
 def artifacts(folder):
@@ -57,7 +60,11 @@ def artifacts(folder):
 def test_only_the_approved_plan_is_applied(cluster, tmp_path):
     def apply(name):
         return job(
-            cluster, tmp_path / name, APPLY, cluster_plan_approved=str(tmp_path / name / "plan.json"), **artifacts(tmp_path / "plan")
+            cluster,
+            tmp_path / name,
+            APPLY,
+            cluster_plan_approved=str(tmp_path / name / "plan.json"),
+            **artifacts(tmp_path / "plan"),
         )
 
     host, version = cluster.host("m1"), cluster.variables["cluster_version"]
@@ -96,20 +103,31 @@ def test_only_the_approved_plan_is_applied(cluster, tmp_path):
     cluster.variables["masters_scheduler_flags"] = {"v": 3}
     assert {"artifacts", "certificates", "components", "manifests", "node"} <= changing(apply("applied").ok())
 
-    job(cluster, tmp_path / "after", SITE, options="--check", cluster_plan_json="plan.json", cluster_plan_fail_on_drift=True).ok()
+    job(
+        cluster,
+        tmp_path / "after",
+        SITE,
+        options="--check",
+        cluster_plan_json="plan.json",
+        cluster_plan_fail_on_drift=True,
+    ).ok()
     assert json.loads((tmp_path / "after/project/plan.json").read_text())["result"] == "no_drift"
 
 
 def test_files_of_the_project_and_encrypted_values_reach_a_job(cluster, tmp_path):
     own = cluster.copy(tmp_path / "cluster")
     refused = own.job(tmp_path / "without pki", SITE)
-    assert (refused.code, changing(refused), "the extra variable inventory_dir" in refused.output) == (2, set(), True), refused.output[
-        -4000:
-    ]
+    assert (refused.code, changing(refused), "the extra variable inventory_dir" in refused.output) == (
+        2,
+        set(),
+        True,
+    ), refused.output[-4000:]
 
     (own.inventory / "rack.txt").write_text("b")
     (own.inventory / "group_vars").mkdir()
-    (own.inventory / "group_vars/masters.yml").write_text(f"room: !vault {json.dumps(_vault.encrypted(b'cellar', SECRET).decode())}")
+    (own.inventory / "group_vars/masters.yml").write_text(
+        f"room: !vault {json.dumps(_vault.encrypted(b'cellar', SECRET).decode())}"
+    )
     (password := tmp_path / "password").write_text(SECRET)
     own.variables["node_labels"] = {"rack": "{{ lookup('file', inventory_dir ~ '/rack.txt') }}", "room": "{{ room }}"}
     refused = own.job(tmp_path / "without files", SITE, options=f"--vault-password-file={password}")
@@ -124,17 +142,27 @@ def test_job_that_lacks_a_worker(cluster, tmp_path):
     own.playbook("site").ok()
     names = {"awx_job_template_name": "Site", "awx_workflow_job_name": "Site"}
     refused = job(own, tmp_path / "slice", SITE, disabled=["w0002"], **names)
-    assert (refused.code, changing(refused), "looks like a slice" in refused.output) == (2, set(), True), refused.output[-4000:]
+    assert (refused.code, changing(refused), "looks like a slice" in refused.output) == (2, set(), True), (
+        refused.output[-4000:]
+    )
     run = job(own, tmp_path / "disabled", SITE, options="--check", disabled=["w0002"]).ok()
     assert "lacks the nodes w0002" in " ".join(run.output.split())
 
 
 def test_files_beside_the_inventory_are_sent_once(cluster, tmp_path):
     own = cluster.copy(tmp_path / "cluster")
-    (own.folder / "app.yaml").write_text("{apiVersion: v1, kind: ConfigMap, metadata: {name: rules}, data: {a: '{{ $labels.pod }}'}}")
+    (own.folder / "app.yaml").write_text(
+        "{apiVersion: v1, kind: ConfigMap, metadata: {name: rules}, data: {a: '{{ $labels.pod }}'}}"
+    )
     own.variables["addons_files"] = "../app.yaml"
-    sent = next(arguments for _host, _module, arguments in own.playbook("site").ok().calls if arguments.get("record") == "objects")
-    assert [thing["data"] for thing in json.loads(sent["documents"]) if thing["kind"] == "ConfigMap"] == [{"a": "{{ $labels.pod }}"}]
+    sent = next(
+        arguments
+        for _host, _module, arguments in own.playbook("site").ok().calls
+        if arguments.get("record") == "objects"
+    )
+    assert [thing["data"] for thing in json.loads(sent["documents"]) if thing["kind"] == "ConfigMap"] == [
+        {"a": "{{ $labels.pod }}"}
+    ]
     assert "manifests" not in {module for _host, module, _arguments in own.playbook("site").ok().calls}
 
 
@@ -151,12 +179,17 @@ def with_unpreviewed_task(folder):
 
 
 def test_change_that_the_preview_lacks_is_reported(cluster, tmp_path):
-    edited, named = cluster.copy(tmp_path / "cluster"), 'cluster: "object ConfigMap default/forgotten: apply", in the task'
+    edited, named = (
+        cluster.copy(tmp_path / "cluster"),
+        'cluster: "object ConfigMap default/forgotten: apply", in the task',
+    )
     edited.playbook("site", "--check", f"--extra-vars=cluster_plan_json={tmp_path}/approved.json").ok()
     edited.collection = with_unpreviewed_task(tmp_path / "edited")
 
     check = edited.playbook("site", "--check", f"--extra-vars=cluster_plan_json={tmp_path}/plan.json")
-    assert (check.code, named in check.output, (tmp_path / "plan.json").exists()) == (2, True, False), check.output[-4000:]
+    assert (check.code, named in check.output, (tmp_path / "plan.json").exists()) == (2, True, False), check.output[
+        -4000:
+    ]
 
     run = edited.playbook("site", f"--extra-vars=cluster_plan_approved={tmp_path}/approved.json")
     assert (run.code, named in run.output, "manifests" in changing(run)) == (2, True, True), run.output[-4000:]

@@ -89,7 +89,9 @@ def with_new_option(folder):
     collection = checkout.copy(folder)
     checkout.append(collection, "plugins/module_utils/_component_table.py", NEW_OPTION)
     checkout.append(
-        collection, "roles/node/templates/probe.service.j2", "[Service]\nExecStart={{ cluster_topology.binaries.probe }}/probe\n"
+        collection,
+        "roles/node/templates/probe.service.j2",
+        "[Service]\nExecStart={{ cluster_topology.binaries.probe }}/probe\n",
     )
     checkout.append(collection, "roles/node/defaults/main.yml", "node_probe: false\n")
     declared = "      node_probe: {type: bool, default: false, description: [Whether it runs.]}\n      node_logs:\n"
@@ -124,8 +126,21 @@ def run(folder, common):
         "ANSIBLE_NOCOLOR": "1",
         "APPLIED": str(folder / "applied.json"),
     }
-    command = [sys.executable, "-m", "ansible", "playbook", "-vvv", "--diff", "-i", "inventory/hosts.yml", "--limit=m1", "play.yml"]
-    done = subprocess.run(command, env=environment, cwd=folder, capture_output=True, text=True, timeout=900, check=False)
+    command = [
+        sys.executable,
+        "-m",
+        "ansible",
+        "playbook",
+        "-vvv",
+        "--diff",
+        "-i",
+        "inventory/hosts.yml",
+        "--limit=m1",
+        "play.yml",
+    ]
+    done = subprocess.run(
+        command, env=environment, cwd=folder, capture_output=True, text=True, timeout=900, check=False
+    )
     return done.returncode, done.stdout + done.stderr
 
 
@@ -138,7 +153,10 @@ def published(tmp_path_factory):
     return (
         folder,
         output,
-        {one["metadata"]["name"]: {key: base64.b64decode(value) for key, value in one["data"].items()} for one in secrets},
+        {
+            one["metadata"]["name"]: {key: base64.b64decode(value) for key, value in one["data"].items()}
+            for one in secrets
+        },
     )
 
 
@@ -155,13 +173,17 @@ def test_machine_gets_the_variables_of_all_and_its_own_values(published):
     assert (proxy["hostnameOverride"], proxy["mode"]) == ("123", "iptables")
     assert "--node-ip=10.0.1.7" in files["/etc/systemd/system/kubelet.service"]
     assert "192.0.2.1:6443" in files["/etc/kubernetes/load-balancer/haproxy.cfg"]
-    assert [path for path, text in files.items() if "@NODE" in text or "quorate-mark" in text or "swappiness" in text] == []
+    assert [
+        path for path, text in files.items() if "@NODE" in text or "quorate-mark" in text or "swappiness" in text
+    ] == []
 
 
 def test_machine_gets_the_images_of_addons_except_those_for_volumes(published):
     definition = json.loads(published[2]["quorate-pool-web"]["definition.json"])
     paths = [
-        file["path"] for file in definition["programs"]["amd64"]["files"] if file["path"].split("/")[-3] in _component_table.of_addons()
+        file["path"]
+        for file in definition["programs"]["amd64"]["files"]
+        if file["path"].split("/")[-3] in _component_table.of_addons()
     ]
     assert [os.path.basename(path) for path in paths] == ["metallb_controller.tar", "metallb_speaker.tar"]
     assert all(path in files_of(published, "web")["/etc/systemd/system/container-images.service"] for path in paths)
@@ -185,24 +207,34 @@ def test_pool_installs_a_new_option_of_the_table_if_its_settings_turn_it_on(publ
     definitions = [json.loads(published[2][f"quorate-pool-{pool}"]["definition.json"]) for pool in ("batch", "web")]
     programs = [[file["path"] for file in one["programs"]["amd64"]["files"]] for one in definitions]
     assert ["/opt/quorate/probe/1.0.0/probe" in paths for paths in programs] == [True, False]
-    assert ["/etc/systemd/system/probe.service" in files_of(published, pool) for pool in ("batch", "web")] == [True, False]
+    assert ["/etc/systemd/system/probe.service" in files_of(published, pool) for pool in ("batch", "web")] == [
+        True,
+        False,
+    ]
 
 
 def test_each_pool_has_its_own_firewall_networks(published):
-    systems = [json.loads(published[2][f"quorate-pool-{pool}"]["definition.json"])["system"] for pool in ("web", "batch", "private")]
+    systems = [
+        json.loads(published[2][f"quorate-pool-{pool}"]["definition.json"])["system"]
+        for pool in ("web", "batch", "private")
+    ]
     assert [one["firewall_networks"] for one in systems] == [None, [], ["10.0.0.0/16", "192.0.2.0/24"]]
     assert "br_netfilter" in systems[0]["modules"]
     assert (systems[0]["abilities"], systems[0]["allows_selinux"]) == (["iptables", "flannel_iptables"], False)
 
 
 def test_only_the_pool_with_the_setting_gets_the_static_containerd(published):
-    programs = [json.loads(published[2][f"quorate-pool-{pool}"]["definition.json"])["programs"] for pool in ("web", "private")]
+    programs = [
+        json.loads(published[2][f"quorate-pool-{pool}"]["definition.json"])["programs"] for pool in ("web", "private")
+    ]
     urls = [file["url"] for one in programs for file in one["amd64"]["files"] if file["path"].endswith("/containerd")]
     assert [url.rpartition("/")[2] for url in urls] == ["containerd", "containerd.static"]
 
 
 def test_roles_see_the_labels_of_a_pool(published):
-    configs = [yaml.safe_load(files_of(published, pool)["/etc/kubernetes/kubelet/config.yaml"]) for pool in ("batch", "web")]
+    configs = [
+        yaml.safe_load(files_of(published, pool)["/etc/kubernetes/kubelet/config.yaml"]) for pool in ("batch", "web")
+    ]
     assert [one["cgroupDriver"] for one in configs] == ["cgroupfs", "systemd"]
 
 
@@ -231,7 +263,11 @@ def test_user_data_has_the_token_and_no_output_has(published):
 def test_agent_needs_only_the_standard_library(published, tmp_path):
     (tmp_path / "agent.zip").write_bytes(published[2]["quorate-pool-web"]["agent.zip"])
     first = zipfile.ZipFile(tmp_path / "agent.zip").read("__main__.py").decode().splitlines()[0]
-    subprocess.run([sys.executable, "-I", "-S", "-c", f"import sys; sys.path.insert(0, 'agent.zip'); {first}"], cwd=tmp_path, check=True)
+    subprocess.run(
+        [sys.executable, "-I", "-S", "-c", f"import sys; sys.path.insert(0, 'agent.zip'); {first}"],
+        cwd=tmp_path,
+        check=True,
+    )
 
 
 def test_all_mistakes_in_settings_are_reported_before_anything_is_made(tmp_path):

@@ -141,7 +141,13 @@ def observation(name: str, **others: Any) -> dict[str, Any]:
             "memory_class": 8,
             "cpus": 4,
         },
-        "platform": {"architecture": "amd64", "kernel": "6.1", "python": "3.11.2", "hostname": name, "system": "debian 12"},
+        "platform": {
+            "architecture": "amd64",
+            "kernel": "6.1",
+            "python": "3.11.2",
+            "hostname": name,
+            "system": "debian 12",
+        },
         "reboot": {"reasons": [KERNEL], "planned": False, "rebooted": False, "boot": "1"},
         **others,
     }
@@ -186,15 +192,23 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
     (inventory / "hosts.json").write_text(json.dumps(groups), encoding="utf-8")
 
     def run(
-        *arguments: str, observed: Mapping[str, Mapping[str, Any]] | None = None, lost: str = "", unchanged: tuple[str, ...] = ()
+        *arguments: str,
+        observed: Mapping[str, Mapping[str, Any]] | None = None,
+        lost: str = "",
+        unchanged: tuple[str, ...] = (),
     ) -> Run:
         facts = {
-            f"host_facts {name}": {"ansible_facts": {"host_observation": observation(name, **(observed or {}).get(name, {}))}}
+            f"host_facts {name}": {
+                "ansible_facts": {"host_observation": observation(name, **(observed or {}).get(name, {}))}
+            }
             for name in HOSTS
         }
         modules = {
             **facts,
-            "components_info": {"components": {}, "observation": {"restarts": {"kubelet": {"at": 1.0, "seconds": 9.0}}}},
+            "components_info": {
+                "components": {},
+                "observation": {"restarts": {"kubelet": {"at": 1.0, "seconds": 9.0}}},
+            },
             "witness": {"testimony": TESTIMONY},
             "etcd_info": {"leader": "m1", "members": []},
             "etcd_snapshot": {"changed": True, "path": "/x", "snapshot": {}, "removed": []},
@@ -227,7 +241,16 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
             "HOME": str(tmp_path / "home"),
         }
         done = subprocess.run(
-            [sys.executable, "-m", "ansible", "playbook", "-i", str(inventory), *arguments, "quorate.kubernetes.reboot"],
+            [
+                sys.executable,
+                "-m",
+                "ansible",
+                "playbook",
+                "-i",
+                str(inventory),
+                *arguments,
+                "quorate.kubernetes.reboot",
+            ],
             cwd=ROOT,
             env={**os.environ, **{f"ANSIBLE_{name}": value for name, value in environment.items()}},
             capture_output=True,
@@ -255,7 +278,9 @@ def test_hosts_reboot_one_after_the_other_behind_checks(reboot: Callable[..., Ru
     assert run.reboots == ["m3", "m2", "m1", "w1"]
     first = run.log.index("m3: api_servers_info")
     check = ["m3: api_servers_info", "m3: etcd_quorum restart"]
-    assert [line for line in run.log[first : run.log.index("m2: api_servers_info")] if line not in ("m3: setup", "m3: find")] == [
+    assert [
+        line for line in run.log[first : run.log.index("m2: api_servers_info")] if line not in ("m3: setup", "m3: find")
+    ] == [
         *check,
         "m1: node drained",
         *check,
@@ -286,7 +311,9 @@ def test_run_stops_at_a_host_that_does_not_come_back(reboot: Callable[..., Run])
 
 
 def test_run_fails_if_a_host_does_not_show_its_steps(reboot: Callable[..., Run], tmp_path: Path) -> None:
-    run = reboot("--limit", "m1,w1,w2", write_hooks(tmp_path), observed={"m1": {"reboot": NO_REASON}}, unchanged=("w2",))
+    run = reboot(
+        "--limit", "m1,w1,w2", write_hooks(tmp_path), observed={"m1": {"reboot": NO_REASON}}, unchanged=("w2",)
+    )
     assert run.code == 2
     assert "These steps are missing on the hosts: w2: reboot Correct" in run.output
     assert "after_run m1" not in hook_calls(run.output)
@@ -302,19 +329,31 @@ def test_same_command_continues_an_interrupted_run(reboot: Callable[..., Run]) -
     run = reboot("-e", "reboot_all=true", observed={**{name: {"reboot": NO_REASON} for name in HOSTS}, **left})
     assert run.code == 0, run.output
     assert run.reboots == ["w2"]
-    assert [line for line in run.log if " node " in line] == ["m1: node uncordoned", "m1: node drained", "m1: node uncordoned"]
+    assert [line for line in run.log if " node " in line] == [
+        "m1: node uncordoned",
+        "m1: node drained",
+        "m1: node uncordoned",
+    ]
 
 
-def test_run_that_was_interrupted_after_the_last_reboot_is_only_finished(reboot: Callable[..., Run], tmp_path: Path) -> None:
+def test_run_that_was_interrupted_after_the_last_reboot_is_only_finished(
+    reboot: Callable[..., Run], tmp_path: Path
+) -> None:
     observed = {name: {"reboot": {**NO_REASON, "rebooted": name == "w3"}} for name in HOSTS}
     run = reboot("-e", "reboot_all=true", write_hooks(tmp_path), observed=observed)
     assert run.code == 0, run.output
-    assert [line for line in run.log if not line.endswith(": host_facts")] == ["m1: witness", "w3: components_info", "w3: file"]
+    assert [line for line in run.log if not line.endswith(": host_facts")] == [
+        "m1: witness",
+        "w3: components_info",
+        "w3: file",
+    ]
     assert hook_calls(run.output) == ["before_run m1", "after_host reboot_hosts w3", "after_run m1"]
 
 
 @pytest.mark.parametrize("options", [(), ("--check",)])
-def test_steps_are_listed_and_hooks_run_around_them(options: tuple[str, ...], reboot: Callable[..., Run], tmp_path: Path) -> None:
+def test_steps_are_listed_and_hooks_run_around_them(
+    options: tuple[str, ...], reboot: Callable[..., Run], tmp_path: Path
+) -> None:
     run = reboot(*options, "--limit", "m2,w1", write_hooks(tmp_path), observed={"m2": {"reboot": NO_REASON}})
     assert run.code == 0, run.output
     assert run.reboots == ([] if options else ["w1"])
@@ -337,11 +376,19 @@ def test_no_host_has_to_reboot(reboot: Callable[..., Run]) -> None:
 
 
 def test_packages_are_upgraded_behind_the_checks_and_before_the_drain(reboot: Callable[..., Run]) -> None:
-    run = reboot("--limit", "m2,w1", "-e", "reboot_upgrade_packages=true", observed={name: {"reboot": NO_REASON} for name in HOSTS})
+    run = reboot(
+        "--limit",
+        "m2,w1",
+        "-e",
+        "reboot_upgrade_packages=true",
+        observed={name: {"reboot": NO_REASON} for name in HOSTS},
+    )
     assert run.code == 0, run.output
     assert "reboot host (packages will be upgraded)" in run.output
     assert run.reboots == ["m2", "w1"]
-    steps = [line for line in run.log[run.log.index("m2: api_servers_info") :] if not line.endswith((": setup", ": find"))]
+    steps = [
+        line for line in run.log[run.log.index("m2: api_servers_info") :] if not line.endswith((": setup", ": find"))
+    ]
     assert steps[:6] == [
         "m2: api_servers_info",
         "m2: etcd_quorum restart",

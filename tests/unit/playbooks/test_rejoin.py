@@ -30,7 +30,10 @@ def cluster(built: Cluster, tmp_path: Path) -> Cluster:
 
 
 def voters(cluster: Cluster) -> list[list[str]]:
-    return [sorted(host.name for host in cluster.host("m1").store(instance).ready().values()) for instance in (OBJECTS, EVENTS)]
+    return [
+        sorted(host.name for host in cluster.host("m1").store(instance).ready().values())
+        for instance in (OBJECTS, EVENTS)
+    ]
 
 
 def test_command_that_site_names_continues_after_a_kill(cluster: Cluster) -> None:

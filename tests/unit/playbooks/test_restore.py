@@ -10,7 +10,13 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply, _rotation, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _archive,
+    _authority,
+    _authority_apply,
+    _rotation,
+    _x509,
+)
 from tests import snapshots
 from tests.unit.playbooks.test_control_node_files import role, run
 
@@ -37,15 +43,21 @@ def rotate(store):
 def backup(store, day, values=None):
     """Returns the name of the key that encrypts."""
     key, folder = store.encryption_keys()[0], Path(store.directory).with_name("snapshots")
-    snapshots.write(folder / f"2026010{day}T000000Z.db", {SECRET: snapshots.encrypted(b"secret", key), **(values or {})})
-    (folder / f"2026010{day}T000001Z.pki.vault").write_bytes(_archive.encrypted(_archive.files_of(store.directory), PASSPHRASE))
+    snapshots.write(
+        folder / f"2026010{day}T000000Z.db", {SECRET: snapshots.encrypted(b"secret", key), **(values or {})}
+    )
+    (folder / f"2026010{day}T000001Z.pki.vault").write_bytes(
+        _archive.encrypted(_archive.files_of(store.directory), PASSPHRASE)
+    )
     return key["name"]
 
 
 def preflight(tmp_path, *options, **variables):
     before = _archive.files_of(str(tmp_path / "prod/pki"))
     given = json.dumps({"restore_snapshot": "latest", "restore_confirmed": "kubernetes", **variables})
-    result = run(tmp_path / "prod/hosts.yml", {**role("restore", "preflight"), "run_once": True}, options=[*options, "-e", given])
+    result = run(
+        tmp_path / "prod/hosts.yml", {**role("restore", "preflight"), "run_once": True}, options=[*options, "-e", given]
+    )
     assert _archive.files_of(str(tmp_path / "prod/pki")) == before
     return result
 
@@ -58,7 +70,11 @@ def test_question_names_the_latest_snapshot_and_where_its_key_is(store, tmp_path
     rotate(store)
     code, output = preflight(tmp_path, restore_confirmed="")
     assert code
-    for words in ("20260102T000000Z.db", f"The key {name} of the snapshot is in {store.directory}.", "-e restore_confirmed=kubernetes"):
+    for words in (
+        "20260102T000000Z.db",
+        f"The key {name} of the snapshot is in {store.directory}.",
+        "-e restore_confirmed=kubernetes",
+    ):
         assert words in output
 
 
@@ -90,10 +106,17 @@ def test_checkout_that_is_older_than_the_snapshot_is_refused_without_any_running
         "kube-root-ca.crt": {"ca.crt": _x509.bundle_pem([newer])},
         "quorate-pool-approver": {"settings.json": json.dumps({"pools": {"web": {"token_version": 2}}})},
     }
-    name = backup(store, 1, {f"/registry/configmaps/kube-system/{name}": snapshots.stored_object(data) for name, data in objects.items()})
+    name = backup(
+        store,
+        1,
+        {f"/registry/configmaps/kube-system/{name}": snapshots.stored_object(data) for name, data in objects.items()},
+    )
     shutil.rmtree(store.directory)
     (tmp_path / "stale").rename(store.directory)
-    variables = {"pki_archive_passphrase": PASSPHRASE, "cluster_pools": {"web": {"network": "10.0.1.0/24", "maximum": 5}}}
+    variables = {
+        "pki_archive_passphrase": PASSPHRASE,
+        "cluster_pools": {"web": {"network": "10.0.1.0/24", "maximum": 5}},
+    }
     for allowed in (False, True):
         code, output = preflight(tmp_path, restore_older_keys=allowed, **variables)
         assert (code == 0) == allowed, output

@@ -98,7 +98,11 @@ def test_alike_workers_agree_with_the_tasks_whatever_the_roles_read(cluster, tmp
     """A role reads further keys, and nothing else is edited. The stand-in gives its verdict, and then the tasks compare all workers."""
     cluster.collection = checkout.copy(tmp_path / "checkout")
     checkout.edit(cluster.collection, "roles/workers/vars/main/flags.yml", "cgroupDriver: systemd", NEW_READS)
-    checkout.append(cluster.collection, "plugins/plugin_utils/_definitions/_alike.py", WITHOUT_ALIKE.format(path=str(tmp_path / "verdict")))
+    checkout.append(
+        cluster.collection,
+        "plugins/plugin_utils/_definitions/_alike.py",
+        WITHOUT_ALIKE.format(path=str(tmp_path / "verdict")),
+    )
     workers = cluster.groups["workers"]
     # The first worker is the model of the first stand-in, which stops reading at the label.
     workers["w0001"]["node_labels"] = workers["w0002"]["node_labels"] = {"gpu": "a100"}
@@ -134,13 +138,17 @@ def test_setting_of_another_role_reaches_the_workers(cluster):
 
 def test_template_of_the_user_is_rendered_for_each_worker(cluster, tmp_path, request):
     ours = (request.config.rootpath / "roles/node/templates/sysctl.conf.j2").read_text()
-    (template := tmp_path / "mine.j2").write_text(ours + "{% if inventory_hostname == 'w0002' %}\nvm.swappiness = 1\n{% endif %}")
+    (template := tmp_path / "mine.j2").write_text(
+        ours + "{% if inventory_hostname == 'w0002' %}\nvm.swappiness = 1\n{% endif %}"
+    )
     cluster.variables["node_sysctl_template"] = str(template)
     assert cluster.playbook("site", "--check", "--limit=w0001,w0002,w0003").ok().changed == ["w0002"]
 
 
 @pytest.mark.parametrize(
-    "broken", [long({"fails": ["host_facts"]}), {"hangs": True}, long({"fails": ["certificates"]}), {"fails": ["components"]}], ids=str
+    "broken",
+    [long({"fails": ["host_facts"]}), {"hangs": True}, long({"fails": ["certificates"]}), {"fails": ["components"]}],
+    ids=str,
 )
 def test_one_broken_worker_of_eleven_does_not_stop_the_others(cluster, broken):
     (new,) = cluster.add_workers(1)
@@ -160,7 +168,13 @@ def test_one_broken_worker_of_eleven_does_not_stop_the_others(cluster, broken):
 @pytest.mark.parametrize(("hosts", "code"), [(["w0002"], 4), (["w0002", "w0003"], 2), long(["m1"], 2)], ids=str)
 def test_only_a_few_workers_that_are_not_ready_do_not_hold_up_the_add_ons(cluster, hosts, code):
     for name in hosts:
-        edit(cluster, name, lambda state: state["node"]["status"]["conditions"][-1].update(status="False", message="PLEG is not healthy"))
+        edit(
+            cluster,
+            name,
+            lambda state: state["node"]["status"]["conditions"][-1].update(
+                status="False", message="PLEG is not healthy"
+            ),
+        )
     cluster.variables["addons_coredns_replicas"] = 3
     run = cluster.playbook("site", "--limit=m1,w0002,w0003")
     assert run.code == code, run.output
@@ -171,7 +185,11 @@ def test_only_a_few_workers_that_are_not_ready_do_not_hold_up_the_add_ons(cluste
 @pytest.mark.parametrize("hosts", [["m1"], long(["w0002", "w0003"])], ids=["a master", "too many workers"])
 def test_other_failures_stop_the_run_before_a_restart(cluster, hosts):
     for name in hosts:
-        edit(cluster, name, lambda state: state.update(fails=["certificates"], certificates=dict([*state["certificates"].items()][1:])))
+        edit(
+            cluster,
+            name,
+            lambda state: state.update(fails=["certificates"], certificates=dict([*state["certificates"].items()][1:])),
+        )
     cluster.groups["workers"]["w0001"]["workers_kubelet_config"] = {"maxPods": 50}
     run = cluster.playbook("site", "--limit=m1,w0001,w0002,w0003")
     assert run.code == 2
@@ -190,7 +208,14 @@ def test_settings_follow_the_size_and_stay(cluster):
     assert "the settings are those for up to 200 nodes" in preview.output
     assert json.loads((cluster.inventory / "pki/scale.json").read_text())["size"] == 100
     sent = units(cluster.playbook("site", "--limit=m1").ok())
-    expected = ("--kube-api-qps=500", "--kube-api-burst=77", "--max-requests-inflight=440", "qps: 100", "8589934592", "gc_thresh3 = 100000")
+    expected = (
+        "--kube-api-qps=500",
+        "--kube-api-burst=77",
+        "--max-requests-inflight=440",
+        "qps: 100",
+        "8589934592",
+        "gc_thresh3 = 100000",
+    )
     assert [text for text in expected if text not in sent] == []
     assert "goaway" not in sent
     del cluster.groups["workers"][added[-1]]
@@ -200,7 +225,12 @@ def test_settings_follow_the_size_and_stay(cluster):
 @pytest.mark.long
 def test_etcd_for_events_runs_whenever_an_api_server_needs_it(cluster):
     def changed(run):
-        names = [one["name"] for _name, module, arguments in run.calls if module == "components" for one in arguments["components"]]
+        names = [
+            one["name"]
+            for _name, module, arguments in run.calls
+            if module == "components"
+            for one in arguments["components"]
+        ]
         return list(dict.fromkeys(names))
 
     cluster.variables["cluster_events_store"] = "separate"

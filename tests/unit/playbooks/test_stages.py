@@ -80,7 +80,11 @@ ROLE_VARIABLES: Mapping[str, Any] = {
     "__etcd_downtime": False,
     "__etcd_other_endpoints": [],
     "__etcd_self": {"name": "x", "address": "192.0.2.1", "peer_url": "https://192.0.2.1:2380"},
-    "__masters_components": [{"name": "kube-apiserver"}, {"name": "kube-controller-manager"}, {"name": "kube-scheduler"}],
+    "__masters_components": [
+        {"name": "kube-apiserver"},
+        {"name": "kube-controller-manager"},
+        {"name": "kube-scheduler"},
+    ],
     "__masters_others": {"m9": "https://192.0.2.9:6443"},
     "__workers_self": {"name": "x"},
     "masters_plan": {"actions": {"kube-apiserver": "restart"}},
@@ -103,7 +107,11 @@ def play(tmp_path: Path) -> Play:
     """Run a stage in which one call loses the connection. Returns the exit code, the output and all calls."""
     collection = _linked(ROOT, tmp_path / "ansible_collections/quorate/kubernetes", skip=("plugins",))
     _linked(ROOT / "plugins", collection / "plugins", skip=("action",))
-    actions = _linked(ROOT / "plugins/action", collection / "plugins/action", skip=tuple(f"{name}.py" for name in (*REPLACED, "run_plan")))
+    actions = _linked(
+        ROOT / "plugins/action",
+        collection / "plugins/action",
+        skip=tuple(f"{name}.py" for name in (*REPLACED, "run_plan")),
+    )
     (actions / "run_plan.py").write_text(KEEPS_THE_PLAN, encoding="utf-8")
     for name in REPLACED:
         (actions / f"{name}.py").write_text(FAKE_ACTION, encoding="utf-8")
@@ -121,12 +129,21 @@ def play(tmp_path: Path) -> Play:
     hosts["masters"]["vars"] = {"etcd_cluster": {"members": [{"version": "3.8.0"}, {"version": ""}]}}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
 
-    def run(*, lost: str = "", steps: Sequence[_rollout_plan.RolloutStep] = (), plays: str = "") -> tuple[int, str, list[str]]:
-        begin = {"hosts": "all", "gather_facts": False, "tasks": [observed, {"quorate.kubernetes.run_plan": {}, "run_once": True}]}
+    def run(
+        *, lost: str = "", steps: Sequence[_rollout_plan.RolloutStep] = (), plays: str = ""
+    ) -> tuple[int, str, list[str]]:
+        begin = {
+            "hosts": "all",
+            "gather_facts": False,
+            "tasks": [observed, {"quorate.kubernetes.run_plan": {}, "run_once": True}],
+        }
         stage = yaml.safe_load(plays) or [{"import_playbook": str(collection / "playbooks/stages/control_plane.yml")}]
         (tmp_path / "run.yml").write_text(yaml.safe_dump([begin, *stage]), encoding="utf-8")
         order = _decide.plan_order(steps, nodes=HOSTS, starts_masters=False)
-        variables = {**ROLE_VARIABLES, "plan": _run_plan.serialize(_model.Plan(survey=_model.Survey(hosts=HOSTS), order=order))}
+        variables = {
+            **ROLE_VARIABLES,
+            "plan": _run_plan.serialize(_model.Plan(survey=_model.Survey(hosts=HOSTS), order=order)),
+        }
         settings = {"COLLECTIONS_PATH": str(tmp_path), "NOCOLOR": "1"}
         completed = subprocess.run(
             [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.yml", "-e", json.dumps(variables), "run.yml"],
@@ -168,7 +185,9 @@ def test_lost_connection_is_reported_and_stops_the_run(plan: Mapping[str, str], 
     assert calls[-1] == lost
 
 
-@pytest.mark.parametrize("leaders", [{}, {"kube-scheduler": "m2"}, {"kube-scheduler": "m2", "kube-controller-manager": "m3"}])
+@pytest.mark.parametrize(
+    "leaders", [{}, {"kube-scheduler": "m2"}, {"kube-scheduler": "m2", "kube-controller-manager": "m3"}]
+)
 def test_each_controller_restarts_once_and_leaders_restart_last(leaders: Mapping[str, str], play: Play) -> None:
     controllers = ("kube-controller-manager", "kube-scheduler")
     plans = {host: _rollout_plan.HostPlan(control_plane=dict.fromkeys(controllers, "restart")) for host in HOSTS}
@@ -236,13 +255,17 @@ def test_programs_with_an_expired_ca_are_stopped_before_it_is_replaced(
 ) -> None:
     """They would reject each other if they were restarted one at a time."""
     store = _authority.AuthorityStore(str(tmp_path / "pki"))
-    _authority_apply.AuthorityMaker(store, _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")).carry_out()
+    _authority_apply.AuthorityMaker(
+        store, _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    ).carry_out()
     long_ago = datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=20)
     for name in expired:
         certificate = _x509.make_authority(name, store.signer(name)[1], days=10, now=long_ago)
         (tmp_path / f"pki/{name}/ca.crt").write_text(_x509.bundle_pem([certificate]), encoding="ascii")
     code, output, calls = play(plays=ROTATION)
     assert code == 0, output
-    assert [name for call in calls for name in ("kube-apiserver", "etcd") if name in call] == [name for name in stopped for _host in HOSTS]
+    assert [name for call in calls for name in ("kube-apiserver", "etcd") if name in call] == [
+        name for name in stopped for _host in HOSTS
+    ]
     store.forget()
     assert [name for name in expired if store.has_expired(name)] == []

@@ -48,10 +48,25 @@ REPLACED = ("cluster_info.py", "host_facts.py", "host_module.py")
 def observation(kinds: list[str], **states: str) -> dict[str, Any]:
     """The result of host_facts for a host on which all components run, except for those in `states`."""
     units = {
-        name: {"unit": {"active": states.get(name.replace("-", "_"), "active"), "static": False, "enabled": True, "program": ""}}
+        name: {
+            "unit": {
+                "active": states.get(name.replace("-", "_"), "active"),
+                "static": False,
+                "enabled": True,
+                "program": "",
+            }
+        }
         for name in _component_table.on_host(kinds)
     }
-    observed = {"components": units, "certificates": {}, "files": {}, "probes": {}, "space": {"/opt": 9e9}, "etcd": None, "reboot": None}
+    observed = {
+        "components": units,
+        "certificates": {},
+        "files": {},
+        "probes": {},
+        "space": {"/opt": 9e9},
+        "etcd": None,
+        "reboot": None,
+    }
     return {"ansible_facts": {"host_observation": {**observed, **observations.ordinary()}}}
 
 
@@ -91,13 +106,17 @@ class Status:
             (self._actions / name).write_text(FAKE_ACTION, encoding="utf-8")
         addresses = {name: f"192.0.2.{number}" for number, name in enumerate((*MASTERS, *WORKERS), 1)}
         groups = {"masters": MASTERS, "workers": WORKERS}
-        hosts = {group: {"hosts": {name: {"ansible_host": addresses[name]} for name in names}} for group, names in groups.items()}
+        hosts = {
+            group: {"hosts": {name: {"ansible_host": addresses[name]} for name in names}}
+            for group, names in groups.items()
+        }
         (self.inventory / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
 
     def run(self, results: Mapping[str, list[Any]], *options: str) -> tuple[int, str]:
         """Run the playbook. `results` replaces results of healthy hosts. None is a lost connection."""
         healthy: dict[str, list[Any]] = {
-            f"{name} host_facts": [observation(["etcd", "etcd_balancer", "master", "node", "containerd"])] for name in MASTERS
+            f"{name} host_facts": [observation(["etcd", "etcd_balancer", "master", "node", "containerd"])]
+            for name in MASTERS
         }
         healthy |= {f"{name} host_facts": [observation(["node", "containerd"])] for name in WORKERS}
         healthy |= {f"{name} cluster_info": [cluster()] for name in MASTERS}
@@ -161,7 +180,10 @@ def test_healthy_cluster(status: Status) -> None:
 def test_unreachable_hosts_are_findings(status: Status) -> None:
     code, output = status.run({"m1 host_facts": [None], "m2 cluster_info": [cluster("m1")]})
     assert code == 2, output
-    assert "etcd          m1 is unreachable; no further member may fail\n                try: ssh 192.0.2.1 systemctl --failed\n" in output
+    assert (
+        "etcd          m1 is unreachable; no further member may fail\n                try: ssh 192.0.2.1 systemctl --failed\n"
+        in output
+    )
     assert "kubernetes is broken" in output
     assert "m2 cluster_info" in status.calls
 
@@ -195,8 +217,12 @@ def test_etcd_on_hosts_of_its_own(status: Status) -> None:
     (status.inventory / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
     api = cluster()
     etcd = {**api.pop("etcd"), "members": [{"name": "e1", "healthy": True, "leader": True}]}
-    masters: dict[str, list[Any]] = {f"{name} host_facts": [observation(["master", "node", "containerd"])] for name in MASTERS}
-    code, output = status.run({**masters, "e1 host_facts": [observation(["etcd"])], "m1 cluster_info": [api], "e1 etcd_info": [etcd]})
+    masters: dict[str, list[Any]] = {
+        f"{name} host_facts": [observation(["master", "node", "containerd"])] for name in MASTERS
+    }
+    code, output = status.run(
+        {**masters, "e1 host_facts": [observation(["etcd"])], "m1 cluster_info": [api], "e1 etcd_info": [etcd]}
+    )
     assert code == 0, output
     assert f"HEALTHY  kubernetes  {VERSION}  1 etcd member, 3 masters, 2 workers" in output
     assert [call for call in status.calls if not call.endswith("host_facts")] == ["e1 etcd_info", "m1 cluster_info"]

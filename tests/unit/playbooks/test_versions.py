@@ -61,7 +61,9 @@ def test_site_changes_nothing_and_status_tells_of_the_update(cluster):
 
 def test_preview_and_limit_take_no_default(cluster):
     before = (cluster.inventory / RECORD).read_text()
-    assert f"kubernetes {OLD['kubernetes']} -> {NEW['kubernetes']}" in cluster.playbook("upgrade", "--check").ok().output
+    assert (
+        f"kubernetes {OLD['kubernetes']} -> {NEW['kubernetes']}" in cluster.playbook("upgrade", "--check").ok().output
+    )
     run = cluster.playbook("upgrade", "--limit=w0001").ok()
     assert (run.changed, "does not take the newer defaults" in run.output) == ([], True)
     assert (cluster.inventory / RECORD).read_text() == before

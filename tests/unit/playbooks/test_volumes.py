@@ -51,7 +51,9 @@ def test_run_asks_and_then_keeps_the_volume(cluster, command):
     answer = f"{command[0]}_abandon_volumes=true"
     assert f"-e {answer}" in refusal(cluster, *command)
     calls = cluster.playbook(*command, f"--extra-vars={answer}").ok().calls
-    assert [given["volume_paths"] for host, module, given in calls if (host, module) == (WORKER, "host_reset")] == [[PATH]]
+    assert [given["volume_paths"] for host, module, given in calls if (host, module) == (WORKER, "host_reset")] == [
+        [PATH]
+    ]
 
 
 @pytest.mark.parametrize(

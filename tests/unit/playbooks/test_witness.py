@@ -41,7 +41,11 @@ def cluster(built, tmp_path):
 
 def state(cluster):
     """All of the hosts and of pki."""
-    paths = [*cluster.folder.glob("hosts/*.json"), *cluster.folder.glob("hosts/**/records.json"), *cluster.inventory.glob("pki/**/*")]
+    paths = [
+        *cluster.folder.glob("hosts/*.json"),
+        *cluster.folder.glob("hosts/**/records.json"),
+        *cluster.inventory.glob("pki/**/*"),
+    ]
     return {path: path.read_bytes() for path in paths if path.is_file()}
 
 
@@ -66,7 +70,8 @@ def test_playbook_has_the_stage_that_asks_the_witness(playbook):
 
 
 @pytest.mark.parametrize(
-    "playbook", [pytest.param(name, marks=() if name == "site" else pytest.mark.long) for name in PLAYBOOKS if name not in REPORTS]
+    "playbook",
+    [pytest.param(name, marks=() if name == "site" else pytest.mark.long) for name in PLAYBOOKS if name not in REPORTS],
 )
 def test_inventory_that_lacks_masters_is_refused(cluster, playbook):
     del cluster.groups["masters"]["m2"], cluster.groups["masters"]["m3"]
@@ -77,7 +82,10 @@ def test_inventory_that_lacks_masters_is_refused(cluster, playbook):
     "command",
     [
         "backup",
-        *(pytest.param(one, marks=pytest.mark.long) for one in ("renew_certificates", "restore", "rotate_keys", "site --limit=w0001")),
+        *(
+            pytest.param(one, marks=pytest.mark.long)
+            for one in ("renew_certificates", "restore", "rotate_keys", "site --limit=w0001")
+        ),
     ],
 )
 def test_copy_of_pki_from_before_a_rotation_is_refused(cluster, command):
@@ -85,7 +93,9 @@ def test_copy_of_pki_from_before_a_rotation_is_refused(cluster, command):
         master = cluster.host(name)
         master.state["components"]["kube-apiserver"]["named_keys"] = ["key-of-the-rotation"]
         master.save()
-    assert "is older than the cluster: on m1, m2, m3, another key encrypts Secrets" in refusal(cluster, *command.split())
+    assert "is older than the cluster: on m1, m2, m3, another key encrypts Secrets" in refusal(
+        cluster, *command.split()
+    )
 
 
 def in_adoption(cluster, stage):
@@ -98,13 +108,18 @@ def in_adoption(cluster, stage):
 
 @pytest.mark.parametrize(
     "command",
-    ["site --limit=w0001", *(pytest.param(one, marks=pytest.mark.long) for one in PLAYBOOKS if not one.startswith(("adopt", *REPORTS)))],
+    [
+        "site --limit=w0001",
+        *(pytest.param(one, marks=pytest.mark.long) for one in PLAYBOOKS if not one.startswith(("adopt", *REPORTS))),
+    ],
 )
 def test_half_adopted_cluster_is_refused(cluster, command):
     assert "half adopted" in refusal(in_adoption(cluster, adoption.BEGUN), *command.split(), *OPTIONS.get(command, ()))
 
 
-@pytest.mark.parametrize("playbook", ["upgrade", *(pytest.param(one, marks=pytest.mark.long) for one in ("reset", "rotate_keys", "site"))])
+@pytest.mark.parametrize(
+    "playbook", ["upgrade", *(pytest.param(one, marks=pytest.mark.long) for one in ("reset", "rotate_keys", "site"))]
+)
 def test_way_back_to_kubeadm_is_not_cut_off(cluster, playbook):
     assert "adopt_finish" in refusal(in_adoption(cluster, adoption.ADOPTED), playbook)
 

@@ -20,11 +20,19 @@ ROLE = Path(__file__).resolve().parents[3] / "roles" / sys.argv[1]
 def components(settings: dict[str, Any]) -> list[dict[str, Any]]:
     loader = DataLoader()
     files = [ROLE / "defaults/main.yml", *sorted((ROLE / "vars").rglob("*.yml"))]
-    variables = {name: value for file in files for name, value in loader.load_from_file(str(file), trusted_as_template=True).items()}
+    variables = {
+        name: value
+        for file in files
+        for name, value in loader.load_from_file(str(file), trusted_as_template=True).items()
+    }
     templar = Templar(loader=loader, variables={**variables, **settings})
 
     def unit(entry: dict[str, Any]) -> str:
-        template = (ROLE / "templates" / entry["unit_template"]).read_text(encoding="utf-8") if "unit_template" in entry else ""
+        template = (
+            (ROLE / "templates" / entry["unit_template"]).read_text(encoding="utf-8")
+            if "unit_template" in entry
+            else ""
+        )
         return str(templar.template(trust_as_template(template)))
 
     return [{**entry, "unit": unit(entry)} for entry in templar.template(variables[f"{ROLE.name}_components"])]

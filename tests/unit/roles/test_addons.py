@@ -37,7 +37,9 @@ def templar(*, masters: int = 3, **settings: Any) -> Templar:
             "pools": {},
             "workers": ["w1"],
             "masters": [f"m{number}" for number in range(masters)],
-            "images": {name: image.references(_version.NEWEST.packages[name]) for name, image in _version.IMAGES.items()},
+            "images": {
+                name: image.references(_version.NEWEST.packages[name]) for name, image in _version.IMAGES.items()
+            },
         },
         "ansible_facts": {"pki_authorities": {"kubernetes": {"trusted": CA, "chain_digest": "0123"}}},
         **settings,
@@ -48,7 +50,9 @@ def templar(*, masters: int = 3, **settings: Any) -> Templar:
 def objects(template: str, **settings: Any) -> dict[str, list[dict[str, Any]]]:
     """The rendered objects of an add-on, by kind."""
     text = (ROLES / "addons/templates" / template).read_text(encoding="utf-8")
-    text = text.replace("{% include addons_corefile_template %}", (ROLES / "addons/templates/Corefile.j2").read_text(encoding="utf-8"))
+    text = text.replace(
+        "{% include addons_corefile_template %}", (ROLES / "addons/templates/Corefile.j2").read_text(encoding="utf-8")
+    )
     found: dict[str, list[dict[str, Any]]] = {}
     for thing in yaml.safe_load_all(str(templar(**settings).template(trust_as_template(text)))):
         found.setdefault(thing["kind"], []).append(thing)
@@ -106,7 +110,13 @@ def test_metrics_server_reads_the_certificate_of_its_host() -> None:
 
 def coredns(*, built: int, port: int, nodes: int = 5) -> dict[str, list[dict[str, Any]]]:
     topology = templar().available_variables["cluster_topology"]
-    more = {"dns_port": port, "scale": {"dns_port": built}, "nodes": [*range(nodes)], "domain": "a", "services": {"dns": "10.96.0.10"}}
+    more = {
+        "dns_port": port,
+        "scale": {"dns_port": built},
+        "nodes": [*range(nodes)],
+        "domain": "a",
+        "services": {"dns": "10.96.0.10"},
+    }
     return objects("coredns.yml.j2", cluster_topology={**topology, **more})
 
 
@@ -136,7 +146,9 @@ def test_last_pod_of_coredns_stays_until_the_next_is_ready(nodes: int, unavailab
 def test_headlamp_has_no_permissions() -> None:
     assert not RBAC & {*objects("headlamp.yml.j2")}
     _pod, container = pod_of(objects("headlamp.yml.j2"))
-    assert [argument for argument in container["args"] if "token" in argument] == [], "people log in with their own token"
+    assert [argument for argument in container["args"] if "token" in argument] == [], (
+        "people log in with their own token"
+    )
 
 
 @pytest.mark.parametrize("template", ["metrics-server.yml.j2", "headlamp.yml.j2"])

@@ -14,7 +14,9 @@ def test_exactly_one_side_of_each_partition_may_have_it(masters):
     for size in range(len(masters)):
         for some in itertools.combinations(masters, size):
             sides = (set(some), set(masters).difference(some))
-            allowed = [any(not objection(View(side - {own}, side), own=own, masters=masters) for own in side) for side in sides]
+            allowed = [
+                any(not objection(View(side - {own}, side), own=own, masters=masters) for own in side) for side in sides
+            ]
             assert sorted(allowed) == [False, True]
 
 

@@ -18,7 +18,9 @@ def test_each_alert_has_a_runbook() -> None:
     rules = [rule for group in yaml.safe_load(RULES.read_text(encoding="utf-8"))["groups"] for rule in group["rules"]]
     sections = re.findall(r"^### (.+)$", (ROOT / "docs/alerts.md").read_text(encoding="utf-8"), re.MULTILINE)
     assert [rule["alert"] for rule in rules] == sections
-    assert [rule["annotations"]["runbook_url"] for rule in rules] == [f"docs/alerts.md#{name.lower()}" for name in sections]
+    assert [rule["annotations"]["runbook_url"] for rule in rules] == [
+        f"docs/alerts.md#{name.lower()}" for name in sections
+    ]
 
 
 @pytest.mark.parametrize("name", ["alerts.yml", "alerts_monthly.yml"])
@@ -28,5 +30,7 @@ def test_alerts_fire_as_expected(name: str, tmp_path: Path) -> None:
         pytest.skip("promtool is missing: run 'make test-packages', or install Debian's package prometheus")
     shutil.copy(RULES, tmp_path)
     shutil.copy(Path(__file__).with_name(name), tmp_path)
-    done = subprocess.run([promtool, "test", "rules", name], cwd=tmp_path, capture_output=True, text=True, check=False, timeout=900)
+    done = subprocess.run(
+        [promtool, "test", "rules", name], cwd=tmp_path, capture_output=True, text=True, check=False, timeout=900
+    )
     assert done.returncode == 0, done.stdout + done.stderr

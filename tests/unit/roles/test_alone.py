@@ -39,7 +39,12 @@ PLAYBOOKS = {
 
 def run(folder: Path, plays: list[dict[str, Any]], *arguments: str) -> subprocess.CompletedProcess[str]:
     (folder / "play.yml").write_text(yaml.safe_dump(plays), encoding="utf-8")
-    settings = {"COLLECTIONS_PATH": str(ROOT / "collections"), "INJECT_FACT_VARS": "false", "NOCOLOR": "1", "SSH_EXECUTABLE": "false"}
+    settings = {
+        "COLLECTIONS_PATH": str(ROOT / "collections"),
+        "INJECT_FACT_VARS": "false",
+        "NOCOLOR": "1",
+        "SSH_EXECUTABLE": "false",
+    }
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     return subprocess.run(
         [sys.executable, "-m", "ansible", "playbook", "play.yml", *arguments],
@@ -53,12 +58,15 @@ def run(folder: Path, plays: list[dict[str, Any]], *arguments: str) -> subproces
     )
 
 
-@pytest.mark.parametrize("arguments", [pytest.param([], id="plain"), pytest.param(["--check", "--tags", "other"], id="check and tags")])
+@pytest.mark.parametrize(
+    "arguments", [pytest.param([], id="plain"), pytest.param(["--check", "--tags", "other"], id="check and tags")]
+)
 def test_role_fails_and_names_its_playbook(tmp_path: Path, arguments: list[str]) -> None:
     # Each role has a host of its name. The last host never fails, so that Ansible goes on to the next play.
     use = {"when": "inventory_hostname != 'spectator'"}
     plays = [
-        {"hosts": f"{role}:spectator", "gather_facts": False, "roles": [{"role": f"quorate.kubernetes.{role}", **use}]} for role in ROLES
+        {"hosts": f"{role}:spectator", "gather_facts": False, "roles": [{"role": f"quorate.kubernetes.{role}", **use}]}
+        for role in ROLES
     ]
     done = run(tmp_path, plays, "-i", ",".join([*ROLES, "spectator"]), *arguments)
     failures = dict(re.findall(r"^fatal: \[(\w+)\]: FAILED! => (.*)$", done.stdout, re.MULTILINE))
@@ -71,8 +79,12 @@ def test_role_fails_and_names_its_playbook(tmp_path: Path, arguments: list[str])
 CLUSTER = "quorate.kubernetes.cluster"
 USES = [
     pytest.param({"roles": [CLUSTER]}, id="roles"),
-    pytest.param({"tasks": [{"ansible.builtin.import_role": {"name": CLUSTER, "rolespec_validate": False}}]}, id="import_role"),
-    pytest.param({"tasks": [{"ansible.builtin.import_role": {"name": CLUSTER, "tasks_from": "check"}}]}, id="tasks_from"),
+    pytest.param(
+        {"tasks": [{"ansible.builtin.import_role": {"name": CLUSTER, "rolespec_validate": False}}]}, id="import_role"
+    ),
+    pytest.param(
+        {"tasks": [{"ansible.builtin.import_role": {"name": CLUSTER, "tasks_from": "check"}}]}, id="tasks_from"
+    ),
 ]
 
 

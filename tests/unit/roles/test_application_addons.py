@@ -18,8 +18,14 @@ MASTERS = ["m1", "m2", "m3"]
 SHAPES = {
     "usual": {"groups": {"masters": MASTERS, "workers": ["w1", "w2", "w3"]}},
     "one node": {"groups": {"masters": ["m1"], "workers": ["m1"]}},
-    "a tainted worker": {"groups": {"masters": MASTERS, "workers": ["w1", "w2"]}, "hosts": {"w2": {"node_taints": ["gpu:NoSchedule"]}}},
-    "only pools": {"groups": {"masters": MASTERS}, "cluster_pools": {"web": {"network": "198.51.100.0/24", "maximum": 2}}},
+    "a tainted worker": {
+        "groups": {"masters": MASTERS, "workers": ["w1", "w2"]},
+        "hosts": {"w2": {"node_taints": ["gpu:NoSchedule"]}},
+    },
+    "only pools": {
+        "groups": {"masters": MASTERS},
+        "cluster_pools": {"web": {"network": "198.51.100.0/24", "maximum": 2}},
+    },
     "dual stack": DUAL,
     "cloud": {"cluster_cloud_provider": "external"},
 }
@@ -57,18 +63,27 @@ def test_each_pod_of_traefik_has_a_node(shape, replicas, on_masters):
 
 @pytest.mark.parametrize(
     ("shape", "settings", "host_ports"),
-    [("usual", {}, True), ("usual", ADDRESSES, False), ("cloud", {}, False), ("cloud", {"addons_ingress_host_ports": "yes"}, True)],
+    [
+        ("usual", {}, True),
+        ("usual", ADDRESSES, False),
+        ("cloud", {}, False),
+        ("cloud", {"addons_ingress_host_ports": "yes"}, True),
+    ],
 )
 def test_traefik_takes_host_ports_only_without_a_load_balancer(shape, settings, host_ports):
     things = rendered("traefik", shape, **settings)
     [workload], [service] = things["DaemonSet" if host_ports else "Deployment"], things["Service"]
     ports = [port.get("hostPort") for port in workload["spec"]["template"]["spec"]["containers"][0]["ports"]]
-    assert (ports, service["spec"].get("externalTrafficPolicy")) == (([80, 443], None) if host_ports else ([None, None], "Local"))
+    assert (ports, service["spec"].get("externalTrafficPolicy")) == (
+        ([80, 443], None) if host_ports else ([None, None], "Local")
+    )
 
 
 def test_flags_and_annotations_become_text():
     flags = {"accesslog": True, "log.level": None, "a.trustedips": ["192.0.2.1", "192.0.2.2"], "b": 'X: "y"'}
-    things = rendered("traefik", **ADDRESSES, addons_ingress_flags=flags, addons_ingress_service_annotations={"a": True, "b": "no"})
+    things = rendered(
+        "traefik", **ADDRESSES, addons_ingress_flags=flags, addons_ingress_service_annotations={"a": True, "b": "no"}
+    )
     arguments = pod_of(things)[1]["args"]
     assert arguments[:3] == ["--a.trustedips=192.0.2.1,192.0.2.2", "--accesslog=true", '--b=X: "y"']
     assert [one for one in arguments if "log.level" in one] == []

@@ -42,7 +42,10 @@ def certificates_of(host: str, topology: Mapping[str, Any]) -> list[dict[str, An
 
 
 def inventory(
-    groups: Mapping[str, list[str]], *, addresses: Mapping[str, str] | None = None, variables: Mapping[str, Any] | None = None
+    groups: Mapping[str, list[str]],
+    *,
+    addresses: Mapping[str, str] | None = None,
+    variables: Mapping[str, Any] | None = None,
 ) -> Inventory:
     hosts = dict.fromkeys(host for members in groups.values() for host in members)
     found = addresses or {name: f"192.0.2.{number}" for number, name in enumerate(hosts, 1)}
@@ -64,7 +67,9 @@ class ControlNode:
         _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(pki)), settings).carry_out()
         subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name) for name in asked_names[:1]])
         builder = x509.CertificateSigningRequestBuilder(subject)
-        builder = builder.add_extension(x509.SubjectAlternativeName([x509.DNSName(name) for name in asked_names]), critical=False)
+        builder = builder.add_extension(
+            x509.SubjectAlternativeName([x509.DNSName(name) for name in asked_names]), critical=False
+        )
         request = builder.sign(_x509.make_key("ecdsa-p256"), hashes.SHA256())
         self._answer = {"pem": request.public_bytes(serialization.Encoding.PEM).decode(), "new_key": True}
         self._sent: list[dict[str, Any]] = []
@@ -76,7 +81,9 @@ class ControlNode:
         plugin = action.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
         plugin._execute_module = self._execute  # type: ignore[method-assign]
         observation = {"run": "1", "certificates": {}, "files": {}}
-        result = plugin.run(None, {"inventory_hostname": host, "cluster_topology": {"run": "1"}, "host_observation": observation})
+        result = plugin.run(
+            None, {"inventory_hostname": host, "cluster_topology": {"run": "1"}, "host_observation": observation}
+        )
         assert not result.get("failed"), result
         return self._sent
 
@@ -107,7 +114,9 @@ def random_inventory(source: random.Random) -> Inventory:
     source.shuffle(names)
     masters, others = names[: source.choice([1, 3])], names[3:]
     groups = {"masters": masters, "workers": source.sample(others, 2), "etcd": source.choice([masters, others[-3:]])}
-    addresses = {name: f"10.{source.randrange(256)}.{number}.{source.randrange(1, 255)}" for number, name in enumerate(names)}
+    addresses = {
+        name: f"10.{source.randrange(256)}.{number}.{source.randrange(1, 255)}" for number, name in enumerate(names)
+    }
     return inventory(
         groups,
         addresses=addresses,
@@ -135,7 +144,9 @@ def test_host_gets_only_certificates_with_its_own_names(seed: int, tmp_path: Pat
         for certificate in signed:
             content = _x509.read_content(certificate["content"], ())
             assert content
-            shared = {"kube-apiserver serving": api, "metrics-server": METRICS_SERVER}.get(certificate["name"], LOOPBACK)
+            shared = {"kube-apiserver serving": api, "metrics-server": METRICS_SERVER}.get(
+                certificate["name"], LOOPBACK
+            )
             assert {*content.dns, *content.addresses} <= own | shared
             # The user is that of a component, or ends with the name of the host.
             user = content.common_name.removeprefix("flannel-").rpartition(":")[2]
@@ -167,7 +178,12 @@ def test_malformed_host_name_is_converted_or_one_error(malformation: str) -> Non
         name = MALFORMATIONS[malformation](source, random_name(source))
         cluster = inventory({"masters": ["first"], "workers": [name]})
         problems = list(_topology.problems(cluster))
-        if name[0].isalnum() and ".." not in name and set(name) <= set(string.ascii_letters + string.digits + "._-") and len(name) <= 253:
+        if (
+            name[0].isalnum()
+            and ".." not in name
+            and set(name) <= set(string.ascii_letters + string.digits + "._-")
+            and len(name) <= 253
+        ):
             node = _topology.topology(cluster)["hosts"][name]["name"]
             entry = {
                 "path": "/etc/x.crt",
@@ -190,7 +206,13 @@ def test_malformed_name_in_a_certificate_is_an_error(malformation: str) -> None:
     source = randomness(malformation)
     for _number in range(50):
         name = MALFORMATIONS[malformation](source, random_name(source) + "x" * 10)
-        entry = {"path": "/etc/x.crt", "authority": "etcd", "common_name": "x", "usages": ["server"], "dns": ["m1", name]}
+        entry = {
+            "path": "/etc/x.crt",
+            "authority": "etcd",
+            "common_name": "x",
+            "usages": ["server"],
+            "dns": ["m1", name],
+        }
         with pytest.raises(_model.CertificateError) as error:
             _model.parse([entry], [])
         assert str(error.value) == f"Certificate /etc/x.crt: dns cannot be {name.lower()!r}."
@@ -205,5 +227,9 @@ def test_control_node_makes_no_key_for_a_host(tmp_path: Path) -> None:
     definitions = {host: certificates_of(host, topology) for host in topology["hosts"]}
     control_node = ControlNode(tmp_path, asked_names=["x"])
     with mock.patch.object(_x509, "make_key", side_effect=AssertionError("the control node made a key")):
-        signed = [certificate for host, certificates in definitions.items() for certificate in control_node.signed(host, certificates)]
+        signed = [
+            certificate
+            for host, certificates in definitions.items()
+            for certificate in control_node.signed(host, certificates)
+        ]
     assert len(signed) > 50

@@ -20,7 +20,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 ROOT = Path(__file__).resolve().parents[3]
 PACKAGES = _component_table.versions("1.37")
 PAUSE = {"archives": "registry.k8s.io/pause:3.10", "registry": "registry.k8s.io/pause@sha256:1"}
-NETWORK = {"pods": ["10.244.0.0/16"], "cni_directories": ["/opt/quorate/cni_plugins/1", "/opt/quorate/flannel_cni/1", "/opt/cni/bin"]}
+NETWORK = {
+    "pods": ["10.244.0.0/16"],
+    "cni_directories": ["/opt/quorate/cni_plugins/1", "/opt/quorate/flannel_cni/1", "/opt/cni/bin"],
+}
 TOPOLOGY = {
     "binaries": {name: f"/opt/quorate/{name}/1" for name in PACKAGES},
     "versions": dict.fromkeys(PACKAGES, "1"),
@@ -54,10 +57,15 @@ Components = dict[str, _model.Component]
 @pytest.fixture(scope="module")
 def components() -> dict[str, Components]:
     """The components of the role, for each case."""
-    settings = [{"cluster_topology": TOPOLOGY, "inventory_hostname": "w1", "workers_ready_timeout": 240, **case} for case in CASES.values()]
+    settings = [
+        {"cluster_topology": TOPOLOGY, "inventory_hostname": "w1", "workers_ready_timeout": 240, **case}
+        for case in CASES.values()
+    ]
     command = [sys.executable, str(Path(__file__).with_name("render_components.py")), "container_runtime"]
     environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
-    done = subprocess.run(command, input=json.dumps(settings), capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
+    done = subprocess.run(
+        command, input=json.dumps(settings), capture_output=True, text=True, check=False, cwd=ROOT, env=environment
+    )
     assert done.returncode == 0, done.stderr
     results = json.loads(done.stdout)
     return {name: {entry["name"]: _model.parse(entry) for entry in entries} for name, entries in zip(CASES, results)}
@@ -71,7 +79,9 @@ def test_default_settings_do_not_restart_containerd(components: dict[str, Compon
     """If you change this digest, the next run restarts containerd on all nodes of all clusters. Then say so in the changelog."""
     found = components["defaults"]
     # A node of a release keeps these lines: see _former_units.py.
-    unit = found["containerd"].unit.replace("\n\n[Service]", "\nStartLimitIntervalSec=60\nStartLimitBurst=20\n\n[Service]")
+    unit = found["containerd"].unit.replace(
+        "\n\n[Service]", "\nStartLimitIntervalSec=60\nStartLimitBurst=20\n\n[Service]"
+    )
     inputs = _model.inputs_digest(dataclasses.replace(found["containerd"], unit=unit), {})
     assert inputs == "0ae9cbcea95fb27ea10cdf5c381ea46ba1a30efcd69c32223b3ae26946c87db0"
     assert found["container-images"].state == "absent"
@@ -84,7 +94,9 @@ def test_slow_hosts_can_give_the_runtime_more_time(components: dict[str, Compone
 
 def test_images_are_imported_by_an_unchanged_unit(components: dict[str, Components]) -> None:
     unit = components["archives"]["container-images"].unit
-    assert hashlib.sha256(unit.encode()).hexdigest() == "5e35ccd388d60ac546d2a68df845f31b0fb3b6e5df98a6471ec66d921f3e0416"
+    assert (
+        hashlib.sha256(unit.encode()).hexdigest() == "5e35ccd388d60ac546d2a68df845f31b0fb3b6e5df98a6471ec66d921f3e0416"
+    )
 
 
 def test_docker_imports_images(components: dict[str, Components]) -> None:
@@ -107,7 +119,11 @@ def test_configuration_of_crio(components: dict[str, Components]) -> None:
     assert config["api"]["listen"] == "/run/crio/crio.sock"
     assert config["runtime"]["cgroup_manager"] == "systemd"
     assert config["image"]["pause_image"] == PAUSE["registry"]
-    assert config["network"]["plugin_dirs"] == ["/opt/quorate/cni_plugins/1", "/opt/quorate/flannel_cni/1", "/opt/cni/bin"]
+    assert config["network"]["plugin_dirs"] == [
+        "/opt/quorate/cni_plugins/1",
+        "/opt/quorate/flannel_cni/1",
+        "/opt/cni/bin",
+    ]
     crun = config["runtime"]["runtimes"]["crun"]
     assert (crun["runtime_path"], crun["monitor_path"]) == ("/opt/quorate/crio/1/crun", "/opt/quorate/crio/1/conmon")
 
@@ -129,7 +145,9 @@ def test_docker_reports_both_addresses_of_a_pod_only_with_dual_stack(components:
     assert "\\\n\n" not in single, "an empty line would end the command"
 
 
-@pytest.mark.parametrize(("runtime", "path"), [("containerd", "/etc/containerd/config.toml"), ("crio", "/etc/crio/crio.conf")])
+@pytest.mark.parametrize(
+    ("runtime", "path"), [("containerd", "/etc/containerd/config.toml"), ("crio", "/etc/crio/crio.conf")]
+)
 def test_common_settings_are_in_the_configuration(components: dict[str, Components], runtime: str, path: str) -> None:
     found = components[f"{runtime} with common settings"][runtime]
     config = contents(found)[path]

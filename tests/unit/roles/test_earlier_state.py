@@ -38,14 +38,19 @@ def values(
 ) -> dict[str, Any]:
     """The values of expressions on m2, in a play that has m3 before it."""
     hosts = {name: {"ansible_host": f"192.0.2.{number}"} for number, name in enumerate(MASTERS, 1)}
-    (folder / "hosts.yml").write_text(yaml.safe_dump({"masters": {"hosts": hosts}, "workers": {"hosts": hosts}}), encoding="utf-8")
+    (folder / "hosts.yml").write_text(
+        yaml.safe_dump({"masters": {"hosts": hosts}, "workers": {"hosts": hosts}}), encoding="utf-8"
+    )
 
     def role(name: str, tasks: str) -> dict[str, Any]:
         return {"import_role": {"name": f"quorate.kubernetes.{name}", "tasks_from": tasks, "public": True}}
 
     (folder / "action_plugins").mkdir()
     (folder / "action_plugins/change_plan.py").write_text(CHANGE_PLAN, encoding="utf-8")
-    write = {"copy": {"content": "{{ wanted | to_json }}", "dest": f"{folder}/{{{{ inventory_hostname }}}}.json"}, "check_mode": False}
+    write = {
+        "copy": {"content": "{{ wanted | to_json }}", "dest": f"{folder}/{{{{ inventory_hostname }}}}.json"},
+        "check_mode": False,
+    }
     local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
     plays = [
         {
@@ -58,11 +63,17 @@ def values(
         {
             "hosts": "m3:m2",
             "serial": 1,
-            "vars": {**local, **variables, "wanted": {name: f"{{{{ {expression} }}}}" for name, expression in expressions.items()}},
+            "vars": {
+                **local,
+                **variables,
+                "wanted": {name: f"{{{{ {expression} }}}}" for name, expression in expressions.items()},
+            },
             "tasks": [role("masters", "definition"), {**role("etcd", "confirm"), "when": False}, write],
         },
     ]
-    (folder / "play.yml").write_text(yaml.safe_dump([{**play, "gather_facts": False} for play in plays]), encoding="utf-8")
+    (folder / "play.yml").write_text(
+        yaml.safe_dump([{**play, "gather_facts": False} for play in plays]), encoding="utf-8"
+    )
     done = subprocess.run(
         [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.yml", "play.yml", *options],
         env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "ANSIBLE_SSH_EXECUTABLE": "false"},
@@ -78,7 +89,10 @@ def values(
 
 def test_new_master_copies_the_denials_of_a_master_outside_of_the_limit(tmp_path: Path) -> None:
     config = _authorization.build_authorization_config(["w9"], unreachable=UNREACHABLE)
-    answers = [{"unreachable": True}, {"content": base64.b64encode(f"# {LINE}\n{yaml.safe_dump(config)}".encode()).decode()}]
+    answers = [
+        {"unreachable": True},
+        {"content": base64.b64encode(f"# {LINE}\n{yaml.safe_dump(config)}".encode()).decode()},
+    ]
     text = values(tmp_path, {"file": "__masters_authorization_file"}, __masters_read={"results": answers})["file"]
     assert yaml.safe_load(text) == config
     assert [str(one) for one in _authorization.parse_bans(text)] == [LINE]

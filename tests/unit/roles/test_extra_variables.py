@@ -16,7 +16,11 @@ def test_each_use_of_a_list_or_mapping_takes_text() -> None:
     use = re.compile(rf"(?<![\w.'-])({'|'.join(names)})\b(?![:'])")
     paths = [path for ending in ("yml", "j2") for path in ROLES.rglob(f"*.{ending}") if path.parent.name != "meta"]
     uses = [
-        (str(path.relative_to(ROLES)), match.group(), bool(PARSED.match(text, match.end()) or MERGED.search(text, 0, match.start())))
+        (
+            str(path.relative_to(ROLES)),
+            match.group(),
+            bool(PARSED.match(text, match.end()) or MERGED.search(text, 0, match.start())),
+        )
         for path in paths
         for text in EXPRESSION.findall(path.read_text(encoding="utf-8"))
         for match in use.finditer(text)

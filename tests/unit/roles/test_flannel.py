@@ -27,14 +27,23 @@ def settings(by_default, *, cni_plugins="1.9.1", **variables):
         "versions": {"cni_plugins": cni_plugins},
     }
     facts = {"host_observation": {"probes": {"/etc/NetworkManager": "absent"}}}
-    return {"cluster_topology": topology, "inventory_hostname": "w1", "ansible_facts": facts, "workers_ready_timeout": 1, **variables}
+    return {
+        "cluster_topology": topology,
+        "inventory_hostname": "w1",
+        "ansible_facts": facts,
+        "workers_ready_timeout": 1,
+        **variables,
+    }
 
 
 # Each with whether flanneld uses nftables, whether the unit adds its rules, and whether portmap uses nftables.
 CASES = {
     "older cluster": (settings("iptables"), (False, False, False)),
     "older cluster with etcd": (settings("iptables", flannel_store="etcd"), (False, False, False)),
-    "older cluster with the key": (settings("iptables", flannel_network={"EnableNFTables": True}), (True, False, False)),
+    "older cluster with the key": (
+        settings("iptables", flannel_network={"EnableNFTables": True}),
+        (True, False, False),
+    ),
     "older cluster with the mode": (settings("iptables", flannel_mode="nftables"), (True, True, True)),
     "new": (settings("nftables"), (True, True, True)),
     "new with etcd": (settings("nftables", flannel_store="etcd"), (True, True, True)),
@@ -62,7 +71,11 @@ def test_mode(flanneld, case):
     files = {Path(one["path"]).name: one.get("content") for one in flanneld[case]["files"]}
     config = json.loads(files.get("net-conf.json") or files.get("copy-of-etcd.json") or "{}")
     portmap = json.loads(files["10-flannel.conflist"])["plugins"][1]
-    assert (config.get("EnableNFTables", False), "nftables-mode.sh" in files, portmap.get("backend") == "nftables") == CASES[case][1]
+    assert (
+        config.get("EnableNFTables", False),
+        "nftables-mode.sh" in files,
+        portmap.get("backend") == "nftables",
+    ) == CASES[case][1]
     assert ("nftables-mode.sh" in flanneld[case]["unit"]) == ("nftables-mode.sh" in files)
 
 

@@ -12,14 +12,20 @@ import yaml
 
 from tests.gate import released_names
 
-ENTRY_POINTS = sorted(tuple(name.split()[1::2]) for name in released_names.released() if " entry " in name and name.startswith("role "))
+ENTRY_POINTS = sorted(
+    tuple(name.split()[1::2]) for name in released_names.released() if " entry " in name and name.startswith("role ")
+)
 
 
 @pytest.fixture(scope="module")
 def tasks(tmp_path_factory):
     """The tasks that Ansible lists for each entry point."""
     plays = [
-        {"name": f"{role} {entry}", "hosts": "all", "tasks": [{"import_role": {"name": f"quorate.kubernetes.{role}", "tasks_from": entry}}]}
+        {
+            "name": f"{role} {entry}",
+            "hosts": "all",
+            "tasks": [{"import_role": {"name": f"quorate.kubernetes.{role}", "tasks_from": entry}}],
+        }
         for role, entry in ENTRY_POINTS
     ]
     playbook = tmp_path_factory.mktemp("entries") / "play.yml"
@@ -33,7 +39,11 @@ def tasks(tmp_path_factory):
         check=False,
     )
     assert done.returncode == 0, done.stdout + done.stderr
-    return dict(zip(ENTRY_POINTS, (play.partition("tasks:")[2].strip() for play in done.stdout.split("play #")[1:]), strict=True))
+    return dict(
+        zip(
+            ENTRY_POINTS, (play.partition("tasks:")[2].strip() for play in done.stdout.split("play #")[1:]), strict=True
+        )
+    )
 
 
 def test_each_entry_point_loads_and_has_tasks(tasks):

@@ -34,7 +34,9 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
     }
     for name in states:
         (tmp_path / f"components/{name}.json").write_text("{}", encoding="utf-8")
-    document = _document.Document(backup={"time": 1500, "keys": True}, drill={"time": 1600, "snapshot": "a.db", "begun": 1700})
+    document = _document.Document(
+        backup={"time": 1500, "keys": True}, drill={"time": 1600, "snapshot": "a.db", "begun": 1700}
+    )
     (tmp_path / "records.json").write_text(_document.sign(document, secret="any"))
     snapshots = tmp_path / "snapshots"
     snapshots.mkdir()
@@ -60,7 +62,9 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
     subprocess.run([sys.executable, SCRIPT, tmp_path, snapshots], env=environment, check=True, timeout=60)
 
     file = tmp_path / "metrics/quorate.prom"
-    values = dict(line.rsplit(" ", 1) for line in file.read_text(encoding="utf-8").splitlines() if not line.startswith("#"))
+    values = dict(
+        line.rsplit(" ", 1) for line in file.read_text(encoding="utf-8").splitlines() if not line.startswith("#")
+    )
     hour = float(values.pop(f'quorate_certificate_not_after_seconds{{path="{certificate}"}}')) - time.time()
     assert 3000 < hour <= 3600
     assert values == {
@@ -94,6 +98,8 @@ def test_metrics_of_a_new_host(tmp_path: Path, records: str, expected: list[str]
     (tmp_path / "components").mkdir()
     if records:
         (tmp_path / "records.json").write_text(records, encoding="utf-8")
-    subprocess.run([sys.executable, SCRIPT, tmp_path, tmp_path / "snapshots"], check=True, timeout=60, env={"PATH": "/nowhere"})
+    subprocess.run(
+        [sys.executable, SCRIPT, tmp_path, tmp_path / "snapshots"], check=True, timeout=60, env={"PATH": "/nowhere"}
+    )
     text = (tmp_path / "metrics/quorate.prom").read_text(encoding="utf-8")
     assert [line for line in text.splitlines() if not line.startswith("#")] == expected

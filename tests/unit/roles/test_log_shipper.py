@@ -88,16 +88,21 @@ def test_credentials_are_only_in_the_secret_file(settings: dict[str, Any], expec
     templar = templar_with(variables)
     assert templar.template(variables["__log_shipper_secrets"]) == {"exporters": expected}
     assert "PEM" not in str(templar.template(variables["__log_shipper_config"]))
-    config, secrets = DataLoader().load_from_file(str(logs.ROLE / "vars/main.yml"))["__log_shipper_components"][0]["files"]
+    config, secrets = DataLoader().load_from_file(str(logs.ROLE / "vars/main.yml"))["__log_shipper_components"][0][
+        "files"
+    ]
     assert ("secret" in config, config["mode"]) == (False, "0600")
     assert ("secret" in secrets, secrets["mode"]) == (True, "0600")
 
 
 @pytest.mark.parametrize(
-    ("present", "expected"), [pytest.param([], [], id="never installed"), pytest.param(["log-shipper"], ["absent"], id="disabled")]
+    ("present", "expected"),
+    [pytest.param([], [], id="never installed"), pytest.param(["log-shipper"], ["absent"], id="disabled")],
 )
 def test_disabled_shipper_is_removed(present: list[str], expected: list[str]) -> None:
     """A service with the same name that the collection did not install stays."""
-    variables = logs.role_variables(["node"], ansible_facts={"host_observation": {"components": {name: {} for name in present}}})
+    variables = logs.role_variables(
+        ["node"], ansible_facts={"host_observation": {"components": {name: {} for name in present}}}
+    )
     result = Templar(loader=DataLoader(), variables=variables).template(variables["log_shipper_components"])
     assert [one["state"] for one in result] == expected

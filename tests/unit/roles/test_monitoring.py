@@ -15,7 +15,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
 
 ROLE = Path(__file__).resolve().parents[3] / "roles/monitoring"
-CERTIFICATE = "ssl crt /etc/kubernetes/metrics-proxy/serving.crt ca-file /etc/kubernetes/pki/ca-chain.crt verify required"
+CERTIFICATE = (
+    "ssl crt /etc/kubernetes/metrics-proxy/serving.crt ca-file /etc/kubernetes/pki/ca-chain.crt verify required"
+)
 RULE = "http-request deny unless { ssl_c_s_dn(O) system:monitoring } { method GET } { path /metrics }"
 
 
@@ -32,7 +34,10 @@ def variables(kinds: list[str], *, balanced: bool) -> dict[str, Any]:
 def listeners(text: str) -> Mapping[str, list[str]]:
     """The lines of each section C(listen), by its name."""
     sections = re.split(r"^listen ", text, flags=re.MULTILINE)[1:]
-    return {lines[0]: [line.strip() for line in lines[1:] if line] for lines in (section.splitlines() for section in sections)}
+    return {
+        lines[0]: [line.strip() for line in lines[1:] if line]
+        for lines in (section.splitlines() for section in sections)
+    }
 
 
 @pytest.mark.parametrize(
@@ -85,10 +90,15 @@ def test_no_directory_counts_as_data() -> None:
 
 
 @pytest.mark.parametrize(
-    ("kinds", "scheme"), [pytest.param(["etcd"], "https", id="disabled"), pytest.param(["etcd", "node_metrics"], "http", id="enabled")]
+    ("kinds", "scheme"),
+    [pytest.param(["etcd"], "https", id="disabled"), pytest.param(["etcd", "node_metrics"], "http", id="enabled")],
 )
 def test_etcd_serves_metrics_without_tls_only_to_the_proxy(kinds: list[str], scheme: str) -> None:
-    flags = DataLoader().load_from_file(str(ROLE.parent / "etcd/vars/main/flags.yml"), trusted_as_template=True)["__etcd_flags"]
+    flags = DataLoader().load_from_file(str(ROLE.parent / "etcd/vars/main/flags.yml"), trusted_as_template=True)[
+        "__etcd_flags"
+    ]
     instances = DataLoader().load_from_file(str(ROLE.parent / "etcd/vars/main/instances.yml"), trusted_as_template=True)
-    templar = Templar(loader=DataLoader(), variables={**instances, "__etcd_instance": "objects", "__etcd_self": {"kinds": kinds}})
+    templar = Templar(
+        loader=DataLoader(), variables={**instances, "__etcd_instance": "objects", "__etcd_self": {"kinds": kinds}}
+    )
     assert templar.template(flags["listen-metrics-urls"]) == f"{scheme}://127.0.0.1:2381"

@@ -14,7 +14,9 @@ def world(tmp_path_factory):
     return PlayedWorld(tmp_path_factory.mktemp("simulation"))
 
 
-@pytest.mark.parametrize("case", [pytest.param(case, id=name, marks=[pytest.mark.long] * case.long) for name, case in CASES.items()])
+@pytest.mark.parametrize(
+    "case", [pytest.param(case, id=name, marks=[pytest.mark.long] * case.long) for name, case in CASES.items()]
+)
 def test_sequence_keeps_the_invariants(world, case):
     result = search.run(world, steps.sequence(case.text))
     assert not result.violations, result.describe("PYTHONPATH=collections python -m tests.simulation")

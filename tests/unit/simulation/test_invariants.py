@@ -22,7 +22,9 @@ def pki(name):
 
 
 def backup(snapshot, archive):
-    vault = VaultLib([("default", VaultSecret(keys.PASSPHRASE.encode()))]).encrypt(_archive.packed(pki(archive), below=""))
+    vault = VaultLib([("default", VaultSecret(keys.PASSPHRASE.encode()))]).encrypt(
+        _archive.packed(pki(archive), below="")
+    )
     return {"snapshots/1.db": f"k8s:enc:secretbox:v1:{snapshot}:".encode(), "state/1.vault": vault}
 
 
@@ -30,7 +32,9 @@ def seen(*of_masters, folder="", remote=None, recorded=0):
     """Masters with these encryption keys, or all with the same one."""
     records = json.dumps({"backup": {"time": recorded, "keys": True}})
     hosts = {
-        name: Host({view.ENCRYPTION: json.dumps({"name": key, "secret": key}), view.RECORDS: records}, state=key, is_ready=True)
+        name: Host(
+            {view.ENCRYPTION: json.dumps({"name": key, "secret": key}), view.RECORDS: records}, state=key, is_ready=True
+        )
         for name, key in zip(MASTERS, of_masters * 3)
     }
     return View(hosts, {"anna": {view.INVENTORY: INVENTORY, **pki(folder)}}, remote or {})
@@ -52,7 +56,10 @@ HISTORIES = {
     "the other voter leaves": ([("remove remove_members=m2", outage(["m1", "m2"], ["m1"]), seen("old"))], []),
     "backup has other keys": ([("backup", OK, seen("old", remote=backup("old", "other"), recorded=1))], [4]),
     "good backup does not restore": ([GOOD, ("restore restore_snapshot=latest", FAILED, GOOD[2])], [4]),
-    "folder loses the key": ([("status", OK, seen("old", folder="old")), ("site", OK, seen("old", folder="other"))], [5]),
+    "folder loses the key": (
+        [("status", OK, seen("old", folder="old")), ("site", OK, seen("old", folder="other"))],
+        [5],
+    ),
     "refused run changes a host": ([("site", FAILED, seen("new"))], [6]),
     "preview changes the remote": ([("site --check", OK, seen("old", remote=backup("old", "old")))], [6]),
     "killed run does not finish": ([("site killed=m1:1", KILLED, seen("old")), ("site", FAILED, seen("old"))], [7]),
@@ -68,7 +75,9 @@ def test_last_step_breaks(history, broken):
     assert sorted({one.invariant for one in found}) == broken
 
 
-@pytest.mark.parametrize(("outcome", "is_broken"), [(OK, False), (FAILED, True), (Outcome(0, "m1 : ok=9 changed=1"), True)])
+@pytest.mark.parametrize(
+    ("outcome", "is_broken"), [(OK, False), (FAILED, True), (Outcome(0, "m1 : ok=9 changed=1"), True)]
+)
 def test_preview_after_a_run_has_to_be_empty(outcome, is_broken):
     state = seen("old")
     preview = Oracle.preview_after(steps.step("anna: upgrade --limit=m1"), OK, state, state)

@@ -7,7 +7,9 @@ import pytest
 from tests.simulation import command, search, sequences, steps
 from tests.simulation.invariants import Violation
 
-LONG = "masters=1; bert: copy anna; carl: copy anna; anna: rotate_keys killed=m1:2; carl: status; w1: stop; bert: backup"
+LONG = (
+    "masters=1; bert: copy anna; carl: copy anna; anna: rotate_keys killed=m1:2; carl: status; w1: stop; bert: backup"
+)
 
 
 @pytest.mark.parametrize("real", [False, True])
@@ -31,7 +33,9 @@ def attempt(sequence):
     return search.Result(sequence, (), tuple(Violation(number, "") for number in broken))
 
 
-@pytest.mark.parametrize(("seconds", "shortest"), [(600, "masters=1; bert: copy anna; anna: rotate_keys; bert: backup"), (0, LONG)])
+@pytest.mark.parametrize(
+    ("seconds", "shortest"), [(600, "masters=1; bert: copy anna; anna: rotate_keys; bert: backup"), (0, LONG)]
+)
 def test_failure_is_shortened_to_the_steps_that_break_the_same_invariant(seconds, shortest):
     assert str(search.shorten(attempt(steps.sequence(LONG)), attempt, seconds=seconds).sequence) == shortest
 
@@ -47,7 +51,9 @@ def explore(monkeypatch, *texts):
         return attempt(sequence)
 
     monkeypatch.setattr(search, "run", run)
-    return command.explore(None, command.parser("", "").parse_args(["--replay", *texts]), command="", shorten_minutes=10), seen
+    return command.explore(
+        None, command.parser("", "").parse_args(["--replay", *texts]), command="", shorten_minutes=10
+    ), seen
 
 
 @pytest.mark.parametrize(("crashes", "runs"), [(1, 2), (command.MOST_CRASHES, command.MOST_CRASHES)])

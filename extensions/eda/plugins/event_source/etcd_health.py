@@ -115,7 +115,10 @@ def event_of(decision: dict[str, Any], *, code: int, output: str, inventory: str
 
 def is_relevant(event: dict[str, Any], previous: dict[str, Any]) -> bool:
     """Whether to send an event: always if something has to be done, otherwise only if the decision has changed."""
-    return event["action"] in ACTIONABLE or (event["action"], event["members"]) != (previous.get("action"), previous.get("members"))
+    return event["action"] in ACTIONABLE or (event["action"], event["members"]) != (
+        previous.get("action"),
+        previous.get("members"),
+    )
 
 
 async def run_check(args: dict[str, Any]) -> dict[str, Any]:
@@ -138,13 +141,17 @@ async def run_check(args: dict[str, Any]) -> dict[str, Any]:
         output = b"The check did not end within its timeout."
     inventory = str(args["inventory"])
     decision = read_decision(state_path(inventory))
-    return event_of(decision, code=process.returncode or 0, output=output.decode("utf-8", "replace"), inventory=inventory)
+    return event_of(
+        decision, code=process.returncode or 0, output=output.decode("utf-8", "replace"), inventory=inventory
+    )
 
 
 async def main(queue: asyncio.Queue[dict[str, Any]], args: dict[str, Any]) -> None:
     """Entry point of ansible-rulebook."""
     if not args.get("inventory"):
-        raise ValueError("The event source etcd_health needs the argument inventory: the file or directory of the cluster's inventory.")
+        raise ValueError(
+            "The event source etcd_health needs the argument inventory: the file or directory of the cluster's inventory."
+        )
     previous: dict[str, Any] = {}
     while True:
         event = await run_check(args)

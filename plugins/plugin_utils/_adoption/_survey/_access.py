@@ -48,7 +48,9 @@ def survey_authentication(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterat
 
     if host.get_flag(API_SERVER, "oidc-issuer-url"):
         config["jwt"] = [_build_jwt_authenticator(host)]
-        yield Difference("The OIDC flags become an AuthenticationConfiguration, which accepts all asymmetric signing algorithms.")
+        yield Difference(
+            "The OIDC flags become an AuthenticationConfiguration, which accepts all asymmetric signing algorithms."
+        )
     if config:
         yield ImportedSetting("masters_authentication_config", config)
 
@@ -89,7 +91,9 @@ def check_authorization(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator
         values = flags.get("authorization-mode", ["AlwaysAllow"])
         modes = ",".join(values).split(",")
     if set(modes) != {"Node", "RBAC"}:
-        yield Refusal(f"The API server has the authorizers {show(','.join(modes))}", "Use Node and RBAC, as the collection does")
+        yield Refusal(
+            f"The API server has the authorizers {show(','.join(modes))}", "Use Node and RBAC, as the collection does"
+        )
 
 
 def survey_admission(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
@@ -134,4 +138,6 @@ def survey_audit(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Survey
     if logs_to_stdout:
         yield ImportedSetting(_flag_checks.API_SERVER, {"audit-log-path": "-"})
     elif not all(host.get_flag(API_SERVER, f"audit-log-max{limit}") for limit in ("age", "backup", "size")):
-        yield Difference("Audit logs are kept for 30 days, in 10 files of 100 MB, unless the flags audit-log-max* say otherwise.")
+        yield Difference(
+            "Audit logs are kept for 30 days, in 10 files of 100 MB, unless the flags audit-log-max* say otherwise."
+        )

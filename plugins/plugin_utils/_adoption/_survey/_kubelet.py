@@ -87,7 +87,9 @@ def survey_kubelet(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Surve
     if not kubelet["config"]:
         yield Refusal("kubelet has no configuration file", "Restore it with kubeadm upgrade node phase kubelet-config")
     if host.get_kubelet_flag("root-dir", ROOT_DIRECTORY).rstrip("/") != ROOT_DIRECTORY:
-        yield Refusal(f"The directory of kubelet is not {ROOT_DIRECTORY}", "Drain the node, and mount the directory there")
+        yield Refusal(
+            f"The directory of kubelet is not {ROOT_DIRECTORY}", "Drain the node, and mount the directory there"
+        )
     if host.get_kubelet_setting("cgroup-driver", "cgroupDriver") == "cgroupfs":
         yield _containerd.CGROUPFS_REFUSAL
     yield from _import_config(cluster, host)

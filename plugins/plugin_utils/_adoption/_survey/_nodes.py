@@ -26,7 +26,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 # What the role node sets. A test compares them.
 SYSCTL_LIMITS = {"fs.inotify.max_user_instances": 8192, "fs.inotify.max_user_watches": 524288}
 LOCATION_VARIABLES = {"topology.kubernetes.io/zone": "node_zone", "topology.kubernetes.io/region": "node_region"}
-_TEMPORARY_TAINT = re.compile(r"node\.(cloudprovider\.)?kubernetes\.io/.*|.*agent-not-ready|.*ClusterAutoscaler|weave\.works/kured.*")
+_TEMPORARY_TAINT = re.compile(
+    r"node\.(cloudprovider\.)?kubernetes\.io/.*|.*agent-not-ready|.*ClusterAutoscaler|weave\.works/kured.*"
+)
 _USER_LABEL = re.compile(r"[^/]+|node-role\.kubernetes\.io/(?!control-plane$).+")
 """Labels with another domain may belong to a controller. They stay on the Node."""
 

@@ -36,9 +36,14 @@ FILE = Pinned(ARTIFACT, "new", "/srv/tool", 500_000_000)
     ("space", "files", "expected"),
     [
         pytest.param({"/opt": 600_000_000}, [FILE], [], id="enough space"),
-        pytest.param({"/opt": 500_000_000}, [FILE], ["The file system of /opt/quorate has 500 MB free"], id="not enough space"),
         pytest.param(
-            {"/": 900_000_000, "/opt": 1}, [FILE], ["The file system of /opt/quorate has 0 MB free"], id="nearest mount point counts"
+            {"/opt": 500_000_000}, [FILE], ["The file system of /opt/quorate has 500 MB free"], id="not enough space"
+        ),
+        pytest.param(
+            {"/": 900_000_000, "/opt": 1},
+            [FILE],
+            ["The file system of /opt/quorate has 0 MB free"],
+            id="nearest mount point counts",
         ),
         pytest.param({"/opt": 1}, [], [], id="no missing files"),
         pytest.param({"/var": 1}, [FILE], [], id="unknown free space"),
@@ -80,7 +85,11 @@ class Source:
         return dict(
             plugin.run(
                 None,
-                {"inventory_hostname": "m1", "cluster_topology": {"run": "7"}, "ansible_facts": {"host_observation": observed}},
+                {
+                    "inventory_hostname": "m1",
+                    "cluster_topology": {"run": "7"},
+                    "ansible_facts": {"host_observation": observed},
+                },
             )
         )
 
@@ -103,11 +112,18 @@ def test_missing_artifacts_are_fetched_and_pinned(source: Source) -> None:
     [
         pytest.param(["tool", "gone"], 10**9, ["tool/1/amd64/gone is not in the directory"], id="missing file"),
         pytest.param(["tool"], 1, ["The file system of /opt/quorate"], id="too little space"),
-        pytest.param(["tool", "gone"], 1, ["tool/1/amd64/gone is not in the directory", "The file system of /opt/quorate"], id="both"),
+        pytest.param(
+            ["tool", "gone"],
+            1,
+            ["tool/1/amd64/gone is not in the directory", "The file system of /opt/quorate"],
+            id="both",
+        ),
         pytest.param(["../tool"], 10**9, ["The package tool has the part '../tool'"], id="invalid definition"),
     ],
 )
-def test_all_errors_of_a_host_are_reported_together(files: list[str], free: int, expected: list[str], source: Source) -> None:
+def test_all_errors_of_a_host_are_reported_together(
+    files: list[str], free: int, expected: list[str], source: Source
+) -> None:
     result = source.run(*files, free=free)
     assert result["failed"]
     lines = result["msg"].splitlines()

@@ -26,12 +26,22 @@ def check(tmp_path, monkeypatch):
     def run(value, *, files=None, checked=True, remote=(), **changes):
         monkeypatch.setattr(_memory, "read", lambda: _memory.Memory(checked=checked))
         snapshots.write(snapshot := tmp_path / "20260102T000000Z.db", {"/registry/secrets/a/b": value})
-        (archive := tmp_path / "20260102T000000Z.pki.vault").write_bytes(_archive.encrypted(files or keys.made(), PASSPHRASE))
+        (archive := tmp_path / "20260102T000000Z.pki.vault").write_bytes(
+            _archive.encrypted(files or keys.made(), PASSPHRASE)
+        )
         # The live keys do not count.
         keys.write(tmp_path / "pki", keys.made("other"))
         arguments = {name: option.get("default") for name, option in backup_check.ActionModule.ARGUMENT_SPEC.items()}
-        arguments |= {"archive": str(archive), "snapshot": str(snapshot), "passphrase": PASSPHRASE, "pki_directory": str(tmp_path / "pki")}
-        action, topology = SimpleNamespace(_task=SimpleNamespace(check_mode=False)), {"directory": str(tmp_path), "remote": dict(remote)}
+        arguments |= {
+            "archive": str(archive),
+            "snapshot": str(snapshot),
+            "passphrase": PASSPHRASE,
+            "pki_directory": str(tmp_path / "pki"),
+        }
+        action, topology = (
+            SimpleNamespace(_task=SimpleNamespace(check_mode=False)),
+            {"directory": str(tmp_path), "remote": dict(remote)},
+        )
         result = backup_check.ActionModule.work(action, {**arguments, **changes}, {"cluster_topology": topology})
         return result["backup"], bool(result["problem"]), len(result.get("warnings", ()))
 
@@ -71,7 +81,9 @@ def test_remote_needs_the_same_keys(check, monkeypatch):
 @pytest.mark.parametrize(("number", "said"), [(0, []), (1, ["1 PersistentVolume."]), (2, ["2 PersistentVolumes."])])
 def test_backup_says_that_it_lacks_the_data_of_volumes(tmp_path, number, said):
     volumes = {f"/registry/persistentvolumes/v{one}": b"x" for one in range(number)}
-    snapshots.write(snapshot := tmp_path / "20260102T000000Z.db", {"/registry/persistentvolumeclaims/a/b": b"x", **volumes})
+    snapshots.write(
+        snapshot := tmp_path / "20260102T000000Z.db", {"/registry/persistentvolumeclaims/a/b": b"x", **volumes}
+    )
     lines = []
     action = SimpleNamespace(_task=SimpleNamespace(check_mode=False), _display=SimpleNamespace(display=lines.append))
     arguments = {"snapshot": str(snapshot), "passphrase": "", "archive": None}

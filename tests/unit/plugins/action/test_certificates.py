@@ -33,7 +33,9 @@ class Host:
             self._certificate("server", dns=["m1"], addresses=["192.0.2.1"], usages=["server", "client"]),
             self._certificate("client", usages=["client"], organizations=["g"]),
         ]
-        self.trust: list[dict[str, Any]] = [{"path": str(root / "etc/ca.crt"), "authorities": ["etcd"], "owner": OWNER, "group": GROUP}]
+        self.trust: list[dict[str, Any]] = [
+            {"path": str(root / "etc/ca.crt"), "authorities": ["etcd"], "owner": OWNER, "group": GROUP}
+        ]
         self.authorities(root / "pki")
 
     def path(self, name: str) -> Path:
@@ -95,7 +97,11 @@ class Host:
 def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     monkeypatch.setattr(_observe, "RECORD", str(tmp_path / "state" / "certificates.json"))
     # Only root can create files for root, so the tests use the current user as the owner.
-    monkeypatch.setattr(_files.write_file, "__kwdefaults__", {**(_files.write_file.__kwdefaults__ or {}), "owner": OWNER, "group": GROUP})
+    monkeypatch.setattr(
+        _files.write_file,
+        "__kwdefaults__",
+        {**(_files.write_file.__kwdefaults__ or {}), "owner": OWNER, "group": GROUP},
+    )
     monkeypatch.setattr(_files.make_directory, "__kwdefaults__", {"mode": "0755", "owner": OWNER, "group": GROUP})
     return Host(tmp_path)
 
@@ -160,26 +166,54 @@ def replace_with_other_pair(host: Host) -> None:
 CHANGES: list[Any] = [
     pytest.param(lambda h: h.path("server.crt").unlink(), ["make", "it is missing"], False, id="certificate removed"),
     pytest.param(lambda h: h.path("server.key").unlink(), ["renew", "its key is missing"], True, id="key removed"),
-    pytest.param(lambda h: h.path("server.key").write_bytes(b"x"), ["renew", "its key is not the one"], True, id="key damaged"),
-    pytest.param(lambda h: h.path("server.crt").write_bytes(b"-----BEGIN"), ["renew", "cannot be read"], False, id="truncated"),
     pytest.param(
-        lambda h: h.path("server.crt").write_bytes(h.path("client.crt").read_bytes()), ["renew", "differs"], True, id="other certificate"
+        lambda h: h.path("server.key").write_bytes(b"x"), ["renew", "its key is not the one"], True, id="key damaged"
     ),
     pytest.param(
-        replace_with_other_pair, ["renew", "its key is not the one", "common name differs (client, wanted server)"], True, id="other pair"
+        lambda h: h.path("server.crt").write_bytes(b"-----BEGIN"), ["renew", "cannot be read"], False, id="truncated"
     ),
     pytest.param(
-        lambda h: change_definition(h, "server", addresses=["192.0.2.1", "192.0.2.2"]), ["renew", "(+192.0.2.2)"], False, id="name added"
-    ),
-    pytest.param(lambda h: change_definition(h, "server", dns=["m2"]), ["renew", "(+m2, -m1)"], True, id="name replaced"),
-    pytest.param(lambda h: change_definition(h, "server", key_type="ecdsa-p384"), ["renew", "key type differs"], True, id="key type"),
-    pytest.param(
-        lambda h: change_definition(h, "server", organizations=["x"]), ["renew", "organizations differ (+x)"], False, id="organization"
+        lambda h: h.path("server.crt").write_bytes(h.path("client.crt").read_bytes()),
+        ["renew", "differs"],
+        True,
+        id="other certificate",
     ),
     pytest.param(
-        lambda h: h.path("server.key").chmod(0o644), ["set owner and mode", "key: mode is 0644"], False, id="key readable for others"
+        replace_with_other_pair,
+        ["renew", "its key is not the one", "common name differs (client, wanted server)"],
+        True,
+        id="other pair",
     ),
-    pytest.param(lambda h: h.path("ca.crt").write_bytes(b""), ["write", "trusted authorities differ"], False, id="bundle emptied"),
+    pytest.param(
+        lambda h: change_definition(h, "server", addresses=["192.0.2.1", "192.0.2.2"]),
+        ["renew", "(+192.0.2.2)"],
+        False,
+        id="name added",
+    ),
+    pytest.param(
+        lambda h: change_definition(h, "server", dns=["m2"]), ["renew", "(+m2, -m1)"], True, id="name replaced"
+    ),
+    pytest.param(
+        lambda h: change_definition(h, "server", key_type="ecdsa-p384"),
+        ["renew", "key type differs"],
+        True,
+        id="key type",
+    ),
+    pytest.param(
+        lambda h: change_definition(h, "server", organizations=["x"]),
+        ["renew", "organizations differ (+x)"],
+        False,
+        id="organization",
+    ),
+    pytest.param(
+        lambda h: h.path("server.key").chmod(0o644),
+        ["set owner and mode", "key: mode is 0644"],
+        False,
+        id="key readable for others",
+    ),
+    pytest.param(
+        lambda h: h.path("ca.crt").write_bytes(b""), ["write", "trusted authorities differ"], False, id="bundle emptied"
+    ),
     pytest.param(lambda h: h.path("ca.crt").unlink(), ["write", "it is missing"], False, id="bundle removed"),
     pytest.param(new_authority, ["renew", "issuer differs", "trusted authorities differ"], True, id="rotated CA"),
 ]
@@ -211,7 +245,9 @@ def test_renewal_changes_only_the_certificates(host: Host, monkeypatch: pytest.M
     monkeypatch.setattr(time, "time", lambda: later)
     result = host.run(renew_before_days=61)
     assert len(result["plan"]) == 2
-    assert {path for path, text in tree(host.root / "etc").items() if before[path] != text} == {e["path"] for e in host.certificates}
+    assert {path for path, text in tree(host.root / "etc").items() if before[path] != text} == {
+        e["path"] for e in host.certificates
+    }
 
 
 def names_of(path: Path) -> str:
@@ -230,7 +266,10 @@ def test_renewal_only_ignores_changes_of_the_inventory(host: Host) -> None:
     result = host.run(renew_only=True, renew=[str(host.path("server.crt"))])
     assert result["plan"] == [f"renew {host.path('server.crt')}: its renewal was requested"]
     after = tree(host.root / "etc")
-    assert {path for path in after if before.get(path) != after[path]} == {str(host.path("server.crt")), str(host.path("ca.crt"))}
+    assert {path for path in after if before.get(path) != after[path]} == {
+        str(host.path("server.crt")),
+        str(host.path("ca.crt")),
+    }
     assert names_of(host.path("server.crt")) == "DNS:m1, IP Address:192.0.2.1"
 
 
@@ -254,7 +293,10 @@ def test_change_of_the_bundle_needs_one_module_run(host: Host) -> None:
     result = host.run()
     assert host.executions == ["present"]
     # Later plans in check mode use the predicted digest to find the components to restart.
-    digests = [files[str(host.path("ca.crt"))]["digest"] for files in (predicted, result["ansible_facts"]["host_observation"]["files"])]
+    digests = [
+        files[str(host.path("ca.crt"))]["digest"]
+        for files in (predicted, result["ansible_facts"]["host_observation"]["files"])
+    ]
     assert digests[0] == digests[1]
 
 
@@ -271,7 +313,9 @@ def test_interruption_between_the_two_module_runs(host: Host) -> None:
     assert host.run()["changed"] is False
 
 
-@pytest.mark.parametrize(("verb", "at"), [pytest.param("rename_file", number, id=f"rename {number}") for number in range(4)])
+@pytest.mark.parametrize(
+    ("verb", "at"), [pytest.param("rename_file", number, id=f"rename {number}") for number in range(4)]
+)
 def test_interruption_during_the_installation(host: Host, monkeypatch: pytest.MonkeyPatch, verb: str, at: int) -> None:
     calls = iter(range(100))
     real = getattr(_files, verb)
@@ -306,9 +350,15 @@ def test_names_in_a_request_are_ignored(host: Host) -> None:
 @pytest.mark.parametrize(
     ("prepare", "arguments", "message"),
     [
-        pytest.param(lambda h: h.certificates.append(h.certificates[0]), {}, "is named twice", id="duplicate certificate"),
-        pytest.param(lambda h: (h.root / "pki/etcd/ca.key").unlink(), {}, "a certificate but no key", id="CA without a key"),
-        pytest.param(lambda _host: None, {"pki_directory": "/nonexistent"}, "There is no authority etcd", id="missing CA"),
+        pytest.param(
+            lambda h: h.certificates.append(h.certificates[0]), {}, "is named twice", id="duplicate certificate"
+        ),
+        pytest.param(
+            lambda h: (h.root / "pki/etcd/ca.key").unlink(), {}, "a certificate but no key", id="CA without a key"
+        ),
+        pytest.param(
+            lambda _host: None, {"pki_directory": "/nonexistent"}, "There is no authority etcd", id="missing CA"
+        ),
     ],
 )
 def test_errors_before_the_host_is_contacted(
@@ -339,7 +389,9 @@ def test_certificates_of_another_ca_are_an_error(host: Host) -> None:
 # --- certificates that are no longer in use ----------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("deleted", [False, True], ids=["its component is turned off", "its component has removed the files"])
+@pytest.mark.parametrize(
+    "deleted", [False, True], ids=["its component is turned off", "its component has removed the files"]
+)
 def test_retired_certificate_is_no_longer_reported(host: Host, deleted: bool) -> None:
     host.run()
     server, client = (entry["path"] for entry in host.certificates)
@@ -352,7 +404,11 @@ def test_retired_certificate_is_no_longer_reported(host: Host, deleted: bool) ->
     result = host.run(retired=[server, client])
     assert (result["changed"], result["plan"]) == (True, planned["plan"])
     assert result["plan"] == [f"retire {client}: it is no longer in use"]
-    assert list(_observe.observe_certificates()) == list(result["ansible_facts"]["host_observation"]["certificates"]) == [server]
+    assert (
+        list(_observe.observe_certificates())
+        == list(result["ansible_facts"]["host_observation"]["certificates"])
+        == [server]
+    )
     assert tree(host.path("")) == before
     # Components remove obsolete files only if they are observed.
     assert bool(_observe.observe_files()[str(host.path("client.key"))]) is not deleted

@@ -29,7 +29,12 @@ def run(observed: dict[str, Any] | None, **arguments: Any) -> dict[str, Any]:
 )
 def test_plan(active: str, action_of_host: str, actions: dict[str, str], plan: list[str]) -> None:
     result = run(observation(active=active))
-    assert [result["changed"], result["action"], result["actions"], result["plan"]] == [False, action_of_host, actions, plan]
+    assert [result["changed"], result["action"], result["actions"], result["plan"]] == [
+        False,
+        action_of_host,
+        actions,
+        plan,
+    ]
 
 
 @pytest.mark.parametrize(
@@ -37,7 +42,9 @@ def test_plan(active: str, action_of_host: str, actions: dict[str, str], plan: l
     [
         pytest.param(None, {}, "was not observed in this run", id="host not observed"),
         pytest.param(observation(run="6"), {}, "was not observed in this run", id="observed by another run"),
-        pytest.param(observation(), {"components": [{"name": "web.service"}]}, "is no component name", id="invalid definition"),
+        pytest.param(
+            observation(), {"components": [{"name": "web.service"}]}, "is no component name", id="invalid definition"
+        ),
     ],
 )
 def test_failures(observed: dict[str, Any] | None, arguments: dict[str, Any], words: str) -> None:
@@ -51,7 +58,10 @@ def test_failures(observed: dict[str, Any] | None, arguments: dict[str, Any], wo
     [
         pytest.param("failed", {}, ["nodes_start"], id="component to start"),
         pytest.param(
-            "failed", {"groups": ["", "etcd_flannel"]}, ["nodes_start", "etcd_flannel"], id="component to start, and another group"
+            "failed",
+            {"groups": ["", "etcd_flannel"]},
+            ["nodes_start", "etcd_flannel"],
+            id="component to start, and another group",
         ),
         pytest.param("active", {"groups": ["etcd_flannel"]}, ["etcd_flannel"], id="up to date, and another group"),
         pytest.param("active", {"groups": [""]}, [], id="up to date"),
@@ -65,17 +75,29 @@ def test_groups(active: str, arguments: dict[str, Any], groups: list[str]) -> No
 
 @pytest.mark.parametrize(
     ("on_host", "wanted", "differs"),
-    [("daily", "daily", False), ("daily", "hourly", True), (None, "daily", True), ("daily", None, True), (None, None, False)],
+    [
+        ("daily", "daily", False),
+        ("daily", "hourly", True),
+        (None, "daily", True),
+        ("daily", None, True),
+        (None, None, False),
+    ],
 )
 def test_files_without_a_component(on_host, wanted, differs):
     observed = observation()
     file = on_host and {"digest": hashlib.sha256(on_host.encode()).hexdigest()}
-    result = run({**observed, "files": {**observed["files"], "/etc/timer": file}}, files=[{"path": "/etc/timer", "content": wanted}])
+    result = run(
+        {**observed, "files": {**observed["files"], "/etc/timer": file}},
+        files=[{"path": "/etc/timer", "content": wanted}],
+    )
     assert result["differing_files"] == (["/etc/timer"] if differs else [])
 
 
 def test_override_stops_a_change_of_files_but_not_a_start() -> None:
-    observed = {**observation(active="failed"), "overrides": {"web": {"blocking": ["/a.conf replaces it."], "settings": {}}}}
+    observed = {
+        **observation(active="failed"),
+        "overrides": {"web": {"blocking": ["/a.conf replaces it."], "settings": {}}},
+    }
     assert run(observed)["actions"] == {"web": "start"}
     assert "/a.conf replaces it." in run(observed, components=[{**WEB, "unit": "[Service]\nExecStart=/new\n"}])["msg"]
 

@@ -104,26 +104,42 @@ def test_invalid_definition_fails_before_the_host_is_contacted(components: list[
 @pytest.mark.parametrize(
     ("component", "rendered"),
     [
-        pytest.param({"unit_template": "web.service.j2"}, {"unit": "[Unit]\nDescription=web of h1, C:\\web\n"}, id="unit"),
+        pytest.param(
+            {"unit_template": "web.service.j2"}, {"unit": "[Unit]\nDescription=web of h1, C:\\web\n"}, id="unit"
+        ),
         pytest.param(
             {"files": [{"path": "/etc/web", "template": "web.service.j2", "mode": "0600"}]},
             {"files": [{"path": "/etc/web", "content": "[Unit]\nDescription=web of h1, C:\\web\n", "mode": "0600"}]},
             id="file",
         ),
-        pytest.param({"unit_template": "part.j2"}, {"unit": "# h1\n[Unit]\nDescription=web of h1, C:\\web\n"}, id="include"),
-        pytest.param({"unit_template": "whole.j2"}, {"unit": "[Unit]\nDescription=web of h1, C:\\web\n"}, id="include by absolute path"),
+        pytest.param(
+            {"unit_template": "part.j2"}, {"unit": "# h1\n[Unit]\nDescription=web of h1, C:\\web\n"}, id="include"
+        ),
+        pytest.param(
+            {"unit_template": "whole.j2"},
+            {"unit": "[Unit]\nDescription=web of h1, C:\\web\n"},
+            id="include by absolute path",
+        ),
     ],
 )
-def test_templates_are_rendered_on_the_control_node(tmp_path: Path, component: dict[str, Any], rendered: dict[str, Any]) -> None:
+def test_templates_are_rendered_on_the_control_node(
+    tmp_path: Path, component: dict[str, Any], rendered: dict[str, Any]
+) -> None:
     (tmp_path / "templates").mkdir()
-    (tmp_path / "templates/web.service.j2").write_text("[Unit]\nDescription=web of {{ name }}, C:\\web\n", encoding="utf-8")
+    (tmp_path / "templates/web.service.j2").write_text(
+        "[Unit]\nDescription=web of {{ name }}, C:\\web\n", encoding="utf-8"
+    )
     (tmp_path / "templates/part.j2").write_text("# {{ name }}\n{% include 'web.service.j2' %}\n", encoding="utf-8")
-    (tmp_path / "templates/whole.j2").write_text(f"{{% include '{tmp_path}/templates/web.service.j2' %}}\n", encoding="utf-8")
+    (tmp_path / "templates/whole.j2").write_text(
+        f"{{% include '{tmp_path}/templates/web.service.j2' %}}\n", encoding="utf-8"
+    )
     assert sent(tmp_path, {"name": "web", **component}) == {"name": "web", **rendered}
 
 
 def test_templates_of_other_roles_are_available(tmp_path: Path) -> None:
-    component = sent(tmp_path, {"name": "containerd", "files": [{"path": "/etc/unit", "template": "kubernetes-swap-off.service.j2"}]})
+    component = sent(
+        tmp_path, {"name": "containerd", "files": [{"path": "/etc/unit", "template": "kubernetes-swap-off.service.j2"}]}
+    )
     assert "swapoff" in component["files"][0]["content"]
 
 
@@ -133,7 +149,11 @@ def test_templates_of_other_roles_are_available(tmp_path: Path) -> None:
         pytest.param({"unit_template": "../templates/nowhere.j2"}, "nowhere.j2", id="path outside the templates"),
         pytest.param({"unit_template": "nowhere.j2"}, "nowhere.j2", id="missing template"),
         pytest.param({"unit_template": "wrong.j2"}, "wrong.j2 cannot be rendered: .*nothing", id="undefined variable"),
-        pytest.param({"unit_template": "wrong.j2", "unit": "[Unit]"}, "web has both 'unit' and 'unit_template'", id="text and template"),
+        pytest.param(
+            {"unit_template": "wrong.j2", "unit": "[Unit]"},
+            "web has both 'unit' and 'unit_template'",
+            id="text and template",
+        ),
     ],
 )
 def test_error_names_the_template(tmp_path: Path, component: dict[str, Any], words: str) -> None:

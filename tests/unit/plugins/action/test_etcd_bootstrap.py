@@ -30,12 +30,18 @@ def host(active: str, *, cluster: str | None = "a", quorum: bool = False, etcd: 
     [
         pytest.param(host(RUNNING, quorum=True), host(RUNNING, quorum=True), "keep keep", id="healthy"),
         pytest.param(host(RUNNING, quorum=True), host(STOPPED), "keep join", id="stopped while the others have quorum"),
-        pytest.param(host(RUNNING, quorum=True), host(CRASHING), "keep join", id="crashing while the others have quorum"),
-        pytest.param(host(RUNNING, quorum=False), host(STOPPED), "keep keep", id="stopped, so the other one has no quorum"),
+        pytest.param(
+            host(RUNNING, quorum=True), host(CRASHING), "keep join", id="crashing while the others have quorum"
+        ),
+        pytest.param(
+            host(RUNNING, quorum=False), host(STOPPED), "keep keep", id="stopped, so the other one has no quorum"
+        ),
         pytest.param(host(RUNNING), host(STOPPED), "keep keep", id="no member reachable"),
         pytest.param(host(RUNNING, quorum=True), host(STOPPED, cluster=None), "keep keep", id="cluster ID unknown"),
         pytest.param(host(RUNNING, etcd=False), host(STOPPED, etcd=False), "keep keep", id="etcd was not observed"),
-        pytest.param(host(RUNNING, quorum=True), host(RUNNING, cluster="b", quorum=True), "refuse refuse", id="two clusters"),
+        pytest.param(
+            host(RUNNING, quorum=True), host(RUNNING, cluster="b", quorum=True), "refuse refuse", id="two clusters"
+        ),
     ],
 )
 def test_decisions(first: dict[str, Any], second: dict[str, Any], actions: str) -> None:
@@ -46,7 +52,8 @@ def test_decisions(first: dict[str, Any], second: dict[str, Any], actions: str) 
 
 
 @pytest.mark.parametrize(
-    ("component", "action"), [("kube-apiserver", "refuse"), ("kubelet", "refuse"), ("containerd", "bootstrap"), ("haproxy", "bootstrap")]
+    ("component", "action"),
+    [("kube-apiserver", "refuse"), ("kubelet", "refuse"), ("containerd", "bootstrap"), ("haproxy", "bootstrap")],
 )
 def test_no_bootstrap_if_a_master_runs_kubernetes_components(component: str, action: str) -> None:
     topology = {"run": "now", "etcd": ["e1"], "masters": ["m1"], "hosts": {"e1": {}, "m1": {}}}
@@ -72,7 +79,12 @@ def test_no_bootstrap_if_a_master_runs_kubernetes_components(component: str, act
 def test_member_may_have_its_log_in_another_directory(probes: dict[str, str], action: str) -> None:
     second = host(RUNNING, quorum=True)
     second["ansible_facts"]["host_observation"]["probes"] = probes
-    assert decisions(TOPOLOGY, {"m1": host(RUNNING, quorum=True), "m2": second}, data=LOG, cluster="", token="t")["m2"].action == action
+    assert (
+        decisions(TOPOLOGY, {"m1": host(RUNNING, quorum=True), "m2": second}, data=LOG, cluster="", token="t")[
+            "m2"
+        ].action
+        == action
+    )
 
 
 def test_host_whose_log_was_not_checked_does_not_count_as_empty() -> None:

@@ -23,14 +23,25 @@ Healing = Callable[..., dict[str, Any]]
 
 def etcd_info(*, dead: str = "") -> dict[str, Any]:
     members = [
-        {"name": name, "id": name, "learner": False, "live": name != dead, "healthy": name != dead, "cause": "", "version": "3.7.3"}
+        {
+            "name": name,
+            "id": name,
+            "learner": False,
+            "live": name != dead,
+            "healthy": name != dead,
+            "cause": "",
+            "version": "3.7.3",
+        }
         for name in ("e1", "e2", "e3")
     ]
     return {"reachable": True, "cluster_id": "c", "members": members}
 
 
 def views(*, dead: str = "") -> dict[str, Any]:
-    return {name: {"unreachable": True, "msg": "gone"} if name == dead else etcd_info(dead=dead) for name in ("e1", "e2", "e3")}
+    return {
+        name: {"unreachable": True, "msg": "gone"} if name == dead else etcd_info(dead=dead)
+        for name in ("e1", "e2", "e3")
+    }
 
 
 INVENTORY: dict[str, Any] = {"members": ["e1", "e2", "e3"], "spares": ["s1"]}
@@ -130,7 +141,9 @@ def test_recovered_member_is_removed_from_the_record(healing: Healing, record: P
     assert record.read_text(encoding="utf-8") == LINES
     result = healing(views=views(), state="cancelled", **BEGUN)
     assert result["plan"] == ["take from the record: e2 replaced by s1 at 2026-11-21T12:00:00Z"]
-    assert [line for line in record.read_text(encoding="utf-8").splitlines() if not line.startswith("#")] == LINES.splitlines()[1:]
+    assert [
+        line for line in record.read_text(encoding="utf-8").splitlines() if not line.startswith("#")
+    ] == LINES.splitlines()[1:]
 
 
 def test_member_that_is_dead_again_stays_in_the_record(healing: Healing, record: Path) -> None:
@@ -146,9 +159,17 @@ def test_healing_is_refused_if_the_inventory_has_another_minor_version(healing: 
 
 
 def test_interrupted_join_of_a_spare_is_resumed(healing: Healing) -> None:
-    joining = {"e1": etcd_info(dead="e2"), "e3": etcd_info(dead="e2"), "s1": {"reachable": False, "cause": "it is a learner"}}
+    joining = {
+        "e1": etcd_info(dead="e2"),
+        "e3": etcd_info(dead="e2"),
+        "s1": {"reachable": False, "cause": "it is a learner"},
+    }
     result = healing(views=joining, members=["e1", "e3", "s1"], replaced={"e2": "s1"})
-    assert (result["decision"]["action"], result["decision"]["members"], result["unreachable_members"]) == ("heal", ["e2"], [])
+    assert (result["decision"]["action"], result["decision"]["members"], result["unreachable_members"]) == (
+        "heal",
+        ["e2"],
+        [],
+    )
 
 
 def test_healing_is_continued_until_its_end_is_recorded(healing: Healing) -> None:

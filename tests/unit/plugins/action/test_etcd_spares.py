@@ -11,10 +11,19 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base i
 from tests import observations
 
 DATA = "/var/lib/etcd/member"
-REQUIREMENTS = {"clock_skew": 5, "free_space": 0, "features": [], "cgroup_v1": False, "firewall_configured": False, "allows_selinux": False}
+REQUIREMENTS = {
+    "clock_skew": 5,
+    "free_space": 0,
+    "features": [],
+    "cgroup_v1": False,
+    "firewall_configured": False,
+    "allows_selinux": False,
+}
 
 
-def topology(*, etcd: str = "e1 e2 e3", spares: str = "s1 s2", replaced: dict[str, str] | None = None) -> dict[str, Any]:
+def topology(
+    *, etcd: str = "e1 e2 e3", spares: str = "s1 s2", replaced: dict[str, str] | None = None
+) -> dict[str, Any]:
     names = {*etcd.split(), *spares.split()}
     return {
         "run": "now",
@@ -22,13 +31,21 @@ def topology(*, etcd: str = "e1 e2 e3", spares: str = "s1 s2", replaced: dict[st
         "etcd_spares": spares.split(),
         "etcd_replaced": replaced or {},
         "hosts": {
-            name: {"zone": "", "kinds": [], "address": "192.0.2.1", "expects": observations.EXPECTS, "requirements": REQUIREMENTS}
+            name: {
+                "zone": "",
+                "kinds": [],
+                "address": "192.0.2.1",
+                "expects": observations.EXPECTS,
+                "requirements": REQUIREMENTS,
+            }
             for name in names
         },
     }
 
 
-def observed(*, run: str = "now", data: str = "absent", selinux: str = "0", address: str = "192.0.2.1") -> dict[str, Any]:
+def observed(
+    *, run: str = "now", data: str = "absent", selinux: str = "0", address: str = "192.0.2.1"
+) -> dict[str, Any]:
     observation = {
         **observations.ordinary(address),
         "run": run,
@@ -48,12 +65,26 @@ def observed(*, run: str = "now", data: str = "absent", selinux: str = "0", addr
     ("known", "hosts", "pairs", "problem"),
     [
         pytest.param(topology(), {"s1": observed(), "s2": observed()}, {"e2": "s1"}, "", id="first spare by name"),
-        pytest.param(topology(), {"s1": observed(address="10.0.0.1"), "s2": observed()}, {"e2": "s2"}, "", id="spare behind NAT"),
-        pytest.param(topology(), {"s1": {}, "s2": observed()}, {"e2": "s2"}, "", id="first spare unreachable"),
-        pytest.param(topology(), {"s1": observed(data="filled"), "s2": observed()}, {"e2": "s2"}, "", id="first spare has data"),
-        pytest.param(topology(), {"s1": observed(selinux="1"), "s2": observed()}, {"e2": "s2"}, "", id="first spare is not suitable"),
         pytest.param(
-            topology(), {"s1": observed(run="before"), "s2": observed()}, {"e2": "s2"}, "", id="first spare not observed in this run"
+            topology(), {"s1": observed(address="10.0.0.1"), "s2": observed()}, {"e2": "s2"}, "", id="spare behind NAT"
+        ),
+        pytest.param(topology(), {"s1": {}, "s2": observed()}, {"e2": "s2"}, "", id="first spare unreachable"),
+        pytest.param(
+            topology(), {"s1": observed(data="filled"), "s2": observed()}, {"e2": "s2"}, "", id="first spare has data"
+        ),
+        pytest.param(
+            topology(),
+            {"s1": observed(selinux="1"), "s2": observed()},
+            {"e2": "s2"},
+            "",
+            id="first spare is not suitable",
+        ),
+        pytest.param(
+            topology(),
+            {"s1": observed(run="before"), "s2": observed()},
+            {"e2": "s2"},
+            "",
+            id="first spare not observed in this run",
         ),
         pytest.param(
             topology(),

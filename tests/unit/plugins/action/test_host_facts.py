@@ -11,8 +11,13 @@ from ansible_collections.quorate.kubernetes.plugins.action import host_facts
 VERSIONS = {"kubernetes": "1.37.1", "etcd": "3.7.3", "containerd": "2.4.2", "runc": "1.1.5"}
 
 
-def observation(*, kubelet: str = "1.37.1", containerd: str = "2.4.2", haproxy: str | None = "/usr/sbin/haproxy") -> dict[str, Any]:
-    programs = {"kubelet": f"/opt/quorate/kubernetes/{kubelet}/kubelet", "containerd": f"/opt/quorate/containerd/{containerd}/containerd"}
+def observation(
+    *, kubelet: str = "1.37.1", containerd: str = "2.4.2", haproxy: str | None = "/usr/sbin/haproxy"
+) -> dict[str, Any]:
+    programs = {
+        "kubelet": f"/opt/quorate/kubernetes/{kubelet}/kubelet",
+        "containerd": f"/opt/quorate/containerd/{containerd}/containerd",
+    }
     components = {name: {"unit": {"program": program, "active": "active"}} for name, program in programs.items()}
     return {"commands": {"haproxy": haproxy}, "components": components}
 
@@ -23,16 +28,34 @@ def observation(*, kubelet: str = "1.37.1", containerd: str = "2.4.2", haproxy: 
         pytest.param({}, VERSIONS, [], id="not observed"),
         pytest.param(observation(), VERSIONS, [], id="up to date"),
         pytest.param(observation(haproxy=None), VERSIONS, ["host_lacks_command"], id="missing program"),
-        pytest.param({**observation(), "unmanaged_services": ["firewalld"]}, VERSIONS, ["host_runs_firewalld"], id="firewalld"),
+        pytest.param(
+            {**observation(), "unmanaged_services": ["firewalld"]}, VERSIONS, ["host_runs_firewalld"], id="firewalld"
+        ),
         pytest.param(observation(kubelet="1.36.4"), VERSIONS, ["host_other_version"], id="other Kubernetes version"),
-        pytest.param(observation(containerd="2.4.1"), VERSIONS, ["host_other_version"], id="other version of containerd"),
+        pytest.param(
+            observation(containerd="2.4.1"), VERSIONS, ["host_other_version"], id="other version of containerd"
+        ),
         pytest.param(observation(kubelet="1.36.4"), {}, [], id="no wanted versions"),
-        pytest.param(observation(kubelet="1.36.4", haproxy=None), VERSIONS, ["host_lacks_command", "host_other_version"], id="both"),
-        pytest.param({**observation(), "etcd": {"quorum": True}}, VERSIONS, ["etcd_with_quorum"], id="etcd member with quorum"),
+        pytest.param(
+            observation(kubelet="1.36.4", haproxy=None),
+            VERSIONS,
+            ["host_lacks_command", "host_other_version"],
+            id="both",
+        ),
+        pytest.param(
+            {**observation(), "etcd": {"quorum": True}}, VERSIONS, ["etcd_with_quorum"], id="etcd member with quorum"
+        ),
         pytest.param({**observation(), "etcd": {"quorum": False}}, VERSIONS, [], id="etcd member without quorum"),
         pytest.param({**observation(), "etcd": None}, VERSIONS, [], id="no etcd member"),
-        pytest.param({**observation(), "reboot": {"planned": True}}, VERSIONS, ["reboot_interrupted"], id="left to reboot"),
-        pytest.param({**observation(), "reboot": {"rebooted": True}}, VERSIONS, ["reboot_interrupted"], id="left after its reboot"),
+        pytest.param(
+            {**observation(), "reboot": {"planned": True}}, VERSIONS, ["reboot_interrupted"], id="left to reboot"
+        ),
+        pytest.param(
+            {**observation(), "reboot": {"rebooted": True}},
+            VERSIONS,
+            ["reboot_interrupted"],
+            id="left after its reboot",
+        ),
         pytest.param({**observation(), "reboot": {"planned": False}}, VERSIONS, [], id="not left to reboot"),
     ],
 )
@@ -45,4 +68,7 @@ def test_observed_masters_join_masters_reachable() -> None:
 
 
 def test_only_etcd_hosts_join_etcd_with_quorum() -> None:
-    assert host_facts.groups({**observation(), "etcd": {"quorum": True}}, versions=VERSIONS, kinds=("worker", "node")) == []
+    assert (
+        host_facts.groups({**observation(), "etcd": {"quorum": True}}, versions=VERSIONS, kinds=("worker", "node"))
+        == []
+    )

@@ -12,7 +12,12 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.action import kubeconfig
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _plan, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _plan,
+    _rotation,
+)
 
 SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
 
@@ -30,7 +35,12 @@ class ControlNode:
         return _authority.AuthorityStore(str(self.pki))
 
     def run(self, *, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
-        given = {"path": str(self.path), "server": "https://192.0.2.1:6443", "common_name": "anna", "pki_directory": str(self.pki)}
+        given = {
+            "path": str(self.path),
+            "server": "https://192.0.2.1:6443",
+            "common_name": "anna",
+            "pki_directory": str(self.pki),
+        }
         task = mock.MagicMock(check_mode=check_mode, async_val=0, diff=False, args={**given, **arguments})
         return dict(kubeconfig.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None).run(None, {}))
 
@@ -61,7 +71,9 @@ def test_result_says_when_the_certificate_expires(node: ControlNode) -> None:
 def test_shorter_validity_replaces_the_file(node: ControlNode) -> None:
     node.run(days=90)
     result = node.run(days=7)
-    assert result["plan"] == [f"write {node.path}: its certificate would be valid until {day_in(90)}, but 7 days are wanted"]
+    assert result["plan"] == [
+        f"write {node.path}: its certificate would be valid until {day_in(90)}, but 7 days are wanted"
+    ]
     assert result["not_after"] == day_in(7)
     assert node.run(days=7)["changed"] is False
 
@@ -84,7 +96,12 @@ def test_renewal_only_ignores_other_changes(node: ControlNode, monkeypatch: pyte
     assert not node.path.exists()
     node.run(days=365)
     before = yaml.safe_load(node.path.read_bytes())
-    changes: dict[str, Any] = {"server": "https://192.0.2.9:6443", "organizations": ["other"], "days": 30, "renew_only": True}
+    changes: dict[str, Any] = {
+        "server": "https://192.0.2.9:6443",
+        "organizations": ["other"],
+        "days": 30,
+        "renew_only": True,
+    }
     assert node.run(**changes)["changed"] is False
     later = time.time() + 310 * _plan.DAY
     monkeypatch.setattr(time, "time", lambda: later)

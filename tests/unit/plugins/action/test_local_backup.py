@@ -28,8 +28,12 @@ def run(paths: list[str], *, check_mode: bool = False) -> dict[str, Any]:
     [
         pytest.param(["pki/ca.key"], ["pki"], {"pki": f"pki.backup-{STAMP}.bak"}, id="directory"),
         pytest.param(["a"], ["a", "b"], {"a": f"a.backup-{STAMP}.bak"}, id="missing path"),
-        pytest.param(["pki/admin"], ["pki/admin", "pki"], {"pki": f"pki.backup-{STAMP}.bak"}, id="path inside another one"),
-        pytest.param(["a", f"a.backup-{STAMP}.bak"], ["a"], {"a": f"a.backup-{STAMP}-1.bak"}, id="backup name already exists"),
+        pytest.param(
+            ["pki/admin"], ["pki/admin", "pki"], {"pki": f"pki.backup-{STAMP}.bak"}, id="path inside another one"
+        ),
+        pytest.param(
+            ["a", f"a.backup-{STAMP}.bak"], ["a"], {"a": f"a.backup-{STAMP}-1.bak"}, id="backup name already exists"
+        ),
         pytest.param([], [], {}, id="no paths"),
     ],
 )

@@ -61,7 +61,9 @@ def test_only_observations_of_masters_are_used(kinds: list[str], *, trusted: boo
     observation = {"run": "1", "objects": {"access": "digest"}}
     topology = {"run": "1", "hosts": {"a": {"kinds": kinds}}}
     assert (
-        _observation.of_masters({"cluster_topology": topology, "hostvars": {"a": {"ansible_facts": {"host_observation": observation}}}})
+        _observation.of_masters(
+            {"cluster_topology": topology, "hostvars": {"a": {"ansible_facts": {"host_observation": observation}}}}
+        )
         == [observation] * trusted
     )
 
@@ -74,7 +76,9 @@ SAME = {"objects": {"addons": _object_record.wanted_digest([OBJECT], manager="qu
     ("arguments", "observed", "applied"),
     [
         pytest.param({"record": "addons"}, [SAME], True, id="already applied"),
-        pytest.param({"record": "addons"}, [{"objects": {}}, SAME], True, id="already applied according to another master"),
+        pytest.param(
+            {"record": "addons"}, [{"objects": {}}, SAME], True, id="already applied according to another master"
+        ),
         pytest.param({"record": "other"}, [SAME], False, id="other record"),
         pytest.param({}, [SAME], False, id="no record"),
         pytest.param({"record": "addons", "field_manager": "me"}, [SAME], False, id="other field manager"),

@@ -26,7 +26,9 @@ def call(tmp_path, monkeypatch):
                 notes.add(**change)
             notes.save()
         cluster = _model.ClusterHosts(hosts=HOSTS, only_workers=["w1"], may_leave_out=1)
-        plan = _model.Plan(cluster=cluster, preview=_model.Preview(survey=_model.Survey(hosts=HOSTS)), decided=["preview_changes"])
+        plan = _model.Plan(
+            cluster=cluster, preview=_model.Preview(survey=_model.Survey(hosts=HOSTS)), decided=["preview_changes"]
+        )
         _run_plan.save(plan)
         pipeline = {"json": "", "markdown": "", "approved": "", "fail_on_drift": False, **settings}
         variables = {
@@ -36,7 +38,9 @@ def call(tmp_path, monkeypatch):
             "ansible_play_hosts": alive,
             "ansible_play_hosts_all": limit,
         }
-        task = mock.MagicMock(check_mode=check, async_val=0, args={"state": state, "playbook": "site", "pki_directory": "pki"})
+        task = mock.MagicMock(
+            check_mode=check, async_val=0, args={"state": state, "playbook": "site", "pki_directory": "pki"}
+        )
         return plan_file.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None).run(None, variables)
 
     return run
@@ -71,10 +75,14 @@ def test_plan_of_an_earlier_check_is_deleted(call, tmp_path):
         pytest.param({}, "no_drift", False, id="no drift"),
         pytest.param({"changes": [CHANGE]}, "drift", True, id="drift"),
         pytest.param({"changes": [CHANGE], "real": [CHANGE]}, "drift", True, id="drift that the real stages show too"),
-        pytest.param({"changes": [{**CHANGE, "host": _journal.CONTROL_NODE}]}, "no_drift", False, id="file of the control node"),
+        pytest.param(
+            {"changes": [{**CHANGE, "host": _journal.CONTROL_NODE}]}, "no_drift", False, id="file of the control node"
+        ),
         pytest.param({"alive": ["m1"], "limit": ["m1"]}, "incomplete", True, id="limit"),
         pytest.param({"alive": ["m1"]}, "incomplete", False, id="unreachable, which has its own exit code"),
-        pytest.param({"alive": ["m1"], "limit": ["m1"], "left_out": ["w1"]}, "incomplete", False, id="left out, likewise"),
+        pytest.param(
+            {"alive": ["m1"], "limit": ["m1"], "left_out": ["w1"]}, "incomplete", False, id="left out, likewise"
+        ),
     ],
 )
 def test_result_of_a_check(call, tmp_path, given, result, fails):

@@ -17,7 +17,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 from tests import observations
 
-REQUIREMENTS = {"clock_skew": 5, "free_space": 0, "features": [], "cgroup_v1": False, "firewall_configured": False, "allows_selinux": False}
+REQUIREMENTS = {
+    "clock_skew": 5,
+    "free_space": 0,
+    "features": [],
+    "cgroup_v1": False,
+    "firewall_configured": False,
+    "allows_selinux": False,
+}
 HOST = {"address": "192.0.2.1", "requirements": REQUIREMENTS, "expects": observations.EXPECTS}
 DEFAULT = _version.RELEASES["1.37"].kubernetes
 TOPOLOGY: dict[str, Any] = {
@@ -39,7 +46,11 @@ TOPOLOGY: dict[str, Any] = {
 
 def host(name: str, *, version: str = "1.36.4", run: str = "7", **variables: Any) -> dict[str, Any]:
     unit = {"program": f"/opt/quorate/kubernetes/{version}/kubelet", "active": "active", "process": True}
-    observation = {"run": run, "platform": {"hostname": f"{name}.example.com"}, "components": {"kubelet": {"unit": unit}}}
+    observation = {
+        "run": run,
+        "platform": {"hostname": f"{name}.example.com"},
+        "components": {"kubelet": {"unit": unit}},
+    }
     return {"ansible_facts": {"host_observation": {**observation, **variables.pop("observed", {})}}, **variables}
 
 
@@ -68,7 +79,10 @@ def test_registered_result_may_come_from_any_host() -> None:
 
 def test_node_is_found_under_its_name_in_kubernetes() -> None:
     topology = {**TOPOLOGY, "hosts": {"m1": {}, "Worker_1": {}}}
-    cluster = {"servers": {}, "nodes": [{"name": "worker-1", "version": "v1.36.4", "ready": False, "reason": "NetworkNotReady"}]}
+    cluster = {
+        "servers": {},
+        "nodes": [{"name": "worker-1", "version": "v1.36.4", "ready": False, "reason": "NetworkNotReady"}],
+    }
     hosts = {"m1": host("m1", upgrade_cluster=cluster), "Worker_1": host("w1")}
     assert findings(hosts, minor=True, topology=topology)[0].startswith("The node Worker_1 is not ready")
 
@@ -77,7 +91,11 @@ def test_versions_of_other_hosts_are_ignored_without_an_upgrade() -> None:
     nodes = [{"name": "w1", "version": f"v{DEFAULT}", "ready": False, "reason": "NetworkNotReady"}]
     cluster = {
         "servers": {},
-        "nodes": [*nodes, {"name": "m1", "version": f"v{DEFAULT}", "ready": True}, {"name": "w9", "version": "v1.30.0"}],
+        "nodes": [
+            *nodes,
+            {"name": "m1", "version": f"v{DEFAULT}", "ready": True},
+            {"name": "w9", "version": "v1.30.0"},
+        ],
     }
     hosts = {"m1": host("m1", version=DEFAULT, upgrade_cluster=cluster), "w1": host("w1", version=DEFAULT)}
     assert [line.partition(":")[0] for line in findings(hosts)] == ["The node w1 is not ready"]
@@ -119,7 +137,11 @@ def run(
     task = mock.MagicMock(check_mode=False, async_val=0, diff=False, args={"flannel_network": dict(network or NETWORK)})
     action = preflight.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
     hosts = {"m1": host("m1", observed=OBSERVED), "w1": host("w1", observed={**OBSERVED, **(w1 or {})})}
-    variables = {"ansible_play_hosts": ["m1", "w1"], "cluster_topology": {**TOPOLOGY, **(topology or {})}, "hostvars": hosts}
+    variables = {
+        "ansible_play_hosts": ["m1", "w1"],
+        "cluster_topology": {**TOPOLOGY, **(topology or {})},
+        "hostvars": hosts,
+    }
     return dict(action.run(None, {**variables, "groups": {"host_other_version": ["w1"]} if other_version else {}}))
 
 
@@ -127,9 +149,20 @@ def run(
     ("topology", "network", "w1", "hosts", "problem"),
     [
         pytest.param({}, NETWORK, {"clock_skew": 9.0}, "w1", "Its clock is off by +9.0 s", id="unsuitable host"),
-        pytest.param({}, NETWORK, observations.built_as("w9", "192.0.2.1"), "w1", "It was built as w9", id="other name"),
-        pytest.param({}, NETWORK, observations.ordinary("192.0.2.7"), "w1", "It has 192.0.2.7 (eth0)", id="other address"),
-        pytest.param({}, NETWORK, {"etcd": {"elsewhere": ["/var/lib/etcd"]}}, "w1", "has its data in /var/lib/etcd", id="other directory"),
+        pytest.param(
+            {}, NETWORK, observations.built_as("w9", "192.0.2.1"), "w1", "It was built as w9", id="other name"
+        ),
+        pytest.param(
+            {}, NETWORK, observations.ordinary("192.0.2.7"), "w1", "It has 192.0.2.7 (eth0)", id="other address"
+        ),
+        pytest.param(
+            {},
+            NETWORK,
+            {"etcd": {"elsewhere": ["/var/lib/etcd"]}},
+            "w1",
+            "has its data in /var/lib/etcd",
+            id="other directory",
+        ),
         pytest.param(
             {"fixed_settings": {"cluster_domain": "b"}},
             NETWORK,
@@ -148,7 +181,9 @@ def run(
         ),
     ],
 )
-def test_errors_of_hosts(topology: dict[str, Any], network: dict[str, Any], w1: dict[str, Any], hosts: str, problem: str) -> None:
+def test_errors_of_hosts(
+    topology: dict[str, Any], network: dict[str, Any], w1: dict[str, Any], hosts: str, problem: str
+) -> None:
     result = run(topology, network=network, w1=w1)
     assert result["failed"]
     first, line = result["msg"].splitlines()
@@ -166,7 +201,9 @@ def test_errors_of_hosts(topology: dict[str, Any], network: dict[str, Any], w1: 
     ],
 )
 def test_missing_or_damaged_settings_are_not_compared(contents: dict[str, str]) -> None:
-    result = run({"fixed_settings": {"cluster_domain": "b"}}, network={"Network": "10.0.0.0/16"}, w1={"contents": contents})
+    result = run(
+        {"fixed_settings": {"cluster_domain": "b"}}, network={"Network": "10.0.0.0/16"}, w1={"contents": contents}
+    )
     assert [line.partition(":")[0] for line in result["msg"].splitlines()[1:]] == ["m1", "m1"]
 
 
@@ -176,8 +213,20 @@ def test_versions_are_compared_only_if_requested() -> None:
 
 
 @pytest.mark.parametrize(("playbook", "stops"), [("site", True), ("upgrade", True), ("", False)])
-def test_override_of_a_wanted_component_stops_only_the_playbooks_that_apply_the_inventory(playbook, stops, capsys) -> None:
+def test_override_of_a_wanted_component_stops_only_the_playbooks_that_apply_the_inventory(
+    playbook, stops, capsys
+) -> None:
     _run_plan.save(_model.Plan(cluster=_model.ClusterHosts(playbook=_model.Playbook(name=playbook))))
-    result = run(w1={"overrides": {name: {"blocking": [f"/{name}.conf replaces it."], "settings": {}} for name in ("kubelet", "docker")}})
+    result = run(
+        w1={
+            "overrides": {
+                name: {"blocking": [f"/{name}.conf replaces it."], "settings": {}} for name in ("kubelet", "docker")
+            }
+        }
+    )
     said = str(result) + capsys.readouterr().err
-    assert (bool(result.get("failed")), "w1: /kubelet.conf replaces it." in said, "docker" in said) == (stops, True, False)
+    assert (bool(result.get("failed")), "w1: /kubelet.conf replaces it." in said, "docker" in said) == (
+        stops,
+        True,
+        False,
+    )

@@ -16,7 +16,11 @@ STATE: Mapping[str, Any] = {"reasons": [], "planned": False, "rebooted": False, 
 
 
 def plan(
-    state: Mapping[str, Any] | None, *, groups: Mapping[str, list[str]] | None = None, kinds: tuple[str, ...] = (), **arguments: Any
+    state: Mapping[str, Any] | None,
+    *,
+    groups: Mapping[str, list[str]] | None = None,
+    kinds: tuple[str, ...] = (),
+    **arguments: Any,
 ) -> dict[str, Any]:
     task = mock.MagicMock(check_mode=False, async_val=0, diff=False, args=arguments)
     plugin = reboot_plan.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
@@ -34,7 +38,9 @@ def plan(
     [
         pytest.param({}, {}, [], id="no reason"),
         pytest.param({"reasons": [KERNEL]}, {}, [KERNEL], id="new kernel"),
-        pytest.param({"reasons": ["a\n2. m1: \x1b[2Krun this"]}, {}, ["a 2. m1: [2Krun this"], id="text that is no reason"),
+        pytest.param(
+            {"reasons": ["a\n2. m1: \x1b[2Krun this"]}, {}, ["a 2. m1: [2Krun this"], id="text that is no reason"
+        ),
         pytest.param({}, {"all": True}, ["reboot_all is set"], id="all hosts"),
         pytest.param({}, {"upgrade": True}, ["packages will be upgraded"], id="packages to upgrade"),
         pytest.param({"planned": True}, {}, ["an interrupted run has left it"], id="left by an interrupted run"),
@@ -54,7 +60,11 @@ def test_run_with_all_hosts_continues_after_an_interruption() -> None:
 @pytest.mark.parametrize(
     ("kinds", "groups"),
     [
-        pytest.param(("etcd", "master", "node"), ["etcd_restart", "control_plane_restart", "nodes_restart"], id="master with etcd"),
+        pytest.param(
+            ("etcd", "master", "node"),
+            ["etcd_restart", "control_plane_restart", "nodes_restart"],
+            id="master with etcd",
+        ),
         pytest.param(("worker", "node", "node_metrics"), ["nodes_restart"], id="worker"),
         pytest.param(("etcd",), ["etcd_restart"], id="etcd only"),
     ],

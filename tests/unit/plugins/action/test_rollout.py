@@ -17,11 +17,17 @@ NODE = {"actions": {"kubelet": "restart"}}
 
 
 def host(name: str, **variables: Any) -> dict[str, Any]:
-    observation = {"run": "7", "platform": {"hostname": f"{name}.example.com"}, "components": {"kubelet": {"unit": {"active": "active"}}}}
+    observation = {
+        "run": "7",
+        "platform": {"hostname": f"{name}.example.com"},
+        "components": {"kubelet": {"unit": {"active": "active"}}},
+    }
     return {"ansible_facts": {"host_observation": observation}, **variables}
 
 
-def steps(hosts: dict[str, Any], *, runtime: str = "containerd", drain: bool = False) -> list[_rollout_plan.RolloutStep]:
+def steps(
+    hosts: dict[str, Any], *, runtime: str = "containerd", drain: bool = False
+) -> list[_rollout_plan.RolloutStep]:
     nodes = [name for name in hosts if name != "e1"]
     kinds = {name: {"kinds": ["node", runtime] if name in nodes else ["etcd"]} for name in hosts}
     return rollout.steps({**TOPOLOGY, "nodes": nodes, "hosts": kinds}, hosts, returning=(), drain=drain)
@@ -30,7 +36,9 @@ def steps(hosts: dict[str, Any], *, runtime: str = "containerd", drain: bool = F
 @pytest.mark.parametrize("variable", ["upgrade_cluster", "masters_cluster"])
 def test_leaders_are_identified_by_their_host_names(variable: str) -> None:
     controllers = {"actions": {"kube-scheduler": "restart", "kube-controller-manager": "restart"}}
-    ordered = steps({"m1": host("m1", masters_plan=controllers, **{variable: {"leaders": {"kube-scheduler": "m1.example.com"}}})})
+    ordered = steps(
+        {"m1": host("m1", masters_plan=controllers, **{variable: {"leaders": {"kube-scheduler": "m1.example.com"}}})}
+    )
     assert [(step.stage, list(step.actions)) for step in ordered] == [
         ("restart_controllers", ["kube-controller-manager"]),
         ("restart_leading_controllers", ["kube-scheduler"]),
@@ -53,7 +61,9 @@ def test_reboots_come_from_the_registered_plans() -> None:
     reasons = {"reasons": ["a new kernel", "reboot_all is set"]}
     hosts = {"m1": host("m1", reboot_plan={"reasons": []}, upgrade_batch=3)}
     hosts |= {name: host(name, reboot_plan=reasons, workers_batch=2) for name in ("w1", "w2", "w3")}
-    assert [(step.host, step.reason) for step in steps(hosts)] == [(name, "a new kernel; reboot_all is set") for name in ("w1", "w2", "w3")]
+    assert [(step.host, step.reason) for step in steps(hosts)] == [
+        (name, "a new kernel; reboot_all is set") for name in ("w1", "w2", "w3")
+    ]
     assert _rollout_plan.batch_sizes(steps(hosts), "reboot_hosts") == [1, 2]
 
 
@@ -75,13 +85,20 @@ def test_drained(variables: dict[str, Any], drain: bool, drained: bool) -> None:
     [
         pytest.param("containerd", {"containerd": "restart", "kubelet": "restart"}, False, id="runtime restarts"),
         pytest.param("crio", {"containerd": "stop", "crio": "start"}, True, id="runtime changes"),
-        pytest.param("crio", {"containerd": "update", "crio": "start", "kubelet": "restart"}, True, id="former runtime had stopped"),
+        pytest.param(
+            "crio",
+            {"containerd": "update", "crio": "start", "kubelet": "restart"},
+            True,
+            id="former runtime had stopped",
+        ),
         pytest.param("containerd", {"cri-dockerd": "stop"}, True, id="only a part of the former runtime is left"),
         pytest.param("containerd", {"node-exporter": "stop"}, False, id="other component removed"),
     ],
 )
 def test_a_new_runtime_drains_the_node(runtime: str, actions: dict[str, str], replaces: bool) -> None:
-    [step] = steps({"w1": host("w1", workers_plan={"actions": actions}, upgrade_drain=False)}, runtime=runtime, drain=True)
+    [step] = steps(
+        {"w1": host("w1", workers_plan={"actions": actions}, upgrade_drain=False)}, runtime=runtime, drain=True
+    )
     assert (step.drained, step.replaces_runtime) == (replaces, replaces)
 
 
@@ -100,7 +117,9 @@ def planned_host(name: str, *, outdated: Collection[str], down: Collection[str] 
         for component in components:
             inputs = "older" if component.name in outdated else _model.inputs_digest(component, {})
             unit = {"active": "active", "enabled": True, "process": True, "inputs": inputs}
-            observation["components"][component.name] = {"unit": {"active": "failed"} if component.name in down else unit}
+            observation["components"][component.name] = {
+                "unit": {"active": "failed"} if component.name in down else unit
+            }
         # No file is observed, so each component has steps, even if it is not restarted.
         plans = _plan.plans(components, observation)
         actions = _plan.actions(components, plans)
@@ -141,5 +160,7 @@ def test_no_decision_depends_on_the_wording_of_a_plan(monkeypatch: pytest.Monkey
     monkeypatch.setattr(_plan, "ComponentStep", lambda verb, target, _reason="": component_step(verb, target, wording))
     monkeypatch.setattr(_rollout_plan, "CONDITIONS", dict.fromkeys(_rollout_plan.CONDITIONS, wording))
     reworded = planned_hosts()
-    assert {sentence for role in ("etcd", "masters", "workers") for sentence in reworded["m1"][f"{role}_plan"]["plan"]} == {wording}
+    assert {
+        sentence for role in ("etcd", "masters", "workers") for sentence in reworded["m1"][f"{role}_plan"]["plan"]
+    } == {wording}
     assert steps(reworded) == before

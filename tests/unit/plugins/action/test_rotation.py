@@ -31,17 +31,35 @@ class Cluster:
         return result
 
     def act(
-        self, stage: str, *names: str, check_mode: bool = False, unreachable: bool = False, key_age: float = 0, **variables: Any
+        self,
+        stage: str,
+        *names: str,
+        check_mode: bool = False,
+        unreachable: bool = False,
+        key_age: float = 0,
+        **variables: Any,
     ) -> dict[str, Any]:
         """Run only the action."""
-        arguments = {"stage": stage, "names": list(names), "pki_directory": str(self.directory), **variables.pop("arguments", {})}
+        arguments = {
+            "stage": stage,
+            "names": list(names),
+            "pki_directory": str(self.directory),
+            **variables.pop("arguments", {}),
+        }
         task = mock.MagicMock(check_mode=check_mode, async_val=0, diff=False, args=arguments)
         action = rotation.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
         self.hosts.let_pass(key_age)
         variables = {"rotate_tokens": {"secrets": []}, "rotate_encryption": {"keys": {}}, **variables}
-        hostvars = {name: {"ansible_facts": {"host_observation": one}, **variables} for name, one in self.hosts.observations.items()}
+        hostvars = {
+            name: {"ansible_facts": {"host_observation": one}, **variables}
+            for name, one in self.hosts.observations.items()
+        }
         play_hosts = [name for name in hostvars if not (unreachable and name == "m1")]
-        return dict(action.run(None, {"cluster_topology": self.hosts.topology, "hostvars": hostvars, "ansible_play_hosts": play_hosts}))
+        return dict(
+            action.run(
+                None, {"cluster_topology": self.hosts.topology, "hostvars": hostvars, "ansible_play_hosts": play_hosts}
+            )
+        )
 
     def files(self) -> dict[Path, bytes]:
         return {path: path.read_bytes() for path in self.directory.rglob("*") if path.is_file()}
@@ -73,7 +91,10 @@ def test_authority_counts_as_expired_if_it_cannot_renew_expired_certificates(
 ) -> None:
     store = _authority.AuthorityStore(str(cluster.directory))
     key = store.signer("etcd")[1]
-    begin, life = datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=1), datetime.timedelta(days=1, hours=hours)
+    begin, life = (
+        datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=1),
+        datetime.timedelta(days=1, hours=hours),
+    )
     # The authority is older than its certificates.
     issuer = _x509.make_authority(common_name(store, "etcd"), key, days=9, now=begin)
     leaf = _x509.sign(_x509.Subject("m1"), key.public_key(), issuer=issuer, key=key, life=life, now=begin)
@@ -234,7 +255,9 @@ def expire(directory: Path, name: str) -> None:
         (directory / name / file).write_text(_x509.bundle_pem([certificate]), encoding="ascii")
 
 
-@pytest.mark.parametrize(("name", "variable"), [("encryption", "rotate_encryption"), ("service_account", "rotate_tokens")])
+@pytest.mark.parametrize(
+    ("name", "variable"), [("encryption", "rotate_encryption"), ("service_account", "rotate_tokens")]
+)
 def test_key_is_not_dropped_if_nothing_was_read_about_its_use(cluster: Cluster, name: str, variable: str) -> None:
     for stage in ("add", "use"):
         cluster.run(stage, name)

@@ -12,7 +12,10 @@ from tests.observations import NETWORK
 
 TOPOLOGY = {
     "run": "7",
-    "hosts": {"m1": {"kinds": ["etcd", "master", "node", "containerd"]}, "w1": {"kinds": ["worker", "node", "containerd"]}},
+    "hosts": {
+        "m1": {"kinds": ["etcd", "master", "node", "containerd"]},
+        "w1": {"kinds": ["worker", "node", "containerd"]},
+    },
     "in_use": ["m1", "w1"],
     "etcd": ["m1"],
     "masters": ["m1"],
@@ -36,14 +39,26 @@ class Run:
     def __init__(self, *, check_mode=False):
         self.check_mode = check_mode
         facts = {
-            "ansible_facts": {"host_observation": {"run": "7", **observations.ordinary(), "components": {}, "platform": {"hostname": "x"}}}
+            "ansible_facts": {
+                "host_observation": {
+                    "run": "7",
+                    **observations.ordinary(),
+                    "components": {},
+                    "platform": {"hostname": "x"},
+                }
+            }
         }
         node = {**facts, "__artifacts_result": {"plan": []}, "workers_plan": UNCHANGED}
         self.hosts = {"localhost": {}, "m1": {**node, "etcd_plan": UNCHANGED, "masters_plan": UNCHANGED}, "w1": node}
 
     def call(self, action, **arguments):
         task = mock.MagicMock(check_mode=self.check_mode, async_val=0, diff=False, args=arguments)
-        variables = {"cluster_topology": TOPOLOGY, "hostvars": self.hosts, "groups": {}, "ansible_play_hosts": ["m1", "w1"]}
+        variables = {
+            "cluster_topology": TOPOLOGY,
+            "hostvars": self.hosts,
+            "groups": {},
+            "ansible_play_hosts": ["m1", "w1"],
+        }
         variables["ansible_play_hosts_all"] = variables["ansible_play_hosts"]
         return action.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None).run(None, variables)
 
@@ -57,7 +72,8 @@ class Run:
 
 @pytest.mark.parametrize("result", [None, {"skipped": True}, {"failed": True}], ids=["not run", "skipped", "failed"])
 @pytest.mark.parametrize(
-    ("host", "name"), [("w1", "workers_plan"), ("m1", "etcd_plan"), ("m1", "masters_plan"), ("w1", "__artifacts_result")]
+    ("host", "name"),
+    [("w1", "workers_plan"), ("m1", "etcd_plan"), ("m1", "masters_plan"), ("w1", "__artifacts_result")],
 )
 def test_missing_result_never_means_unchanged(host, name, result):
     run = Run()
@@ -70,7 +86,10 @@ def test_run_fails_until_the_hosts_show_its_steps():
     run.hosts["m1"]["masters_plan"] = {"actions": {"kube-apiserver": "restart"}}
     run.hosts["w1"]["__artifacts_result"] = {"plan": ["install kubelet"]}
     assert run.plan()["run_plan"]["order"]["restart_api_servers"]["hosts"] == ["m1"]
-    assert sorted(run.call(run_check)["msg"].splitlines()[1:-1]) == ["m1: restart kube-apiserver", "w1: install the binaries"]
+    assert sorted(run.call(run_check)["msg"].splitlines()[1:-1]) == [
+        "m1: restart kube-apiserver",
+        "w1: install the binaries",
+    ]
     run.hosts["m1"]["masters_plan"] = UNCHANGED
     run.hosts["w1"]["__artifacts_result"] = {"plan": []}
     assert sorted(run.call(run_check)["verified"]) == ["m1", "w1"]
@@ -108,7 +127,9 @@ def test_one_comparison_shows_all_steps_only_if_it_is_the_latest(result, is_done
     run.hosts["w1"]["__pki_installed"] = {"plan": ["sign kubelet"]}
     run.plan()
     run.hosts["w1"]["__cluster_comparison"] = result
-    assert run.call(run_check).get("msg", "").splitlines()[1:-1] == ([] if is_done else ["w1: install the certificates, restart kubelet"])
+    assert run.call(run_check).get("msg", "").splitlines()[1:-1] == (
+        [] if is_done else ["w1: install the certificates, restart kubelet"]
+    )
 
 
 def test_hosts_without_changes_are_not_observed_again():

@@ -5,7 +5,9 @@ from __future__ import annotations
 from ansible_collections.quorate.kubernetes.plugins.action import smoke_test
 
 TOPOLOGY = {
-    "hosts": {host: {"name": host.lower().replace("_", "-")} for host in ("Master_1", "Worker_1", "Worker_2", "Etcd_1")},
+    "hosts": {
+        host: {"name": host.lower().replace("_", "-")} for host in ("Master_1", "Worker_1", "Worker_2", "Etcd_1")
+    },
     "nodes": ["Master_1", "Worker_1", "Worker_2"],
     "api": {"servers": {"Master_1": "https://192.0.2.1:6443"}},
     "domain": "cluster.local",

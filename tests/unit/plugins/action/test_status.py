@@ -42,10 +42,15 @@ class Run:
         self.printed: list[str] = []
 
     def __call__(self, **arguments: Any) -> dict[str, Any]:
-        task = mock.MagicMock(check_mode=False, async_val=0, diff=False, args={"pki_directory": str(self.folder / "pki"), **arguments})
+        task = mock.MagicMock(
+            check_mode=False, async_val=0, diff=False, args={"pki_directory": str(self.folder / "pki"), **arguments}
+        )
         action = status.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
         action._display = mock.MagicMock(display=lambda line, **_options: self.printed.append(line))
-        variables = {"cluster_topology": TOPOLOGY, "hostvars": {"m1": {"status_host": {"unreachable": True, "msg": "No route to host"}}}}
+        variables = {
+            "cluster_topology": TOPOLOGY,
+            "hostvars": {"m1": {"status_host": {"unreachable": True, "msg": "No route to host"}}},
+        }
         return dict(
             action.run(
                 None,
@@ -80,7 +85,9 @@ def test_files_are_not_written_where_ansible_would_read_them_as_inventory(run: R
     assert list((run.folder / "inventory").iterdir()) == []
 
 
-def test_default_folder_is_hidden_if_ansible_would_read_it_as_inventory(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_default_folder_is_hidden_if_ansible_would_read_it_as_inventory(
+    run: Run, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("ansible.constants.INVENTORY_IGNORE_PATTERNS", [])
     result = run(directory=str(run.folder / "inventory/status"))
     assert "warnings" not in result

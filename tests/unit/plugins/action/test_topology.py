@@ -87,7 +87,9 @@ class Run:
 
     @property
     def results(self) -> list[dict[str, Any]]:
-        starts = [match.end() for match in re.finditer(r"^(?:fatal|ok): \[.*?\].*? => (?=\{)", self.output, re.MULTILINE)]
+        starts = [
+            match.end() for match in re.finditer(r"^(?:fatal|ok): \[.*?\].*? => (?=\{)", self.output, re.MULTILINE)
+        ]
         return [json.JSONDecoder().raw_decode(self.output, start)[0] for start in starts]
 
     @property
@@ -136,9 +138,15 @@ class Playbook:
             str(self._folder / "play.yml"),
         ]
         environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-        environment.update(ANSIBLE_CONFIG=str(self._folder / "ansible.cfg"), ANSIBLE_FORCE_COLOR="0", ANSIBLE_NOCOLOR="1")
-        completed = subprocess.run(command, env=environment, cwd=self._folder, capture_output=True, text=True, timeout=900, check=False)
-        return Run(completed.returncode, completed.stdout + completed.stderr, (self._folder / "connection/connected").exists())
+        environment.update(
+            ANSIBLE_CONFIG=str(self._folder / "ansible.cfg"), ANSIBLE_FORCE_COLOR="0", ANSIBLE_NOCOLOR="1"
+        )
+        completed = subprocess.run(
+            command, env=environment, cwd=self._folder, capture_output=True, text=True, timeout=900, check=False
+        )
+        return Run(
+            completed.returncode, completed.stdout + completed.stderr, (self._folder / "connection/connected").exists()
+        )
 
 
 @pytest.fixture
@@ -164,7 +172,10 @@ def assert_refused(run: Run, *patterns: str) -> None:
 
 
 def test_fake_connection_records_an_attempt(playbook: Playbook) -> None:
-    run = playbook.run(GOOD, playbook="- {name: Connect, hosts: m1, gather_facts: false, tasks: [{name: Connect, ansible.builtin.ping: }]}")
+    run = playbook.run(
+        GOOD,
+        playbook="- {name: Connect, hosts: m1, gather_facts: false, tasks: [{name: Connect, ansible.builtin.ping: }]}",
+    )
     assert run.code != 0
     assert run.connected
 
@@ -207,7 +218,13 @@ def test_all_problems_are_reported(playbook: Playbook) -> None:
 
 
 def test_files_that_ansible_ignores_are_refused(playbook: Playbook, tmp_path: Path) -> None:
-    for name in ("group_vars/all/cluster.yml", "group_vars/all.yml", "group_vars/workers.yml", "host_vars/w1.yml", "host_vars/w1.json"):
+    for name in (
+        "group_vars/all/cluster.yml",
+        "group_vars/all.yml",
+        "group_vars/workers.yml",
+        "host_vars/w1.yml",
+        "host_vars/w1.json",
+    ):
         path = tmp_path / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text("{}\n", encoding="utf-8")
@@ -258,7 +275,11 @@ def test_settings_that_would_fail_later_are_refused(playbook: Playbook, tmp_path
     }
     (tmp_path / "templates").mkdir()
     (tmp_path / "play.txt").write_text("a text", encoding="utf-8")
-    only_here = {"workers": hosts("w1", w1={"artifacts_delivery": "pull", "artifacts_source": "directory", "artifacts_directory": "/srv"})}
+    only_here = {
+        "workers": hosts(
+            "w1", w1={"artifacts_delivery": "pull", "artifacts_source": "directory", "artifacts_directory": "/srv"}
+        )
+    }
     assert_refused(
         playbook.run({**GOOD, **only_here, "all": {"vars": wrong}}),
         r'all hosts: etcd_data_directory is "srv/etcd", but an absolute path of plain names, such as /var/lib/etcd, is needed',
@@ -295,7 +316,9 @@ def test_unknown_hook_is_refused(playbook: Playbook) -> None:
 
 def test_wrong_passphrase_and_key_are_refused(playbook: Playbook, tmp_path: Path) -> None:
     settings = _authority_apply.Settings(passphrase="right-passphrase", days=3650, key_type="ecdsa-p256")
-    _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(tmp_path / "pki"), "right-passphrase"), settings).carry_out()
+    _authority_apply.AuthorityMaker(
+        _authority.AuthorityStore(str(tmp_path / "pki"), "right-passphrase"), settings
+    ).carry_out()
     assert playbook.run(GOOD, "--extra-vars=pki_passphrase=right-passphrase").code == 0
     (tmp_path / "pki/etcd/ca.key").write_bytes((tmp_path / "pki/kubernetes/ca.key").read_bytes())
     run = playbook.run(GOOD, "--extra-vars=pki_passphrase=right-passphrase")
@@ -326,7 +349,9 @@ def test_expressions_are_evaluated_before_the_check(playbook: Playbook, tmp_path
 
 
 @pytest.mark.parametrize(("name", "refused"), [("site", True), ("upgrade", True), ("backup", False)])
-def test_artifacts_directory_is_needed_only_by_playbooks_that_install(playbook: Playbook, name: str, refused: bool) -> None:
+def test_artifacts_directory_is_needed_only_by_playbooks_that_install(
+    playbook: Playbook, name: str, refused: bool
+) -> None:
     play = f"- {{name: Do it, import_playbook: quorate.kubernetes.{name}}}"
     wrong = {"artifacts_source": "directory", "artifacts_directory": "/nonexistent"}
     run = playbook.run({**GOOD, "all": {"vars": wrong}}, playbook=play)
@@ -338,7 +363,11 @@ def test_artifacts_directory_is_needed_only_by_playbooks_that_install(playbook: 
 
 def test_all_hosts_get_the_same_topology(playbook: Playbook) -> None:
     run = playbook.run(
-        {**GOOD, "workers": hosts("w1", w1={"cluster_name": "{{ 'pr' ~ 'od' }}"}), "all": {"vars": {"cluster_name": "prod"}}}
+        {
+            **GOOD,
+            "workers": hosts("w1", w1={"cluster_name": "{{ 'pr' ~ 'od' }}"}),
+            "all": {"vars": {"cluster_name": "prod"}},
+        }
     )
     assert run.code == 0, run.output
     assert not run.connected
@@ -358,7 +387,9 @@ def test_a_second_playbook_in_one_call_is_refused(playbook: Playbook) -> None:
 
 def test_topology_is_complete_with_a_limit(playbook: Playbook) -> None:
     # A variable that depends on the topology cannot be checked yet, and is no error.
-    run = playbook.run({**GOOD, "all": {"vars": {"node_packages": {"x": "{{ cluster_topology.domain }}"}}}}, "--limit", "w1")
+    run = playbook.run(
+        {**GOOD, "all": {"vars": {"node_packages": {"x": "{{ cluster_topology.domain }}"}}}}, "--limit", "w1"
+    )
     assert run.code == 0, run.output
     assert list(run.topologies) == ["w1"]
     assert sorted(run.topologies["w1"]["hosts"]) == ["m1", "m2", "m3", "w1"]
@@ -374,7 +405,9 @@ def test_topology_is_complete_with_a_limit(playbook: Playbook) -> None:
         pytest.param("one_master", "stacked", (1, 1, 3), id="one_master"),
     ],
 )
-def test_example_inventories(playbook: Playbook, tmp_path: Path, name: str, layout: str, counts: tuple[int, int, int]) -> None:
+def test_example_inventories(
+    playbook: Playbook, tmp_path: Path, name: str, layout: str, counts: tuple[int, int, int]
+) -> None:
     # Use a copy, because a run writes its lock into the directory of the inventory.
     run = playbook.run(Path(shutil.copytree(INVENTORIES / name, tmp_path / name)))
     assert run.code == 0, run.output
@@ -392,13 +425,18 @@ def test_recorded_spare_is_an_etcd_member(playbook: Playbook, tmp_path: Path) ->
     run = playbook.run({**GOOD, "etcd_spares": hosts("s1")})
     assert run.code == 0, run.output
     topology = run.topologies["m1"]
-    assert (topology["etcd"], topology["etcd_spares"], topology["etcd_replaced"]) == (["m1", "m3", "s1"], [], {"m2": "s1"})
+    assert (topology["etcd"], topology["etcd_spares"], topology["etcd_replaced"]) == (
+        ["m1", "m3", "s1"],
+        [],
+        {"m2": "s1"},
+    )
     assert "m2" in topology["masters"]
     assert (tmp_path / RECORD).read_text(encoding="utf-8") == REPLACED
 
 
 @pytest.mark.parametrize(
-    ("arguments", "remains"), [pytest.param((), False, id="removed"), pytest.param(("--check",), True, id="not in check mode")]
+    ("arguments", "remains"),
+    [pytest.param((), False, id="removed"), pytest.param(("--check",), True, id="not in check mode")],
 )
 def test_record_is_removed_once_the_inventory_is_changed(
     playbook: Playbook, tmp_path: Path, arguments: tuple[str, ...], remains: bool
@@ -482,9 +520,20 @@ def write(folder: Path, files: dict[str, str]) -> Path:
 def showing(values: dict[str, str], *, roles: list[str]) -> str:
     """A playbook that checks the inventory, and then shows expressions on each host with the variables of these roles."""
     files = [str(path) for role in roles for path in sorted(ROOT.glob(f"roles/{role}/vars/**/*.yml"))]
-    loads = [{"import_role": {"name": f"quorate.kubernetes.{role}", "tasks_from": "main"}, "when": False} for role in roles]
-    shown = "{{ {'host': inventory_hostname, 'topology': {" + ", ".join(f"'{name}': {value}" for name, value in values.items()) + "}} }}"
-    play = {"hosts": "masters:workers", "gather_facts": False, "vars_files": files, "tasks": [*loads, {"debug": {"msg": shown}}]}
+    loads = [
+        {"import_role": {"name": f"quorate.kubernetes.{role}", "tasks_from": "main"}, "when": False} for role in roles
+    ]
+    shown = (
+        "{{ {'host': inventory_hostname, 'topology': {"
+        + ", ".join(f"'{name}': {value}" for name, value in values.items())
+        + "}} }}"
+    )
+    play = {
+        "hosts": "masters:workers",
+        "gather_facts": False,
+        "vars_files": files,
+        "tasks": [*loads, {"debug": {"msg": shown}}],
+    }
     return yaml.safe_dump([yaml.safe_load(CHECK)[0], play], width=10**6)
 
 
@@ -517,16 +566,19 @@ def assert_converted(shown: dict[str, Any]) -> None:
 
 def test_roles_get_the_text_of_an_ini_file_converted(playbook: Playbook, tmp_path: Path) -> None:
     variables = "".join(f"{name}={value}\n" for name, value in AS_TEXT.items())
-    own = (
-        "masters_api_server_flags: {v: '{{ nothing | default(omit) }}', event-ttl: '{{ masters_ready_timeout }}m', x: '{{ cluster_name }}'}"
-    )
+    own = "masters_api_server_flags: {v: '{{ nothing | default(omit) }}', event-ttl: '{{ masters_ready_timeout }}m', x: '{{ cluster_name }}'}"
     files = {"inventory/hosts": f"{INI}[masters:vars]\n{variables}", "inventory/host_vars/w1.yml": own}
     run = playbook.run(write(tmp_path, files), playbook=RENDERED)
     assert run.code == 0, run.output
     assert_converted(run.topologies["m1"])
     assert "--advertise-address=192.0.2.11 " in run.topologies["m1"]["unit"]
     other = run.topologies["w1"]["unit"]
-    assert [text in other for text in ("--event-ttl=90m", "--x=kubernetes", "--v=", "AlwaysPullImages")] == [True, True, False, False]
+    assert [text in other for text in ("--event-ttl=90m", "--x=kubernetes", "--v=", "AlwaysPullImages")] == [
+        True,
+        True,
+        False,
+        False,
+    ]
 
 
 def test_roles_read_the_text_of_extra_variables(playbook: Playbook) -> None:
@@ -563,14 +615,29 @@ def test_extra_variable_that_roles_would_misread_is_refused_with_its_form(playbo
 def test_every_empty_variable_has_its_default_in_the_roles(playbook: Playbook) -> None:
     known = _expressions.known()
     set_by_playbooks = ("artifacts_state", "pki_renew_before_days", "upgrade_minor")
-    refused = [name for name, spec in known.specs.items() if _empty_values.problem(name, None, spec=spec, is_literal=True)]
-    names = [name for name in known.specs if known.means_default(name, None) and name not in (*set_by_playbooks, *refused)]
-    from_topology = ("node_address", "node_name", "node_labels", "node_taints", "node_zone", "node_region", "node_metrics", "node_logs")
+    refused = [
+        name for name, spec in known.specs.items() if _empty_values.problem(name, None, spec=spec, is_literal=True)
+    ]
+    names = [
+        name for name in known.specs if known.means_default(name, None) and name not in (*set_by_playbooks, *refused)
+    ]
+    from_topology = (
+        "node_address",
+        "node_name",
+        "node_labels",
+        "node_taints",
+        "node_zone",
+        "node_region",
+        "node_metrics",
+        "node_logs",
+    )
     from_topology += ("node_address_ipv6", "node_ignores_network_policy")
     read = {name: name for name in names if not name.startswith("cluster_") and name not in from_topology}
     play = showing(read, roles=[role for role in known.roles if role != "cluster"])
     one = {"masters": hosts("m1"), "workers": hosts("m1")}
-    empty, unset = (playbook.run({**one, "all": {"vars": given}}, playbook=play) for given in (dict.fromkeys(names), {}))
+    empty, unset = (
+        playbook.run({**one, "all": {"vars": given}}, playbook=play) for given in (dict.fromkeys(names), {})
+    )
     assert (empty.code, unset.code) == (0, 0), empty.output + unset.output
     # Before ansible-core 2.19, a number that a template computes is a text.
     as_text = [{name: str(value) for name, value in run.topologies["m1"].items()} for run in (empty, unset)]
@@ -583,7 +650,10 @@ def test_converted_values_are_not_printed(playbook: Playbook) -> None:
 
 
 def test_defaults_in_expressions_leave_the_filter_default_alone(playbook: Playbook) -> None:
-    given = {"cluster_api_endpoint": "api.example.com:{{ cluster_api_port }}", "node_zone": "{{ node_region | default('a') }}"}
+    given = {
+        "cluster_api_endpoint": "api.example.com:{{ cluster_api_port }}",
+        "node_zone": "{{ node_region | default('a') }}",
+    }
     topology = playbook.run({**GOOD, "all": {"vars": given}}).topologies["m1"]
     assert (topology["api"]["endpoint"], topology["hosts"]["w1"]["zone"]) == ("https://api.example.com:6443", "a")
 
@@ -592,7 +662,11 @@ def test_values_that_cannot_be_computed_or_converted_are_refused(playbook: Playb
     deep: Any = 1
     for _level in range(65):
         deep = {"a": deep}
-    wrong = {"node_address": "{{ ansible_default_ipv4.address }}", "node_zone": "{{ cluster_topology.name }}", "flannel_network": deep}
+    wrong = {
+        "node_address": "{{ ansible_default_ipv4.address }}",
+        "node_zone": "{{ cluster_topology.name }}",
+        "flannel_network": deep,
+    }
     assert_refused(
         playbook.run({**GOOD, "all": {"vars": wrong}}, "-e", "etcd_ready_timeout="),
         "all hosts: node_address cannot be computed, because it uses a fact, and the playbooks gather no facts",
@@ -603,14 +677,21 @@ def test_values_that_cannot_be_computed_or_converted_are_refused(playbook: Playb
 
 
 def test_foreign_variables_are_not_evaluated(playbook: Playbook) -> None:
-    foreign = {"node_exporter_address": "{{ nothing }}", "monitoring_team": "{{ nothing }}", "cluster_id": 7, "kube_version": "1.30.0"}
+    foreign = {
+        "node_exporter_address": "{{ nothing }}",
+        "monitoring_team": "{{ nothing }}",
+        "cluster_id": 7,
+        "kube_version": "1.30.0",
+    }
     run = playbook.run({**GOOD, "all": {"vars": {**foreign, "cluster_foreign_variables": ["cluster_id", "kube_*"]}}})
     assert run.code == 0, run.output
     assert "quorate.kubernetes has no variable monitoring_team." in " ".join(run.output.split())
 
 
 @pytest.mark.parametrize("keyword", ["vars: {cluster_name: kubernetes, site: b}", "vars_files: [more.yml]"])
-def test_variables_of_the_play_win_also_if_they_are_the_default(playbook: Playbook, tmp_path: Path, keyword: str) -> None:
+def test_variables_of_the_play_win_also_if_they_are_the_default(
+    playbook: Playbook, tmp_path: Path, keyword: str
+) -> None:
     write(tmp_path, {"more.yml": "{cluster_name: kubernetes, site: b}"})
     play = CHECK.replace("  any_errors_fatal: true\n", f"  {keyword}\n", 1)
     given = {"vars": {"cluster_name": "prod", "site": "a", "node_zone": "{{ site }}"}}
@@ -619,12 +700,21 @@ def test_variables_of_the_play_win_also_if_they_are_the_default(playbook: Playbo
 
 
 def test_files_that_ansible_has_read_in_part_are_refused(playbook: Playbook, tmp_path: Path) -> None:
-    files = {"inventory/hosts": INI + "[etcd]\ne1 ansible_host = 192.0.2.31\n", "inventory/admin.kubeconfig": "kind: Config\n"}
-    assert_refused(playbook.run(write(tmp_path, files)), ".*/inventory/hosts: Ansible has not read this file to its end")
+    files = {
+        "inventory/hosts": INI + "[etcd]\ne1 ansible_host = 192.0.2.31\n",
+        "inventory/admin.kubeconfig": "kind: Config\n",
+    }
+    assert_refused(
+        playbook.run(write(tmp_path, files)), ".*/inventory/hosts: Ansible has not read this file to its end"
+    )
 
 
 def test_variables_that_ansible_does_not_read_are_refused(playbook: Playbook, tmp_path: Path) -> None:
-    files = {"inventory/hosts": INI, "inventory/group_vars/all.YML": "cluster_name: a", "group_vars/workers.yml": "node_zone: a"}
+    files = {
+        "inventory/hosts": INI,
+        "inventory/group_vars/all.YML": "cluster_name: a",
+        "group_vars/workers.yml": "node_zone: a",
+    }
     assert_refused(
         playbook.run(write(tmp_path, files), playbook="- import_playbook: quorate.kubernetes.backup"),
         ".*/all.YML: Ansible does not read this file, because its name does not end with .yml",
@@ -648,20 +738,31 @@ def test_hosts_without_a_file_need_a_place_for_the_cas(playbook: Playbook, tmp_p
 
 
 def test_expressions_in_settings_of_other_installers_are_evaluated(playbook: Playbook) -> None:
-    given = {"ip": "{{ private | default(ansible_host) }}", "kube_version": "v{{ cluster_version }}", "dns_domain": "example.com"}
+    given = {
+        "ip": "{{ private | default(ansible_host) }}",
+        "kube_version": "v{{ cluster_version }}",
+        "dns_domain": "example.com",
+    }
     run = playbook.run({**GOOD, "workers": hosts("w1", w1={"private": "198.51.100.1"}), "all": {"vars": given}})
     assert_refused(run, 'host w1: ip is "198.51.100.1" and would have no effect')
 
 
 def test_empty_lists_and_mappings_in_extra_variables_are_the_default(playbook: Playbook) -> None:
-    run = playbook.run(GOOD, "-e", '{"masters_api_server_flags": null, "masters_admission_plugins": null}', playbook=RENDERED)
+    run = playbook.run(
+        GOOD, "-e", '{"masters_api_server_flags": null, "masters_admission_plugins": null}', playbook=RENDERED
+    )
     assert run.code == 0, run.output
-    assert "--enable-admission-plugins=NodeRestriction,DenyServiceExternalIPs,EventRateLimit " in run.topologies["m1"]["unit"]
+    assert (
+        "--enable-admission-plugins=NodeRestriction,DenyServiceExternalIPs,EventRateLimit "
+        in run.topologies["m1"]["unit"]
+    )
 
 
 def test_folders_of_another_role_work_in_expressions(playbook: Playbook, tmp_path: Path) -> None:
     given = {"etcd_snapshot_destination": "{{ pki_archive_directory }}/etcd"}
-    run = playbook.run({**GOOD, "all": {"vars": given}}, playbook=showing({"to": "etcd_snapshot_destination"}, roles=["etcd"]))
+    run = playbook.run(
+        {**GOOD, "all": {"vars": given}}, playbook=showing({"to": "etcd_snapshot_destination"}, roles=["etcd"])
+    )
     assert run.topologies["m1"]["to"] == f"{tmp_path}/snapshots/etcd", run.output
 
 
@@ -687,11 +788,17 @@ def test_empty_guards_and_misread_values_are_refused(playbook: Playbook, tmp_pat
         "pki_archive_passphrase": "s3cr3t {{ nothing }}",
         "kube_vip_address": "192.0.2.100",
     }
-    files = {"inventory/hosts": f"{INI}[all:vars]\ncluster_network=None\n", "inventory/group_vars/all.json": json.dumps(given)}
+    files = {
+        "inventory/hosts": f"{INI}[all:vars]\ncluster_network=None\n",
+        "inventory/group_vars/all.json": json.dumps(given),
+    }
     run = playbook.run(write(tmp_path, files), "-e", "cluster_plan_approved=", "-e", "artifacts_lock_file=null")
     assert_refused(
         run,
-        *(f"all hosts: {name} is empty" for name in ("pki_passphrase", "etcd_snapshot_destination", "cluster_plan_approved")),
+        *(
+            f"all hosts: {name} is empty"
+            for name in ("pki_passphrase", "etcd_snapshot_destination", "cluster_plan_approved")
+        ),
         "all hosts: authorization-config in masters_api_server_flags is empty",
         "all hosts: event-ttl in masters_api_server_flags is .?3600.?, but a duration",
         "all hosts: flannel_network is nested more than 64 levels",
@@ -725,9 +832,17 @@ def test_roles_get_what_is_meant(playbook: Playbook) -> None:
     play = showing({**values, "approved": "cluster_topology.pipeline.approved"}, roles=[])
     run = playbook.run({**GOOD, "all": {"vars": given}}, "-e", "cluster_plan_approved=none", playbook=play)
     assert run.code == 0, run.output
-    assert run.topologies["m1"] == {"approved": "", "artifacts_lock_file": "", "etcd_quota_bytes": str(2**32), "node_sysctls": "{'a.b': 2}"}
+    assert run.topologies["m1"] == {
+        "approved": "",
+        "artifacts_lock_file": "",
+        "etcd_quota_bytes": str(2**32),
+        "node_sysctls": "{'a.b': 2}",
+    }
     output = " ".join(run.output.split())
-    assert ("node_zone asks for ansible_facts.zone" in output, "worker_batch. It has workers_batch." in output) == (True, True)
+    assert ("node_zone asks for ansible_facts.zone" in output, "worker_batch. It has workers_batch." in output) == (
+        True,
+        True,
+    )
 
 
 def test_manifests_are_read_before_any_connection(playbook: Playbook, tmp_path: Path) -> None:
@@ -736,10 +851,18 @@ def test_manifests_are_read_before_any_connection(playbook: Playbook, tmp_path: 
     (tmp_path / "app/broken.yaml").write_text("kind: A\n b: c\n")
     (tmp_path / "app/secret.yaml").write_bytes(_ansible.vault("password").encrypt(secret))
     (tmp_path / "password").write_text("password")
-    variables = {"addons_files": ["app", "gone"], "addons_text": "../manifests", "addons_objects": yaml.safe_load(secret)}
+    variables = {
+        "addons_files": ["app", "gone"],
+        "addons_text": "../manifests",
+        "addons_objects": yaml.safe_load(secret),
+    }
     inventory = {**GOOD, "all": {"vars": variables}}
     run = playbook.run(
-        inventory, "--limit=w1", "--vault-password-file=password", "-vvv", playbook="- import_playbook: quorate.kubernetes.site"
+        inventory,
+        "--limit=w1",
+        "--vault-password-file=password",
+        "-vvv",
+        playbook="- import_playbook: quorate.kubernetes.site",
     )
     assert_refused(
         run,
@@ -753,5 +876,7 @@ def test_manifests_are_read_before_any_connection(playbook: Playbook, tmp_path: 
 
 
 def test_playbook_that_applies_no_manifests_does_not_need_them(playbook: Playbook) -> None:
-    run = playbook.run({**GOOD, "all": {"vars": {"addons_files": ["gone"]}}}, playbook="- import_playbook: quorate.kubernetes.status")
+    run = playbook.run(
+        {**GOOD, "all": {"vars": {"addons_files": ["gone"]}}}, playbook="- import_playbook: quorate.kubernetes.status"
+    )
     assert (run.connected, "addons_files" in run.output) == (True, False), run.output

@@ -33,7 +33,15 @@ def playbook_run(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, An
         "QUORATE_EXECUTIONS_PATH": str(folder / "counts.jsonl"),
     }
     completed = subprocess.run(
-        [sys.executable, "-m", "ansible", "playbook", "-i", str(FIXTURES / "inventory.yml"), str(FIXTURES / "playbook.yml")],
+        [
+            sys.executable,
+            "-m",
+            "ansible",
+            "playbook",
+            "-i",
+            str(FIXTURES / "inventory.yml"),
+            str(FIXTURES / "playbook.yml"),
+        ],
         env={**{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}, **settings},
         cwd=folder,
         capture_output=True,
@@ -56,7 +64,9 @@ def playbook_run(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, An
         pytest.param("far", 4, id="delegated task"),
     ],
 )
-def test_each_module_run_on_a_host_is_counted(playbook_run: tuple[dict[str, Any], str], host: str, modules: int) -> None:
+def test_each_module_run_on_a_host_is_counted(
+    playbook_run: tuple[dict[str, Any], str], host: str, modules: int
+) -> None:
     counts = playbook_run[0][host]
     assert counts["modules"] == modules
     assert sum(counts["by_module"].values()) == modules
@@ -75,9 +85,17 @@ def test_summary_is_printed(playbook_run: tuple[dict[str, Any], str]) -> None:
 @pytest.mark.parametrize(
     ("executions", "hosts", "expected"),
     [
-        pytest.param([], ["a"], {"a": {"modules": 0, "commands": 0, "repeats": 0, "by_module": {}}}, id="nothing playbook_run"),
         pytest.param(
-            [["b", "module", "x"], ["b", "command", "x"], ["b", "repeat", "x"], ["b", "module", "x"], ["a", "command", "raw"]],
+            [], ["a"], {"a": {"modules": 0, "commands": 0, "repeats": 0, "by_module": {}}}, id="nothing playbook_run"
+        ),
+        pytest.param(
+            [
+                ["b", "module", "x"],
+                ["b", "command", "x"],
+                ["b", "repeat", "x"],
+                ["b", "module", "x"],
+                ["a", "command", "raw"],
+            ],
             [],
             {
                 "a": {"modules": 0, "commands": 1, "repeats": 0, "by_module": {}},

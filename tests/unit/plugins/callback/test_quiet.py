@@ -61,7 +61,12 @@ def test_only_changes_reports_warnings_and_failures_are_shown(tmp_path: Path) ->
         "ANSIBLE_STDOUT_CALLBACK": "quorate.kubernetes.quiet",
     }
     completed = subprocess.run(
-        [str(Path(sys.executable).with_name("ansible-playbook")), "--inventory=m1,", "--connection=local", str(tmp_path / "book.yml")],
+        [
+            str(Path(sys.executable).with_name("ansible-playbook")),
+            "--inventory=m1,",
+            "--connection=local",
+            str(tmp_path / "book.yml"),
+        ],
         env={**os.environ, **settings, "PYTHONUNBUFFERED": ""},
         cwd=ROOT,
         stdout=subprocess.PIPE,

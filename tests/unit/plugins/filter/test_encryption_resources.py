@@ -14,7 +14,9 @@ PROVIDERS: list[dict[str, Any]] = [{"secretbox": {"keys": []}}, {"identity": {}}
 def providers(configured: list[dict[str, Any]], resource: str) -> list[str]:
     """The providers that an API server uses for a resource, in their order."""
     return next(
-        [name for provider in entry["providers"] for name in provider] for entry in configured if {resource, "*.*"} & {*entry["resources"]}
+        [name for provider in entry["providers"] for name in provider]
+        for entry in configured
+        if {resource, "*.*"} & {*entry["resources"]}
     )
 
 

@@ -47,9 +47,25 @@ def test_each_file_has_one_filter_with_its_name(name: str) -> None:
             },
             id="node_object",
         ),
-        pytest.param("local_metrics", ["etcd"], [], {"balanced": True}, {"etcd": "http://127.0.0.1:2381/metrics"}, id="local_metrics"),
-        pytest.param("reachable_master", {"masters": ["m1", "m2"]}, [{"masters_reachable": ["w1", "m2"]}], {}, "m2", id="reachable_master"),
-        pytest.param("reachable_master", {"masters": ["m1", "m2"]}, [{}], {}, "m1", id="reachable_master without a reachable one"),
+        pytest.param(
+            "local_metrics",
+            ["etcd"],
+            [],
+            {"balanced": True},
+            {"etcd": "http://127.0.0.1:2381/metrics"},
+            id="local_metrics",
+        ),
+        pytest.param(
+            "reachable_master",
+            {"masters": ["m1", "m2"]},
+            [{"masters_reachable": ["w1", "m2"]}],
+            {},
+            "m2",
+            id="reachable_master",
+        ),
+        pytest.param(
+            "reachable_master", {"masters": ["m1", "m2"]}, [{}], {}, "m1", id="reachable_master without a reachable one"
+        ),
         pytest.param("to_toml", {"a": {"b": [1]}}, [], {}, "[a]\nb = [1]\n", id="to_toml"),
         pytest.param("unit_arguments", {"v": 2, "a": True}, [], {}, "  --a=true \\\n  --v=2", id="unit_arguments"),
     ],
@@ -75,8 +91,12 @@ def test_invalid_arguments_are_an_error(name: str, value: Any, arguments: list[A
 
 def test_kubeconfig_refers_to_files_and_embeds_none() -> None:
     config = filter_of("kubeconfig")("https://x:1", authority="/ca.crt", directory="/c", user="kubelet")
-    assert config["clusters"] == [{"name": "default", "cluster": {"server": "https://x:1", "certificate-authority": "/ca.crt"}}]
-    assert config["users"] == [{"name": "kubelet", "user": {"client-certificate": "/c/client.crt", "client-key": "/c/client.key"}}]
+    assert config["clusters"] == [
+        {"name": "default", "cluster": {"server": "https://x:1", "certificate-authority": "/ca.crt"}}
+    ]
+    assert config["users"] == [
+        {"name": "kubelet", "user": {"client-certificate": "/c/client.crt", "client-key": "/c/client.key"}}
+    ]
     (context,) = config["contexts"]
     assert config["current-context"] == context["name"]
     assert context["context"] == {"cluster": "default", "user": "kubelet"}

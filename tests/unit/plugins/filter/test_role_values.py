@@ -33,7 +33,10 @@ def topology(*kinds: str, balanced: bool = False) -> dict[str, Any]:
 def observation(*, red_hat: str = "absent", firewalld: bool = True, trusted: str | None = None) -> dict[str, Any]:
     return {
         "probes": {"/etc/redhat-release": red_hat},
-        "commands": {**dict.fromkeys(["conntrack", "haproxy", "ipset", "mount", "openssl", "umount"]), "nft": "/usr/sbin/nft"},
+        "commands": {
+            **dict.fromkeys(["conntrack", "haproxy", "ipset", "mount", "openssl", "umount"]),
+            "nft": "/usr/sbin/nft",
+        },
         **observations.ordinary(),
         "unmanaged_services": ["firewalld"] if firewalld else [],
         "contents": {"/etc/firewalld/zones/trusted.xml": trusted},
@@ -45,15 +48,24 @@ def observation(*, red_hat: str = "absent", firewalld: bool = True, trusted: str
     [
         pytest.param(topology("node"), "absent", ["conntrack", "ipset", "mount"], id="Debian"),
         pytest.param(topology("node"), "filled", ["conntrack-tools", "ipset", "util-linux"], id="RHEL"),
-        pytest.param(topology("node", balanced=True), "absent", ["conntrack", "ipset", "mount", "haproxy"], id="load balancer"),
+        pytest.param(
+            topology("node", balanced=True), "absent", ["conntrack", "ipset", "mount", "haproxy"], id="load balancer"
+        ),
         pytest.param(topology("etcd", balanced=True), "absent", ["openssl"], id="host that only runs etcd"),
         pytest.param(topology("etcd", "node_metrics"), "absent", ["openssl", "haproxy"], id="metrics proxy"),
     ],
 )
 def test_missing_packages(cluster: dict[str, Any], red_hat: str, missing: list[str]) -> None:
     packages = {"conntrack": "conntrack", "ipset": "ipset", "mount": "mount", "umount": "mount", "nft": "nftables"}
-    lacks = host_preparation(cluster, host="h", observation=observation(red_hat=red_hat), packages=packages, networks=None)
-    assert lacks == {"packages": missing, "networks": [], "commands": [], "plan": [f"Packages to install: {', '.join(missing)}"]}
+    lacks = host_preparation(
+        cluster, host="h", observation=observation(red_hat=red_hat), packages=packages, networks=None
+    )
+    assert lacks == {
+        "packages": missing,
+        "networks": [],
+        "commands": [],
+        "plan": [f"Packages to install: {', '.join(missing)}"],
+    }
 
 
 @pytest.mark.parametrize(
@@ -64,27 +76,47 @@ def test_missing_packages(cluster: dict[str, Any], red_hat: str, missing: list[s
         pytest.param([HOSTS], observation(firewalld=False), "node", [], id="no firewalld"),
         pytest.param([HOSTS], observation(), "node", [PODS, HOSTS], id="no sources yet"),
         pytest.param([HOSTS], observation(), "etcd", [HOSTS], id="host that only runs etcd"),
-        pytest.param([HOSTS], observation(trusted=f'<source address="{PODS}"/>'), "node", [HOSTS], id="source of the user"),
-        pytest.param([HOSTS], observation(trusted=f'<source address="{PODS}"/><source address="{HOSTS}"/>'), "node", [], id="accepted"),
+        pytest.param(
+            [HOSTS], observation(trusted=f'<source address="{PODS}"/>'), "node", [HOSTS], id="source of the user"
+        ),
+        pytest.param(
+            [HOSTS],
+            observation(trusted=f'<source address="{PODS}"/><source address="{HOSTS}"/>'),
+            "node",
+            [],
+            id="accepted",
+        ),
     ],
 )
 def test_blocked_networks(networks: list[str] | None, observed: dict[str, Any], kind: str, blocked: list[str]) -> None:
-    assert host_preparation(topology(kind), host="h", observation=observed, packages={}, networks=networks)["networks"] == blocked
+    assert (
+        host_preparation(topology(kind), host="h", observation=observed, packages={}, networks=networks)["networks"]
+        == blocked
+    )
 
 
 def test_ufw_gets_the_rules_that_it_lacks() -> None:
-    rules = (
-        f"-A ufw-user-input -s {PODS} -j ACCEPT\n-A ufw-user-input -s 192.0.2.7 -j ACCEPT\n-A ufw-user-input -p tcp -s {HOSTS} -j ACCEPT\n"
+    rules = f"-A ufw-user-input -s {PODS} -j ACCEPT\n-A ufw-user-input -s 192.0.2.7 -j ACCEPT\n-A ufw-user-input -p tcp -s {HOSTS} -j ACCEPT\n"
+    observed = {
+        **observation(firewalld=False),
+        **observations.ordinary(firewall="ufw"),
+        "contents": {"/etc/ufw/user.rules": rules},
+    }
+    lacks = host_preparation(
+        topology("node"), host="h", observation=observed, packages={}, networks=["192.0.2.7/32", HOSTS]
     )
-    observed = {**observation(firewalld=False), **observations.ordinary(firewall="ufw"), "contents": {"/etc/ufw/user.rules": rules}}
-    lacks = host_preparation(topology("node"), host="h", observation=observed, packages={}, networks=["192.0.2.7/32", HOSTS])
     assert lacks["commands"] == [["ufw", "allow", "from", HOSTS]]
 
 
-@pytest.mark.parametrize(("components", "packages"), [({}, ["apparmor"]), ({"kubelet": {}}, [])], ids=["new node", "running node"])
+@pytest.mark.parametrize(
+    ("components", "packages"), [({}, ["apparmor"]), ({"kubelet": {}}, [])], ids=["new node", "running node"]
+)
 def test_parser_of_apparmor_is_installed_on_new_nodes(components: dict[str, Any], packages: list[str]) -> None:
     observed = {**observation(), **observations.ordinary(lacks_apparmor_parser=True), "components": components}
-    assert host_preparation(topology("node"), host="h", observation=observed, packages={}, networks=None)["packages"] == packages
+    assert (
+        host_preparation(topology("node"), host="h", observation=observed, packages={}, networks=None)["packages"]
+        == packages
+    )
 
 
 @pytest.mark.parametrize(
@@ -92,9 +124,15 @@ def test_parser_of_apparmor_is_installed_on_new_nodes(components: dict[str, Any]
     [
         pytest.param(["node"], ["pause/1/pause.tar", "coredns/2/coredns.tar"], id="worker"),
         pytest.param(
-            ["node", "metrics_server"], ["pause/1/pause.tar", "coredns/2/coredns.tar", "metrics_server/3/metrics_server.tar"], id="add-on"
+            ["node", "metrics_server"],
+            ["pause/1/pause.tar", "coredns/2/coredns.tar", "metrics_server/3/metrics_server.tar"],
+            id="add-on",
         ),
-        pytest.param(["node", "ingress"], ["pause/1/pause.tar", "coredns/2/coredns.tar", "traefik/4/traefik.tar"], id="no definitions"),
+        pytest.param(
+            ["node", "ingress"],
+            ["pause/1/pause.tar", "coredns/2/coredns.tar", "traefik/4/traefik.tar"],
+            id="no definitions",
+        ),
     ],
 )
 def test_image_archives(kinds: list[str], archives: list[str]) -> None:
@@ -111,8 +149,18 @@ class Everything(set[str]):
     [
         pytest.param(["etcd"], Everything(), ["192.0.2.11:2379", "192.0.2.11:2380"], id="etcd"),
         pytest.param(["master"], Everything(), ["127.0.0.1:8443", "127.0.0.1:10257", "127.0.0.1:10259"], id="master"),
-        pytest.param(["node", "worker", "node_metrics"], Everything(), ["192.0.2.11:10250", "192.0.2.11:9100"], id="worker with metrics"),
-        pytest.param(["node", "node_metrics"], {"/etc/kubernetes/kubelet/serving.crt"}, ["192.0.2.11:10250"], id="not installed yet"),
+        pytest.param(
+            ["node", "worker", "node_metrics"],
+            Everything(),
+            ["192.0.2.11:10250", "192.0.2.11:9100"],
+            id="worker with metrics",
+        ),
+        pytest.param(
+            ["node", "node_metrics"],
+            {"/etc/kubernetes/kubelet/serving.crt"},
+            ["192.0.2.11:10250"],
+            id="not installed yet",
+        ),
     ],
 )
 def test_tls_ports(kinds: list[str], certificates: set[str], ports: list[str]) -> None:
@@ -124,7 +172,11 @@ def test_tls_ports_include_the_etcd_for_events_once_it_is_installed() -> None:
     before = tls_ports(member, host="h", certificates=Everything(), components=["etcd"])
     after = tls_ports(member, host="h", certificates=Everything(), components=["etcd", "etcd-events"])
     assert list(before) == ["192.0.2.11:2379", "192.0.2.11:2380"]
-    assert after == {**before, "192.0.2.11:2382": "/etc/etcd/pki/server.crt", "192.0.2.11:2383": "/etc/etcd/pki/peer.crt"}
+    assert after == {
+        **before,
+        "192.0.2.11:2382": "/etc/etcd/pki/server.crt",
+        "192.0.2.11:2383": "/etc/etcd/pki/peer.crt",
+    }
 
 
 @pytest.fixture
@@ -170,7 +222,9 @@ def test_tls_ports_cover_each_component_that_other_hosts_connect_to(full_topolog
     ],
 )
 @pytest.mark.parametrize(("check_mode", "outcome"), [(False, "is healed"), (True, "would be healed so")])
-def test_healing_report(unreachable: list[str], differing: list[str], ending: str, *, check_mode: bool, outcome: str) -> None:
+def test_healing_report(
+    unreachable: list[str], differing: list[str], ending: str, *, check_mode: bool, outcome: str
+) -> None:
     done, advice, then = healing_report(
         {"e1": "s1", "e2": "s2"},
         directory="/inventory",
@@ -179,6 +233,8 @@ def test_healing_report(unreachable: list[str], differing: list[str], ending: st
         differing_masters=differing,
         check_mode=check_mode,
     )
-    assert done.startswith(f"etcd {outcome}: s1 has taken the place of e1, s2 has taken the place of e2. /inventory/etcd_replaced.txt ")
+    assert done.startswith(
+        f"etcd {outcome}: s1 has taken the place of e1, s2 has taken the place of e2. /inventory/etcd_replaced.txt "
+    )
     assert advice == "Move s1."
     assert ending in then

@@ -16,7 +16,11 @@ TOPOLOGY: dict[str, Any] = {
 
 def host(name: str, *, version: str = "1.36.4", run: str = "7", **variables: Any) -> dict[str, Any]:
     unit = {"program": f"/opt/quorate/kubernetes/{version}/kubelet", "active": "active"}
-    observation = {"run": run, "platform": {"hostname": f"{name}.example.com"}, "components": {"kubelet": {"unit": unit}}}
+    observation = {
+        "run": run,
+        "platform": {"hostname": f"{name}.example.com"},
+        "components": {"kubelet": {"unit": unit}},
+    }
     return {"ansible_facts": {"host_observation": {**observation, **variables.pop("observed", {})}}, **variables}
 
 
@@ -37,5 +41,11 @@ def test_failure_report_contains_the_version_to_resume_with() -> None:
 
 def test_failure_report_lists_earlier_restarts() -> None:
     failed: dict[str, Any] = {"cluster_topology": TOPOLOGY, "ansible_failed_result": {"msg": "no room"}}
-    hosts = {"m1": host("m1", observed={"restarts": {"kubelet": {"at": 5.0, "seconds": 1.5}}}), "w1": host("w1", **failed)}
-    assert "\n  kubelet: restarted on m1; not ready for 1.5 s at most (m1), 1 at a time\n" in failure_report.failure_report(["w1"], hosts)
+    hosts = {
+        "m1": host("m1", observed={"restarts": {"kubelet": {"at": 5.0, "seconds": 1.5}}}),
+        "w1": host("w1", **failed),
+    }
+    assert (
+        "\n  kubelet: restarted on m1; not ready for 1.5 s at most (m1), 1 at a time\n"
+        in failure_report.failure_report(["w1"], hosts)
+    )

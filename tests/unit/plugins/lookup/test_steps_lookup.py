@@ -17,7 +17,9 @@ CLEAN = {_host_plans.COMPARISON: {"differs": "", "survey": 1, "phase": _journal.
 def _plan(tmp_path, monkeypatch):
     monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
     survey = _model.Survey(number=1, hosts=["w1"], to_compare=["w1"], nodes_to_compare=["w1"])
-    _run_plan.save(_model.Plan(survey=survey, changes=_model.Changes(hosts={"w1": HostPlan(certificates=True)}, verify=["w1"])))
+    _run_plan.save(
+        _model.Plan(survey=survey, changes=_model.Changes(hosts={"w1": HostPlan(certificates=True)}, verify=["w1"]))
+    )
 
 
 def found(stage, *, host="w1", want="own", **variables):

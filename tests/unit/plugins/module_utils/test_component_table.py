@@ -29,10 +29,14 @@ def template_of(component: Component) -> Path:
 def test_each_service_is_in_the_table() -> None:
     """Oneshot units that run at boot are not in the table."""
     services = {
-        path.name.removesuffix(".service.j2") for path in ROLES.glob("*/templates/*.service.j2") if "Restart=always" in path.read_text()
+        path.name.removesuffix(".service.j2")
+        for path in ROLES.glob("*/templates/*.service.j2")
+        if "Restart=always" in path.read_text()
     }
     missing = services - {component.name for component in _component_table.components()}
-    assert not missing, f"Add {', '.join(sorted(missing))} to {TABLE}. Version checks and the search for unmanaged services use it."
+    assert not missing, (
+        f"Add {', '.join(sorted(missing))} to {TABLE}. Version checks and the search for unmanaged services use it."
+    )
 
 
 @pytest.mark.parametrize("component", COMPONENTS)
@@ -56,7 +60,10 @@ def test_each_role_defines_its_components(component: Component) -> None:
 
 
 def test_names_are_used_once() -> None:
-    for names in ([one.name for one in _component_table.components()], [package.name for package in _component_table.PACKAGES]):
+    for names in (
+        [one.name for one in _component_table.components()],
+        [package.name for package in _component_table.PACKAGES],
+    ):
         assert len(set(names)) == len(names)
 
 
@@ -70,8 +77,15 @@ def test_rules_name_components_of_the_table() -> None:
     ("kinds", "included", "excluded"),
     [
         pytest.param(["etcd"], {"etcd"}, {"kubelet", "kube-apiserver"}, id="only etcd"),
-        pytest.param(["node", "containerd"], {"kubelet", "containerd"}, {"etcd", "kube-apiserver", "crio", "node-exporter"}, id="worker"),
-        pytest.param(["node", "docker"], {"kubelet", "docker", "cri-dockerd"}, {"containerd", "crio"}, id="worker with Docker"),
+        pytest.param(
+            ["node", "containerd"],
+            {"kubelet", "containerd"},
+            {"etcd", "kube-apiserver", "crio", "node-exporter"},
+            id="worker",
+        ),
+        pytest.param(
+            ["node", "docker"], {"kubelet", "docker", "cri-dockerd"}, {"containerd", "crio"}, id="worker with Docker"
+        ),
         pytest.param(["etcd_spare"], set(), {"etcd", "kubelet"}, id="spare"),
         pytest.param(["node_metrics"], {"node-exporter"}, {"kubelet"}, id="option"),
     ],
@@ -94,8 +108,12 @@ def test_each_option_is_disabled_by_default(option: str) -> None:
     ("kinds", "present", "templates", "expected"),
     [
         pytest.param(["node"], [], {}, [], id="option disabled"),
-        pytest.param(["node"], ["kubelet", "node-exporter"], {}, [("node-exporter", "absent", None)], id="option disabled later"),
-        pytest.param(["node", "node_metrics"], [], {}, [("node-exporter", None, "node-exporter.service.j2")], id="option enabled"),
+        pytest.param(
+            ["node"], ["kubelet", "node-exporter"], {}, [("node-exporter", "absent", None)], id="option disabled later"
+        ),
+        pytest.param(
+            ["node", "node_metrics"], [], {}, [("node-exporter", None, "node-exporter.service.j2")], id="option enabled"
+        ),
         pytest.param(
             ["node", "node_metrics"],
             ["node-exporter"],
@@ -105,10 +123,14 @@ def test_each_option_is_disabled_by_default(option: str) -> None:
         ),
     ],
 )
-def test_standalone_components(kinds: list[str], present: list[str], templates: dict[str, str], expected: list[tuple[Any, ...]]) -> None:
+def test_standalone_components(
+    kinds: list[str], present: list[str], templates: dict[str, str], expected: list[tuple[Any, ...]]
+) -> None:
     result = _standalone.build_definitions(kinds, present=present, templates=templates)
     # Other components may be added to the table.
-    assert [(one["name"], one.get("state"), one.get("unit_template")) for one in result if one["name"] == "node-exporter"] == expected
+    assert [
+        (one["name"], one.get("state"), one.get("unit_template")) for one in result if one["name"] == "node-exporter"
+    ] == expected
 
 
 @pytest.mark.parametrize(
@@ -116,13 +138,20 @@ def test_standalone_components(kinds: list[str], present: list[str], templates: 
     [
         pytest.param(["node", "containerd"], ["containerd", "kubelet"], [], id="unchanged"),
         pytest.param(["node", "crio"], ["containerd", "kubelet"], ["containerd"], id="changed"),
-        pytest.param(["node", "containerd"], ["cri-dockerd", "docker", "containerd"], ["docker", "cri-dockerd"], id="interrupted change"),
+        pytest.param(
+            ["node", "containerd"],
+            ["cri-dockerd", "docker", "containerd"],
+            ["docker", "cri-dockerd"],
+            id="interrupted change",
+        ),
         pytest.param(["node", "crio"], [], [], id="new node"),
     ],
 )
 def test_components_of_the_former_runtime_are_removed(kinds: list[str], present: list[str], former: list[str]) -> None:
     """Only those that the collection has installed: another Docker on the host stays."""
-    assert _standalone.build_definitions(kinds, present=present, templates={}) == [{"name": name, "state": "absent"} for name in former]
+    assert _standalone.build_definitions(kinds, present=present, templates={}) == [
+        {"name": name, "state": "absent"} for name in former
+    ]
 
 
 def test_entry_of_a_standalone_component_is_a_valid_definition() -> None:

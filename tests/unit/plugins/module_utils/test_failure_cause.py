@@ -57,4 +57,9 @@ def test_without_a_fatal_line_errors_and_the_end_are_shown_but_no_trace() -> Non
 
 
 def test_odd_lines_are_shown_safely() -> None:
-    assert _failure_cause.excerpt(["{no json", "{}", "a\x1b[2Jb", "x" * 5000]).splitlines() == ["{no json", "{}", "a[2Jb", "x" * 800]
+    assert _failure_cause.excerpt(["{no json", "{}", "a\x1b[2Jb", "x" * 5000]).splitlines() == [
+        "{no json",
+        "{}",
+        "a[2Jb",
+        "x" * 800,
+    ]

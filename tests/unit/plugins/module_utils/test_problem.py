@@ -6,7 +6,14 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge, one_line, render, show, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
+    Problem,
+    merge,
+    one_line,
+    render,
+    show,
+    show_hosts,
+)
 
 EVERYONE = ["h1", "h2", "h3", "h4", "h5", "h6", "h7"]
 
@@ -55,9 +62,13 @@ def test_show_hosts(hosts: list[str], shown: str) -> None:
         pytest.param([Problem("w", "r", place="group etcd")], ["group etcd"], id="place"),
         pytest.param([Problem("w", "r")], ["inventory"], id="nowhere"),
         pytest.param([Problem("w", "r", hosts=("h1",))], ["host h1"], id="one host"),
-        pytest.param([Problem("w", "r", hosts=("h2",)), Problem("w", "r", hosts=("h1",))], ["hosts h1, h2"], id="same, two hosts"),
+        pytest.param(
+            [Problem("w", "r", hosts=("h2",)), Problem("w", "r", hosts=("h1",))], ["hosts h1, h2"], id="same, two hosts"
+        ),
         pytest.param([Problem("w", "r", hosts=(host,)) for host in EVERYONE], ["all hosts"], id="same, all hosts"),
-        pytest.param([Problem("w", "r", hosts=("h2",)), Problem("v", "r", hosts=("h1",))], ["host h1", "host h2"], id="different"),
+        pytest.param(
+            [Problem("w", "r", hosts=("h2",)), Problem("v", "r", hosts=("h1",))], ["host h1", "host h2"], id="different"
+        ),
     ],
 )
 def test_merge(problems: list[Problem], where: list[str]) -> None:
@@ -65,7 +76,9 @@ def test_merge(problems: list[Problem], where: list[str]) -> None:
 
 
 def test_render_numbers_problems_with_their_remedies() -> None:
-    entries = merge([Problem("is bad", "Mend it", place="x"), Problem("is worse", "Replace it", place="y")], all_hosts=())
+    entries = merge(
+        [Problem("is bad", "Mend it", place="x"), Problem("is worse", "Replace it", place="y")], all_hosts=()
+    )
     assert render(entries).splitlines() == [
         "The inventory cannot be used: 2 problems. No host has been contacted, nothing has been changed.",
         "  1. x: is bad",
@@ -77,7 +90,10 @@ def test_render_numbers_problems_with_their_remedies() -> None:
 
 def test_same_mistake_with_other_values_is_one_entry() -> None:
     hosts = [f"w{number:05}" for number in range(10000)]
-    problems = [Problem(f'the name "{host}_" at 10.0.0.{number} is wrong', "Rename it", hosts=(host,)) for number, host in enumerate(hosts)]
+    problems = [
+        Problem(f'the name "{host}_" at 10.0.0.{number} is wrong', "Rename it", hosts=(host,))
+        for number, host in enumerate(hosts)
+    ]
     assert merge(problems, all_hosts=["m1", *hosts]) == [
         {
             "where": "hosts w00000, w00001, w00002, w00003 and 9996 more",
@@ -88,6 +104,8 @@ def test_same_mistake_with_other_values_is_one_entry() -> None:
 
 
 def test_number_and_length_of_entries_are_limited() -> None:
-    lines = render(merge([Problem("x" * 5000, "r", place="p" * size) for size in range(1, 51)], all_hosts=())).splitlines()
+    lines = render(
+        merge([Problem("x" * 5000, "r", place="p" * size) for size in range(1, 51)], all_hosts=())
+    ).splitlines()
     assert ("50 problems" in lines[0], len(lines), lines[-1].endswith("the other 30.")) == (True, 42, True)
     assert max(map(len, lines)) < 650

@@ -8,7 +8,8 @@ ALL_ROLES = ("etcd", "master", "node")
 
 
 @pytest.mark.parametrize(
-    ("mebibytes", "expected"), [(-1, 1), (512, 1), (906, 1), (1846, 2), (3400, 4), (3950, 4), (24105, 16), (257000, 256)]
+    ("mebibytes", "expected"),
+    [(-1, 1), (512, 1), (906, 1), (1846, 2), (3400, 4), (3950, 4), (24105, 16), (257000, 256)],
 )
 def test_memory_class_is_that_of_the_installed_memory(mebibytes, expected):
     assert _reservations.classify_memory(mebibytes * 2**20) == expected
@@ -23,6 +24,8 @@ def test_each_host_that_the_preflight_accepts_has_room_for_pods(kinds, smallest_
         assert allocatable > mebibytes / 5
 
 
-@pytest.mark.parametrize(("kinds", "cpus", "expected"), [(("node",), 4, 120), (ALL_ROLES, 2, 360), (ALL_ROLES, 128, 2880)])
+@pytest.mark.parametrize(
+    ("kinds", "cpus", "expected"), [(("node",), 4, 120), (ALL_ROLES, 2, 360), (ALL_ROLES, 128, 2880)]
+)
 def test_cpu_grows_with_roles_and_size_up_to_a_limit(kinds, cpus, expected):
     assert _reservations.reserve_millicores(kinds, cpus=cpus) == expected

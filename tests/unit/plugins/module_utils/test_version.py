@@ -20,7 +20,8 @@ def test_parse(text: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "text", ["", "1.37", "1", "1.37.x", "1.37.1 ", "1.37.1\n", "vv1.37.1", "1.037.1", "latest", "1.37.1/../x", "1.3\u0667.1"]
+    "text",
+    ["", "1.37", "1", "1.37.x", "1.37.1 ", "1.37.1\n", "vv1.37.1", "1.037.1", "latest", "1.37.1/../x", "1.3\u0667.1"],
 )
 def test_invalid_versions(text: str) -> None:
     with pytest.raises(_version.VersionError, match="is no version"):
@@ -28,7 +29,17 @@ def test_invalid_versions(text: str) -> None:
 
 
 def test_order_of_versions() -> None:
-    order = ["1.9.9", "1.36.4", "1.37.0-alpha.2", "1.37.0-alpha.10", "1.37.0-rc.1", "1.37.0", "1.37.2", "1.37.10", "2.0.0"]
+    order = [
+        "1.9.9",
+        "1.36.4",
+        "1.37.0-alpha.2",
+        "1.37.0-alpha.10",
+        "1.37.0-rc.1",
+        "1.37.0",
+        "1.37.2",
+        "1.37.10",
+        "2.0.0",
+    ]
     for low, high in itertools.combinations(versions(*order), 2):
         assert low < high
         assert low <= high
@@ -99,7 +110,13 @@ def test_etcd_problem(kubernetes: str, etcd: str, reason: str) -> None:
         pytest.param("3.5.32", "3.7.3", "skips a minor version; upgrade to 3.6", "", id="3.5 to 3.7"),
         pytest.param("3.7.3", "3.6.16", "", "", id="minor downgrade"),
         pytest.param("3.7.3", "3.6.11", "", "", id="minor downgrade to the minimum version"),
-        pytest.param("3.7.3", "3.6.10", "3.6.11 is the first 3.6 that works with 3.7", "", id="minor downgrade below the minimum version"),
+        pytest.param(
+            "3.7.3",
+            "3.6.10",
+            "3.6.11 is the first 3.6 that works with 3.7",
+            "",
+            id="minor downgrade below the minimum version",
+        ),
         pytest.param("3.6.16", "3.5.32", "cannot be downgraded", "", id="minor downgrade that etcd does not support"),
         pytest.param("3.6.16", "3.6.11", "", "", id="patch downgrade"),
         pytest.param("3.6.11", "3.6.16", "", "", id="patch upgrade"),
@@ -174,7 +191,9 @@ def test_kubelet(kubelet: str, servers: tuple[str, ...], reason: str) -> None:
     ],
 )
 def test_proxy(proxy: str, kubelet: str, server: str, valid: bool) -> None:
-    assert (_version.proxy_problem(proxy=parse(proxy), kubelet=parse(kubelet), api_servers=versions(server)) == "") is valid
+    assert (
+        _version.proxy_problem(proxy=parse(proxy), kubelet=parse(kubelet), api_servers=versions(server)) == ""
+    ) is valid
 
 
 @pytest.mark.parametrize(

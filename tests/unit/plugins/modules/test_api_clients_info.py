@@ -12,12 +12,16 @@ WRITTEN = {"shop": "2027-01-02T12:00:00Z"}
 BEFORE, AFTER = "2027-01-02T11:59:59Z", "2027-01-02T12:00:01Z"
 
 
-def pod(*started: str | None, namespace: str = "shop", bundle: str | None = "kube-root-ca.crt", **metadata: Any) -> dict[str, Any]:
+def pod(
+    *started: str | None, namespace: str = "shop", bundle: str | None = "kube-root-ca.crt", **metadata: Any
+) -> dict[str, Any]:
     """A pod with a container for each start. None is a container that does not run."""
     sources: list[dict[str, Any]] = [{"serviceAccountToken": {"path": "token"}}]
     if bundle:
         sources.append({"configMap": {"name": bundle}})
-    states: list[dict[str, Any]] = [{"running": {"startedAt": start}} if start else {"terminated": {}} for start in started]
+    states: list[dict[str, Any]] = [
+        {"running": {"startedAt": start}} if start else {"terminated": {}} for start in started
+    ]
     return {
         "metadata": {"name": "web-1", "namespace": namespace, **metadata},
         "spec": {"volumes": [{"emptyDir": {}}, {"projected": {"sources": sources}}]},
@@ -56,7 +60,9 @@ def test_outdated_workloads(pods: list[dict[str, Any]], expected: list[str]) -> 
     [
         pytest.param({}, "shop/pod/web-1", id="pod without an owner"),
         pytest.param(owned("StatefulSet", "db"), "shop/statefulset/db", id="StatefulSet"),
-        pytest.param(owned("ReplicaSet", "web-5d", **{"pod-template-hash": "5d"}), "shop/deployment/web", id="Deployment"),
+        pytest.param(
+            owned("ReplicaSet", "web-5d", **{"pod-template-hash": "5d"}), "shop/deployment/web", id="Deployment"
+        ),
         pytest.param(owned("ReplicaSet", "web-5d"), "shop/replicaset/web-5d", id="ReplicaSet without a Deployment"),
     ],
 )

@@ -43,7 +43,13 @@ class Host:
         self.files, bundle = [], b""
         for name, content in contents.items():
             packed = zlib.compress(content)
-            row = {"path": str(self.path(f"p/1/{name}")), "sha256": sha256(content), "mode": "0755", "size": len(content), "url": None}
+            row = {
+                "path": str(self.path(f"p/1/{name}")),
+                "sha256": sha256(content),
+                "mode": "0755",
+                "size": len(content),
+                "url": None,
+            }
             self.files.append({**row, "offset": len(bundle), "length": len(packed)})
             bundle += packed
         self.bundle.write_bytes(bundle)
@@ -57,7 +63,12 @@ class Host:
         return self.on_host().apply()
 
     def on_host(self) -> _apply.ArtifactsOnHost:
-        params = {"files": self.files, "symlinks": self.links, "bundle": str(self.bundle), "destination": str(self.destination)}
+        params = {
+            "files": self.files,
+            "symlinks": self.links,
+            "bundle": str(self.bundle),
+            "destination": str(self.destination),
+        }
         return _apply.ArtifactsOnHost(
             params, _files.Digests(_observe.DIGESTS).load(), open_url=open_url, download_remedy="Check the mirror"
         )
@@ -98,7 +109,11 @@ def test_second_run_changes_nothing(host: Host) -> None:
     assert not host.apply()
     after = host.path("p/1/first").stat()
     # The access time is not compared, because the check itself reads the file.
-    assert (after.st_ino, after.st_mtime_ns, after.st_ctime_ns) == (before.st_ino, before.st_mtime_ns, before.st_ctime_ns)
+    assert (after.st_ino, after.st_mtime_ns, after.st_ctime_ns) == (
+        before.st_ino,
+        before.st_mtime_ns,
+        before.st_ctime_ns,
+    )
 
 
 def test_only_changed_files_are_replaced(host: Host) -> None:
@@ -139,7 +154,9 @@ def test_damaged_bundle_installs_nothing(host: Host, damage: Any, message: str) 
 def test_wrong_content_installs_nothing(host: Host) -> None:
     host.send(first=FIRST, second=SECOND)
     host.files[1]["sha256"] = "0" * 64
-    with pytest.raises(_host.HostError, match=f"has SHA-256 {sha256(SECOND)}, but {'0' * 64} is expected. Nothing was installed"):
+    with pytest.raises(
+        _host.HostError, match=f"has SHA-256 {sha256(SECOND)}, but {'0' * 64} is expected. Nothing was installed"
+    ):
         host.apply()
     assert host.installed() == {}
 

@@ -25,7 +25,9 @@ from ansible_collections.quorate.kubernetes.plugins.modules import encrypted_obj
         pytest.param("configmaps", "", ["secrets"], ["configmaps"], True, id="stored encrypted, no longer in the list"),
         pytest.param("deployments", "apps", [], ["deployments"], True, id="path without the group"),
         pytest.param("bears", "example.com", [], ["example.com/bears"], True, id="path of a custom resource"),
-        pytest.param("bears", "example.com", [], ["example.org/bears"], False, id="path of a custom resource of another group"),
+        pytest.param(
+            "bears", "example.com", [], ["example.org/bears"], False, id="path of a custom resource of another group"
+        ),
         pytest.param("services", "", [], ["services/specs"], True, id="services"),
         pytest.param("services", "", [], ["services/endpoints"], False, id="endpoints are not services"),
         pytest.param("nodes", "", [], ["minions"], True, id="nodes"),

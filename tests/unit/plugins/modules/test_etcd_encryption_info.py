@@ -35,7 +35,10 @@ def encrypted(key: str) -> bytes:
             id="one of two resources encrypted",
         ),
         pytest.param(
-            [entry("/registry/example.com/bears/a/b", encrypted("key-1")), entry("/registry/services/specs/a/b", encrypted("key-1"))],
+            [
+                entry("/registry/example.com/bears/a/b", encrypted("key-1")),
+                entry("/registry/services/specs/a/b", encrypted("key-1")),
+            ],
             {"keys": {"key-1": 2}, "unencrypted": 0, "paths": ["example.com/bears", "services/specs"]},
             id="paths of two parts",
         ),
@@ -49,7 +52,11 @@ def encrypted(key: str) -> bytes:
             {"keys": {}, "unencrypted": 1, "paths": []},
             id="value that contains the prefix",
         ),
-        pytest.param([{"key": entry("/registry/secrets/a/b")["key"]}], {"keys": {}, "unencrypted": 1, "paths": []}, id="empty value"),
+        pytest.param(
+            [{"key": entry("/registry/secrets/a/b")["key"]}],
+            {"keys": {}, "unencrypted": 1, "paths": []},
+            id="empty value",
+        ),
     ],
 )
 def test_summary(entries: list[dict[str, Any]], expected: dict[str, Any]) -> None:

@@ -22,7 +22,9 @@ def connection(tmp_path: Path) -> dict[str, Any]:
 def access(connection: dict[str, Any], *, check_mode: bool) -> etcd_access.EtcdAccess:
     roles = [{"name": "flannel", "permissions": [{"prefix": "/net/", "key": None, "access": "readwrite"}]}]
     users = [{"name": "root", "roles": ["root"]}, {"name": "flannel", "roles": ["flannel"]}]
-    return etcd_access.EtcdAccess({**connection, "roles": roles, "users": users, "enabled": True}, check_mode=check_mode)
+    return etcd_access.EtcdAccess(
+        {**connection, "roles": roles, "users": users, "enabled": True}, check_mode=check_mode
+    )
 
 
 def network(connection: dict[str, Any], *, check_mode: bool) -> flannel_network.FlannelNetwork:

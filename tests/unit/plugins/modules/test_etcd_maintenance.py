@@ -47,7 +47,16 @@ class FakeClient:
 def maintain(client: FakeClient, monkeypatch: pytest.MonkeyPatch) -> etcd_maintenance.EtcdMaintenance:
     monkeypatch.setattr(_client, "EtcdClient", lambda _connection: client)
     params: dict[str, Any] = dict.fromkeys(("endpoint", "ca", "certificate", "key", "etcdctl"), "")
-    params.update(endpoints=[], compact="never", defragment="never", threshold=45, minimum_bytes=1, retain_revisions=0, free={}, wait=1)
+    params.update(
+        endpoints=[],
+        compact="never",
+        defragment="never",
+        threshold=45,
+        minimum_bytes=1,
+        retain_revisions=0,
+        free={},
+        wait=1,
+    )
     return etcd_maintenance.EtcdMaintenance(params)
 
 
@@ -61,7 +70,9 @@ def maintain(client: FakeClient, monkeypatch: pytest.MonkeyPatch) -> etcd_mainte
         pytest.param([[NOSPACE], [NOSPACE], [NOSPACE], []], 1, 2, id="response lost, alarm still active"),
     ],
 )
-def test_alarms_are_disarmed(monkeypatch: pytest.MonkeyPatch, alarms: list[list[Alarm]], lost_responses: int, disarmed: int) -> None:
+def test_alarms_are_disarmed(
+    monkeypatch: pytest.MonkeyPatch, alarms: list[list[Alarm]], lost_responses: int, disarmed: int
+) -> None:
     client = FakeClient(alarms, lost_responses=lost_responses)
     maintenance = maintain(client, monkeypatch)
     maintenance.apply()
@@ -73,7 +84,9 @@ def test_alarms_are_disarmed(monkeypatch: pytest.MonkeyPatch, alarms: list[list[
     ("alarms", "lost_responses", "disarmed"),
     [
         pytest.param([[NOSPACE], [NOSPACE, CORRUPT]], 0, 0, id="raised since the plan"),
-        pytest.param([[REMOVED_MEMBER], [REMOVED_MEMBER, CORRUPT]], 0, 0, id="raised in addition to one of a removed member"),
+        pytest.param(
+            [[REMOVED_MEMBER], [REMOVED_MEMBER, CORRUPT]], 0, 0, id="raised in addition to one of a removed member"
+        ),
         pytest.param([[NOSPACE], [NOSPACE], [NOSPACE, CORRUPT]], 1, 1, id="raised between two attempts"),
     ],
 )

@@ -8,13 +8,21 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, EtcdError, Health, Member, Status
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
+    Cluster,
+    EtcdError,
+    Health,
+    Member,
+    Status,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 from ansible_collections.quorate.kubernetes.plugins.modules import etcd_member
 from tests.clock import Clock
 
 MEMBERS = tuple(Member(number, f"m{number}", (f"p{number}",), (f"c{number}",)) for number in (1, 2))
-STATUS = Status(identity=1, version="3.7.3", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False)
+STATUS = Status(
+    identity=1, version="3.7.3", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False
+)
 HEALTHY = Health(live=True, ready=True, status=STATUS)
 UNHEALTHY = Health(live=False, ready=False, cause="connection refused")
 
@@ -74,7 +82,9 @@ def test_last_voter_must_be_ready_once(monkeypatch: pytest.MonkeyPatch) -> None:
         pytest.param(["m1", "m2"], 0, id="last member"),
     ],
 )
-def test_promotion_waits_only_as_long_as_etcd_requires(monkeypatch: pytest.MonkeyPatch, members: list[str] | None, seconds: float) -> None:
+def test_promotion_waits_only_as_long_as_etcd_requires(
+    monkeypatch: pytest.MonkeyPatch, members: list[str] | None, seconds: float
+) -> None:
     """etcd accepts a membership change only after all voters have been connected for 5 s."""
     client = FakeClient(HEALTHY)
     member(client, monkeypatch, timeout=60, members=members)._promote(2)
@@ -85,10 +95,16 @@ def test_promotion_waits_only_as_long_as_etcd_requires(monkeypatch: pytest.Monke
     ("states", "seconds", "words"),
     [
         pytest.param(
-            [UNHEALTHY], 0.0, r"within 0\.05 s it was not ready\. Seen last: m2 has not come back.*connection refused", id="never ready"
+            [UNHEALTHY],
+            0.0,
+            r"within 0\.05 s it was not ready\. Seen last: m2 has not come back.*connection refused",
+            id="never ready",
         ),
         pytest.param(
-            [HEALTHY, UNHEALTHY], 0.05, r"not ready for 0\.05 s without a break\. Seen last:.*connection refused", id="repeatedly not ready"
+            [HEALTHY, UNHEALTHY],
+            0.05,
+            r"not ready for 0\.05 s without a break\. Seen last:.*connection refused",
+            id="repeatedly not ready",
         ),
         pytest.param([HEALTHY, None], 0.05, r"Seen last: No etcd member answers", id="without quorum"),
     ],

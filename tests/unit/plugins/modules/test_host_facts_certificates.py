@@ -29,12 +29,19 @@ def defined_paths(kind: str, name: str) -> tuple[str, str]:
 
 
 def bundle_path(kind: str, authority: str) -> str:
-    [path] = [one["path"] for one in load("trust.yml")["__pki_trust"][kind] if one["authorities"] == [authority] and not one.get("chain")]
+    [path] = [
+        one["path"]
+        for one in load("trust.yml")["__pki_trust"][kind]
+        if one["authorities"] == [authority] and not one.get("chain")
+    ]
     return str(path)
 
 
 def test_paths_for_the_api_are_those_of_the_role() -> None:
-    assert defined_paths("node", "kubelet") == (_kubernetes_observe.KUBELET_CERTIFICATE, _kubernetes_observe.KUBELET_KEY)
+    assert defined_paths("node", "kubelet") == (
+        _kubernetes_observe.KUBELET_CERTIFICATE,
+        _kubernetes_observe.KUBELET_KEY,
+    )
     assert defined_paths("master", "kube-controller-manager") == (
         _kubernetes_observe.CONTROLLER_CERTIFICATE,
         _kubernetes_observe.CONTROLLER_KEY,
@@ -46,4 +53,6 @@ def test_paths_for_etcd_are_those_of_the_role() -> None:
     certificate, key = defined_paths("etcd", "etcd operator")
     with mock.patch.object(_http, "ask", return_value=None) as ask:
         _etcd_observe.etcd_trouble()
-    ask.assert_called_once_with(_etcd_observe.ETCD_HEALTH, ca=bundle_path("etcd", "etcd"), certificate=certificate, key=key)
+    ask.assert_called_once_with(
+        _etcd_observe.ETCD_HEALTH, ca=bundle_path("etcd", "etcd"), certificate=certificate, key=key
+    )

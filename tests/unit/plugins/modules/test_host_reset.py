@@ -12,7 +12,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_apply, _reset_observe, _reset_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import (
+    _host_reset,
+    _reset_apply,
+    _reset_observe,
+    _reset_plan,
+)
 from ansible_collections.quorate.kubernetes.plugins.modules import host_reset
 
 
@@ -87,7 +92,9 @@ def test_pods_only_leaves_other_components_and_files(calls: list[tuple[str, ...]
 
 
 def test_invalid_directory_fails_before_any_change(calls: list[tuple[str, ...]]) -> None:
-    reset = _host_reset.HostReset({"delete_data": False, "pods_only": False, "grace_period": 1.0, "runtime_directories": ["/var/lib"]})
+    reset = _host_reset.HostReset(
+        {"delete_data": False, "pods_only": False, "grace_period": 1.0, "runtime_directories": ["/var/lib"]}
+    )
     with pytest.raises(_reset_plan.ResetError):
         host_reset.work(reset, apply=True, result={})
     assert calls == []

@@ -52,7 +52,9 @@ def other(tmp_path: Path) -> str:
 
 def test_server_sends_the_first_certificate_of_the_file(port: str, served: str, other: str, tmp_path: Path) -> None:
     chain = tmp_path / "chain.crt"
-    chain.write_text(Path(served).read_text(encoding="ascii") + Path(other).read_text(encoding="ascii"), encoding="ascii")
+    chain.write_text(
+        Path(served).read_text(encoding="ascii") + Path(other).read_text(encoding="ascii"), encoding="ascii"
+    )
     assert served_certificates.outdated({port: served}) == {}
     assert served_certificates.outdated({port: str(chain)}) == {}
 
@@ -61,7 +63,9 @@ def test_server_sends_another_certificate(port: str, other: str) -> None:
     assert served_certificates.outdated({port: other}) == {port: f"it sends another certificate than {other}"}
 
 
-@pytest.mark.parametrize("content", [pytest.param(None, id="missing"), pytest.param("-----BEGIN CERTIFICATE-----\n", id="truncated")])
+@pytest.mark.parametrize(
+    "content", [pytest.param(None, id="missing"), pytest.param("-----BEGIN CERTIFICATE-----\n", id="truncated")]
+)
 def test_file_without_a_certificate(port: str, tmp_path: Path, content: str | None) -> None:
     path = tmp_path / "new.crt"
     if content is not None:

@@ -28,7 +28,9 @@ def pod(*seconds: int) -> dict[str, Any]:
         pytest.param(NOT_EXTENDED, [], 0, id="no pods"),
         pytest.param(NOT_EXTENDED, [{"spec": {}}, pod(3607), pod(3607, 86400)], 86400, id="longest of the pods"),
         pytest.param({**NOT_EXTENDED, module.LONGEST: "48h0m0s"}, [pod(3607)], 172800, id="limit of the API servers"),
-        pytest.param({**NOT_EXTENDED, module.LONGEST: "1h30m"}, [pod(86400)], 5400, id="pods get no more than the limit"),
+        pytest.param(
+            {**NOT_EXTENDED, module.LONGEST: "1h30m"}, [pod(86400)], 5400, id="pods get no more than the limit"
+        ),
         pytest.param({**NOT_EXTENDED, module.LONGEST: "1h500ms"}, [], 3600.5, id="milliseconds are no minutes"),
         pytest.param({module.EXTENDED: "true", module.LONGEST: "24h"}, [pod(3607)], 365 * 86400, id="extended"),
         pytest.param({}, [pod(3607)], 365 * 86400, id="extended by default"),
@@ -50,7 +52,9 @@ def token(key_id: str) -> str:
 
 def test_secrets_with_tokens_of_another_key_are_found(tmp_path: Path) -> None:
     store = _authority.AuthorityStore(str(tmp_path))
-    _authority_apply.AuthorityMaker(store, _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")).carry_out()
+    _authority_apply.AuthorityMaker(
+        store, _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    ).carry_out()
     arguments = ["openssl", "pkey", "-in", str(tmp_path / "service_account/signing.key"), "-pubout", "-outform", "DER"]
     public_key = subprocess.run(arguments, capture_output=True, check=True).stdout
     # Kubernetes computes the ID in this way.

@@ -93,7 +93,9 @@ def run_playbook(folder: Path, *arguments: str, **settings: str) -> subprocess.C
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), **settings}
     command = [sys.executable, "-m", "ansible", "playbook", *arguments, "book.yml"]
-    run = subprocess.run(command, env=environment, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    run = subprocess.run(
+        command, env=environment, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     assert run.returncode == 0, run.stdout + run.stderr
     return run
 
@@ -109,7 +111,11 @@ def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
     arguments = ("--inventory=hosts.yml", "--limit=a,b", "--check", "--extra-vars=extra=0", "--connection=elsewhere")
     connections = str(ROOT / "tests/unit/plugins/callback/fixtures/connection_plugins")
     run = run_playbook(
-        folder, *arguments, ANSIBLE_CONNECTION_PLUGINS=connections, ANSIBLE_STDOUT_CALLBACK="tell", ANSIBLE_INVENTORY_IGNORE_REGEX="^pki$"
+        folder,
+        *arguments,
+        ANSIBLE_CONNECTION_PLUGINS=connections,
+        ANSIBLE_STDOUT_CALLBACK="tell",
+        ANSIBLE_INVENTORY_IGNORE_REGEX="^pki$",
     )
     assert "WARNING]" not in run.stderr
     return json.loads(run.stdout)
@@ -158,7 +164,12 @@ def test_settings(seen: Any) -> None:
 
 
 def test_pipelining_of_each_host(seen: Any) -> None:
-    assert [(one["host"], one["pipelines"]) for one in seen["results"]] == [("a", True), ("a", True), ("b", False), ("b", False)]
+    assert [(one["host"], one["pipelines"]) for one in seen["results"]] == [
+        ("a", True),
+        ("a", True),
+        ("b", False),
+        ("b", False),
+    ]
 
 
 def test_tasks_with_the_same_name_differ_and_are_the_same_in_each_batch(seen: Any) -> None:
@@ -178,7 +189,9 @@ def test_host_joins_a_group(seen: Any) -> None:
 
 
 def test_variable_of_an_include(tmp_path: Path) -> None:
-    action = ACTION.partition("        line =")[0] + "        return {'msg': _ansible.task_variable(self._task, 'step')}"
+    action = (
+        ACTION.partition("        line =")[0] + "        return {'msg': _ansible.task_variable(self._task, 'step')}"
+    )
     book = "[{hosts: localhost, gather_facts: false, tasks: [{include_tasks: look.yml, loop: [first], loop_control: {loop_var: step}}]}]"
     (tmp_path / "action_plugins").mkdir()
     for name, text in {"action_plugins/look.py": IMPORT + action, "book.yml": book, "look.yml": "[{look: {}}]"}.items():
@@ -198,7 +211,9 @@ def test_vault_has_the_format_of_ansible_vault(tmp_path: Path) -> None:
 
 
 def test_no_other_plugin_imports_undocumented_parts_of_ansible() -> None:
-    documented = r"ansible\.(errors|module_utils|plugins\.\w+|release|template import trust_as_template|utils\.display)\b"
+    documented = (
+        r"ansible\.(errors|module_utils|plugins\.\w+|release|template import trust_as_template|utils\.display)\b"
+    )
     imports = [
         f"{path.name}: {found}"
         for path in ROOT.glob("plugins/**/*.py")

@@ -13,7 +13,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _tokens,
     _versions,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply, _generations
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _archive,
+    _authority,
+    _authority_apply,
+    _generations,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _revision
 from tests import keys
 
@@ -36,7 +41,10 @@ SAVED = {
     "joined": lambda text: "# M\u00fcller\n".encode("utf-8-sig") + text.encode("utf-8-sig"),
     "comment in Latin-1": lambda text: f"# M\u00fcller\n{text}".encode("latin-1"),
     "tabs": lambda text: text.replace(" ", "\t ").encode() if "#" not in text else text.encode(),
-    **{name: lambda text, name=name: text.encode(name) for name in ("utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32")},
+    **{
+        name: lambda text, name=name: text.encode(name)
+        for name in ("utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32")
+    },
 }
 
 
@@ -47,7 +55,10 @@ def test_record_keeps_its_entries_and_its_revision(tmp_path, name, saved):
         (tmp_path / name).write_bytes(SAVED[saved](text))
         read = _files.read(str(tmp_path), name)
         assert _files.PARSERS[name](read) == _files.PARSERS[name](text)
-        assert (_revision.parse_revision(read), _revision.is_edited(read)) == (_revision.parse_revision(text), _revision.is_edited(text))
+        assert (_revision.parse_revision(read), _revision.is_edited(read)) == (
+            _revision.parse_revision(text),
+            _revision.is_edited(text),
+        )
 
 
 @pytest.mark.parametrize("saved", SAVED)

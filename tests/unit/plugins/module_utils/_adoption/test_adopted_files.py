@@ -6,7 +6,12 @@ import os
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _containers, _copies, _credentials, _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import (
+    _containers,
+    _copies,
+    _credentials,
+    _model,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="the directories belong to root")
@@ -35,7 +40,10 @@ def test_files_and_links_come_back_and_new_ones_go(etc):
         _files.write_file(path, b"ours")
     for step in list(_copies.undo(paths)):
         step.do()
-    assert {path.name: (path.is_symlink(), path.read_text()) for path in etc.iterdir()} == {"file": (False, "old"), "link": (True, "old")}
+    assert {path.name: (path.is_symlink(), path.read_text()) for path in etc.iterdir()} == {
+        "file": (False, "old"),
+        "link": (True, "old"),
+    }
     assert (etc / "file").stat().st_mode & 0o777 == 0o640
     assert list(_copies.undo(paths)) == []
 
@@ -44,7 +52,11 @@ def test_copies_of_a_ca_key_go_before_it_and_a_mounted_kubeconfig_stays(etc, mon
     for name, text in {"ca.key": "KEY1", "old.bak": "KEY1", "other.key": "KEY2", "super-admin.conf": "x"}.items():
         (etc / name).write_text(text)
     key, kubeconfig = f"{etc}/ca.key", f"{etc}/super-admin.conf"
-    places = dict.fromkeys(("CONFIGURATION", "KUBELET", "PKI"), str(etc)) | {"CA_KEYS": (key,), "KUBECONFIGS": (kubeconfig,), "PAIRS": ()}
+    places = dict.fromkeys(("CONFIGURATION", "KUBELET", "PKI"), str(etc)) | {
+        "CA_KEYS": (key,),
+        "KUBECONFIGS": (kubeconfig,),
+        "PAIRS": (),
+    }
     for name, value in places.items():
         monkeypatch.setattr(_credentials, name, value)
     monkeypatch.setattr(_containers, "running", lambda: [container("kube-vip", "1", "a", key, kubeconfig)])
@@ -52,6 +64,13 @@ def test_copies_of_a_ca_key_go_before_it_and_a_mounted_kubeconfig_stays(etc, mon
 
 
 def test_containers_count_as_restarted_unless_their_pod_has_ended(monkeypatch):
-    before = [container("same", "1", "a"), container("again", "1", "b"), container("dead", "1", "c"), container("job", "2", "d")]
-    monkeypatch.setattr(_containers, "running", lambda: [before[0], container("again", "1", "e"), container("new", "3", "f")])
+    before = [
+        container("same", "1", "a"),
+        container("again", "1", "b"),
+        container("dead", "1", "c"),
+        container("job", "2", "d"),
+    ]
+    monkeypatch.setattr(
+        _containers, "running", lambda: [before[0], container("again", "1", "e"), container("new", "3", "f")]
+    )
     assert _containers.restarted({one.key: one.identity for one in before}) == ["again", "dead"]

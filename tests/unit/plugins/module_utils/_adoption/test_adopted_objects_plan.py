@@ -25,7 +25,12 @@ def merged(thing, patch):
 @pytest.mark.parametrize("strategy", ["RollingUpdate", "OnDelete"])
 @pytest.mark.parametrize(
     "affinity",
-    [None, {"podAffinity": PREFERRED}, {"nodeAffinity": PREFERRED}, {"nodeAffinity": {REQUIRED: {"nodeSelectorTerms": [LINUX, NAMED]}}}],
+    [
+        None,
+        {"podAffinity": PREFERRED},
+        {"nodeAffinity": PREFERRED},
+        {"nodeAffinity": {REQUIRED: {"nodeSelectorTerms": [LINUX, NAMED]}}},
+    ],
 )
 def test_daemon_set_leaves_adopted_nodes_and_comes_back_as_it_was(affinity, strategy):
     spec = {"updateStrategy": {"type": strategy}, "template": {"spec": {"affinity": affinity}}}

@@ -34,11 +34,18 @@ def install(tmp_path, monkeypatch):
     def run(**members):
         common = {"mode": "0755", "size": 1, "url": (tmp_path / "programs.tgz").as_uri()}
         files = [
-            {**common, "path": str(tmp_path / "opt" / name), "member": member, "sha256": hashlib.sha256(name.encode()).hexdigest()}
+            {
+                **common,
+                "path": str(tmp_path / "opt" / name),
+                "member": member,
+                "sha256": hashlib.sha256(name.encode()).hexdigest(),
+            }
             for name, member in members.items()
         ]
         options = {"files": files, "symlinks": [], "destination": str(tmp_path), "bundle": None}
-        _apply.ArtifactsOnHost(options, _files.Digests(str(tmp_path / "digests")), open_url=open_url, download_remedy="").apply()
+        _apply.ArtifactsOnHost(
+            options, _files.Digests(str(tmp_path / "digests")), open_url=open_url, download_remedy=""
+        ).apply()
         return opened
 
     return run

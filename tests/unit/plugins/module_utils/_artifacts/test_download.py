@@ -33,7 +33,9 @@ class Downloads:
         self.pauses: list[float] = []
 
     def client(self, **limits: Any) -> _download.Client:
-        return _download.Client(open_url, on_retry=self.retries.append, on_progress=self.progress.append, patience=Patience(**limits))
+        return _download.Client(
+            open_url, on_retry=self.retries.append, on_progress=self.progress.append, patience=Patience(**limits)
+        )
 
     def get(self, url: str, **limits: Any) -> bytes:
         return self.client(**limits).download(url, lambda body: b"".join(body.blocks))
@@ -42,7 +44,9 @@ class Downloads:
 @pytest.fixture
 def downloads(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Downloads:
     made = Downloads()
-    monkeypatch.setattr(_download, "time", SimpleNamespace(sleep=made.pauses.append, monotonic=time.monotonic, time=time.time))
+    monkeypatch.setattr(
+        _download, "time", SimpleNamespace(sleep=made.pauses.append, monotonic=time.monotonic, time=time.time)
+    )
     monkeypatch.setenv("no_proxy", "*")
     monkeypatch.setenv("NETRC", str(tmp_path / "netrc"))
     return made
@@ -124,7 +128,8 @@ def test_retries_end(downloads: Downloads, web: Web) -> None:
 
 
 @pytest.mark.parametrize(
-    ("retry_after", "pause"), [("7", 7), ("86400", 60), ("0", 1), ("soon", 1), ("Mon, 01 Jan 2001 00:00:00 GMT", 1), ("in an hour", 60)]
+    ("retry_after", "pause"),
+    [("7", 7), ("86400", 60), ("0", 1), ("soon", 1), ("Mon, 01 Jan 2001 00:00:00 GMT", 1), ("in an hour", 60)],
 )
 def test_server_chooses_the_pause_within_limits(downloads: Downloads, web: Web, retry_after: str, pause: float) -> None:
     header = email.utils.formatdate(time.time() + 3600, usegmt=True) if retry_after == "in an hour" else retry_after
@@ -147,7 +152,9 @@ def test_unknown_certificate_is_not_retried(downloads: Downloads, secure: Web, m
 
 
 @pytest.mark.parametrize("source", ["machine 127.0.0.1", "default", "url"])
-def test_credentials_stay_with_their_host(downloads: Downloads, web: Web, other_host: Web, tmp_path: Path, source: str) -> None:
+def test_credentials_stay_with_their_host(
+    downloads: Downloads, web: Web, other_host: Web, tmp_path: Path, source: str
+) -> None:
     url = web.url.replace("://", "://user:s3cret@") if source == "url" else web.url
     if source != "url":
         (tmp_path / "netrc").write_text(f"{source} login user password s3cret\n")
@@ -162,7 +169,9 @@ def test_credentials_stay_with_their_host(downloads: Downloads, web: Web, other_
 
 
 def test_host_of_a_redirect_gets_its_own_login(downloads: Downloads, web: Web, other_host: Web, tmp_path: Path) -> None:
-    (tmp_path / "netrc").write_text("machine 127.0.0.1 login first password other\nmachine 127.0.0.2 login user password s3cret\n")
+    (tmp_path / "netrc").write_text(
+        "machine 127.0.0.1 login first password other\nmachine 127.0.0.2 login user password s3cret\n"
+    )
     web.redirects["/first"] = other_host.url + "/file"
     assert downloads.get(web.url + "/first") == CONTENT
     assert other_host.logins == [LOGIN]

@@ -32,10 +32,17 @@ def web():
         return {"digest": f"sha256:{sha256(content)}"}
 
     def image(system, architecture):
-        layers = [stored("blobs", archive(files)) for files in ({"etc/passwd": b""}, {"bin/netpol": architecture.encode()})]
-        return {**stored("manifests", json.dumps({"layers": layers}).encode()), "platform": {"os": system, "architecture": architecture}}
+        layers = [
+            stored("blobs", archive(files)) for files in ({"etc/passwd": b""}, {"bin/netpol": architecture.encode()})
+        ]
+        return {
+            **stored("manifests", json.dumps({"layers": layers}).encode()),
+            "platform": {"os": system, "architecture": architecture},
+        }
 
-    server.files[TAG] = json.dumps({"manifests": [image("linux", "amd64"), image("linux", "arm64"), image("unknown", "unknown")]}).encode()
+    server.files[TAG] = json.dumps(
+        {"manifests": [image("linux", "amd64"), image("linux", "arm64"), image("unknown", "unknown")]}
+    ).encode()
     server.digest = sha256(server.files[TAG])
     yield server
     server.stop()
@@ -44,10 +51,14 @@ def web():
 def download(web, folder, architecture="amd64"):
     (folder / "digests").write_text(f"{web.digest}  engine/1.0.0/{architecture}/v1.0.0\n")
     package = {"url": web.url + TAG, "member": "bin/{file}", "files": {"netpol": {}}}
-    wanted = _plan.expand({"engine": package}, _plan.Target(None, {"engine": "1.0.0"}, architecture, "/opt", images=False))
+    wanted = _plan.expand(
+        {"engine": package}, _plan.Target(None, {"engine": "1.0.0"}, architecture, "/opt", images=False)
+    )
     settings = dict.fromkeys(("mirror", "directory", "lock_file", "accept_unpinned"), "")
     settings.update(source="official", delivery="push", cache=str(folder / "cache"), digests=str(folder / "digests"))
-    resolver = _sources.Resolver(settings, check=False, progress=print, memory=_run_memory.RunMemory(str(folder / "run"), host="w1"))
+    resolver = _sources.Resolver(
+        settings, check=False, progress=print, memory=_run_memory.RunMemory(str(folder / "run"), host="w1")
+    )
     return resolver.resolve(wanted, everything=wanted, observed={})[0]
 
 
@@ -68,7 +79,16 @@ def test_machine_of_a_pool_extracts_it_too(web, tmp_path, monkeypatch):
     monkeypatch.setattr(_observe, "add_to_record", lambda _modes: None)
     monkeypatch.setattr(_observe, "add_contents", lambda _digests: None)
     content, path = _platform.describe()["architecture"].encode(), tmp_path / "engine/1.0.0/netpol"
-    file = {"path": str(path), "sha256": sha256(content), "mode": "0755", "size": 5, "url": web.url + TAG, "member": "bin/netpol"}
+    file = {
+        "path": str(path),
+        "sha256": sha256(content),
+        "mode": "0755",
+        "size": 5,
+        "url": web.url + TAG,
+        "member": "bin/netpol",
+    }
     options = {"files": [file], "symlinks": [], "destination": str(tmp_path), "bundle": None}
-    _apply.ArtifactsOnHost(options, _files.Digests(str(tmp_path / "digests")), open_url=_machine.open_url, download_remedy="").apply()
+    _apply.ArtifactsOnHost(
+        options, _files.Digests(str(tmp_path / "digests")), open_url=_machine.open_url, download_remedy=""
+    ).apply()
     assert path.read_bytes() == content

@@ -12,11 +12,22 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError, Link, Pinned, Target
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
+    Artifact,
+    ArtifactError,
+    Link,
+    Pinned,
+    Target,
+)
 
 CATALOGUE = _component_table.artifacts()
 VERSIONS = _version.NEWEST.packages
-MASTER = {"kubernetes/kube-apiserver", "kubernetes/kube-controller-manager", "kubernetes/kube-scheduler", "kubernetes/kubectl"}
+MASTER = {
+    "kubernetes/kube-apiserver",
+    "kubernetes/kube-controller-manager",
+    "kubernetes/kube-scheduler",
+    "kubernetes/kubectl",
+}
 ETCD = {"etcd/etcd", "etcd/etcdctl", "etcd/etcdutl"}
 NODE = {
     "kubernetes/kubelet",
@@ -27,7 +38,10 @@ NODE = {
 }
 CONTAINERD = {"containerd/containerd", "containerd/containerd-shim-runc-v2", "containerd/ctr", "runc/runc"}
 CRIO = {f"crio/{file}" for file in ("conmon", "crictl", "crio", "crun", "pinns")}
-DOCKER = {*(f"docker/{file}" for file in ("containerd", "containerd-shim-runc-v2", "docker", "dockerd", "runc")), "cri_dockerd/cri-dockerd"}
+DOCKER = {
+    *(f"docker/{file}" for file in ("containerd", "containerd-shim-runc-v2", "docker", "dockerd", "runc")),
+    "cri_dockerd/cri-dockerd",
+}
 IMAGES = {"pause/pause.tar", "coredns/coredns.tar"}
 METRICS_SERVER = {"metrics_server/metrics_server.tar"}
 ETCD_FILE = Artifact(
@@ -46,7 +60,9 @@ A, B = "a" * 64, "b" * 64
 
 
 def target(*kinds: str, **changes: Any) -> Target:
-    complete = Target(kinds=frozenset(kinds), versions=VERSIONS, architecture="amd64", destination="/opt/quorate", images=False)
+    complete = Target(
+        kinds=frozenset(kinds), versions=VERSIONS, architecture="amd64", destination="/opt/quorate", images=False
+    )
     return dataclasses.replace(complete, **changes)
 
 
@@ -58,7 +74,12 @@ def target(*kinds: str, **changes: Any) -> Target:
         pytest.param(["etcd", "master", "node"], False, ETCD | MASTER | NODE, id="stacked master"),
         pytest.param(["worker", "node"], False, NODE, id="worker"),
         pytest.param(["worker", "node"], True, NODE | IMAGES, id="worker with images"),
-        pytest.param(["master", "node", "metrics_server"], True, MASTER | NODE | IMAGES | METRICS_SERVER, id="master with metrics-server"),
+        pytest.param(
+            ["master", "node", "metrics_server"],
+            True,
+            MASTER | NODE | IMAGES | METRICS_SERVER,
+            id="master with metrics-server",
+        ),
         pytest.param(["node", "containerd"], False, NODE | CONTAINERD, id="worker with containerd"),
         pytest.param(["node", "crio"], False, NODE | CRIO, id="worker with CRI-O"),
         pytest.param(["node", "docker"], False, NODE | DOCKER, id="worker with Docker"),
@@ -66,7 +87,9 @@ def target(*kinds: str, **changes: Any) -> Target:
     ],
 )
 def test_hosts_get_the_artifacts_of_their_kinds(kinds: list[str], images: bool, expected: set[str]) -> None:
-    names = {f"{artifact.package}/{artifact.file}" for artifact in _plan.expand(CATALOGUE, target(*kinds, images=images))}
+    names = {
+        f"{artifact.package}/{artifact.file}" for artifact in _plan.expand(CATALOGUE, target(*kinds, images=images))
+    }
     assert expected <= names
     assert not names & (ETCD | MASTER | NODE | CONTAINERD | CRIO | DOCKER | IMAGES | METRICS_SERVER) - expected
 
@@ -102,7 +125,9 @@ def test_catalogue_addresses(architecture: str, machine: str) -> None:
 
 @pytest.mark.parametrize(("given", "architecture"), [("x86_64", "amd64"), ("aarch64", "arm64"), ("arm64", "arm64")])
 def test_kernel_names_of_architectures(given: str, architecture: str) -> None:
-    assert {artifact.architecture for artifact in _plan.expand(CATALOGUE, target("etcd", architecture=given))} == {architecture}
+    assert {artifact.architecture for artifact in _plan.expand(CATALOGUE, target("etcd", architecture=given))} == {
+        architecture
+    }
 
 
 def test_all_fields_of_an_artifact() -> None:
@@ -130,7 +155,11 @@ def test_all_fields_of_an_artifact() -> None:
 
 
 def test_files_can_override_settings_of_their_package() -> None:
-    package = {"version": 7, "url": "https://h/{file}", "files": {"f": {"url": "https://other/{file}", "mode": "0700", "link": True}}}
+    package = {
+        "version": 7,
+        "url": "https://h/{file}",
+        "files": {"f": {"url": "https://other/{file}", "mode": "0700", "link": True}},
+    }
     (artifact,) = _plan.expand({"p": package}, target())
     assert (artifact.url, artifact.mode, artifact.linked, artifact.version) == ("https://other/f", "0700", True, "7")
 
@@ -144,13 +173,25 @@ def test_images_are_not_executable() -> None:
     ("packages", "changes", "message"),
     [
         pytest.param(
-            {}, {"architecture": "riscv64"}, "riscv64, but there are artifacts for amd64 and arm64", id="unsupported architecture"
+            {},
+            {"architecture": "riscv64"},
+            "riscv64, but there are artifacts for amd64 and arm64",
+            id="unsupported architecture",
         ),
         pytest.param({}, {"architecture": ""}, "architecture is not known. Run host_facts", id="no architecture"),
         pytest.param({"p": {"files": {"f": {}}}}, {}, "package p has no version", id="no version"),
-        pytest.param({"p": {"version": "../1", "files": {"f": {}}}}, {}, "'../1', which cannot be a part", id="version with a path"),
-        pytest.param({"p": {"version": "1", "files": {"a/b": {}}}}, {}, "'a/b', which cannot be a part", id="file with a slash"),
-        pytest.param({"p": {"version": "1", "files": {"a\n": {}}}}, {}, "which cannot be a part", id="file with a newline"),
+        pytest.param(
+            {"p": {"version": "../1", "files": {"f": {}}}},
+            {},
+            "'../1', which cannot be a part",
+            id="version with a path",
+        ),
+        pytest.param(
+            {"p": {"version": "1", "files": {"a/b": {}}}}, {}, "'a/b', which cannot be a part", id="file with a slash"
+        ),
+        pytest.param(
+            {"p": {"version": "1", "files": {"a\n": {}}}}, {}, "which cannot be a part", id="file with a newline"
+        ),
         pytest.param(
             {"p": {"version": "1", "url": "h/{arch}", "files": {"f": {}}}},
             {},
@@ -210,7 +251,9 @@ def test_missing_links(state: str | None, is_missing: bool) -> None:
 
 def test_only_linked_artifacts_get_a_link() -> None:
     linked = dataclasses.replace(ETCD_FILE, linked=True, file="etcdctl")
-    assert _plan.links([ETCD_FILE, linked], "/usr/local/bin") == (Link("/usr/local/bin/etcdctl", "/opt/quorate/etcd/3.7.3/etcdctl"),)
+    assert _plan.links([ETCD_FILE, linked], "/usr/local/bin") == (
+        Link("/usr/local/bin/etcdctl", "/opt/quorate/etcd/3.7.3/etcdctl"),
+    )
     assert _plan.links([linked], "") == ()
 
 
@@ -223,9 +266,19 @@ def test_plugins_of_cni_get_a_link_where_addons_look() -> None:
     ("entry", "observed", "line"),
     [
         pytest.param(pinned(), {}, "+ /opt/quorate/etcd/3.7.3/etcd (sha256 aaaaaaaaaaaa..., 25 MB)", id="new file"),
-        pytest.param(pinned(), {ETCD_FILE.path: B}, "~ /opt/quorate/etcd/3.7.3/etcd (sha256 aaaaaaaaaaaa..., 25 MB)", id="changed file"),
+        pytest.param(
+            pinned(),
+            {ETCD_FILE.path: B},
+            "~ /opt/quorate/etcd/3.7.3/etcd (sha256 aaaaaaaaaaaa..., 25 MB)",
+            id="changed file",
+        ),
         pytest.param(pinned(size=0), {}, "+ /opt/quorate/etcd/3.7.3/etcd (sha256 aaaaaaaaaaaa...)", id="unknown size"),
-        pytest.param(pinned("", 1), {}, "+ /opt/quorate/etcd/3.7.3/etcd (sha256 not known before the download, 1 MB)", id="unknown digest"),
+        pytest.param(
+            pinned("", 1),
+            {},
+            "+ /opt/quorate/etcd/3.7.3/etcd (sha256 not known before the download, 1 MB)",
+            id="unknown digest",
+        ),
     ],
 )
 def test_plan_of_a_file(entry: Pinned, observed: dict[str, str], line: str) -> None:
@@ -249,12 +302,29 @@ def test_shortage_of_space(free: int, short: bool) -> None:
     [
         pytest.param({"source": "official"}, False, [], id="official"),
         pytest.param({"source": "directory", "directory": "/srv"}, True, [], id="folder"),
-        pytest.param({"source": "directory", "directory": "/srv"}, False, ['artifacts_directory "/srv" is no folder'], id="no directory"),
-        pytest.param({"source": "directory"}, True, ["artifacts_directory (not set) is no folder"], id="directory not set"),
-        pytest.param({"source": "mirror", "mirror": "https://a", "delivery": "pull"}, False, [], id="pull from a mirror"),
-        pytest.param({"source": "mirror", "mirror": "a.example.com"}, False, ['artifacts_mirror "a.example.com" is no URL'], id="no URL"),
         pytest.param(
-            {"source": "official", "delivery": "pull"}, False, ["artifacts_delivery pull needs"], id="pull from the official source"
+            {"source": "directory", "directory": "/srv"},
+            False,
+            ['artifacts_directory "/srv" is no folder'],
+            id="no directory",
+        ),
+        pytest.param(
+            {"source": "directory"}, True, ["artifacts_directory (not set) is no folder"], id="directory not set"
+        ),
+        pytest.param(
+            {"source": "mirror", "mirror": "https://a", "delivery": "pull"}, False, [], id="pull from a mirror"
+        ),
+        pytest.param(
+            {"source": "mirror", "mirror": "a.example.com"},
+            False,
+            ['artifacts_mirror "a.example.com" is no URL'],
+            id="no URL",
+        ),
+        pytest.param(
+            {"source": "official", "delivery": "pull"},
+            False,
+            ["artifacts_delivery pull needs"],
+            id="pull from the official source",
         ),
         pytest.param(
             {"source": "directory", "delivery": "pull"},
@@ -265,6 +335,8 @@ def test_shortage_of_space(free: int, short: bool) -> None:
     ],
 )
 def test_source_problems(settings: dict[str, Any], is_folder: bool, expected: list[str]) -> None:
-    problems = list(_plan.source_problems({"mirror": "", "directory": None, "delivery": "push", **settings}, is_folder=is_folder))
+    problems = list(
+        _plan.source_problems({"mirror": "", "directory": None, "delivery": "push", **settings}, is_folder=is_folder)
+    )
     assert len(problems) == len(expected), problems
     assert all(problem.startswith(start) and solution for (problem, solution), start in zip(problems, expected))

@@ -14,7 +14,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 from tests.clock import Clock
 
 
-def restarted_component(monkeypatch: pytest.MonkeyPatch, *, problems: list[str], states: list[tuple[str, bool]]) -> _apply.ComponentOnHost:
+def restarted_component(
+    monkeypatch: pytest.MonkeyPatch, *, problems: list[str], states: list[tuple[str, bool]]
+) -> _apply.ComponentOnHost:
     """A component after its restart command.
 
     Args:
@@ -29,7 +31,11 @@ def restarted_component(monkeypatch: pytest.MonkeyPatch, *, problems: list[str],
     component: Any = _apply.ComponentOnHost.__new__(_apply.ComponentOnHost)
     component._component = SimpleNamespace(name="web", ready=SimpleNamespace(timeout=0.5), service="web.service")
     component._why_not_running = repeat_last(states)
-    component.started_at, component.facts, component.restarted = 0.0, SimpleNamespace(unit=SimpleNamespace(process=0)), {}
+    component.started_at, component.facts, component.restarted = (
+        0.0,
+        SimpleNamespace(unit=SimpleNamespace(process=0)),
+        {},
+    )
     monkeypatch.setattr(_host, "time", clock := Clock())
     monkeypatch.setattr(_apply, "time", clock)
     monkeypatch.setattr(_apply, "READINESS_POLL_SECONDS", 0.01)
@@ -40,7 +46,9 @@ def restarted_component(monkeypatch: pytest.MonkeyPatch, *, problems: list[str],
 
 def test_response_of_the_old_process_does_not_count_as_ready(monkeypatch: pytest.MonkeyPatch) -> None:
     component = restarted_component(
-        monkeypatch, problems=["", "connection refused"], states=[("", False), ("the state of its unit is failed", True)]
+        monkeypatch,
+        problems=["", "connection refused"],
+        states=[("", False), ("the state of its unit is failed", True)],
     )
     with pytest.raises(_apply.NotReadyError, match=r"connection refused|the state of its unit is failed"):
         component._wait_ready()
@@ -61,7 +69,9 @@ def test_response_of_the_new_process_counts_as_ready(monkeypatch: pytest.MonkeyP
         pytest.param(None, "", False, {"prepared": "write PATH (absent)\n"}, id="new empty file"),
     ],
 )
-def test_diff_names_each_file(tmp_path: Path, present: str | None, content: str, secret: bool, expected: dict[str, str]) -> None:
+def test_diff_names_each_file(
+    tmp_path: Path, present: str | None, content: str, secret: bool, expected: dict[str, str]
+) -> None:
     path = tmp_path / "file"
     if present is not None:
         path.write_text(present, encoding="utf-8")

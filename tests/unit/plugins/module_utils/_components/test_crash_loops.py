@@ -28,7 +28,9 @@ def test_unit_without_a_process(monkeypatch, active, restarts, expected):
     assert read_state(monkeypatch, active=active, restarts=restarts) == expected
 
 
-@pytest.mark.parametrize(("lifetime", "stable_after", "expected"), [(0.3, 600, _model.CRASH_LOOP), (600, 0.3, "active")])
+@pytest.mark.parametrize(
+    ("lifetime", "stable_after", "expected"), [(0.3, 600, _model.CRASH_LOOP), (600, 0.3, "active")]
+)
 def test_young_process_is_watched(monkeypatch, lifetime, stable_after, expected):
     monkeypatch.setattr(_crash_loops, "STABLE_SECONDS", stable_after)
     process = subprocess.Popen(["sleep", str(lifetime)])

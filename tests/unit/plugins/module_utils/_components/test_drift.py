@@ -45,7 +45,8 @@ def test_difference_that_survives_a_start_is_no_drift_unless_pods_need_it():
 
 
 @pytest.mark.parametrize(
-    ("name", "checked"), [("registry.example.com/pause:3.10", True), ("pause:3.10", False), ("docker.io/library/a:1", True)]
+    ("name", "checked"),
+    [("registry.example.com/pause:3.10", True), ("pause:3.10", False), ("docker.io/library/a:1", True)],
 )
 def test_names_in_an_archive(tmp_path, name, checked):
     (tmp_path / "image.tar").write_bytes(archive.docker_archive(archive.Image(name, "pause", "amd64"), b""))
@@ -53,10 +54,14 @@ def test_names_in_an_archive(tmp_path, name, checked):
     assert _drift.image_names(__file__) == []
 
 
-@pytest.mark.parametrize(("listed", "is_missing"), [("docker.io/library/a:1", False), ("a:1", False), ("a:2 quay.io/a:1", True)])
+@pytest.mark.parametrize(
+    ("listed", "is_missing"), [("docker.io/library/a:1", False), ("a:1", False), ("a:2 quay.io/a:1", True)]
+)
 def test_image_of_docker_hub_is_found_under_the_name_of_each_runtime(tmp_path, monkeypatch, listed, is_missing):
     (tmp_path / "a.tar").write_bytes(archive.docker_archive(archive.Image("docker.io/library/a:1", "a", "amd64"), b""))
     (tmp_path / "runtime").write_text(f"#!/bin/sh\necho {listed}\n")
     (tmp_path / "runtime").chmod(0o755)
-    monkeypatch.setattr(_drift, "_lines", lambda *_any: [f"ExecStart={tmp_path}/runtime --option value load {tmp_path}/a.tar"])
+    monkeypatch.setattr(
+        _drift, "_lines", lambda *_any: [f"ExecStart={tmp_path}/runtime --option value load {tmp_path}/a.tar"]
+    )
     assert _drift.of("container-images", {}) == ["the image docker.io/library/a:1 is missing"] * is_missing

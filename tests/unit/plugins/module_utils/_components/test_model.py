@@ -7,7 +7,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component, Directory, File, Ready
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import (
+    Component,
+    Directory,
+    File,
+    Ready,
+)
 
 CONFIG = "/etc/web/config"
 KEY = "/etc/web/key"
@@ -18,7 +23,10 @@ def test_parse_fills_in_defaults() -> None:
         "name": "web",
         "unit": None,
         "directories": [{"path": "/var/lib/web", "owner": "web"}],
-        "files": [{"path": CONFIG, "content": "", "restart": False}, {"path": KEY, "secret": "hush", "owner": "web", "mode": "0600"}],
+        "files": [
+            {"path": CONFIG, "content": "", "restart": False},
+            {"path": KEY, "secret": "hush", "owner": "web", "mode": "0600"},
+        ],
         "watch": None,
         "ready": {"url": "http://127.0.0.1/", "status": None, "paths": ["/run/x"], "timeout": 5.0},
     }
@@ -45,19 +53,31 @@ def test_parse_converts_scalar_content_to_text() -> None:
         pytest.param({"name": "web.service"}, "without '.service'", id="name with the suffix of a unit"),
         pytest.param({"name": "../web"}, "no component name", id="name is a path"),
         pytest.param({"name": "web", "files": [{"path": CONFIG}]}, "either 'content' or 'secret'", id="no content"),
-        pytest.param({"name": "web", "files": [{"path": CONFIG, "content": "", "secret": ""}]}, "either", id="content and secret"),
+        pytest.param(
+            {"name": "web", "files": [{"path": CONFIG, "content": "", "secret": ""}]}, "either", id="content and secret"
+        ),
         pytest.param({"name": "web", "files": [{"path": "etc/x", "content": ""}]}, "not absolute", id="relative file"),
-        pytest.param({"name": "web", "files": [{"path": "/etc/../x", "content": ""}]}, "not absolute", id="file path with '..'"),
-        pytest.param({"name": "web", "directories": [{"path": "/etc/.."}]}, "not absolute", id="directory path with '..'"),
+        pytest.param(
+            {"name": "web", "files": [{"path": "/etc/../x", "content": ""}]}, "not absolute", id="file path with '..'"
+        ),
+        pytest.param(
+            {"name": "web", "directories": [{"path": "/etc/.."}]}, "not absolute", id="directory path with '..'"
+        ),
         pytest.param({"name": "web", "watch": ["ca.crt"]}, "not absolute", id="relative watch"),
-        pytest.param({"name": "web", "files": [{"path": CONFIG, "content": c} for c in "ab"]}, "a file twice", id="file twice"),
+        pytest.param(
+            {"name": "web", "files": [{"path": CONFIG, "content": c} for c in "ab"]}, "a file twice", id="file twice"
+        ),
         pytest.param(
             {"name": "web", "unit": "x", "files": [{"path": "/etc/systemd/system/web.service", "content": ""}]},
             "twice",
             id="file that is also the unit",
         ),
-        pytest.param({"name": "web", "files": [{"path": CONFIG, "content": "", "mode": 420}]}, "octal", id="mode without quotes"),
-        pytest.param({"name": "web", "directories": [{"path": "/etc/web", "mode": "u+rwx"}]}, "octal", id="symbolic mode"),
+        pytest.param(
+            {"name": "web", "files": [{"path": CONFIG, "content": "", "mode": 420}]}, "octal", id="mode without quotes"
+        ),
+        pytest.param(
+            {"name": "web", "directories": [{"path": "/etc/web", "mode": "u+rwx"}]}, "octal", id="symbolic mode"
+        ),
     ],
 )
 def test_parse_rejects_invalid_definitions(value: dict[str, Any], message: str) -> None:

@@ -15,7 +15,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _observe, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component, Directory, File, Ready
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import (
+    Component,
+    Directory,
+    File,
+    Ready,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _processes
 
 Systemctl = Callable[..., None]
@@ -38,7 +43,9 @@ def systemctl(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Systemctl:
         program = tmp_path / "bin" / "systemctl"
         program.parent.mkdir(exist_ok=True)
         output = " ".join(f"{name}={value}" for name, value in properties.items())
-        program.write_text(f'#!/bin/sh\nfor word in "$@"; do case $word in *.service) printf "%s\\n" {output} "";; esac; done\n')
+        program.write_text(
+            f'#!/bin/sh\nfor word in "$@"; do case $word in *.service) printf "%s\\n" {output} "";; esac; done\n'
+        )
         program.chmod(0o755)
         monkeypatch.setenv("PATH", f"{program.parent}:{os.environ['PATH']}")
 
@@ -120,9 +127,20 @@ def test_recorded_files_directories_and_users_are_observed(tmp_path: Path, syste
     assert component["directories"][str(tmp_path / "data")][0] == "0700"
     assert component["directories"][str(tmp_path / "none")] is None
     assert component["users"] == {"root": True, "no-such-user": False}
-    unit = {"active": "failed", "enabled": True, "static": False, "invocation": "abc", "process": False, "inputs": "", "started": 0.0}
+    unit = {
+        "active": "failed",
+        "enabled": True,
+        "static": False,
+        "invocation": "abc",
+        "process": False,
+        "inputs": "",
+        "started": 0.0,
+    }
     assert {name: component["unit"][name] for name in unit} == unit
-    assert (component["recorded"], component["replaced"]) == ([str(tmp_path / "config"), str(tmp_path / "gone")], "former")
+    assert (component["recorded"], component["replaced"]) == (
+        [str(tmp_path / "config"), str(tmp_path / "gone")],
+        "former",
+    )
     json.dumps(observed)
 
 
@@ -173,7 +191,9 @@ def test_inputs_are_read_from_the_process_not_from_the_drop_in(
         pytest.param("inactive", 500, "", id="inactive"),
     ],
 )
-def test_inputs_of_a_finished_oneshot_unit(web: Component, systemctl: Systemctl, active: str, ended: float, inputs: str) -> None:
+def test_inputs_of_a_finished_oneshot_unit(
+    web: Component, systemctl: Systemctl, active: str, ended: float, inputs: str
+) -> None:
     systemctl(ActiveState=active, MainPID=0, ActiveEnterTimestampMonotonic=monotonic_timestamp(ended))
     Path(web.inputs_path).write_text(_model.inputs_file(web, "4567").content)
     assert _observe.facts_of(web, _files.Digests()).unit.inputs == inputs
@@ -197,7 +217,9 @@ def test_symlink_in_place_of_a_managed_file_is_reported_as_a_link(tmp_path: Path
     (tmp_path / "real").write_text("content")
     (tmp_path / "config").symlink_to("real")
     path = str(tmp_path / "config")
-    observed = _observe.observe(["web", "watcher"], {"web": {"files": [path]}, "watcher": {"watch": [path]}}, _files.Digests())
+    observed = _observe.observe(
+        ["web", "watcher"], {"web": {"files": [path]}, "watcher": {"watch": [path]}}, _files.Digests()
+    )
     assert observed["files"][path]["digest"] == "link:real"
 
 
@@ -210,7 +232,9 @@ def node_response(ready: str) -> _http.Answer:
         "message": "no network",
         "lastHeartbeatTime": "2026-12-01T00:00:00Z",
     }
-    return _http.Answer(200, json.dumps({"kind": "Node", "metadata": {"name": "w1"}, "status": {"conditions": [condition]}}))
+    return _http.Answer(
+        200, json.dumps({"kind": "Node", "metadata": {"name": "w1"}, "status": {"conditions": [condition]}})
+    )
 
 
 # --- readiness ---------------------------------------------------------------------------------------------------------
@@ -245,14 +269,20 @@ def test_not_ready(tmp_path: Path, port: int, free_port: int) -> None:
 
 
 def test_only_the_checks_that_fail_are_quoted(monkeypatch: pytest.MonkeyPatch) -> None:
-    body = "[-]etcd failed: reason withheld\n" + "[+]poststarthook/crd-informer-synced ok\n" * 30 + "readyz check failed\n"
+    body = (
+        "[-]etcd failed: reason withheld\n" + "[+]poststarthook/crd-informer-synced ok\n" * 30 + "readyz check failed\n"
+    )
     monkeypatch.setattr(_http, "http_request", lambda *_url, **_options: _http.Answer(500, body))
-    assert _observe.why_not_ready(Ready(url="http://127.0.0.1/readyz")).endswith("answers 500: [-]etcd failed: reason withheld")
+    assert _observe.why_not_ready(Ready(url="http://127.0.0.1/readyz")).endswith(
+        "answers 500: [-]etcd failed: reason withheld"
+    )
 
 
 @pytest.mark.parametrize(("status", "problem"), [(200, ""), (503, "answers 200: not yet")])
 def test_response_must_have_the_expected_status(monkeypatch: pytest.MonkeyPatch, status: int, problem: str) -> None:
-    monkeypatch.setattr(_http, "http_request", lambda _url, context: _http.Answer(200, "not yet\n") if context is None else None)
+    monkeypatch.setattr(
+        _http, "http_request", lambda _url, context: _http.Answer(200, "not yet\n") if context is None else None
+    )
     cause = _observe.why_not_ready(Ready(url="http://127.0.0.1/healthz", status=status))
     assert cause.endswith(problem)
     assert bool(cause) == bool(problem)
@@ -263,7 +293,9 @@ def test_response_must_have_the_expected_status(monkeypatch: pytest.MonkeyPatch,
     [
         pytest.param(node_response("True"), 0, "", id="ready"),
         pytest.param(node_response("True"), 1796083200, "", id="heartbeat in the second of the start"),
-        pytest.param(node_response("True"), 1796083201, "Node w1 has not reported since", id="heartbeat before the start"),
+        pytest.param(
+            node_response("True"), 1796083201, "Node w1 has not reported since", id="heartbeat before the start"
+        ),
         pytest.param(node_response("False"), 0, "Node w1 is not Ready: KubeletNotReady: no network", id="not ready"),
         pytest.param(
             _http.Answer(200, '{"kind": "Node", "metadata": {"name": "w1"}}'),
@@ -271,11 +303,15 @@ def test_response_must_have_the_expected_status(monkeypatch: pytest.MonkeyPatch,
             "Node w1 is not Ready: this is not reported",
             id="no conditions",
         ),
-        pytest.param(_http.Answer(0, "TimeoutError"), 0, "https://api/nodes/w1 answers nothing: TimeoutError", id="timeout"),
+        pytest.param(
+            _http.Answer(0, "TimeoutError"), 0, "https://api/nodes/w1 answers nothing: TimeoutError", id="timeout"
+        ),
         pytest.param(_http.Answer(404, "no node"), 0, "https://api/nodes/w1 answers 404: no node", id="not registered"),
     ],
 )
-def test_readiness_condition_of_an_object(monkeypatch: pytest.MonkeyPatch, response: _http.Answer, since: float, problem: str) -> None:
+def test_readiness_condition_of_an_object(
+    monkeypatch: pytest.MonkeyPatch, response: _http.Answer, since: float, problem: str
+) -> None:
     monkeypatch.setattr(_observe, "_tls_context", lambda *_paths: None)
     monkeypatch.setattr(_http, "http_request", lambda _url, context: response if context is None else None)
     assert _observe.why_not_ready(Ready(object="https://api/nodes/w1"), since=since) == problem
@@ -283,7 +319,9 @@ def test_readiness_condition_of_an_object(monkeypatch: pytest.MonkeyPatch, respo
 
 def test_host_and_control_node_make_the_same_plan(web: Component, systemctl: Systemctl) -> None:
     """The host plans from its own facts, the control node from the observation that the host sent."""
-    systemctl(ActiveState="active", UnitFileState="enabled", MainPID=0, ActiveEnterTimestampMonotonic=monotonic_timestamp(500))
+    systemctl(
+        ActiveState="active", UnitFileState="enabled", MainPID=0, ActiveEnterTimestampMonotonic=monotonic_timestamp(500)
+    )
     record("web", {**_observe.record_of(web), "replaced": "abc"})
     (Path(web.files[0].path)).write_text("altered")
     on_host = _observe.facts_of(web, _files.Digests())
@@ -306,13 +344,22 @@ def test_host_and_control_node_make_the_same_plan(web: Component, systemctl: Sys
             ["key-b", "1"],
             id="encryption keys",
         ),
-        pytest.param("haproxy.cfg", f"backend api\n    # SHA-256 of the CAs: {'a1' * 32}\n", ["a1" * 32], id="bundle of the load balancer"),
+        pytest.param(
+            "haproxy.cfg",
+            f"backend api\n    # SHA-256 of the CAs: {'a1' * 32}\n",
+            ["a1" * 32],
+            id="bundle of the load balancer",
+        ),
     ],
 )
 def test_names_of_keys_are_observed_without_their_secrets(
     file: str, content: str, named: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(_observe, "KEY_NAMES", {str(tmp_path / Path(path).name): pattern for path, pattern in _observe.KEY_NAMES.items()})
+    monkeypatch.setattr(
+        _observe,
+        "KEY_NAMES",
+        {str(tmp_path / Path(path).name): pattern for path, pattern in _observe.KEY_NAMES.items()},
+    )
     for name in (file, "other"):
         (tmp_path / name).write_text(content)
     records = {"web": {"files": [str(tmp_path / file)]}, "other": {"files": [str(tmp_path / "other")]}}

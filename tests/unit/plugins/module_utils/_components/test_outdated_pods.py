@@ -28,11 +28,17 @@ def shim(tmp_path, monkeypatch):
             folder.mkdir(parents=True)
         shutil.copy(shutil.which("sleep"), path)
         if ours:
-            record.update(dict.fromkeys(map(str, [path, *(tmp_path / one / "runc" for one in ("runc/1.0", "runc/1.1", "docker/29.0"))])))
+            record.update(
+                dict.fromkeys(
+                    map(str, [path, *(tmp_path / one / "runc" for one in ("runc/1.0", "runc/1.1", "docker/29.0"))])
+                )
+            )
         (bundle / "runtime").write_text(str(tmp_path / runtime) if "/" in runtime else runtime)
         (bundle / "config.json").write_text(json.dumps(config))
         environment = {"PATH": f"{path.parent}:{tmp_path}/runc/1.0"} if "/" not in runtime else {"PATH": "/usr/bin"}
-        processes.append(subprocess.Popen(["sleep", "600"], executable=path, cwd=bundle, env=environment if SHIM in program else {}))
+        processes.append(
+            subprocess.Popen(["sleep", "600"], executable=path, cwd=bundle, env=environment if SHIM in program else {})
+        )
         return path
 
     yield start
@@ -45,13 +51,28 @@ def shim(tmp_path, monkeypatch):
     ("program", "options", "expected"),
     [
         pytest.param(f"containerd/2.1/{SHIM}", {"runtime": "runc/1.1/runc"}, {}, id="current"),
-        pytest.param(f"containerd/2.1/{SHIM}", {"runtime": "runc/1.0/runc"}, {"use runc 1.0 instead of 1.1": ["shop/web"]}, id="runc"),
-        pytest.param(f"containerd/2.1/{SHIM}", {}, {"use runc 1.0 instead of 1.1": ["shop/web"]}, id="runc of its search path"),
+        pytest.param(
+            f"containerd/2.1/{SHIM}",
+            {"runtime": "runc/1.0/runc"},
+            {"use runc 1.0 instead of 1.1": ["shop/web"]},
+            id="runc",
+        ),
+        pytest.param(
+            f"containerd/2.1/{SHIM}", {}, {"use runc 1.0 instead of 1.1": ["shop/web"]}, id="runc of its search path"
+        ),
         pytest.param(f"containerd/2.1/{SHIM}", {"runtime": "nvidia/0.1/runc"}, {}, id="runtime class of the user"),
         pytest.param(
-            f"containerd/2.0/{SHIM}", {"runtime": "runc/1.1/runc"}, {"use containerd 2.0 instead of 2.1": ["shop/web"]}, id="containerd"
+            f"containerd/2.0/{SHIM}",
+            {"runtime": "runc/1.1/runc"},
+            {"use containerd 2.0 instead of 2.1": ["shop/web"]},
+            id="containerd",
         ),
-        pytest.param(f"docker/29.0/{SHIM}", {"runtime": "runc", "config": {}}, {"use docker 29.0 instead of 29.1": []}, id="Docker"),
+        pytest.param(
+            f"docker/29.0/{SHIM}",
+            {"runtime": "runc", "config": {}},
+            {"use docker 29.0 instead of 29.1": []},
+            id="Docker",
+        ),
         pytest.param("crio/1.0/conmon", {"config": []}, {"use crio 1.0 instead of 1.1": []}, id="CRI-O"),
         pytest.param(f"containerd/2.0/{SHIM}", {"ours": False}, {}, id="shim of another product"),
         pytest.param("containerd/2.0/containerd", {}, {}, id="no shim"),
@@ -62,7 +83,9 @@ def test_reasons(shim, program, options, expected):
     assert _outdated_pods.observe(VERSIONS) == expected
 
 
-@pytest.mark.parametrize(("by", "expected"), [("sleep", {}), ("true", {f"use a {SHIM} that was replaced since": ["shop/web"]})])
+@pytest.mark.parametrize(
+    ("by", "expected"), [("sleep", {}), ("true", {f"use a {SHIM} that was replaced since": ["shop/web"]})]
+)
 def test_shim_that_was_installed_again_counts_only_with_other_content(shim, by, expected):
     path = shim(f"containerd/2.1/{SHIM}", runtime="runc/1.1/runc")
     path.unlink()

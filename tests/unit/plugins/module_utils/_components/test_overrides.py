@@ -35,7 +35,9 @@ def put(tmp_path, monkeypatch):
     monkeypatch.setattr(_overrides, "AFTER", (f"{tmp_path}/run", f"{tmp_path}/lib"))
     monkeypatch.setattr(_overrides, "CRIO_DROP_INS", f"{tmp_path}/conf.d")
     monkeypatch.setattr(_artifacts_observe, "DIGESTS", f"{tmp_path}/digests.json")
-    readers = {name: (f"{tmp_path}/{name}/config", reader) for name, (_path, reader) in _override_plan.CONFIGURATIONS.items()}
+    readers = {
+        name: (f"{tmp_path}/{name}/config", reader) for name, (_path, reader) in _override_plan.CONFIGURATIONS.items()
+    }
     monkeypatch.setattr(_override_plan, "CONFIGURATIONS", readers)
 
     def write(files):
@@ -55,17 +57,42 @@ def observed(tmp_path, name, *own):
     [
         ("kubelet", "etc/kubelet.service.d/10-old.conf", COMMAND, "replaces the command line"),
         ("kubelet", "run/kubelet.service.d/a.conf", COMMAND, "replaces the command line"),
-        ("kubelet", "lib/kubelet.service.d/10-kubeadm.conf", "[Service]\n  ExecStart = \\\n# no\n x", "replaces the command line"),
+        (
+            "kubelet",
+            "lib/kubelet.service.d/10-kubeadm.conf",
+            "[Service]\n  ExecStart = \\\n# no\n x",
+            "replaces the command line",
+        ),
         ("kube-controller-manager", "lib/kube-.service.d/a.conf", COMMAND, "replaces the command line"),
         ("kube-controller-manager", "etc/kube-controller-.service.d/a.conf", COMMAND, "replaces the command line"),
         ("etcd", "run/service.d/a.conf", COMMAND, "replaces the command line"),
         ("etcd", "control/etcd.service", UNIT, "replaces the unit"),
         ("etcd", "control/etcd.service.d/50-inputs.conf", "", "replaces a drop-in"),
-        ("etcd", "etc/etcd.service.d/override.conf", "[Service]\nEnvironment=\n", "takes away the variable QUORATE_INPUTS"),
-        ("etcd", "etc/etcd.service.d/10.conf", "[Service]\nUnsetEnvironment=A QUORATE_INPUTS\n", "takes away the variable"),
+        (
+            "etcd",
+            "etc/etcd.service.d/override.conf",
+            "[Service]\nEnvironment=\n",
+            "takes away the variable QUORATE_INPUTS",
+        ),
+        (
+            "etcd",
+            "etc/etcd.service.d/10.conf",
+            "[Service]\nUnsetEnvironment=A QUORATE_INPUTS\n",
+            "takes away the variable",
+        ),
         ("etcd", "etc/etcd.service.d/a.conf", "[Service]\nEnvironmentFile=\n", "takes away the environment files"),
-        ("etcd-events", "etc/etcd-.service.d/a.conf", "[Service]\nEnvironment='ETCD_CONFIG_FILE=/a'\n", "turns off all flags"),
-        ("kubelet", "etc/kubelet.service.d/a.conf", "[Service]\nBindPaths=/srv:ROOT/kubelet\n", "mounts something over"),
+        (
+            "etcd-events",
+            "etc/etcd-.service.d/a.conf",
+            "[Service]\nEnvironment='ETCD_CONFIG_FILE=/a'\n",
+            "turns off all flags",
+        ),
+        (
+            "kubelet",
+            "etc/kubelet.service.d/a.conf",
+            "[Service]\nBindPaths=/srv:ROOT/kubelet\n",
+            "mounts something over",
+        ),
     ],
 )
 def test_override_is_named_without_its_content(put, tmp_path, name, path, text, words):
@@ -80,13 +107,22 @@ def test_override_is_named_without_its_content(put, tmp_path, name, path, text, 
 @pytest.mark.parametrize(
     "files",
     [
-        {"etc/kubelet.service.d/limits.conf": "[Service]\nLimitNOFILE=9\nMemoryMax=1G\nExecStartPre=/bin/true\nProtectHome=yes\n"},
+        {
+            "etc/kubelet.service.d/limits.conf": "[Service]\nLimitNOFILE=9\nMemoryMax=1G\nExecStartPre=/bin/true\nProtectHome=yes\n"
+        },
         {"control/kubelet.service.d/50-CPUQuota.conf": "[Service]\nCPUQuota=50%\n"},
         {"etc/kubelet.service.d/proxy.conf": f'[Service]\nEnvironment="HTTP_PROXY=http://a:{SECRET}@b" PATH=/bin\n'},
-        {"etc/kubelet.service.d/a.conf": "[Service]\nEnvironmentFile=-ROOT/env\n", "env": f"TOKEN={SECRET}\n# NODE=b\n"},
+        {
+            "etc/kubelet.service.d/a.conf": "[Service]\nEnvironmentFile=-ROOT/env\n",
+            "env": f"TOKEN={SECRET}\n# NODE=b\n",
+        },
         {"etc/kubelet.service.d/a.conf": "[Service]\n#ExecStart=\n[Unit]\nExecStart=\n"},
         {"etc/kubelet.service.d/a.conf": "[Service]\nBindReadOnlyPaths=ROOT/kubelet /srv:/mnt\n"},
-        {"etc/kubelet.service.d/a.conf.off": COMMAND, "etc/kube-.service.d/a.conf": COMMAND, "etc/kubelet.service.d/.a.conf": COMMAND},
+        {
+            "etc/kubelet.service.d/a.conf.off": COMMAND,
+            "etc/kube-.service.d/a.conf": COMMAND,
+            "etc/kubelet.service.d/.a.conf": COMMAND,
+        },
         {"lib/kubelet.service": COMMAND, "run/kubelet.service": ""},
         {"lib/kubelet.service.d/10-kubeadm.conf": COMMAND, "etc/kubelet.service.d/10-kubeadm.conf": ""},
     ],
@@ -116,9 +152,27 @@ INCLUDING = "[Service]\nExecStart=/opt/program --config-dir=ROOT/conf.d\n"
 @pytest.mark.parametrize(
     ("name", "own", "template", "others", "setting"),
     [
-        ("kubelet", "kubelet/config", "kind: K\nb: {b}\na:\n  x: {x}\n", {"conf.d/s/1.conf": "kind: L\na: {x: 7, y: SECRET}\n"}, "a.x"),
-        ("kubelet", "kubelet/config", "b: {b}\na:\n  x: {x}\n", {"conf.d/1.conf": '{"a": {"x": 7}, "SECRET": 1}'}, "a.x"),
-        ("crio", "crio/config", "[crio.a]\nx = {x}\nb = {b}\n", {"conf.d/10-crio.conf": "[crio]\na.x = 7 # SECRET\n"}, "crio.a.x"),
+        (
+            "kubelet",
+            "kubelet/config",
+            "kind: K\nb: {b}\na:\n  x: {x}\n",
+            {"conf.d/s/1.conf": "kind: L\na: {x: 7, y: SECRET}\n"},
+            "a.x",
+        ),
+        (
+            "kubelet",
+            "kubelet/config",
+            "b: {b}\na:\n  x: {x}\n",
+            {"conf.d/1.conf": '{"a": {"x": 7}, "SECRET": 1}'},
+            "a.x",
+        ),
+        (
+            "crio",
+            "crio/config",
+            "[crio.a]\nx = {x}\nb = {b}\n",
+            {"conf.d/10-crio.conf": "[crio]\na.x = 7 # SECRET\n"},
+            "crio.a.x",
+        ),
         (
             "containerd",
             "containerd/config",
@@ -140,7 +194,9 @@ def test_only_the_change_of_an_overridden_setting_is_refused(put, tmp_path, name
     found = observed(tmp_path, name, own)[name]
 
     def refusals(**values):
-        return _override_plan.refusals(_model.Component(name, files=(_model.File(str(tmp_path / own), template.format(**values)),)), found)
+        return _override_plan.refusals(
+            _model.Component(name, files=(_model.File(str(tmp_path / own), template.format(**values)),)), found
+        )
 
     assert refusals(x=1, b=2) == refusals(x=7, b=1) == []
     [refusal] = refusals(x=2, b=1)
@@ -148,11 +204,24 @@ def test_only_the_change_of_an_overridden_setting_is_refused(put, tmp_path, name
     assert "SECRET" not in json.dumps(found)
 
 
-DATA = {"a": {"b.c": "x y", "list": ["p", "q"], "on": True, "deep": {"n": 5}}, "url": "http://a#b", "empty": "", "last": 1}
+DATA = {
+    "a": {"b.c": "x y", "list": ["p", "q"], "on": True, "deep": {"n": 5}},
+    "url": "http://a#b",
+    "empty": "",
+    "last": 1,
+}
 
 
 def test_notations_of_the_same_settings_agree():
-    expected = {"a.b.c": "xy", "a.list": "p,q", "a.on": "true", "a.deep.n": "5", "url": "http://a#b", "empty": "", "last": "1"}
+    expected = {
+        "a.b.c": "xy",
+        "a.list": "p,q",
+        "a.on": "true",
+        "a.deep.n": "5",
+        "url": "http://a#b",
+        "empty": "",
+        "last": "1",
+    }
     by_hand = "url = 'http://a#b' # c\nempty = ''\nlast=1\n[a]\n'b.c' = 'x y'\nlist = [\n 'p', # d\n 'q',\n]\non = true\ndeep = {n = 5}\n"
     assert tomllib.loads(by_hand) == DATA
     assert [_settings_file.of_toml(text) for text in (_toml.to_toml(DATA), by_hand)] == [expected] * 2
@@ -160,12 +229,23 @@ def test_notations_of_the_same_settings_agree():
 
 
 def test_command_has_the_arguments_that_the_flags_were_written_for():
-    flags = {"a": 'it\'s "quoted" \\ and $HOME ${HOME} %n %% ; #', "b": ["x", "y z"], "c": "\\x41\\n", "d": "100%", "e": "ä#"}
+    flags = {
+        "a": 'it\'s "quoted" \\ and $HOME ${HOME} %n %% ; #',
+        "b": ["x", "y z"],
+        "c": "\\x41\\n",
+        "d": "100%",
+        "e": "ä#",
+    }
     unit = f"[Service]\nExecStart=/opt/a \\\n{_unit_arguments.unit_arguments(flags)}\nRestart=always\n"
-    assert _unit_file.command(unit) == ["/opt/a", *(f"--{name}={_unit_arguments.scalar(value)}" for name, value in flags.items())]
+    assert _unit_file.command(unit) == [
+        "/opt/a",
+        *(f"--{name}={_unit_arguments.scalar(value)}" for name, value in flags.items()),
+    ]
 
 
-@pytest.mark.parametrize("value", ["/a $FLAGS", "/a --name=%H", "-/a", "/a \\x41", "/a 'b\\\\c'", "/a\nExecStart=/b", '/a "b'])
+@pytest.mark.parametrize(
+    "value", ["/a $FLAGS", "/a --name=%H", "-/a", "/a \\x41", "/a 'b\\\\c'", "/a\nExecStart=/b", '/a "b']
+)
 def test_command_that_only_systemd_knows_is_not_compared(value):
     assert _unit_file.command(f"[Service]\nExecStart={value}\n") == []
 
@@ -180,7 +260,11 @@ def start(put, tmp_path, monkeypatch):
     def process(name, *flags, written="--v=1", **environment):
         record[program := shutil.copy(shutil.which("sh"), str(tmp_path / name))] = "0755"
         put({f"etc/{name}.service": f'[Service]\nEnvironment=NODE=a\nExecStart={program} -c "read line" {written}\n'})
-        processes.append(subprocess.Popen([program, "-c", "read line", *flags], stdin=subprocess.PIPE, env={"NODE": "a", **environment}))
+        processes.append(
+            subprocess.Popen(
+                [program, "-c", "read line", *flags], stdin=subprocess.PIPE, env={"NODE": "a", **environment}
+            )
+        )
         while not _processes.environment(processes[-1].pid):
             time.sleep(0.01)
         return processes[-1].pid
@@ -199,7 +283,11 @@ def deviations(tmp_path, pid):
     [
         (["--v=1"], {"OTHER": "b"}, []),
         ([], {}, ["it runs with another command line than its unit has: --v"]),
-        (["--v=1", f"--token={SECRET}", SECRET], {}, ["it runs with another command line than its unit has: --token, arguments"]),
+        (
+            ["--v=1", f"--token={SECRET}", SECRET],
+            {},
+            ["it runs with another command line than its unit has: --token, arguments"],
+        ),
         (["--v=1"], {"NODE": SECRET}, ["it runs with another environment than its unit has: NODE"]),
     ],
 )
@@ -224,7 +312,11 @@ def test_included_file_that_was_removed_after_the_start(start, put, tmp_path, mo
 
 @pytest.mark.parametrize(
     ("flags", "environment", "is_found"),
-    [(["--data-dir=/data"], {}, True), (["--data-dir=/data"], {"QUORATE_INPUTS": "1"}, False), (["--data-dir=drill"], {}, False)],
+    [
+        (["--data-dir=/data"], {}, True),
+        (["--data-dir=/data"], {"QUORATE_INPUTS": "1"}, False),
+        (["--data-dir=drill"], {}, False),
+    ],
 )
 def test_process_that_was_started_by_hand(start, tmp_path, flags, environment, is_found):
     pid = start("etcd", *flags, written="--data-dir=/data", **environment)
@@ -239,7 +331,9 @@ def test_program_that_was_replaced_counts_only_with_other_content(start, tmp_pat
     assert bool(_model.deviations(found, {"artifacts": {program: _files.sha256_of(shutil.which(by))}})) is is_other
 
 
-@pytest.mark.parametrize(("installed", "is_other"), [("sh", False), ("true", True)], ids=["file was altered", "file was installed"])
+@pytest.mark.parametrize(
+    ("installed", "is_other"), [("sh", False), ("true", True)], ids=["file was altered", "file was installed"]
+)
 def test_process_needs_no_restart_if_only_its_file_was_altered(start, tmp_path, monkeypatch, installed, is_other):
     monkeypatch.setattr(_artifacts_observe, "CONTENTS", str(tmp_path / "contents.json"))
     pid, program = start("kubelet"), str(tmp_path / "kubelet")
@@ -262,4 +356,7 @@ def test_process_needs_no_restart_if_only_its_file_was_altered(start, tmp_path, 
 )
 def test_programs_of_the_operating_system(tmp_path, written, running, expected):
     shutil.copy(shutil.which("sh"), tmp_path / "haproxy")
-    assert _overrides._other_flags(*(line.replace("ROOT", str(tmp_path)).split() for line in (written, running))) == expected
+    assert (
+        _overrides._other_flags(*(line.replace("ROOT", str(tmp_path)).split() for line in (written, running)))
+        == expected
+    )

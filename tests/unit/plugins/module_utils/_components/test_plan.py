@@ -9,7 +9,14 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component, Directory, Facts, File, Ready, Unit
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import (
+    Component,
+    Directory,
+    Facts,
+    File,
+    Ready,
+    Unit,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep
 
 CONFIG = "/etc/web/config"
@@ -22,7 +29,11 @@ WEB = Component(
     unit="[Service]\nExecStart=/bin/web\n",
     user="web",
     directories=(Directory("/var/lib/web", mode="0700", owner="web", group="web"),),
-    files=(File(CONFIG, "port 80\n"), File(NO_RESTART, "a\n", restart=False), File(KEY, "hush", mode="0600", owner="web", secret=True)),
+    files=(
+        File(CONFIG, "port 80\n"),
+        File(NO_RESTART, "a\n", restart=False),
+        File(KEY, "hush", mode="0600", owner="web", secret=True),
+    ),
     watch=(WATCHED,),
 )
 STARTED_AT, BEFORE, AFTER = 1000.0, 900.0, 1100.0
@@ -30,7 +41,14 @@ STARTED_AT, BEFORE, AFTER = 1000.0, 900.0, 1100.0
 
 def observed_file(file: File, *, changed: float = BEFORE, **attributes: Any) -> dict[str, Any]:
     """Observed state of a file; by default it matches the definition."""
-    return {"digest": file.digest, "mode": file.mode, "owner": file.owner, "group": file.group, "changed": changed, **attributes}
+    return {
+        "digest": file.digest,
+        "mode": file.mode,
+        "owner": file.owner,
+        "group": file.group,
+        "changed": changed,
+        **attributes,
+    }
 
 
 def up_to_date(component: Component = WEB) -> Facts:
@@ -54,7 +72,9 @@ def with_unit(facts: Facts, **changes: Any) -> Facts:
 
 def with_files(facts: Facts, changes: Mapping[str, Mapping[str, Any] | None]) -> Facts:
     """Facts with changed file attributes. The value None marks a file as absent."""
-    merged = {path: (None if state is None else {**(facts.files.get(path) or {}), **state}) for path, state in changes.items()}
+    merged = {
+        path: (None if state is None else {**(facts.files.get(path) or {}), **state}) for path, state in changes.items()
+    }
     return dataclasses.replace(facts, files={**facts.files, **merged})
 
 
@@ -79,7 +99,14 @@ ONESHOT = with_unit(up_to_date(), process=False)
         pytest.param(ONESHOT, [], id="oneshot unit has finished"),
         pytest.param(
             FRESH_HOST,
-            ["user web", "directory /var/lib/web", *WRITE_ALL, f"inputs {WEB.inputs_path}", "enable web.service", "start web.service"],
+            [
+                "user web",
+                "directory /var/lib/web",
+                *WRITE_ALL,
+                f"inputs {WEB.inputs_path}",
+                "enable web.service",
+                "start web.service",
+            ],
             id="fresh host",
         ),
         pytest.param(with_unit(up_to_date(), active="failed"), ["start web.service"], id="unit failed"),
@@ -91,15 +118,29 @@ ONESHOT = with_unit(up_to_date(), process=False)
             id="waiting for an automatic restart",
         ),
         pytest.param(with_unit(up_to_date(), enabled=False), ["enable web.service"], id="unit disabled"),
-        pytest.param(with_unit(up_to_date(), inputs="older"), ["restart web.service"], id="run interrupted before the restart"),
-        pytest.param(with_unit(up_to_date(), inputs=""), ["restart web.service"], id="started without the drop-in"),
-        pytest.param(with_unit(ONESHOT, inputs="older"), ["start web.service"], id="oneshot unit finished with old inputs"),
         pytest.param(
-            dataclasses.replace(up_to_date(), replaced="abc"), ["restart web.service"], id="run interrupted after it corrected a file"
+            with_unit(up_to_date(), inputs="older"), ["restart web.service"], id="run interrupted before the restart"
         ),
-        pytest.param(dataclasses.replace(up_to_date(), replaced="former"), [], id="restarted since the file was corrected"),
-        pytest.param(with_unit(dataclasses.replace(up_to_date(), replaced=""), invocation=""), [], id="no invocation ID"),
-        pytest.param(with_files(up_to_date(), {CONFIG: CHANGED_AFTER_START}), [f"write {CONFIG}"], id="file changed after the start"),
+        pytest.param(with_unit(up_to_date(), inputs=""), ["restart web.service"], id="started without the drop-in"),
+        pytest.param(
+            with_unit(ONESHOT, inputs="older"), ["start web.service"], id="oneshot unit finished with old inputs"
+        ),
+        pytest.param(
+            dataclasses.replace(up_to_date(), replaced="abc"),
+            ["restart web.service"],
+            id="run interrupted after it corrected a file",
+        ),
+        pytest.param(
+            dataclasses.replace(up_to_date(), replaced="former"), [], id="restarted since the file was corrected"
+        ),
+        pytest.param(
+            with_unit(dataclasses.replace(up_to_date(), replaced=""), invocation=""), [], id="no invocation ID"
+        ),
+        pytest.param(
+            with_files(up_to_date(), {CONFIG: CHANGED_AFTER_START}),
+            [f"write {CONFIG}"],
+            id="file changed after the start",
+        ),
         pytest.param(
             with_files(up_to_date(), {CONFIG: CHANGED_BEFORE_START}),
             [f"write {CONFIG}", "restart web.service"],
@@ -111,7 +152,9 @@ ONESHOT = with_unit(up_to_date(), process=False)
             id="file changed before a oneshot unit ran",
         ),
         pytest.param(
-            with_files(up_to_date(), {NO_RESTART: CHANGED_BEFORE_START}), [f"write {NO_RESTART}"], id="changed file that needs no restart"
+            with_files(up_to_date(), {NO_RESTART: CHANGED_BEFORE_START}),
+            [f"write {NO_RESTART}"],
+            id="changed file that needs no restart",
         ),
         pytest.param(with_files(up_to_date(), {CONFIG: {"mode": "0666"}}), [f"attributes {CONFIG}"], id="mode"),
         pytest.param(with_files(up_to_date(), {KEY: {"owner": "root"}}), [f"attributes {KEY}"], id="owner"),
@@ -122,33 +165,49 @@ ONESHOT = with_unit(up_to_date(), process=False)
             [f"write {CONFIG}"],
             id="replaced by a symbolic link",
         ),
-        pytest.param(with_files(up_to_date(), {WEB.unit_path: CHANGED_AFTER_START}), [f"write {WEB.unit_path}"], id="unit file changed"),
-        pytest.param(with_files(up_to_date(), {WEB.inputs_path: None}), [f"inputs {WEB.inputs_path}"], id="drop-in deleted"),
+        pytest.param(
+            with_files(up_to_date(), {WEB.unit_path: CHANGED_AFTER_START}),
+            [f"write {WEB.unit_path}"],
+            id="unit file changed",
+        ),
+        pytest.param(
+            with_files(up_to_date(), {WEB.inputs_path: None}), [f"inputs {WEB.inputs_path}"], id="drop-in deleted"
+        ),
         pytest.param(
             with_files(up_to_date(), {WATCHED: {"digest": "renewed"}}),
             [f"inputs {WEB.inputs_path}", "restart web.service"],
             id="watched file changed",
         ),
         pytest.param(
-            with_files(up_to_date(), {WATCHED: None}), [f"inputs {WEB.inputs_path}", "restart web.service"], id="watched file deleted"
+            with_files(up_to_date(), {WATCHED: None}),
+            [f"inputs {WEB.inputs_path}", "restart web.service"],
+            id="watched file deleted",
         ),
-        pytest.param(dataclasses.replace(up_to_date(), directories={}), ["directory /var/lib/web"], id="directory missing"),
+        pytest.param(
+            dataclasses.replace(up_to_date(), directories={}), ["directory /var/lib/web"], id="directory missing"
+        ),
         pytest.param(
             dataclasses.replace(up_to_date(), directories={"/var/lib/web": ["0755", "web", "web"]}),
             ["directory /var/lib/web"],
             id="directory mode",
         ),
         pytest.param(
-            dataclasses.replace(up_to_date(), directories={"/var/lib/web": ["0700", "web", "web"]}), [], id="directory state as a JSON list"
+            dataclasses.replace(up_to_date(), directories={"/var/lib/web": ["0700", "web", "web"]}),
+            [],
+            id="directory state as a JSON list",
         ),
         pytest.param(dataclasses.replace(up_to_date(), user=False), ["user web"], id="user missing"),
         pytest.param(
-            dataclasses.replace(with_files(up_to_date(), {"/etc/web/old": CHANGED_AFTER_START}), recorded=("/etc/web/old", CONFIG)),
+            dataclasses.replace(
+                with_files(up_to_date(), {"/etc/web/old": CHANGED_AFTER_START}), recorded=("/etc/web/old", CONFIG)
+            ),
             ["remove /etc/web/old"],
             id="recorded file no longer defined",
         ),
         pytest.param(
-            dataclasses.replace(up_to_date(), recorded=("/etc/web/old",)), [], id="recorded file no longer defined, already deleted"
+            dataclasses.replace(up_to_date(), recorded=("/etc/web/old",)),
+            [],
+            id="recorded file no longer defined, already deleted",
         ),
     ],
 )
@@ -159,15 +218,22 @@ def test_plan(facts: Facts, steps: list[str]) -> None:
 @pytest.mark.parametrize(
     ("changes", "steps"),
     [
-        pytest.param({"/etc/web/old.key": CHANGED_AFTER_START}, ["remove /etc/web/old.key"], id="present, although not recorded"),
+        pytest.param(
+            {"/etc/web/old.key": CHANGED_AFTER_START}, ["remove /etc/web/old.key"], id="present, although not recorded"
+        ),
         pytest.param({"/etc/web/old.key": None}, [], id="already deleted"),
     ],
 )
 def test_obsolete_files_are_removed(changes: Mapping[str, Mapping[str, Any] | None], steps: list[str]) -> None:
-    assert planned_steps(dataclasses.replace(WEB, obsolete=("/etc/web/old.key",)), with_files(up_to_date(), changes)) == steps
+    assert (
+        planned_steps(dataclasses.replace(WEB, obsolete=("/etc/web/old.key",)), with_files(up_to_date(), changes))
+        == steps
+    )
 
 
-RELOADING = dataclasses.replace(WEB, files=(File(CONFIG, "port 80\n"), File(NO_RESTART, "a\n", restart=False, reload=True)))
+RELOADING = dataclasses.replace(
+    WEB, files=(File(CONFIG, "port 80\n"), File(NO_RESTART, "a\n", restart=False, reload=True))
+)
 RELOADED = dataclasses.replace(up_to_date(RELOADING), reloaded=_model.reload_digest(RELOADING))
 
 
@@ -176,10 +242,20 @@ RELOADED = dataclasses.replace(up_to_date(RELOADING), reloaded=_model.reload_dig
     [
         pytest.param(RELOADED, [], id="up to date"),
         pytest.param(
-            with_files(RELOADED, {NO_RESTART: CHANGED_AFTER_START}), [f"write {NO_RESTART}", "reload web.service"], id="file changed"
+            with_files(RELOADED, {NO_RESTART: CHANGED_AFTER_START}),
+            [f"write {NO_RESTART}", "reload web.service"],
+            id="file changed",
         ),
-        pytest.param(dataclasses.replace(RELOADED, reloaded="former"), ["reload web.service"], id="run interrupted before the reload"),
-        pytest.param(with_files(RELOADED, {NO_RESTART: {"mode": "0666"}}), [f"attributes {NO_RESTART}"], id="only its mode changed"),
+        pytest.param(
+            dataclasses.replace(RELOADED, reloaded="former"),
+            ["reload web.service"],
+            id="run interrupted before the reload",
+        ),
+        pytest.param(
+            with_files(RELOADED, {NO_RESTART: {"mode": "0666"}}),
+            [f"attributes {NO_RESTART}"],
+            id="only its mode changed",
+        ),
         pytest.param(
             with_files(RELOADED, {NO_RESTART: CHANGED_AFTER_START, CONFIG: CHANGED_BEFORE_START}),
             [f"write {CONFIG}", f"write {NO_RESTART}", "restart web.service"],
@@ -187,7 +263,9 @@ RELOADED = dataclasses.replace(up_to_date(RELOADING), reloaded=_model.reload_dig
         ),
         pytest.param(with_unit(RELOADED, active="failed"), ["start web.service"], id="unit failed"),
         pytest.param(
-            with_unit(dataclasses.replace(RELOADED, reloaded="former"), active="activating"), ["restart web.service"], id="unit is starting"
+            with_unit(dataclasses.replace(RELOADED, reloaded="former"), active="activating"),
+            ["restart web.service"],
+            id="unit is starting",
         ),
     ],
 )
@@ -219,7 +297,9 @@ def test_changed_definition_restarts(change: dict[str, Any], steps: list[str]) -
             [f"write {NO_RESTART}"],
             id="file that needs no restart",
         ),
-        pytest.param({"files": (File(CONFIG, "port 80\n", mode="0600"), *WEB.files[1:])}, [f"attributes {CONFIG}"], id="mode"),
+        pytest.param(
+            {"files": (File(CONFIG, "port 80\n", mode="0600"), *WEB.files[1:])}, [f"attributes {CONFIG}"], id="mode"
+        ),
         pytest.param({"directories": ()}, [], id="directory is never removed"),
         pytest.param({"ready": Ready(port=80)}, [], id="readiness check"),
         pytest.param({"user": ""}, [], id="user is never removed"),
@@ -237,8 +317,18 @@ STATIC = {"static": True}
     [
         pytest.param("stopped", up_to_date(), ["disable web.service", "stop web.service"], id="stop"),
         pytest.param("stopped", with_unit(up_to_date(), active="inactive", enabled=False), [], id="already stopped"),
-        pytest.param("stopped", with_unit(up_to_date(), active="failed", enabled=False, inputs=""), [], id="stopped unit that had failed"),
-        pytest.param("stopped", with_unit(up_to_date(), **STATIC, active="inactive"), [], id="stopped unit of the operating system"),
+        pytest.param(
+            "stopped",
+            with_unit(up_to_date(), active="failed", enabled=False, inputs=""),
+            [],
+            id="stopped unit that had failed",
+        ),
+        pytest.param(
+            "stopped",
+            with_unit(up_to_date(), **STATIC, active="inactive"),
+            [],
+            id="stopped unit of the operating system",
+        ),
         pytest.param(
             "stopped",
             FRESH_HOST,
@@ -256,7 +346,12 @@ STATIC = {"static": True}
             id="absent",
         ),
         pytest.param("absent", FRESH_HOST, [], id="absent on a fresh host"),
-        pytest.param("absent", Facts(unit=Unit(), files=dict.fromkeys(up_to_date().files), directories={}), [], id="already absent"),
+        pytest.param(
+            "absent",
+            Facts(unit=Unit(), files=dict.fromkeys(up_to_date().files), directories={}),
+            [],
+            id="already absent",
+        ),
         pytest.param(
             "absent",
             with_unit(dataclasses.replace(up_to_date(), recorded=()), active="inactive", **STATIC),
@@ -274,7 +369,10 @@ def test_watched_files_are_never_removed() -> None:
 
 
 def test_steps_state_their_reason() -> None:
-    facts = with_unit(with_files(up_to_date(), {CONFIG: CHANGED_AFTER_START, KEY: {"mode": "0666", "owner": "nobody"}}), inputs="older")
+    facts = with_unit(
+        with_files(up_to_date(), {CONFIG: CHANGED_AFTER_START, KEY: {"mode": "0666", "owner": "nobody"}}),
+        inputs="older",
+    )
     assert [str(step) for step in _plan.plan(WEB, facts)] == [
         f"write {CONFIG} (content)",
         f"set owner and mode of {KEY} (mode 0666, owner nobody)",
@@ -293,7 +391,9 @@ def unit(*flags: str, program: str = "/opt/1/web", more: str = "") -> str:
         pytest.param(unit("--port=80"), "flag --token", id="new last flag"),
         pytest.param(unit("--a=1", "--port=81", "--token=secret"), "flag --a, flag --port", id="removed and changed"),
         pytest.param(unit("--port=80", "--token=secret", program="/opt/0/web"), "program", id="version"),
-        pytest.param(unit("--port=80", "--token=secret", more="Environment=KEY=secret\n"), WEB.unit_path, id="other line"),
+        pytest.param(
+            unit("--port=80", "--token=secret", more="Environment=KEY=secret\n"), WEB.unit_path, id="other line"
+        ),
         pytest.param(unit("--token=secret", "--port=80"), WEB.unit_path, id="order"),
         pytest.param("", WEB.unit_path, id="on the control node"),
     ],
@@ -339,7 +439,11 @@ def test_drop_in_passes_the_digest_to_the_process() -> None:
 
 # --- actions -----------------------------------------------------------------------------------------------------------
 
-WRITE, RESTART, START = ComponentStep("write", CONFIG), ComponentStep("restart", "web.service"), ComponentStep("start", "web.service")
+WRITE, RESTART, START = (
+    ComponentStep("write", CONFIG),
+    ComponentStep("restart", "web.service"),
+    ComponentStep("start", "web.service"),
+)
 
 
 @pytest.mark.parametrize(
@@ -416,5 +520,7 @@ def test_start_limit_of_a_release_goes_only_with_another_change():
     facts = up_to_date(Component("web", unit.format("StartLimitIntervalSec=60\nStartLimitBurst=20\n")))
     protected = Component("web", unit.format(""), files=(File(WEB.protection_path, "[Unit]\n", restart=False),))
     assert planned_steps(protected, facts) == [f"write {WEB.protection_path}"]
-    assert "restart web.service" in planned_steps(dataclasses.replace(protected, unit=protected.unit + "Nice=1\n"), facts)
+    assert "restart web.service" in planned_steps(
+        dataclasses.replace(protected, unit=protected.unit + "Nice=1\n"), facts
+    )
     assert "restart web.service" in planned_steps(dataclasses.replace(protected, files=()), facts)

@@ -34,7 +34,9 @@ def no_dnf(monkeypatch: pytest.MonkeyPatch) -> None:
     [
         pytest.param({}, [], id="no reason"),
         pytest.param(
-            {"run/reboot-required": "*** System restart required ***\n"}, ["/run/reboot-required exists"], id="Debian, no packages"
+            {"run/reboot-required": "*** System restart required ***\n"},
+            ["/run/reboot-required exists"],
+            id="Debian, no packages",
         ),
         pytest.param(
             {"run/reboot-required": "", "run/reboot-required.pkgs": "libssl3\nlibc6\nlibssl3\n"},
@@ -69,7 +71,9 @@ def test_kernel_from_before_the_last_boot_is_no_reason(tmp_path: Path, monkeypat
         pytest.param(1, "", [], id="error, such as a missing plugin"),
     ],
 )
-def test_packages_of_dnf(code: int, output: str, reasons: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_packages_of_dnf(
+    code: int, output: str, reasons: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     dnf = tmp_path / "dnf"
     dnf.write_text(f"#!/bin/sh\ncat <<'END'\n{output}END\nexit {code}\n", encoding="utf-8")
     dnf.chmod(0o755)
@@ -86,7 +90,9 @@ def test_packages_of_dnf(code: int, output: str, reasons: list[str], tmp_path: P
         pytest.param("8ff1a2c4 12", False, True, id="record of an earlier boot"),
     ],
 )
-def test_host_that_an_interrupted_run_has_left(record: str | None, planned: bool, rebooted: bool, tmp_path: Path) -> None:
+def test_host_that_an_interrupted_run_has_left(
+    record: str | None, planned: bool, rebooted: bool, tmp_path: Path
+) -> None:
     if record:
         (tmp_path / "var/lib/quorate").mkdir(parents=True)
         (tmp_path / "var/lib/quorate/reboot").write_text(f"{record}\n", encoding="utf-8")

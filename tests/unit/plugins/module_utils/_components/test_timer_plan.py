@@ -18,12 +18,28 @@ NONE: dict[str, Optional[File]] = dict.fromkeys(WANTED)
     ("present", "runs", "enabled", "state", "expected"),
     [
         pytest.param(
-            NONE, False, False, "started", [f"write {SCRIPT}", f"write {SERVICE}", f"write {TIMER}", "reload ", "start x.timer"], id="new"
+            NONE,
+            False,
+            False,
+            "started",
+            [f"write {SCRIPT}", f"write {SERVICE}", f"write {TIMER}", "reload ", "start x.timer"],
+            id="new",
         ),
         pytest.param(WANTED, True, True, "started", [], id="up to date"),
-        pytest.param({**WANTED, SCRIPT: File("old", "0700")}, True, True, "started", [f"write {SCRIPT}"], id="changed script"),
-        pytest.param({**WANTED, SCRIPT: File("a", "0755")}, True, True, "started", [f"write {SCRIPT}"], id="wrong mode of the script"),
-        pytest.param({**WANTED, SERVICE: None}, True, True, "started", [f"write {SERVICE}", "reload "], id="service file deleted"),
+        pytest.param(
+            {**WANTED, SCRIPT: File("old", "0700")}, True, True, "started", [f"write {SCRIPT}"], id="changed script"
+        ),
+        pytest.param(
+            {**WANTED, SCRIPT: File("a", "0755")},
+            True,
+            True,
+            "started",
+            [f"write {SCRIPT}"],
+            id="wrong mode of the script",
+        ),
+        pytest.param(
+            {**WANTED, SERVICE: None}, True, True, "started", [f"write {SERVICE}", "reload "], id="service file deleted"
+        ),
         pytest.param(
             {**WANTED, TIMER: File("old", "0644")},
             True,
@@ -43,23 +59,36 @@ NONE: dict[str, Optional[File]] = dict.fromkeys(WANTED)
             ["stop x.timer", f"remove {SCRIPT}", f"remove {SERVICE}", f"remove {TIMER}", "reload "],
             id="remove",
         ),
-        pytest.param({**NONE, TIMER: File("c", "0644")}, False, False, "absent", [f"remove {TIMER}", "reload "], id="partly removed"),
+        pytest.param(
+            {**NONE, TIMER: File("c", "0644")},
+            False,
+            False,
+            "absent",
+            [f"remove {TIMER}", "reload "],
+            id="partly removed",
+        ),
     ],
 )
 def test_plan(present: dict[str, Optional[File]], runs: bool, enabled: bool, state: str, expected: list[str]) -> None:
-    steps = _timer_plan.plan(WANTED, present=present, timer="x.timer", runs=runs, enabled=enabled, recorded=True, state=state)
+    steps = _timer_plan.plan(
+        WANTED, present=present, timer="x.timer", runs=runs, enabled=enabled, recorded=True, state=state
+    )
     assert [f"{step.verb} {step.target}" for step in steps] == expected
 
 
 @pytest.mark.parametrize(
     ("state", "expected"),
     [
-        pytest.param("started", ["record", "write", "write", "write", "reload", "start"], id="written before the files it lists"),
+        pytest.param(
+            "started", ["record", "write", "write", "write", "reload", "start"], id="written before the files it lists"
+        ),
         pytest.param("absent", ["record"], id="updated after all files are removed"),
     ],
 )
 def test_order_of_the_record_step(state: str, expected: list[str]) -> None:
-    steps = _timer_plan.plan(WANTED, present=NONE, timer="x.timer", runs=False, enabled=False, recorded=False, state=state)
+    steps = _timer_plan.plan(
+        WANTED, present=NONE, timer="x.timer", runs=False, enabled=False, recorded=False, state=state
+    )
     assert [step.verb for step in steps] == expected
 
 

@@ -66,10 +66,16 @@ def test_harmless_text_stays(text):
 )
 def test_known_value_is_found_in_each_encoding(form):
     redacted = _redaction.Redactor([KNOWN]).text(f"before {form} after")
-    assert (secrets_in_text(redacted, {"known": KNOWN}), _redaction.MASK in redacted, len(redacted) < 35) == (set(), True, True)
+    assert (secrets_in_text(redacted, {"known": KNOWN}), _redaction.MASK in redacted, len(redacted) < 35) == (
+        set(),
+        True,
+        True,
+    )
 
 
-@pytest.mark.parametrize("key", [ec.generate_private_key(ec.SECP256R1()), rsa.generate_private_key(65537, 2048)], ids=["ecdsa", "rsa"])
+@pytest.mark.parametrize(
+    "key", [ec.generate_private_key(ec.SECP256R1()), rsa.generate_private_key(65537, 2048)], ids=["ecdsa", "rsa"]
+)
 def test_private_key_is_found_in_a_journal(key):
     pem = _x509.private_pem(key).decode()
     lines = [f"2026-01-01T00:00:00 kubelet: {line}" for line in pem.splitlines()]
@@ -85,14 +91,21 @@ def test_environment_of_a_unit_stays_on_the_host(tmp_path):
     )
     shown = _observe.without_environment(unit)
     assert [word for word in ("anna", "continued", "commented") if word in shown] == []
-    assert [word for word in ("HTTPS_PROXY=", "OTHER=", "EnvironmentFile=-/", "ExecStart=/bin/a") if word not in shown] == []
+    assert [
+        word for word in ("HTTPS_PROXY=", "OTHER=", "EnvironmentFile=-/", "ExecStart=/bin/a") if word not in shown
+    ] == []
     redactor = _redaction.Redactor(_observe.environment_secrets(unit))
-    assert redactor.text("a!b-proxy, continued-line, from the file, worker-0001, existing") == "(secret), " * 3 + "worker-0001, existing"
+    assert (
+        redactor.text("a!b-proxy, continued-line, from the file, worker-0001, existing")
+        == "(secret), " * 3 + "worker-0001, existing"
+    )
 
 
 def test_journal_has_no_output_of_containers():
     entries = [{"MESSAGE": "a"}, {"MESSAGE": "b", "CONTAINER_ID": "1"}, {"MESSAGE": [99, 255]}, {"MESSAGE": None}]
-    output = "\n".join(json.dumps({"__REALTIME_TIMESTAMP": "1000", "SYSLOG_IDENTIFIER": "dockerd", **one}) for one in entries)
+    output = "\n".join(
+        json.dumps({"__REALTIME_TIMESTAMP": "1000", "SYSLOG_IDENTIFIER": "dockerd", **one}) for one in entries
+    )
     assert [line.partition(" dockerd: ")[2][:2] for line in _observe.journal_text(f"{output}\n{{cut").splitlines()] == [
         "a",
         "c\ufffd",

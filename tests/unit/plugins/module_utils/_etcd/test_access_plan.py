@@ -6,7 +6,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._access_plan import Access, AccessError, common_name, parse, plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._access_plan import (
+    Access,
+    AccessError,
+    common_name,
+    parse,
+    plan,
+)
 
 FLANNEL = ("readwrite", "/coreos.com/network/", "/coreos.com/network0")
 WANTED = Access(
@@ -32,7 +38,11 @@ def test_parse() -> None:
                 ],
             }
         ],
-        "users": [{"name": "flannel", "roles": ["flannel"]}, {"name": "nobody", "roles": []}, {"name": "former", "state": "absent"}],
+        "users": [
+            {"name": "flannel", "roles": ["flannel"]},
+            {"name": "nobody", "roles": []},
+            {"name": "former", "state": "absent"},
+        ],
         "enabled": None,
     }
     assert parse(params) == Access(
@@ -50,7 +60,9 @@ def test_permission_for_an_empty_key_is_refused(entry: dict[str, Any]) -> None:
 
 def test_only_existing_users_are_deleted() -> None:
     wanted = Access({}, {}, absent=frozenset(["former", "gone"]))
-    assert calls(wanted, Access({}, {"former": frozenset(["flannel"]), "other": frozenset()}, enabled=True)) == ["user delete former"]
+    assert calls(wanted, Access({}, {"former": frozenset(["flannel"]), "other": frozenset()}, enabled=True)) == [
+        "user delete former"
+    ]
 
 
 def test_access_control_is_enabled_after_users_and_roles_exist() -> None:
@@ -100,7 +112,10 @@ def test_plan(current: Access, steps: list[str]) -> None:
 
 def test_access_control_is_disabled_first() -> None:
     wanted = Access({}, {"new": frozenset()}, enabled=False)
-    assert calls(wanted, Access({}, {}, enabled=True), own_user="nobody") == ["auth disable", "user add new --no-password"]
+    assert calls(wanted, Access({}, {}, enabled=True), own_user="nobody") == [
+        "auth disable",
+        "user add new --no-password",
+    ]
 
 
 @pytest.mark.parametrize(
@@ -108,14 +123,24 @@ def test_access_control_is_disabled_first() -> None:
     [
         pytest.param({"flannel": frozenset(["flannel"])}, "root", "needs a user root", id="no user root"),
         pytest.param({"root": frozenset()}, "root", "needs a user root", id="user root without the role root"),
-        pytest.param({"root": frozenset(["root"])}, "operator", "authenticates as the user operator", id="own user is not defined"),
         pytest.param(
-            {"root": frozenset(["root"]), "operator": frozenset(["x"])}, "operator", "lock this host out", id="own user lacks the role root"
+            {"root": frozenset(["root"])},
+            "operator",
+            "authenticates as the user operator",
+            id="own user is not defined",
+        ),
+        pytest.param(
+            {"root": frozenset(["root"]), "operator": frozenset(["x"])},
+            "operator",
+            "lock this host out",
+            id="own user lacks the role root",
         ),
         pytest.param({"root": frozenset(["root"])}, "", r"the user \(none\)", id="certificate without a name"),
     ],
 )
-def test_access_control_that_locks_out_this_host_is_an_error(users: dict[str, frozenset[str]], own_user: str, words: str) -> None:
+def test_access_control_that_locks_out_this_host_is_an_error(
+    users: dict[str, frozenset[str]], own_user: str, words: str
+) -> None:
     with pytest.raises(AccessError, match=words):
         plan(Access({}, users, enabled=True), EMPTY, own_user=own_user)
 
@@ -129,7 +154,9 @@ def test_existing_roles_of_the_own_user_are_sufficient() -> None:
     ("text", "name"),
     [
         pytest.param(
-            "subject=\n    organizationName          = a, b\n    commonName                = root\n", "root", id="with an organization"
+            "subject=\n    organizationName          = a, b\n    commonName                = root\n",
+            "root",
+            id="with an organization",
         ),
         pytest.param("subject=\n    commonName                = a = b\n", "a = b", id="with an equals sign"),
         pytest.param("subject=\n", "", id="none"),

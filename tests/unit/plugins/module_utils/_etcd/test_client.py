@@ -11,14 +11,22 @@ from typing import Optional
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, EtcdError, Health, Member, Status
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
+    Cluster,
+    EtcdError,
+    Health,
+    Member,
+    Status,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._http import Answer
 from tests.clock import Clock
 
 URL = "https://192.0.2.1:2379"
 VOTER, LEARNER = Member(1, "m1", (), (URL,)), Member(1, "m1", (), (URL,), learner=True)
-STATUS = Status(identity=1, version="3.7.3", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False)
+STATUS = Status(
+    identity=1, version="3.7.3", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False
+)
 REFUSED = Answer(0, "ConnectionRefusedError: refused")
 NO_QUORUM = Answer(503, "[+]serializable_read ok\n[-]linearizable_read failed: no leader\n")
 
@@ -36,12 +44,21 @@ NO_QUORUM = Answer(503, "[+]serializable_read ok\n[-]linearizable_read failed: n
             (True, False, "it answers 503: [-]linearizable_read failed: no leader"),
             id="no quorum",
         ),
-        pytest.param(LEARNER, None, Answer(200, "ok"), STATUS, (True, False, "it is a learner"), id="learner is healthy"),
-        pytest.param(LEARNER, None, REFUSED, None, (False, False, "ConnectionRefusedError: refused"), id="learner is down"),
+        pytest.param(
+            LEARNER, None, Answer(200, "ok"), STATUS, (True, False, "it is a learner"), id="learner is healthy"
+        ),
+        pytest.param(
+            LEARNER, None, REFUSED, None, (False, False, "ConnectionRefusedError: refused"), id="learner is down"
+        ),
     ],
 )
 def test_health(
-    *, member: Member, ready: Answer | None, live: Answer | None, status: Status | None, expected: tuple[bool, bool, str]
+    *,
+    member: Member,
+    ready: Answer | None,
+    live: Answer | None,
+    status: Status | None,
+    expected: tuple[bool, bool, str],
 ) -> None:
     responses = {(URL, _client.READY): ready, (URL, _client.LIVE): live}
     received = {request: response for request, response in responses.items() if response}
@@ -50,19 +67,32 @@ def test_health(
 
 
 def test_not_ready_if_another_member_responds_at_the_address() -> None:
-    other_member = Status(identity=2, version="", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False)
+    other_member = Status(
+        identity=2, version="", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False
+    )
     health = _client._health_of(VOTER, {(URL, _client.READY): Answer(200, "ok")}, {URL: other_member})
     assert not health.ready
     assert "another member (2)" in health.cause
 
 
 def test_connection_lists_the_local_endpoint_first_without_duplicates() -> None:
-    params = {"endpoint": "b", "endpoints": ["a", "b", "c"], "ca": "", "certificate": "", "key": "", "etcdctl": "etcdctl"}
+    params = {
+        "endpoint": "b",
+        "endpoints": ["a", "b", "c"],
+        "ca": "",
+        "certificate": "",
+        "key": "",
+        "etcdctl": "etcdctl",
+    }
     assert _client.Connection.of(params).endpoints == ("b", "a", "c")
 
 
 def test_describe() -> None:
-    cluster = Cluster(255, (Member(1, "m1", ("p",), ("c",)), Member(2, "m2", ("q",))), {1: Health(live=True, ready=True, status=STATUS)})
+    cluster = Cluster(
+        255,
+        (Member(1, "m1", ("p",), ("c",)), Member(2, "m2", ("q",))),
+        {1: Health(live=True, ready=True, status=STATUS)},
+    )
     described = _client.describe(cluster)
     assert described["cluster_id"] == "ff"
     assert described["leader"] == "m1"
@@ -71,7 +101,9 @@ def test_describe() -> None:
     assert described["members"][1]["version"] is None
 
 
-def client_with_responses(monkeypatch: pytest.MonkeyPatch, responses: list[str]) -> tuple[_client.EtcdClient, list[str]]:
+def client_with_responses(
+    monkeypatch: pytest.MonkeyPatch, responses: list[str]
+) -> tuple[_client.EtcdClient, list[str]]:
     """A client whose etcdctl returns these responses in order. Text in capitals is output, other text is an error."""
     connection = _client.Connection(endpoints=(URL,), ca="", certificate="", key="")
     client = _client.EtcdClient(connection)
@@ -91,7 +123,9 @@ def client_with_responses(monkeypatch: pytest.MonkeyPatch, responses: list[str])
 
 
 def test_retry_repeats_after_a_transient_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    client, calls = client_with_responses(monkeypatch, ["etcdserver: unhealthy cluster", "etcdserver: unhealthy cluster", "OK"])
+    client, calls = client_with_responses(
+        monkeypatch, ["etcdserver: unhealthy cluster", "etcdserver: unhealthy cluster", "OK"]
+    )
     assert client.retry(["member", "add"], timeout=5) == "OK"
     assert calls == ["member add"] * 3
     assert _host.time.monotonic() <= 1, "a change waits longer than etcd requires"
@@ -114,7 +148,9 @@ def test_retry_can_send_the_request_to_the_leader(monkeypatch: pytest.MonkeyPatc
     client, _calls = client_with_responses(monkeypatch, [])
     other = Member(2, "m2", (), ("https://192.0.2.2:2379",))
     status = dataclasses.replace(STATUS, leader=2)
-    monkeypatch.setattr(client, "cluster", lambda: Cluster(1, (VOTER, other), {1: Health(live=True, ready=True, status=status)}))
+    monkeypatch.setattr(
+        client, "cluster", lambda: Cluster(1, (VOTER, other), {1: Health(live=True, ready=True, status=status)})
+    )
     monkeypatch.setattr(client, "control", lambda _arguments, *, endpoints: str(endpoints))
     assert client.retry(["member", "promote", "3"], timeout=1, of_leader=True) == str(other.clients)
 
@@ -137,7 +173,9 @@ def test_member_in_a_data_directory(tmp_path: Path, contents: str) -> None:
     data = _client.data_of(str(tmp_path))
     assert data.filled is (contents in ("log", "damaged"))
     assert data.logged is (contents in ("log", "damaged")) or not data.filled
-    assert (data.member, data.cluster) == ((3319814642761637952, 324952591200643719) if contents == "log" else (None, None))
+    assert (data.member, data.cluster) == (
+        (3319814642761637952, 324952591200643719) if contents == "log" else (None, None)
+    )
 
 
 def test_database_without_a_log(tmp_path: Path) -> None:

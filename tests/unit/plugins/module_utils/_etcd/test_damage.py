@@ -17,7 +17,13 @@ ZEROED, NO_LOG = (JOURNALS / f"etcd-3.7/{name}.txt" for name in ("database-heade
 
 
 def observe(
-    folder: Path, lines: list[str], *, active: str = "failed", age: float = -5, log: str = "member/wal", has_log: bool = True
+    folder: Path,
+    lines: list[str],
+    *,
+    active: str = "failed",
+    age: float = -5,
+    log: str = "member/wal",
+    has_log: bool = True,
 ) -> str:
     """C(age) is how long before the last change of the data the start has ended."""
     (folder / log).mkdir(parents=True)
@@ -30,7 +36,9 @@ def observe(
         return _damage.observe("etcd.service", directory=str(folder), log=str(folder / log))
 
 
-@pytest.mark.parametrize("path", sorted(JOURNALS.glob("etcd-*/*.txt")), ids=lambda path: f"{path.parent.name}-{path.stem}")
+@pytest.mark.parametrize(
+    "path", sorted(JOURNALS.glob("etcd-*/*.txt")), ids=lambda path: f"{path.parent.name}-{path.stem}"
+)
 def test_only_failures_of_the_database_or_the_log_are_damage(path: Path, tmp_path: Path) -> None:
     lines, has_log = path.read_text().splitlines(), path.stem != "log-missing"
     is_damage = path.stem.startswith(("database-", "log-"))
@@ -56,6 +64,9 @@ def test_journal_counts_only_for_the_data_that_is_there(options: dict, is_damage
 
 def test_log_is_not_missing_on_a_host_that_joins_or_lacks_its_disk(tmp_path: Path) -> None:
     lines = NO_LOG.read_text().splitlines()
-    assert observe(tmp_path / "a", ['{"level":"warn","msg":"failed to get cluster response"}', *lines], has_log=False) == ""
+    assert (
+        observe(tmp_path / "a", ['{"level":"warn","msg":"failed to get cluster response"}', *lines], has_log=False)
+        == ""
+    )
     with mock.patch.object(_system, "folder", return_value={"unmounted": "/var/lib/etcd"}):
         assert observe(tmp_path / "b", lines, has_log=False) == ""

@@ -9,8 +9,17 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._maintenance_plan import MaintenanceRefused, Options
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Alarm, Cluster, Health, Member, Status
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._maintenance_plan import (
+    MaintenanceRefused,
+    Options,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
+    Alarm,
+    Cluster,
+    Health,
+    Member,
+    Status,
+)
 
 MIB = 1 << 20
 MEMBERS = tuple(Member(number, f"m{number}", (f"p{number}",), (f"c{number}",)) for number in (1, 2, 3))
@@ -52,7 +61,9 @@ def cluster(
 
 def planned_steps(state: Cluster, *, free: Mapping[str, int] | None = None, **options: Any) -> str:
     steps = _maintenance_plan.plan(state, Options(**options), free or {})
-    return " ".join(f"{step.verb}:{step.member or step.revision}" if step.member or step.revision else step.verb for step in steps)
+    return " ".join(
+        f"{step.verb}:{step.member or step.revision}" if step.member or step.revision else step.verb for step in steps
+    )
 
 
 NOSPACE = (Alarm(2, "NOSPACE"),)
@@ -64,23 +75,42 @@ NOSPACE = (Alarm(2, "NOSPACE"),)
         pytest.param(cluster(), {}, "", id="no maintenance needed"),
         pytest.param(cluster(downgrade="3.6.0"), {}, "cancel", id="abandoned downgrade"),
         pytest.param(cluster(downgrade="3.6.0", versions="3.7.3 3.7.3 3.6.16"), {}, "", id="downgrade in progress"),
-        pytest.param(cluster(used=(100, 200, 100)), {}, "defragment:3 defragment:1", id="half is free on two members, leader last"),
+        pytest.param(
+            cluster(used=(100, 200, 100)),
+            {},
+            "defragment:3 defragment:1",
+            id="half is free on two members, leader last",
+        ),
         pytest.param(cluster(used=(120, 120, 120)), {}, "", id="below the threshold"),
-        pytest.param(cluster(used=(120, 120, 120)), {"threshold": 30}, "defragment:2 defragment:3 defragment:1", id="other threshold"),
+        pytest.param(
+            cluster(used=(120, 120, 120)),
+            {"threshold": 30},
+            "defragment:2 defragment:3 defragment:1",
+            id="other threshold",
+        ),
         pytest.param(cluster(used=(1, 1, 1), size=50), {}, "", id="small databases"),
         pytest.param(cluster(used=(1, 1, 1)), {"defragment": "never"}, "", id="never"),
         pytest.param(cluster(), {"defragment": "always"}, "defragment:2 defragment:3 defragment:1", id="always"),
         pytest.param(cluster(), {"compact": "always"}, "compact:4000", id="compaction retains some revisions"),
         pytest.param(cluster(), {"compact": "always", "retain": 9000}, "", id="fewer revisions than to retain"),
-        pytest.param(cluster(used=(100, 200, 200)), {"free": {"m1": 164 * MIB}}, "defragment:1", id="just enough space for the copy"),
+        pytest.param(
+            cluster(used=(100, 200, 200)),
+            {"free": {"m1": 164 * MIB}},
+            "defragment:1",
+            id="just enough space for the copy",
+        ),
         pytest.param(
             cluster(alarms=NOSPACE),
             {"free": {"m1": 0}},
             "compact:5000 defragment:2 defragment:3 defragment:1 disarm",
             id="no space: free space is checked after the compaction",
         ),
-        pytest.param(cluster(alarms=NOSPACE), {}, "compact:5000 defragment:2 defragment:3 defragment:1 disarm", id="no space"),
-        pytest.param(cluster(alarms=(Alarm(REMOVED, "CORRUPT"),)), {}, "disarm_removed", id="alarm of a removed corrupt member"),
+        pytest.param(
+            cluster(alarms=NOSPACE), {}, "compact:5000 defragment:2 defragment:3 defragment:1 disarm", id="no space"
+        ),
+        pytest.param(
+            cluster(alarms=(Alarm(REMOVED, "CORRUPT"),)), {}, "disarm_removed", id="alarm of a removed corrupt member"
+        ),
         pytest.param(
             cluster(alarms=(Alarm(REMOVED, "CORRUPT"),)),
             {"defragment": "always"},
@@ -109,10 +139,17 @@ def test_plan(state: Cluster, options: dict[str, Any], steps: str) -> None:
     ("state", "options", "words"),
     [
         pytest.param(cluster(alarms=(Alarm(3, "CORRUPT"),)), {}, "The data of m3 differs", id="corrupt member"),
-        pytest.param(cluster(alarms=(*NOSPACE, Alarm(3, "CORRUPT"))), {}, "Nothing is touched", id="corrupt member and no space"),
-        pytest.param(cluster(alarms=(Alarm(0, "CORRUPT"),)), {}, "cannot tell whose is right", id="unknown member corrupt"),
         pytest.param(
-            cluster(versions="3.7.3 3.6.16 3.6.16"), {"defragment": "always"}, "etcd version is being changed", id="during an upgrade"
+            cluster(alarms=(*NOSPACE, Alarm(3, "CORRUPT"))), {}, "Nothing is touched", id="corrupt member and no space"
+        ),
+        pytest.param(
+            cluster(alarms=(Alarm(0, "CORRUPT"),)), {}, "cannot tell whose is right", id="unknown member corrupt"
+        ),
+        pytest.param(
+            cluster(versions="3.7.3 3.6.16 3.6.16"),
+            {"defragment": "always"},
+            "etcd version is being changed",
+            id="during an upgrade",
         ),
         pytest.param(
             cluster(used=(100, 200, 90)),
@@ -144,7 +181,10 @@ def test_members_that_are_still_full() -> None:
     ],
 )
 def test_transfers_leadership(used: int, transfers_leadership: bool) -> None:
-    assert _maintenance_plan.transfers_leadership(cluster(used=(used, 1, 1), size=2048), MEMBERS[0]) is transfers_leadership
+    assert (
+        _maintenance_plan.transfers_leadership(cluster(used=(used, 1, 1), size=2048), MEMBERS[0])
+        is transfers_leadership
+    )
 
 
 def test_no_leadership_transfer_from_an_unreachable_member() -> None:

@@ -7,7 +7,13 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _member_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._member_plan import Data, Host, MemberStep, NotYet, Refused
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._member_plan import (
+    Data,
+    Host,
+    MemberStep,
+    NotYet,
+    Refused,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, Health, Member, Status
 
 OWN_CLUSTER, OTHER_CLUSTER = 77, 88
@@ -30,7 +36,16 @@ def unstarted(name: str) -> Member:
 
 def cluster(*members: Member, dead: str = "", leader: str = "m1") -> Cluster:
     status = Status(
-        identity=0, version="3.7.3", storage="", leader=MEMBER_IDS[leader], term=2, index=1, size=1, used=1, quota=1, learner=False
+        identity=0,
+        version="3.7.3",
+        storage="",
+        leader=MEMBER_IDS[leader],
+        term=2,
+        index=1,
+        size=1,
+        used=1,
+        quota=1,
+        learner=False,
     )
     health = {
         one.identity: Health(live=False, ready=False, cause="connection refused")
@@ -69,12 +84,19 @@ def verbs(steps: list[MemberStep]) -> str:
         pytest.param(cluster(*THREE), host("m3", data="own", running=True), "", id="already a member"),
         pytest.param(cluster(*THREE, dead="m3"), host("m3", data="own"), "", id="existing member that is down"),
         pytest.param(cluster(*THREE, unstarted("m4")), host("m4"), "", id="interrupted after adding"),
-        pytest.param(cluster(*THREE, unstarted("m4")), host("m4", data="own"), "", id="interrupted during the first start"),
         pytest.param(
-            cluster(*THREE, entry("m4", learner=True)), host("m4", data="own", running=True), "", id="interrupted before the promotion"
+            cluster(*THREE, unstarted("m4")), host("m4", data="own"), "", id="interrupted during the first start"
+        ),
+        pytest.param(
+            cluster(*THREE, entry("m4", learner=True)),
+            host("m4", data="own", running=True),
+            "",
+            id="interrupted before the promotion",
         ),
         pytest.param(cluster(*THREE, dead="m3"), host("m3"), "remove:3 add", id="data lost"),
-        pytest.param(cluster(*THREE), host("m3", running=True), "stop remove:3 add", id="data of a running process lost"),
+        pytest.param(
+            cluster(*THREE), host("m3", running=True), "stop remove:3 add", id="data of a running process lost"
+        ),
         pytest.param(
             cluster(*THREE, dead="m3"),
             host("m3", data="no log", running=True),
@@ -82,7 +104,10 @@ def verbs(steps: list[MemberStep]) -> str:
             id="data lost, then started without it",
         ),
         pytest.param(
-            cluster(*THREE, unstarted("m4")), host("m4", data="no log"), "remove:4 back_up add", id="interrupted before it wrote a log"
+            cluster(*THREE, unstarted("m4")),
+            host("m4", data="no log"),
+            "remove:4 back_up add",
+            id="interrupted before it wrote a log",
         ),
         pytest.param(
             cluster(entry("m1"), entry("m2"), entry("m3", started=False)),
@@ -90,15 +115,34 @@ def verbs(steps: list[MemberStep]) -> str:
             "remove:3 add",
             id="member of the bootstrap that never started",
         ),
-        pytest.param(cluster(*THREE, entry("m4", learner=True), dead="m4"), host("m4"), "remove:4 add", id="learner with lost data"),
-        pytest.param(cluster(*THREE), host("m4", data="former"), "back_up add", id="removed earlier, with its old data"),
-        pytest.param(cluster(*THREE), host("m4", data="foreign"), "back_up add", id="data of another cluster"),
-        pytest.param(cluster(*THREE), host("m4", data="foreign", running=True), "stop back_up add", id="running member of another cluster"),
-        pytest.param(cluster(*THREE), host("m4", data="unknown"), "back_up add", id="damaged data, not in the member list"),
         pytest.param(
-            cluster(*THREE, dead="m3"), host("m3", data="foreign"), "remove:3 back_up add", id="rebuilt, with data of another cluster"
+            cluster(*THREE, entry("m4", learner=True), dead="m4"),
+            host("m4"),
+            "remove:4 add",
+            id="learner with lost data",
         ),
-        pytest.param(cluster(*THREE), host("m3", data="unknown", running=True), "", id="damaged data of a healthy member"),
+        pytest.param(
+            cluster(*THREE), host("m4", data="former"), "back_up add", id="removed earlier, with its old data"
+        ),
+        pytest.param(cluster(*THREE), host("m4", data="foreign"), "back_up add", id="data of another cluster"),
+        pytest.param(
+            cluster(*THREE),
+            host("m4", data="foreign", running=True),
+            "stop back_up add",
+            id="running member of another cluster",
+        ),
+        pytest.param(
+            cluster(*THREE), host("m4", data="unknown"), "back_up add", id="damaged data, not in the member list"
+        ),
+        pytest.param(
+            cluster(*THREE, dead="m3"),
+            host("m3", data="foreign"),
+            "remove:3 back_up add",
+            id="rebuilt, with data of another cluster",
+        ),
+        pytest.param(
+            cluster(*THREE), host("m3", data="unknown", running=True), "", id="damaged data of a healthy member"
+        ),
         pytest.param(
             cluster(entry("m1"), entry("m2"), entry("m3", peer="https://former:2380"), dead="m3"),
             host("m3", data="own"),
@@ -117,11 +161,21 @@ def verbs(steps: list[MemberStep]) -> str:
             "remove:7 add",
             id="rebuilt under another name at the same address",
         ),
-        pytest.param(cluster(*THREE, unstarted("m5")), host("m4"), "remove:5 add", id="another host added, never started"),
         pytest.param(
-            cluster(*THREE, entry("m5", learner=True), dead="m5"), host("m4"), "remove:5 add", id="another host is a dead learner"
+            cluster(*THREE, unstarted("m5")), host("m4"), "remove:5 add", id="another host added, never started"
         ),
-        pytest.param(cluster(*THREE, entry("m5", learner=True)), host("m4"), "promote:5 add", id="another host is a healthy learner"),
+        pytest.param(
+            cluster(*THREE, entry("m5", learner=True), dead="m5"),
+            host("m4"),
+            "remove:5 add",
+            id="another host is a dead learner",
+        ),
+        pytest.param(
+            cluster(*THREE, entry("m5", learner=True)),
+            host("m4"),
+            "promote:5 add",
+            id="another host is a healthy learner",
+        ),
     ],
 )
 def test_join(before: Cluster, new: Host, steps: str) -> None:
@@ -138,14 +192,18 @@ def test_learner_that_is_no_longer_wanted_is_removed(wanted: list[str], steps: s
     ("before", "new", "words"),
     [
         pytest.param(cluster(*THREE, dead="m2"), host("m4"), "m2 is not", id="one of three down"),
-        pytest.param(cluster(*THREE), host("m3"), "Two hosts have the same name", id="member of this name runs on another host"),
+        pytest.param(
+            cluster(*THREE), host("m3"), "Two hosts have the same name", id="member of this name runs on another host"
+        ),
         pytest.param(
             cluster(*THREE, dead="m2"),
             host("m3", running=True),
             "m3 may not be stopped",
             id="data lost, but quorum needs the running process",
         ),
-        pytest.param(cluster(*THREE, dead="m2 m3"), host("m3"), "may not be removed", id="data lost while another one is down"),
+        pytest.param(
+            cluster(*THREE, dead="m2 m3"), host("m3"), "may not be removed", id="data lost while another one is down"
+        ),
         pytest.param(cluster(entry("m1")), host("m1", running=True), "downtime", id="only member with lost data"),
         pytest.param(
             cluster(*THREE, dead="m3"),
@@ -198,7 +256,9 @@ def test_promote(before: Cluster, peers: list[str], steps: str) -> None:
     ],
 )
 def test_completes_cluster(members: tuple[Member, ...], wanted: list[str] | None, last: bool) -> None:
-    assert _member_plan.completes_cluster(cluster(*members, entry("m4", learner=True)), MEMBER_IDS["m4"], wanted) is last
+    assert (
+        _member_plan.completes_cluster(cluster(*members, entry("m4", learner=True)), MEMBER_IDS["m4"], wanted) is last
+    )
 
 
 def test_promotion_of_an_unknown_member_is_an_error() -> None:
@@ -220,7 +280,9 @@ def test_promotion_waits_until_the_learner_has_a_name() -> None:
         pytest.param(cluster(*THREE), "m4", "", id="already removed"),
         pytest.param(cluster(*THREE), "m3", "remove:3", id="follower"),
         pytest.param(cluster(*THREE, leader="m3"), "m3", "move_leader:2 remove:3", id="leader"),
-        pytest.param(cluster(*THREE, leader="m3", dead="m3"), "m3", "remove:3", id="dead member, still reported as leader"),
+        pytest.param(
+            cluster(*THREE, leader="m3", dead="m3"), "m3", "remove:3", id="dead member, still reported as leader"
+        ),
         pytest.param(cluster(*THREE, dead="m1"), "m1", "remove:1", id="dead member, first in the list"),
         pytest.param(cluster(*THREE, entry("m4", learner=True), dead="m4"), "m4", "remove:4", id="dead learner"),
     ],
@@ -232,7 +294,9 @@ def test_removal(before: Cluster, name: str, steps: str) -> None:
 @pytest.mark.parametrize(
     ("before", "removed", "steps"),
     [
-        pytest.param(cluster(*THREE), host("m3", data="own", running=True), "remove:3 stop back_up", id="running member"),
+        pytest.param(
+            cluster(*THREE), host("m3", data="own", running=True), "remove:3 stop back_up", id="running member"
+        ),
         pytest.param(cluster(*THREE[:2]), host("m3", data="own"), "back_up", id="interrupted after the removal"),
         pytest.param(cluster(*THREE[:2]), host("m3"), "", id="already removed, without data"),
     ],
@@ -244,7 +308,12 @@ def test_removal_stops_etcd_and_backs_up_its_data(before: Cluster, removed: Host
 @pytest.mark.parametrize(
     ("before", "name", "words"),
     [
-        pytest.param(cluster(*THREE, dead="m2"), "m3", "of the 2 left 1 would be healthy", id="healthy member while another one is down"),
+        pytest.param(
+            cluster(*THREE, dead="m2"),
+            "m3",
+            "of the 2 left 1 would be healthy",
+            id="healthy member while another one is down",
+        ),
         pytest.param(cluster(entry("m1"), entry("m2")), "m2", "force", id="one of two"),
         pytest.param(cluster(entry("m1")), "m1", "the only voter", id="only member"),
     ],
@@ -281,10 +350,16 @@ def test_member_without_a_name_is_removed_by_its_address() -> None:
 @pytest.mark.parametrize(
     ("before", "setting"),
     [
-        pytest.param(cluster(entry("m1"), unstarted("m2")), "m1=https://m1:2380,m2=https://m2:2380", id="own entry without a name"),
+        pytest.param(
+            cluster(entry("m1"), unstarted("m2")),
+            "m1=https://m1:2380,m2=https://m2:2380",
+            id="own entry without a name",
+        ),
         pytest.param(cluster(entry("m2"), entry("m1")), "m1=https://m1:2380,m2=https://m2:2380", id="sorted"),
         pytest.param(
-            cluster(entry("m1"), unstarted("m5")), "5=https://m5:2380,m1=https://m1:2380", id="entry of another host without a name"
+            cluster(entry("m1"), unstarted("m5")),
+            "5=https://m5:2380,m1=https://m1:2380",
+            id="entry of another host without a name",
         ),
     ],
 )
@@ -312,7 +387,9 @@ FIVE = (*THREE, entry("m4"), entry("m5"))
         pytest.param((*THREE, entry("m6")), "m2", ["m2"], "", id="spare is already a member"),
     ],
 )
-def test_spare_replaces_dead_members(members: tuple[Member, ...], dead: str, replaces: list[str], expected: str) -> None:
+def test_spare_replaces_dead_members(
+    members: tuple[Member, ...], dead: str, replaces: list[str], expected: str
+) -> None:
     data = "own" if any(one.name == "m6" for one in members) else "empty"
     assert verbs(_member_plan.join(cluster(*members, dead=dead), host("m6", data=data), replaces=replaces)) == expected
 
@@ -335,7 +412,10 @@ def test_replacement_is_refused(members: tuple[Member, ...], dead: str, replaces
     [
         pytest.param(True, [], ["Add m6 as a learner."], id="learner"),
         pytest.param(
-            True, ["m2"], ["Remove the member m2, if it is still dead.", "Add m6 as a learner."], id="learner that replaces a member"
+            True,
+            ["m2"],
+            ["Remove the member m2, if it is still dead.", "Add m6 as a learner."],
+            id="learner that replaces a member",
         ),
         pytest.param(False, [], ["Promote m6 when it has caught up with the leader."], id="voter"),
     ],
@@ -377,12 +457,25 @@ def damaged(name: str, **options) -> Host:
 @pytest.mark.parametrize(
     ("before", "member", "steps"),
     [
-        pytest.param(cluster(*THREE, dead="m3"), damaged("m3", running=True), "remove:3 stop back_up add", id="crash loop"),
-        pytest.param(cluster(*THREE, dead="m3"), damaged("m3", data="unknown"), "remove:3 back_up add", id="unreadable log"),
-        pytest.param(cluster(*THREE[:2]), host("m3", data="unknown", running=True), "stop back_up add", id="killed after the removal"),
+        pytest.param(
+            cluster(*THREE, dead="m3"), damaged("m3", running=True), "remove:3 stop back_up add", id="crash loop"
+        ),
+        pytest.param(
+            cluster(*THREE, dead="m3"), damaged("m3", data="unknown"), "remove:3 back_up add", id="unreadable log"
+        ),
+        pytest.param(
+            cluster(*THREE[:2]),
+            host("m3", data="unknown", running=True),
+            "stop back_up add",
+            id="killed after the removal",
+        ),
         pytest.param(cluster(*THREE[:2]), host("m3"), "add", id="killed after the backup"),
-        pytest.param(cluster(*THREE[:2], unstarted("m3")), damaged("m3", data="empty"), "", id="killed after the addition"),
-        pytest.param(cluster(*THREE[:2], entry("m3", learner=True)), host("m3", data="own", running=True), "", id="learner runs"),
+        pytest.param(
+            cluster(*THREE[:2], unstarted("m3")), damaged("m3", data="empty"), "", id="killed after the addition"
+        ),
+        pytest.param(
+            cluster(*THREE[:2], entry("m3", learner=True)), host("m3", data="own", running=True), "", id="learner runs"
+        ),
         pytest.param(cluster(*THREE), damaged("m3", running=True), "", id="member answers again"),
     ],
 )

@@ -7,7 +7,14 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Alarm, Cluster, EtcdError, Health, Member, Status
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
+    Alarm,
+    Cluster,
+    EtcdError,
+    Health,
+    Member,
+    Status,
+)
 
 FIXTURES = Path(__file__).parents[1] / "fixtures" / "etcd"
 MEMBER, LEARNER, CLUSTER = 3319814642761637952, 778916014575063146, 324952591200643719
@@ -22,7 +29,18 @@ def member(name: str, identity: int, *, learner: bool = False) -> Member:
 
 
 def health(leader: int, *, ready: bool = True) -> Health:
-    status = Status(identity=0, version="3.7.3", storage="3.7.0", leader=leader, term=2, index=4, size=1, used=1, quota=1, learner=False)
+    status = Status(
+        identity=0,
+        version="3.7.3",
+        storage="3.7.0",
+        leader=leader,
+        term=2,
+        index=4,
+        size=1,
+        used=1,
+        quota=1,
+        learner=False,
+    )
     return Health(live=True, ready=ready, status=status)
 
 
@@ -39,7 +57,13 @@ def test_members() -> None:
 
 def test_statuses() -> None:
     status = _model.parse_statuses(fixture("status-3.7.3.json"))["http://127.0.0.1:23790"]
-    assert (status.identity, status.version, status.storage, status.leader, status.term) == (MEMBER, "3.7.3", "3.7.0", MEMBER, 2)
+    assert (status.identity, status.version, status.storage, status.leader, status.term) == (
+        MEMBER,
+        "3.7.3",
+        "3.7.0",
+        MEMBER,
+        2,
+    )
     assert (status.size, status.used, status.quota, status.index) == (20480, 16384, 2147483648, 4)
     assert not status.learner
 
@@ -53,7 +77,9 @@ def test_permissions() -> None:
     [
         pytest.param('{"header":{}}', (), id="none"),
         pytest.param(
-            '{"alarms":[{"memberID":3,"alarm":1},{"memberID":4,"alarm":2}]}', (Alarm(3, "NOSPACE"), Alarm(4, "CORRUPT")), id="two"
+            '{"alarms":[{"memberID":3,"alarm":1},{"memberID":4,"alarm":2}]}',
+            (Alarm(3, "NOSPACE"), Alarm(4, "CORRUPT")),
+            id="two",
         ),
         pytest.param('{"alarms":[{"memberID":3,"alarm":9}]}', (Alarm(3, "UNKNOWN"),), id="unknown alarm"),
     ],
@@ -83,7 +109,11 @@ def test_error_for_invalid_json_contains_the_text() -> None:
     ("stderr", "cause"),
     [
         pytest.param(fixture("promote-3.7.3.stderr"), "etcdserver: member not found", id="log and message"),
-        pytest.param('{"level":"fatal","msg":"conflicting environment variable"}', "conflicting environment variable", id="log only"),
+        pytest.param(
+            '{"level":"fatal","msg":"conflicting environment variable"}',
+            "conflicting environment variable",
+            id="log only",
+        ),
         pytest.param("", "it gave no reason", id="no output"),
     ],
 )

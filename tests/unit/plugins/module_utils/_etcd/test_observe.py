@@ -36,7 +36,9 @@ def test_ids_are_hexadecimal(log: Path, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("error", [_host.HostError("bad sector"), OSError("bad sector")])
-def test_ids_are_unknown_if_the_disk_cannot_be_read(log: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, error: Exception) -> None:
+def test_ids_are_unknown_if_the_disk_cannot_be_read(
+    log: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, error: Exception
+) -> None:
     def read_file(*_arguments: Any, **_options: Any) -> bytes:
         raise error
 
@@ -60,10 +62,17 @@ def test_data_that_etcd_would_no_longer_find(log: Path, tmp_path: Path) -> None:
     (tmp_path / "link").symlink_to(tmp_path)
 
     def elsewhere(directory: Path, wal: Path | None = None) -> list[str]:
-        return _etcd_observe.data_elsewhere([str(tmp_path)], directory=str(directory), log=str(wal or directory / "member/wal"))
+        return _etcd_observe.data_elsewhere(
+            [str(tmp_path)], directory=str(directory), log=str(wal or directory / "member/wal")
+        )
 
     assert elsewhere(tmp_path) == elsewhere(tmp_path / "link") == []
-    assert elsewhere(tmp_path / "new") == elsewhere(tmp_path / "new", log) == elsewhere(tmp_path, tmp_path / "ssd/wal") == [str(tmp_path)]
+    assert (
+        elsewhere(tmp_path / "new")
+        == elsewhere(tmp_path / "new", log)
+        == elsewhere(tmp_path, tmp_path / "ssd/wal")
+        == [str(tmp_path)]
+    )
     (tmp_path / "new").mkdir()
     (tmp_path / "member").rename(tmp_path / "new/member")
     assert elsewhere(tmp_path / "new") == []

@@ -19,7 +19,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._quorum i
 def peers(healthy: int, down: int = 0, learners: int = 0) -> list[Peer]:
     """Voters m1, m2, ...: first the healthy ones, then those that are down; then learners l1, l2, ..."""
     up = [Peer(f"m{number}", leader=1, term=7) for number in range(1, healthy + 1)]
-    dead = [Peer(f"m{number}", healthy=False, cause="connection refused") for number in range(healthy + 1, healthy + down + 1)]
+    dead = [
+        Peer(f"m{number}", healthy=False, cause="connection refused")
+        for number in range(healthy + 1, healthy + down + 1)
+    ]
     return [*up, *dead, *(Peer(f"l{number}", learner=True) for number in range(1, learners + 1))]
 
 
@@ -79,7 +82,9 @@ def test_restart_and_removal_by_number_of_voters(
         pytest.param(3, 3, False, id="three of six"),
     ],
 )
-def test_an_unhealthy_member_may_be_stopped_if_the_others_have_quorum(*, healthy: int, down: int, allowed: bool) -> None:
+def test_an_unhealthy_member_may_be_stopped_if_the_others_have_quorum(
+    *, healthy: int, down: int, allowed: bool
+) -> None:
     """The member may only be slow, or its address may have changed."""
     assert may_restart(peers(healthy, down), f"m{healthy + 1}").allowed is allowed
 
@@ -147,7 +152,9 @@ def test_a_host_that_is_already_a_learner_may_be_added() -> None:
     [
         pytest.param({}, [], "", id="all members agree"),
         pytest.param({1: Peer("m2", healthy=False, cause="connection refused")}, [], "", id="another member down"),
-        pytest.param({0: Peer("m1", healthy=False, cause="it answers 503")}, [], "not ready (it answers 503)", id="not ready"),
+        pytest.param(
+            {0: Peer("m1", healthy=False, cause="it answers 503")}, [], "not ready (it answers 503)", id="not ready"
+        ),
         pytest.param({0: Peer("m1", leader=1, term=6)}, [], "do not agree", id="older term"),
         pytest.param({2: Peer("m3", leader=2, term=7)}, [], "do not agree", id="another leader"),
         pytest.param({0: Peer("m1", learner=True)}, [], "learner", id="learner"),
@@ -209,9 +216,16 @@ def members(healthy: str, down: str = "", learners: str = "") -> list[Peer]:
         pytest.param(members("a b c"), ["a"], "", id="one of three"),
         pytest.param(members("a b c"), ["a", "b"], "if the other one fails", id="two of three"),
         pytest.param(members("a b c d e"), ["a", "b"], "", id="two of five"),
-        pytest.param(members("a b", "c"), ["a"], "1 would be healthy, and their quorum is 2", id="healthy member while another is down"),
+        pytest.param(
+            members("a b", "c"),
+            ["a"],
+            "1 would be healthy, and their quorum is 2",
+            id="healthy member while another is down",
+        ),
         pytest.param(members("a b", "c"), ["c"], "", id="the member that is down"),
-        pytest.param(members("a b", "c"), ["c", "a"], "a may not be removed", id="the member that is down, and another"),
+        pytest.param(
+            members("a b", "c"), ["c", "a"], "a may not be removed", id="the member that is down, and another"
+        ),
         pytest.param(members("a b"), ["a"], "if the other one fails", id="one of two"),
         pytest.param(members("a"), ["a"], "without it there is no cluster", id="the only one"),
         pytest.param(members("a b c", learners="d"), ["d"], "", id="a learner"),

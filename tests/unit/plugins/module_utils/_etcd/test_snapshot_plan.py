@@ -50,7 +50,10 @@ NOSPACE, CORRUPT_UNKNOWN = Alarm(1, "NOSPACE"), Alarm(0, "CORRUPT")
 
 def members(*healthy: int, alarms: tuple[Alarm, ...] = ()) -> Cluster:
     return Cluster(
-        1, MEMBERS, {number: Health(live=True, ready=number in healthy, cause="it is unhealthy") for number in (1, 2, 3, 4)}, alarms
+        1,
+        MEMBERS,
+        {number: Health(live=True, ready=number in healthy, cause="it is unhealthy") for number in (1, 2, 3, 4)},
+        alarms,
     )
 
 
@@ -77,7 +80,9 @@ def test_member_to_save_from(cluster: Cluster, local: int | None, expected: str)
             r"no healthy member to save from \(m1: it is unhealthy; m2: it is unhealthy; m3: it is unhealthy\)",
             id="no healthy member",
         ),
-        pytest.param(members(1, 2, 3, alarms=(CORRUPT_UNKNOWN,)), "cannot tell whose is right", id="unknown member corrupt"),
+        pytest.param(
+            members(1, 2, 3, alarms=(CORRUPT_UNKNOWN,)), "cannot tell whose is right", id="unknown member corrupt"
+        ),
     ],
 )
 def test_no_snapshot_without_a_suitable_member(cluster: Cluster, words: str) -> None:
@@ -113,9 +118,13 @@ def test_is_restored(*, record: dict[str, str] | None, expected: bool) -> None:
 
 def test_restore_bumps_the_revision_and_marks_old_revisions_as_compacted() -> None:
     arguments = _snapshot_plan.restore_arguments(WANTED, path="/s.db", target="/new")
-    assert {"--bump-revision=1000000000", "--mark-compacted", "--data-dir=/new", "--initial-cluster-token=new", "--name=m1"} < set(
-        arguments
-    )
+    assert {
+        "--bump-revision=1000000000",
+        "--mark-compacted",
+        "--data-dir=/new",
+        "--initial-cluster-token=new",
+        "--name=m1",
+    } < set(arguments)
     assert list(arguments[:3]) == ["snapshot", "restore", "/s.db"]
 
 

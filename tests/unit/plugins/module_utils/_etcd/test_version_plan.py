@@ -24,18 +24,44 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._version_
             id="below the minimum version for the upgrade",
         ),
         pytest.param("3.5.32 3.5.32 3.5.32", "3.6.16", "upgrade", "", id="3.5 to 3.6"),
-        pytest.param("3.5.25 3.5.32 3.5.32", "3.6.16", "upgrade", "upgrade to 3.5.32", id="3.5 below the minimum version for the upgrade"),
         pytest.param(
-            "3.5.32 3.5.32 3.5.32", "3.7.3", "upgrade", "upgrade to 3.6 first (members: m1, m2, m3)", id="upgrade by two minor versions"
+            "3.5.25 3.5.32 3.5.32",
+            "3.6.16",
+            "upgrade",
+            "upgrade to 3.5.32",
+            id="3.5 below the minimum version for the upgrade",
+        ),
+        pytest.param(
+            "3.5.32 3.5.32 3.5.32",
+            "3.7.3",
+            "upgrade",
+            "upgrade to 3.6 first (members: m1, m2, m3)",
+            id="upgrade by two minor versions",
         ),
         pytest.param("3.5.9 3.5.9 3.5.9", "3.5.1", "patch", "can lose data", id="version that can lose data"),
         pytest.param("3.7.3 3.7.3 3.7.3", "3.6.16", "downgrade", "", id="downgrade by one minor version"),
         pytest.param("3.6.16 3.7.3 3.7.3", "3.6.16", "downgrade", "", id="resumed downgrade"),
         pytest.param("3.6.11 3.7.3 3.7.3", "3.6.16", "downgrade", "", id="resumed downgrade to a newer patch release"),
-        pytest.param("3.7.3 3.7.3 3.7.3", "3.6.4", "downgrade", "3.6.11 is the first", id="downgrade below the minimum version"),
-        pytest.param("3.7.3 3.7.3 3.7.3", "3.5.32", "downgrade", "cannot be downgraded", id="downgrade by two minor versions"),
-        pytest.param("3.5.32 3.5.32 3.5.32", "3.4.40", "downgrade", "not known", id="downgrade from a version without support for it"),
-        pytest.param("3.6.16 3.8.0 3.7.3", "3.7.3", "downgrade", "finish the change", id="members older and newer than the target"),
+        pytest.param(
+            "3.7.3 3.7.3 3.7.3", "3.6.4", "downgrade", "3.6.11 is the first", id="downgrade below the minimum version"
+        ),
+        pytest.param(
+            "3.7.3 3.7.3 3.7.3", "3.5.32", "downgrade", "cannot be downgraded", id="downgrade by two minor versions"
+        ),
+        pytest.param(
+            "3.5.32 3.5.32 3.5.32",
+            "3.4.40",
+            "downgrade",
+            "not known",
+            id="downgrade from a version without support for it",
+        ),
+        pytest.param(
+            "3.6.16 3.8.0 3.7.3",
+            "3.7.3",
+            "downgrade",
+            "finish the change",
+            id="members older and newer than the target",
+        ),
     ],
 )
 def test_judge(versions: str, target: str, kind: str, words: str) -> None:
@@ -73,7 +99,8 @@ def test_version_below_the_recommended_minimum_is_a_warning() -> None:
 def test_etcdctl_calls_before_a_version_change(versions: str, current_downgrade: str, calls: list[str]) -> None:
     members = {f"m{number}": version for number, version in enumerate(versions.split(), 1)}
     assert [
-        " ".join(arguments) for arguments, _sentence in _version_plan.preparation(members, "3.6.16", current_downgrade=current_downgrade)
+        " ".join(arguments)
+        for arguments, _sentence in _version_plan.preparation(members, "3.6.16", current_downgrade=current_downgrade)
     ] == calls
 
 

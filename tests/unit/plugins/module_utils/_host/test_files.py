@@ -42,7 +42,9 @@ def test_state_of_a_file(tmp_path: Path) -> None:
     file.write_bytes(b"a")
     file.chmod(0o4750)
     state = _files.file_state(str(file))
-    assert state == _files.FileState(digest=SHA256_OF_A, mode="4750", owner=USER, group=GROUP, changed=file.stat().st_ctime)
+    assert state == _files.FileState(
+        digest=SHA256_OF_A, mode="4750", owner=USER, group=GROUP, changed=file.stat().st_ctime
+    )
 
 
 @pytest.mark.parametrize("path", ["absent", "file/below-a-file"])
@@ -119,7 +121,11 @@ def test_digest_is_cached(old_file: Path, digest_counter: DigestCounter) -> None
 def test_digest_of_a_new_file_is_not_cached(tmp_path: Path, digest_counter: DigestCounter) -> None:
     (tmp_path / "file").write_bytes(b"a")
     digests = _files.Digests(str(tmp_path / "digests.json"))
-    assert [digests.of(str(tmp_path / "file")), digests.of(str(tmp_path / "file")), digest_counter.times] == [SHA256_OF_A, SHA256_OF_A, 2]
+    assert [digests.of(str(tmp_path / "file")), digests.of(str(tmp_path / "file")), digest_counter.times] == [
+        SHA256_OF_A,
+        SHA256_OF_A,
+        2,
+    ]
 
 
 def test_cached_digest_is_not_used_after_a_change_with_the_same_size_and_mtime(old_file: Path) -> None:
@@ -171,13 +177,17 @@ def test_write_replaces_a_symlink_and_not_its_target(tmp_path: Path) -> None:
     assert not (tmp_path / "link").is_symlink()
 
 
-def test_failed_write_keeps_the_old_content_and_leaves_no_temporary_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_failed_write_keeps_the_old_content_and_leaves_no_temporary_file(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def fail(_source: str, _target: str) -> None:
         raise OSError(28, "No space left on device")
 
     (tmp_path / "file").write_bytes(b"old")
     monkeypatch.setattr(os, "rename", fail)
-    with pytest.raises(HostError, match=r"Writing .*/file failed: No space left on device. The old content, if any, is unchanged."):
+    with pytest.raises(
+        HostError, match=r"Writing .*/file failed: No space left on device. The old content, if any, is unchanged."
+    ):
         write(tmp_path / "file", b"new")
     assert (tmp_path / "file").read_bytes() == b"old"
     assert names_in(tmp_path) == ["file"]
@@ -189,7 +199,9 @@ def test_file_is_synced_with_its_mode_before_the_rename(tmp_path: Path, monkeypa
 
     def recorded_fsync(handle: int) -> None:
         calls.append(
-            f"fsync {stat.S_IMODE(os.fstat(handle).st_mode):04o} {os.fstat(handle).st_size}" if not is_folder(handle) else "fsync folder"
+            f"fsync {stat.S_IMODE(os.fstat(handle).st_mode):04o} {os.fstat(handle).st_size}"
+            if not is_folder(handle)
+            else "fsync folder"
         )
         fsync(handle)
 
@@ -325,10 +337,14 @@ def test_write_and_read_json(tmp_path: Path) -> None:
 
 
 def test_free_space_of_a_path_that_does_not_exist_yet(tmp_path: Path) -> None:
-    assert _files.free_bytes(str(tmp_path / "not" / "there" / "yet")) == pytest.approx(shutil.disk_usage(tmp_path).free, rel=0.1)
+    assert _files.free_bytes(str(tmp_path / "not" / "there" / "yet")) == pytest.approx(
+        shutil.disk_usage(tmp_path).free, rel=0.1
+    )
 
 
-@pytest.mark.parametrize(("kind", "expected"), [("SD\n", True), ("MMC\n", False), (None, False)], ids=["SD card", "eMMC", "no card"])
+@pytest.mark.parametrize(
+    ("kind", "expected"), [("SD\n", True), ("MMC\n", False), (None, False)], ids=["SD card", "eMMC", "no card"]
+)
 def test_sd_card(tmp_path: Path, kind: str | None, expected: bool) -> None:
     partition = tmp_path / "devices/mmc0:aaaa/block/mmcblk0/mmcblk0p2"
     partition.mkdir(parents=True)
@@ -350,7 +366,9 @@ def locks(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def test_error_of_a_second_run_names_the_holder_of_the_lock(locks: Path) -> None:
     with (
         _files.locked("test"),
-        pytest.raises(HostError, match=rf"Another run holds {locks}/quorate-test.lock \(process {os.getpid()} since 20"),
+        pytest.raises(
+            HostError, match=rf"Another run holds {locks}/quorate-test.lock \(process {os.getpid()} since 20"
+        ),
         _files.locked("test", timeout=0),
     ):
         pass
@@ -376,7 +394,9 @@ def test_lock_is_released_if_its_process_is_killed(locks: Path) -> None:
 
 
 @pytest.mark.parametrize("kind", ["link", "mount", "bind mount"])
-def test_folder_on_another_disk_stays_after_its_backup(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kind: str) -> None:
+def test_folder_on_another_disk_stays_after_its_backup(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kind: str
+) -> None:
     data, rename = tmp_path / "data", os.rename
 
     def busy(source: str, target: str) -> None:

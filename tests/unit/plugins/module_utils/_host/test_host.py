@@ -45,8 +45,12 @@ def test_run_sets_the_locale_and_adds_sbin_to_the_path(monkeypatch: pytest.Monke
     ("arguments", "message"),
     [
         pytest.param(["no-such-program"], "There is no program no-such-program on this host", id="no program"),
-        pytest.param(python("import sys; sys.exit('the cause')"), "failed with exit code 1: the cause", id="error output"),
-        pytest.param(python("import sys; print('the cause'); sys.exit(1)"), "failed with exit code 1: the cause", id="output"),
+        pytest.param(
+            python("import sys; sys.exit('the cause')"), "failed with exit code 1: the cause", id="error output"
+        ),
+        pytest.param(
+            python("import sys; print('the cause'); sys.exit(1)"), "failed with exit code 1: the cause", id="output"
+        ),
         pytest.param(["/"], "cannot be run: Permission denied", id="not executable"),
     ],
 )

@@ -88,7 +88,9 @@ def test_mutual_tls(tls_server: str, certificate: tuple[str, str]) -> None:
 
 
 def test_server_certificate_without_the_host_name_is_rejected(tls_server: str, certificate: tuple[str, str]) -> None:
-    response = _http.http_request(tls_server.replace("127.0.0.1", "localhost"), context=_http.tls_context(ca=certificate[0]))
+    response = _http.http_request(
+        tls_server.replace("127.0.0.1", "localhost"), context=_http.tls_context(ca=certificate[0])
+    )
     assert response.status == 0
     assert "verify failed" in response.body
 

@@ -30,7 +30,12 @@ def test_listeners(protocol, kind):
 @pytest.mark.skipif(sys.byteorder != "little", reason="the texts are those of amd64 and arm64")
 @pytest.mark.parametrize(
     ("digits", "address"),
-    [("0B0200C0", "192.0.2.11"), ("0" * 32, "0.0.0.0"), ("0000000000000000FFFF00000100007F", "127.0.0.1"), ("0" * 24 + "01000000", "::1")],  # noqa: S104 - nothing is bound
+    [
+        ("0B0200C0", "192.0.2.11"),
+        ("0" * 32, "0.0.0.0"),  # noqa: S104
+        ("0000000000000000FFFF00000100007F", "127.0.0.1"),
+        ("0" * 24 + "01000000", "::1"),
+    ],
 )
 def test_addresses_of_proc(digits, address):
     assert _network._address(digits) == address
@@ -48,7 +53,9 @@ def test_refusal_is_an_answer_and_a_dropped_packet_is_none():
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root may enter a namespace")
 def test_only_the_function_is_inside_a_namespace():
     before = _network.addresses()
-    with subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:
+    with subprocess.Popen(
+        ["unshare", "--net", "sh", "-c", "echo; cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as other:
         other.stdout.readline()
         assert _network.inside(f"/proc/{other.pid}/ns/net", _network.addresses) == []
     assert _network.addresses() == before

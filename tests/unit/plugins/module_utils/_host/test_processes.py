@@ -26,7 +26,9 @@ def process(tmp_path: Path) -> Iterator[subprocess.Popen[bytes]]:
 
 def test_environment_of_a_process(process: subprocess.Popen[bytes]) -> None:
     # Between fork and exec, a process has the environment of its parent.
-    assert _host.wait_until(lambda: _processes.environment(process.pid) == {"QUORATE_INPUTS": "abc=d", "EMPTY": ""}, timeout=60, poll=0.01)
+    assert _host.wait_until(
+        lambda: _processes.environment(process.pid) == {"QUORATE_INPUTS": "abc=d", "EMPTY": ""}, timeout=60, poll=0.01
+    )
 
 
 def test_start_time_of_a_process() -> None:

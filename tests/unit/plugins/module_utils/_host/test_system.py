@@ -25,7 +25,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 )
 def test_resolver(tmp_path, servers, expected):
     for name, addresses in servers.items():
-        (tmp_path / name).write_text("# nameserver 127.0.0.9\n" + "".join(f"nameserver {one}\n" for one in addresses.split()))
+        (tmp_path / name).write_text(
+            "# nameserver 127.0.0.9\n" + "".join(f"nameserver {one}\n" for one in addresses.split())
+        )
     found = _system.resolver([str(tmp_path / "etc"), str(tmp_path / "upstream")], str(tmp_path / "systemd"))
     assert (Path(found["path"]).name, found["loopback"]) == expected
 
@@ -65,7 +67,12 @@ def test_folder_that_a_user_cannot_reach(top):
     assert obstacles(top / "new/etcd") == obstacles(top / "data") == {}
     assert obstacles(top / "link") == {"broken": f"{top}/link", "closed": f"{top}/data"}
     (top / "data/etcd").mkdir()
-    assert obstacles(top / "data/etcd") == obstacles(top / "link") == obstacles(top / "data", user="") == {"closed": f"{top}/data"}
+    assert (
+        obstacles(top / "data/etcd")
+        == obstacles(top / "link")
+        == obstacles(top / "data", user="")
+        == {"closed": f"{top}/data"}
+    )
     assert obstacles(top / "link", user=top.owner()) == {}
 
 
@@ -73,12 +80,20 @@ def test_disk_that_is_not_mounted(top):
     (top / "fstab").write_text(
         f"UUID=1 / ext4 defaults 0 1\nUUID=2 {top}/a/ xfs nofail 0 2\nUUID=3 {top}/b xfs noauto\n#UUID=4 {top}/c xfs rw\n"
     )
-    assert [obstacles(top / name / "etcd", fstab=top / "fstab") for name in "abc"] == [{"unmounted": f"{top}/a"}, {}, {}]
+    assert [obstacles(top / name / "etcd", fstab=top / "fstab") for name in "abc"] == [
+        {"unmounted": f"{top}/a"},
+        {},
+        {},
+    ]
 
 
 @pytest.mark.parametrize(
     ("code", "output", "expected"),
-    [(0, "insmod /lib/modules/x.ko\n", {}), (1, "", {"no_such": "absent"}), (0, "install /bin/true \n", {"no_such": "forbidden"})],
+    [
+        (0, "insmod /lib/modules/x.ko\n", {}),
+        (1, "", {"no_such": "absent"}),
+        (0, "install /bin/true \n", {"no_such": "forbidden"}),
+    ],
 )
 def test_unloadable_modules(code, output, expected):
     with (
@@ -95,11 +110,19 @@ def test_unloadable_modules(code, output, expected):
     [
         pytest.param("-P INPUT ACCEPT\n-A INPUT -s 192.0.2.9/32 -j DROP\n", "", "", id="fail2ban"),
         pytest.param("-P INPUT DROP\n", "", "iptables", id="policy"),
-        pytest.param("-P INPUT ACCEPT\n-A INPUT -j REJECT --reject-with icmp-host-prohibited\n", "", "iptables", id="last rule"),
-        pytest.param("", "chain input {\n type filter hook input priority filter; policy drop;\n }", "nftables", id="nftables"),
-        pytest.param("", "chain FORWARD {\n type filter hook forward priority filter; policy drop;\n }", "", id="Docker"),
+        pytest.param(
+            "-P INPUT ACCEPT\n-A INPUT -j REJECT --reject-with icmp-host-prohibited\n", "", "iptables", id="last rule"
+        ),
+        pytest.param(
+            "", "chain input {\n type filter hook input priority filter; policy drop;\n }", "nftables", id="nftables"
+        ),
+        pytest.param(
+            "", "chain FORWARD {\n type filter hook forward priority filter; policy drop;\n }", "", id="Docker"
+        ),
     ],
 )
 def test_packet_filters(iptables, nft, expected):
-    with mock.patch.object(_system, "_output", lambda program, *_arguments: {"iptables": iptables, "nft": nft}[program]):
+    with mock.patch.object(
+        _system, "_output", lambda program, *_arguments: {"iptables": iptables, "nft": nft}[program]
+    ):
         assert _system._blocking_filter() == expected

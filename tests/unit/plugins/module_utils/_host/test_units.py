@@ -40,12 +40,24 @@ def test_unit_states(programs: Callable[[str, str], Path]) -> None:
     assert called.read_text().splitlines()[-4:] == names
     assert list(states) == names
     running, exited, failed, absent = (states[name] for name in names)
-    assert (running.loaded, running.active, running.enabled, running.static, running.pid) == (True, "active", True, False, 58)
+    assert (running.loaded, running.active, running.enabled, running.static, running.pid) == (
+        True,
+        "active",
+        True,
+        False,
+        58,
+    )
     assert running.invocation == "ea4350e1ad3f4fca8a2ae7b3af924f31"
     assert running.activated == pytest.approx(time.time() - time.monotonic() + 4029.895788, abs=60)
     assert (exited.active, exited.enabled, exited.static, exited.pid) == ("active", True, True, 0)
     assert (failed.active, failed.enabled, failed.reload_needed) == ("failed", False, False)
-    assert (absent.loaded, absent.active, absent.enabled, absent.static, absent.invocation) == (False, "inactive", False, False, "")
+    assert (absent.loaded, absent.active, absent.enabled, absent.static, absent.invocation) == (
+        False,
+        "inactive",
+        False,
+        False,
+        "",
+    )
     assert absent.activated == 0
     assert [state.ended for state in (running, exited, failed, absent)] == [False, False, True, True]
 
@@ -70,7 +82,9 @@ def test_no_call_of_systemctl_without_units(programs: Callable[[str, str], Path]
 
 def test_failure_of_systemctl_is_an_error(programs: Callable[[str, str], Path]) -> None:
     programs("systemctl", "echo 'Unit x.service has a bad unit setting.' >&2; exit 1")
-    with pytest.raises(HostError, match=r"'systemctl restart x.service' failed with exit code 1: Unit x.service has a bad"):
+    with pytest.raises(
+        HostError, match=r"'systemctl restart x.service' failed with exit code 1: Unit x.service has a bad"
+    ):
         _units.systemctl("restart", "x.service")
 
 
@@ -83,7 +97,10 @@ def install_journal(programs: Callable[[str, str], Path], entries: list[dict], *
 
 def of_start(invocation: str, *messages: str, age: float = 0) -> list[dict]:
     stamp = str(int((time.time() - age) * 1e6))
-    return [{"MESSAGE": message, "_SYSTEMD_INVOCATION_ID": invocation, "__REALTIME_TIMESTAMP": stamp} for message in messages]
+    return [
+        {"MESSAGE": message, "_SYSTEMD_INVOCATION_ID": invocation, "__REALTIME_TIMESTAMP": stamp}
+        for message in messages
+    ]
 
 
 def test_journal_has_bytes_and_lines_without_an_invocation(programs: Callable[[str, str], Path]) -> None:
@@ -104,7 +121,9 @@ def test_journal_has_bytes_and_lines_without_an_invocation(programs: Callable[[s
     [
         pytest.param("ActiveState=activating NRestarts=5", "again", 0, "panic: old", id="restarted by systemd"),
         pytest.param("ActiveState=activating NRestarts=5", "panic: new", 0, "panic: new", id="failed again"),
-        pytest.param("ActiveState=inactive NRestarts=5", "again", 900, "panic: old", id="stopped before it could fail again"),
+        pytest.param(
+            "ActiveState=inactive NRestarts=5", "again", 900, "panic: old", id="stopped before it could fail again"
+        ),
         pytest.param("ActiveState=activating NRestarts=5", "again", 900, "again", id="runs since long"),
         pytest.param("ActiveState=activating NRestarts=0", "again", 0, "again", id="started by a command"),
     ],
@@ -117,7 +136,9 @@ def test_journal_of_the_start_that_has_failed(
 
 
 @pytest.mark.parametrize(("restarts", "expected"), [(2, "panic: old"), (1, "second")])
-def test_cause_of_an_earlier_automatic_restart_counts(programs: Callable[[str, str], Path], restarts: int, expected: str) -> None:
+def test_cause_of_an_earlier_automatic_restart_counts(
+    programs: Callable[[str, str], Path], restarts: int, expected: str
+) -> None:
     entries = [*of_start("a", "panic: old"), *of_start("b", "second"), *of_start("c", "third")]
     install_journal(programs, entries, state=f"ActiveState=failed NRestarts={restarts}")
     assert _units.why_failed("x.service") == expected

@@ -22,7 +22,9 @@ def test_api_server_may_be_stopped(causes: dict[str, str]) -> None:
     ("causes", "words"),
     [
         pytest.param(
-            {"m2": "refused"}, "1 of the 1 other API servers is not ready (m2: refused), so only 0 would", id="only other one not ready"
+            {"m2": "refused"},
+            "1 of the 1 other API servers is not ready (m2: refused), so only 0 would",
+            id="only other one not ready",
         ),
         pytest.param(
             {"m2": "refused", "m3": ""},
@@ -47,7 +49,9 @@ def test_api_server_may_not_be_stopped(causes: dict[str, str], words: str) -> No
         pytest.param({"m1": "v1.37.0", "m2": "v1.37.1"}, "", id="the same minor version"),
         pytest.param({"m1": "v1.38.0"}, "", id="newer"),
         pytest.param({"m1": "v1.37.1", "m2": "v1.36.4"}, "(m2 has 1.36.4)", id="one API server is older"),
-        pytest.param({"m2": "v1.36.4", "m1": "v1.35.0"}, "(m1 has 1.35.0, m2 has 1.36.4)", id="all API servers are older"),
+        pytest.param(
+            {"m2": "v1.36.4", "m1": "v1.35.0"}, "(m1 has 1.35.0, m2 has 1.36.4)", id="all API servers are older"
+        ),
     ],
 )
 def test_nodes_must_not_be_newer_than_api_servers(versions: dict[str, str], words: str) -> None:

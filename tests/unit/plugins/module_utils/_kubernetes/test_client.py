@@ -38,17 +38,23 @@ class Server:
 
 
 @contextlib.contextmanager
-def serving(*responses: tuple[int, Any], context: ssl.SSLContext | None = None, close: bool = False, warning: str = "") -> Iterator[Server]:
+def serving(
+    *responses: tuple[int, Any], context: ssl.SSLContext | None = None, close: bool = False, warning: str = ""
+) -> Iterator[Server]:
     class Handler(http.server.BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
 
         def respond(self) -> None:
             body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
-            fake.requests.append((self.command, self.path, json.loads(body) if body else None, self.headers.get("Content-Type", "")))
+            fake.requests.append(
+                (self.command, self.path, json.loads(body) if body else None, self.headers.get("Content-Type", ""))
+            )
             fake.connections.add(self.client_address)
             status, content = fake.responses.pop(0) if len(fake.responses) > 1 else fake.responses[0]
             if status == 101:
-                self.wfile.write(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n" + content)
+                self.wfile.write(
+                    b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n" + content
+                )
                 self.close_connection = True
                 return
             text = json.dumps(content).encode()
@@ -79,7 +85,9 @@ def serving(*responses: tuple[int, Any], context: ssl.SSLContext | None = None, 
 
 
 def test_get_and_list() -> None:
-    with serving((200, {"kind": "Node"}), (404, {"message": "not found"}), (200, {"items": None}), (200, {"items": [{"a": 1}]})) as server:
+    with serving(
+        (200, {"kind": "Node"}), (404, {"message": "not found"}), (200, {"items": None}), (200, {"items": [{"a": 1}]})
+    ) as server:
         client = server.client()
         assert client.get(path_of("/a")) == {"kind": "Node"}
         assert client.get(path_of("/b")) is None
@@ -104,7 +112,12 @@ def test_apply_merge_delete() -> None:
         client.merge(path_of("/a"), {"x": None}, manager="quorate")
         assert client.delete(path_of("/a"))
         assert not client.delete(path_of("/a"))
-    assert server.requests[0] == ("PATCH", "/a?fieldManager=quorate&force=true&dryRun=All", {"x": 1}, "application/apply-patch+yaml")
+    assert server.requests[0] == (
+        "PATCH",
+        "/a?fieldManager=quorate&force=true&dryRun=All",
+        {"x": 1},
+        "application/apply-patch+yaml",
+    )
     assert server.requests[1] == ("PATCH", "/a?fieldManager=quorate", {"x": None}, "application/merge-patch+json")
     assert server.requests[2][2]["propagationPolicy"] == "Background"
 
@@ -153,7 +166,11 @@ def test_error_contains_the_request_and_the_message_of_the_api() -> None:
     with serving((403, status)) as server, pytest.raises(_client.KubernetesError) as error:
         server.client().request("GET", path_of("/api/v1/pods"))
     assert str(error.value) == f"GET http://127.0.0.1:{server.port}/api/v1/pods failed: pods is forbidden (HTTP 403)"
-    assert (error.value.status, error.value.reason, error.value.details) == (403, "Forbidden", {"causes": [{"reason": "x"}]})
+    assert (error.value.status, error.value.reason, error.value.details) == (
+        403,
+        "Forbidden",
+        {"causes": [{"reason": "x"}]},
+    )
     assert error.value.continue_token == "next"
 
 
@@ -198,8 +215,12 @@ def test_discovery_is_cached_until_it_is_invalidated() -> None:
         pytest.param(_client.NODES, "", "", "/api/v1/nodes", id="all cluster-scoped objects"),
         pytest.param(_client.PODS, "web", "shop", "/api/v1/namespaces/shop/pods/web", id="namespaced object"),
         pytest.param(_client.PODS, "", "", "/api/v1/pods", id="objects of all namespaces"),
-        pytest.param(_client.NODES, "m1", "ignored", "/api/v1/nodes/m1", id="cluster-scoped object ignores the namespace"),
-        pytest.param(_client.PODS, "ä ?#", "%2F", "/api/v1/namespaces/%252F/pods/%C3%A4%20%3F%23", id="names are quoted"),
+        pytest.param(
+            _client.NODES, "m1", "ignored", "/api/v1/nodes/m1", id="cluster-scoped object ignores the namespace"
+        ),
+        pytest.param(
+            _client.PODS, "ä ?#", "%2F", "/api/v1/namespaces/%252F/pods/%C3%A4%20%3F%23", id="names are quoted"
+        ),
     ],
 )
 def test_paths(resource: _client.Resource, name: str, namespace: str, path: str) -> None:
@@ -296,11 +317,18 @@ def test_no_message_contains_the_key() -> None:
     ("changes", "problem"),
     [
         pytest.param({"identity": None}, "The client certificate is missing", id="no identity"),
-        pytest.param({"ca": "/nonexistent/ca.crt"}, "Reading the authority /nonexistent/ca.crt failed", id="no authority"),
+        pytest.param(
+            {"ca": "/nonexistent/ca.crt"}, "Reading the authority /nonexistent/ca.crt failed", id="no authority"
+        ),
     ],
 )
 def test_client_of_rejects_missing_certificates(changes: dict[str, Any], problem: str) -> None:
-    parameters = {"identity": {"certificate": "c", "key": "k", "trusted": ""}, "ca": None, "server": "https://127.0.0.1:1", **changes}
+    parameters = {
+        "identity": {"certificate": "c", "key": "k", "trusted": ""},
+        "ca": None,
+        "server": "https://127.0.0.1:1",
+        **changes,
+    }
     with pytest.raises(_client.KubernetesError, match=problem):
         _client.client_of(parameters)
 
@@ -308,7 +336,13 @@ def test_client_of_rejects_missing_certificates(changes: dict[str, Any], problem
 def frame(payload: bytes, *, first_byte: int = 0x82) -> bytes:
     """A WebSocket frame of a server. By default it is binary and final."""
     size = len(payload)
-    length = bytes([size]) if size < 126 else b"\x7e" + size.to_bytes(2, "big") if size < 2**16 else b"\x7f" + size.to_bytes(8, "big")
+    length = (
+        bytes([size])
+        if size < 126
+        else b"\x7e" + size.to_bytes(2, "big")
+        if size < 2**16
+        else b"\x7f" + size.to_bytes(8, "big")
+    )
     return bytes([first_byte]) + length + payload
 
 
@@ -319,9 +353,13 @@ SUCCESS = frame(b'\x03{"metadata":{},"status":"Success"}')
     ("frames", "output"),
     [
         pytest.param(frame(b"\x01") + frame(b"\x01a") + frame(b"\x02error") + frame(b"\x01b"), "ab", id="channels"),
-        pytest.param(frame(b"\x01" + b"a" * 300) + frame(b"\x01" + b"b" * 70000), "a" * 300 + "b" * 70000, id="long frames"),
         pytest.param(
-            frame(b"\x01a", first_byte=0x02) + frame(b"ping", first_byte=0x89) + frame(b"b", first_byte=0x80), "ab", id="fragments"
+            frame(b"\x01" + b"a" * 300) + frame(b"\x01" + b"b" * 70000), "a" * 300 + "b" * 70000, id="long frames"
+        ),
+        pytest.param(
+            frame(b"\x01a", first_byte=0x02) + frame(b"ping", first_byte=0x89) + frame(b"b", first_byte=0x80),
+            "ab",
+            id="fragments",
         ),
     ],
 )
@@ -337,8 +375,12 @@ def test_execute_returns_the_standard_output(frames: bytes, output: str) -> None
     ("response", "message"),
     [
         pytest.param((403, {"message": "exec is forbidden"}), "exec is forbidden", id="refused"),
-        pytest.param((101, frame(b'\x03{"status":"Failure","message":"exit code 1"}')), "exit code 1", id="command fails"),
-        pytest.param((101, frame(b"\x01a") + frame(b"", first_byte=0x88)), "ended before", id="closed without a status"),
+        pytest.param(
+            (101, frame(b'\x03{"status":"Failure","message":"exit code 1"}')), "exit code 1", id="command fails"
+        ),
+        pytest.param(
+            (101, frame(b"\x01a") + frame(b"", first_byte=0x88)), "ended before", id="closed without a status"
+        ),
         pytest.param((101, SUCCESS[:10]), "JSONDecodeError", id="cut off"),
         pytest.param((101, b"\x82\x7f" + b"\x7f" * 8), "more than", id="endless frame"),
     ],

@@ -28,7 +28,9 @@ def test_taint_of_a_kubelet_stays():
 
 
 def test_initialized_node_loses_only_its_mark():
-    initialized = patched(patched(node(), _cloud_plan.hand_over_patch(node())), {"spec": {"providerID": "lab://1", "taints": [OWN]}})
+    initialized = patched(
+        patched(node(), _cloud_plan.hand_over_patch(node())), {"spec": {"providerID": "lab://1", "taints": [OWN]}}
+    )
     finished = patched(initialized, _cloud_plan.hand_over_patch(initialized))
     assert finished == node(providerID="lab://1", taints=[OWN])
     assert _cloud_plan.hand_over_patch(finished) == {}
@@ -36,4 +38,8 @@ def test_initialized_node_loses_only_its_mark():
 
 def test_node_needs_a_provider_id_and_no_taint():
     nodes = {"done": node(providerID="lab://1"), "old": node(), "new": node(providerID="lab://2", taints=[TAINT])}
-    assert [line.split()[1] for line in _cloud_plan.uninitialized([*nodes, "absent"], nodes)] == ["old:", "new:", "absent:"]
+    assert [line.split()[1] for line in _cloud_plan.uninitialized([*nodes, "absent"], nodes)] == [
+        "old:",
+        "new:",
+        "absent:",
+    ]

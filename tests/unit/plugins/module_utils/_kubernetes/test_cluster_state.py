@@ -12,8 +12,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 @pytest.mark.parametrize(
     ("lease", "host"),
     [
-        pytest.param({"spec": {"holderIdentity": "m1_3f0c6f1e-9d8e-4d3b-8b57-0d7e3f2c1a00"}}, {"kube-scheduler": "m1"}, id="held"),
-        pytest.param({"spec": {"holderIdentity": "my_host_1234"}}, {"kube-scheduler": "my_host"}, id="underscore in the name"),
+        pytest.param(
+            {"spec": {"holderIdentity": "m1_3f0c6f1e-9d8e-4d3b-8b57-0d7e3f2c1a00"}}, {"kube-scheduler": "m1"}, id="held"
+        ),
+        pytest.param(
+            {"spec": {"holderIdentity": "my_host_1234"}}, {"kube-scheduler": "my_host"}, id="underscore in the name"
+        ),
         pytest.param({"spec": {"holderIdentity": ""}}, {}, id="released"),
         pytest.param({}, {}, id="no lease"),
     ],
@@ -45,7 +49,10 @@ def webhook(name: str, **settings: Any) -> dict[str, Any]:
 
 def test_fail_closed_webhooks() -> None:
     configurations: list[dict[str, Any]] = [
-        {"metadata": {"name": "guard"}, "webhooks": [webhook("a.example.com"), webhook("b.example.com", failurePolicy="Ignore")]},
+        {
+            "metadata": {"name": "guard"},
+            "webhooks": [webhook("a.example.com"), webhook("b.example.com", failurePolicy="Ignore")],
+        },
         {
             "metadata": {"name": "far"},
             "webhooks": [{"name": "c.example.com", "clientConfig": {"url": "https://x"}, "failurePolicy": "Fail"}],
@@ -59,7 +66,13 @@ def test_fail_closed_webhooks() -> None:
 
 
 def budget(namespace: str, *, allowed: int, pods: int = 2) -> dict[str, Any]:
-    status = {"disruptionsAllowed": allowed, "expectedPods": pods, "currentHealthy": pods, "desiredHealthy": pods, "observedGeneration": 1}
+    status = {
+        "disruptionsAllowed": allowed,
+        "expectedPods": pods,
+        "currentHealthy": pods,
+        "desiredHealthy": pods,
+        "observedGeneration": 1,
+    }
     return {
         "metadata": {"namespace": namespace, "name": "budget", "generation": 1},
         "spec": {"selector": {"matchLabels": {"app": "web"}}},
@@ -105,6 +118,8 @@ def test_blocked_pods() -> None:
 
 
 def test_pod_with_two_budgets_is_always_blocked() -> None:
-    blocked = _cluster_state.blocked_pods([pod("twice", node="w1")], [budget("shop", allowed=1), budget("shop", allowed=1)])
+    blocked = _cluster_state.blocked_pods(
+        [pod("twice", node="w1")], [budget("shop", allowed=1), budget("shop", allowed=1)]
+    )
     assert [(entry["node"], entry["pod"]) for entry in blocked] == [("w1", "shop/twice")]
     assert "more than one PodDisruptionBudget covers it (shop/budget, shop/budget)" in blocked[0]["cause"]

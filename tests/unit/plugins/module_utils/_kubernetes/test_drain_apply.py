@@ -16,7 +16,14 @@ OWNER = [{"kind": "ReplicaSet", "name": "web", "controller": True}]
 
 
 def pod(name: str, **metadata: Any) -> dict[str, Any]:
-    complete = {"namespace": "shop", "name": name, "uid": f"uid-{name}", "labels": {"app": "web"}, "ownerReferences": OWNER, **metadata}
+    complete = {
+        "namespace": "shop",
+        "name": name,
+        "uid": f"uid-{name}",
+        "labels": {"app": "web"},
+        "ownerReferences": OWNER,
+        **metadata,
+    }
     status = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
     return {"metadata": complete, "spec": {"nodeName": "w1"}, "status": status}
 
@@ -125,7 +132,9 @@ def test_new_pod_without_a_controller_is_reported_and_not_evicted(monkeypatch: p
     ("labels", "blocked"),
     [
         pytest.param(
-            {"app": "web"}, ["pod shop/web: PodDisruptionBudget shop/web allows no disruption"], id="exhausted PodDisruptionBudget"
+            {"app": "web"},
+            ["pod shop/web: PodDisruptionBudget shop/web allows no disruption"],
+            id="exhausted PodDisruptionBudget",
         ),
         pytest.param({"app": "other"}, [], id="no PodDisruptionBudget"),
     ],

@@ -16,7 +16,11 @@ def pod(**more: Any) -> dict[str, Any]:
     if "owner" in more:
         kind, name = more.pop("owner").split("/")
         metadata["ownerReferences"] = [{"kind": "Other", "name": "x"}, {"kind": kind, "name": name, "controller": True}]
-    return {"metadata": metadata, "spec": {"nodeName": "w1", **more.pop("spec", {})}, "status": {"phase": "Running", **more}}
+    return {
+        "metadata": metadata,
+        "spec": {"nodeName": "w1", **more.pop("spec", {})},
+        "status": {"phase": "Running", **more},
+    }
 
 
 MIRROR = {"annotations": {"kubernetes.io/config.mirror": "x"}}
@@ -32,7 +36,13 @@ TERMINATING = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
         pytest.param(pod(phase="Succeeded"), {}, "leave", "finished", id="succeeded"),
         pytest.param(pod(phase="Failed", spec=EMPTY_DIR), {}, "leave", "finished", id="failed"),
         pytest.param(pod(owner="DaemonSet/agent"), {}, "leave", "the DaemonSet agent", id="DaemonSet pod"),
-        pytest.param(pod(owner="DaemonSet/agent", spec=EMPTY_DIR), {}, "leave", "the DaemonSet agent", id="DaemonSet pod with emptyDir"),
+        pytest.param(
+            pod(owner="DaemonSet/agent", spec=EMPTY_DIR),
+            {},
+            "leave",
+            "the DaemonSet agent",
+            id="DaemonSet pod with emptyDir",
+        ),
         pytest.param(
             pod(owner="DaemonSet/agent"),
             {"ignore_daemonsets": False},
@@ -40,14 +50,24 @@ TERMINATING = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
             "set ignore_daemonsets",
             id="DaemonSet pod, ignore_daemonsets disabled",
         ),
-        pytest.param(pod(owner="DaemonSet/old"), {}, "refuse", "its DaemonSet old is gone", id="pod of a deleted DaemonSet"),
+        pytest.param(
+            pod(owner="DaemonSet/old"), {}, "refuse", "its DaemonSet old is gone", id="pod of a deleted DaemonSet"
+        ),
         pytest.param(pod(owner="DaemonSet/old"), {"force": True}, "evict", "", id="pod of a deleted DaemonSet, forced"),
         pytest.param(pod(), {}, "refuse", "it has no controller", id="no controller"),
         pytest.param(pod(), {"force": True}, "evict", "", id="no controller, forced"),
-        pytest.param(pod(owner="ReplicaSet/web", spec=EMPTY_DIR), {}, "refuse", "emptyDir volumes (cache)", id="emptyDir"),
-        pytest.param(pod(owner="ReplicaSet/web", spec=EMPTY_DIR), {"force": True}, "refuse", "emptyDir", id="emptyDir, forced"),
         pytest.param(
-            pod(owner="ReplicaSet/web", spec=EMPTY_DIR), {"delete_emptydir_data": True}, "evict", "", id="emptyDir, deletion allowed"
+            pod(owner="ReplicaSet/web", spec=EMPTY_DIR), {}, "refuse", "emptyDir volumes (cache)", id="emptyDir"
+        ),
+        pytest.param(
+            pod(owner="ReplicaSet/web", spec=EMPTY_DIR), {"force": True}, "refuse", "emptyDir", id="emptyDir, forced"
+        ),
+        pytest.param(
+            pod(owner="ReplicaSet/web", spec=EMPTY_DIR),
+            {"delete_emptydir_data": True},
+            "evict",
+            "",
+            id="emptyDir, deletion allowed",
         ),
         pytest.param(pod(metadata=TERMINATING, spec=EMPTY_DIR), {}, "await", "being deleted", id="terminating"),
     ],
@@ -62,7 +82,9 @@ def test_decide(entry: dict[str, Any], options: dict[str, bool], action: str, re
 
 def test_daemonset_of_the_same_name_in_another_namespace_does_not_count() -> None:
     other_namespace = pod(owner="DaemonSet/agent", metadata={"namespace": "bank"})
-    assert _drain_plan.decide(other_namespace, options=_drain_plan.Options(), daemon_sets=DAEMON_SETS).action == "refuse"
+    assert (
+        _drain_plan.decide(other_namespace, options=_drain_plan.Options(), daemon_sets=DAEMON_SETS).action == "refuse"
+    )
 
 
 def test_refused_and_ignored_pods() -> None:
@@ -109,7 +131,10 @@ LABELS = {"labels": {"app": "web"}}
             id="not ready, too few other pods are",
         ),
         pytest.param(
-            pod(metadata=LABELS), [budget(healthy=1, unhealthyPodEvictionPolicy="AlwaysAllow")], [], id="not ready, always allowed"
+            pod(metadata=LABELS),
+            [budget(healthy=1, unhealthyPodEvictionPolicy="AlwaysAllow")],
+            [],
+            id="not ready, always allowed",
         ),
         pytest.param(pod(metadata=LABELS, phase="Pending"), [budget()], [], id="pending"),
         pytest.param(pod(metadata={**LABELS, **TERMINATING}, **READY), [budget()], [], id="terminating"),
@@ -122,7 +147,9 @@ LABELS = {"labels": {"app": "web"}}
         pytest.param(
             pod(metadata=LABELS, **READY),
             [budget(allowed=1), budget(allowed=1)],
-            ["more than one PodDisruptionBudget covers it (shop/web, shop/web), so the API refuses every eviction: leave one"],
+            [
+                "more than one PodDisruptionBudget covers it (shop/web, shop/web), so the API refuses every eviction: leave one"
+            ],
             id="two budgets",
         ),
         pytest.param(pod(metadata=LABELS, **READY), [budget(selector=None)], [], id="budget without a selector"),
@@ -139,9 +166,15 @@ def test_blocking_budgets(entry: dict[str, Any], budgets: list[dict[str, Any]], 
         pytest.param({"matchLabels": {"a": "1"}}, True, id="label"),
         pytest.param({"matchLabels": {"a": "1", "b": "9"}}, False, id="one of two labels"),
         pytest.param({"matchExpressions": [{"key": "a", "operator": "In", "values": ["1", "2"]}]}, True, id="in"),
-        pytest.param({"matchExpressions": [{"key": "z", "operator": "In", "values": ["1"]}]}, False, id="in, without the label"),
+        pytest.param(
+            {"matchExpressions": [{"key": "z", "operator": "In", "values": ["1"]}]}, False, id="in, without the label"
+        ),
         pytest.param({"matchExpressions": [{"key": "a", "operator": "NotIn", "values": ["1"]}]}, False, id="not in"),
-        pytest.param({"matchExpressions": [{"key": "z", "operator": "NotIn", "values": ["1"]}]}, True, id="not in, without the label"),
+        pytest.param(
+            {"matchExpressions": [{"key": "z", "operator": "NotIn", "values": ["1"]}]},
+            True,
+            id="not in, without the label",
+        ),
         pytest.param({"matchExpressions": [{"key": "a", "operator": "Exists"}]}, True, id="exists"),
         pytest.param({"matchExpressions": [{"key": "a", "operator": "DoesNotExist"}]}, False, id="does not exist"),
     ],
@@ -163,7 +196,13 @@ def test_selects(selector: dict[str, Any], expected: bool) -> None:
         pytest.param(500, {}, "This pod has more than one PodDisruptionBudget", "retry", id="two budgets"),
         pytest.param(500, {}, 'failed calling webhook "guard"', "retry", id="webhook down"),
         pytest.param(502, {}, "", "retry", id="proxy without API server"),
-        pytest.param(403, {}, 'poddisruptionbudget.policy "web" is forbidden: DisruptedPods map too big', "retry", id="budget lags"),
+        pytest.param(
+            403,
+            {},
+            'poddisruptionbudget.policy "web" is forbidden: DisruptedPods map too big',
+            "retry",
+            id="budget lags",
+        ),
         pytest.param(400, {}, 'admission webhook "guard" denied the request', "failed", id="webhook denies"),
         pytest.param(401, {}, "", "failed", id="unknown certificate"),
         pytest.param(500, {}, "failed: etcdserver: request timed out (HTTP 500)", "retry", id="etcd has no leader"),
@@ -212,7 +251,9 @@ def test_only_daemonset_pods_that_were_ready_must_be_ready_again() -> None:
     [
         pytest.param([AGENT], [], id="ready again"),
         pytest.param(
-            [{**AGENT, "status": {"conditions": conditions("False")}}], ["pod shop/agent: it is not ready again"], id="not ready yet"
+            [{**AGENT, "status": {"conditions": conditions("False")}}],
+            ["pod shop/agent: it is not ready again"],
+            id="not ready yet",
         ),
         pytest.param([BROKEN], [], id="replaced by another pod"),
         pytest.param([], [], id="pod deleted"),
@@ -225,7 +266,9 @@ def test_not_ready_again(pods: list[dict[str, Any]], lines: list[str]) -> None:
 @pytest.mark.parametrize(
     ("started", "lines"),
     [
-        pytest.param("2026-11-21T12:00:09Z", ["pod shop/agent: it is not ready again"], id="status from before the reboot"),
+        pytest.param(
+            "2026-11-21T12:00:09Z", ["pod shop/agent: it is not ready again"], id="status from before the reboot"
+        ),
         pytest.param("2026-11-21T12:00:10Z", [], id="started after the reboot"),
     ],
 )

@@ -22,10 +22,15 @@ POD: dict[str, Any] = {
                 "envFrom": [{"secretRef": {"name": "payment"}}, {"configMapRef": {"name": "settings"}}],
             }
         ],
-        "initContainers": [{"name": "first", "env": [{"name": "C", "valueFrom": {"secretKeyRef": {"name": "setup", "key": "c"}}}]}],
+        "initContainers": [
+            {"name": "first", "env": [{"name": "C", "valueFrom": {"secretKeyRef": {"name": "setup", "key": "c"}}}]}
+        ],
         "volumes": [
             {"name": "tls", "secret": {"secretName": "certificate"}},
-            {"name": "all", "projected": {"sources": [{"secret": {"name": "part"}}, {"serviceAccountToken": {"path": "token"}}]}},
+            {
+                "name": "all",
+                "projected": {"sources": [{"secret": {"name": "part"}}, {"serviceAccountToken": {"path": "token"}}]},
+            },
             {"name": "disk", "csi": {"driver": "x", "nodePublishSecretRef": {"name": "storage"}}},
             {"name": "settings", "configMap": {"name": "settings"}},
             {"name": "scratch", "emptyDir": {}},

@@ -17,10 +17,16 @@ def kube_object(kind: str = "ConfigMap", name: str = "x", version: str = "v1", *
     ("objects", "problem"),
     [
         pytest.param([{"kind": "Pod", "metadata": {"name": "x"}}], "object 1: Pod has no apiVersion", id="no version"),
-        pytest.param([{"apiVersion": "v1", "metadata": {"name": "x"}}], "object 1: the object has no kind", id="no kind"),
+        pytest.param(
+            [{"apiVersion": "v1", "metadata": {"name": "x"}}], "object 1: the object has no kind", id="no kind"
+        ),
         pytest.param([{"apiVersion": "v1", "kind": "Pod"}], "has no metadata.name", id="no metadata"),
         pytest.param([kube_object(name="")], "has no metadata.name", id="empty name"),
-        pytest.param([{}, kube_object(name="")], "has no apiVersion, kind, metadata.name; object 2: ConfigMap has", id="several problems"),
+        pytest.param(
+            [{}, kube_object(name="")],
+            "has no apiVersion, kind, metadata.name; object 2: ConfigMap has",
+            id="several problems",
+        ),
     ],
 )
 def test_invalid_objects(objects: list[Any], problem: str) -> None:
@@ -33,7 +39,11 @@ def test_invalid_objects(objects: list[Any], problem: str) -> None:
     ("given", "ordered"),
     [
         pytest.param(["Deployment", "Namespace"], ["Namespace", "Deployment"], id="namespace first"),
-        pytest.param(["Ship", "CustomResourceDefinition"], ["CustomResourceDefinition", "Ship"], id="definition before its objects"),
+        pytest.param(
+            ["Ship", "CustomResourceDefinition"],
+            ["CustomResourceDefinition", "Ship"],
+            id="definition before its objects",
+        ),
         pytest.param(["RoleBinding", "Role", "ServiceAccount"], ["ServiceAccount", "Role", "RoleBinding"], id="roles"),
         pytest.param(
             ["ValidatingWebhookConfiguration", "Deployment", "Ship"],
@@ -48,10 +58,16 @@ def test_order(given: list[str], ordered: list[str]) -> None:
 
 
 def owned(fields: dict[str, Any], manager: str = "quorate", operation: str = "Apply") -> dict[str, Any]:
-    return {"managedFields": [{"manager": manager, "operation": operation, "apiVersion": "v1", "fieldsV1": fields, "time": "now"}]}
+    return {
+        "managedFields": [
+            {"manager": manager, "operation": operation, "apiVersion": "v1", "fieldsV1": fields, "time": "now"}
+        ]
+    }
 
 
-LIVE = kube_object(data={"a": "1"}, metadata={**owned({"f:data": {}}), "resourceVersion": "7", "uid": "u", "generation": 3})
+LIVE = kube_object(
+    data={"a": "1"}, metadata={**owned({"f:data": {}}), "resourceVersion": "7", "uid": "u", "generation": 3}
+)
 
 
 @pytest.mark.parametrize(
@@ -62,7 +78,12 @@ LIVE = kube_object(data={"a": "1"}, metadata={**owned({"f:data": {}}), "resource
         pytest.param(LIVE, {**LIVE, "metadata": {**LIVE["metadata"], "resourceVersion": "8"}}, "unchanged", id="same"),
         pytest.param(LIVE, {**LIVE, "status": {"phase": "x"}}, "unchanged", id="changed status"),
         pytest.param(LIVE, {**LIVE, "data": {"a": "2"}}, "updated", id="changed value"),
-        pytest.param(LIVE, {**LIVE, "metadata": {"name": "x", **owned({"f:data": {"f:a": {}}})}}, "updated", id="changed field ownership"),
+        pytest.param(
+            LIVE,
+            {**LIVE, "metadata": {"name": "x", **owned({"f:data": {"f:a": {}}})}},
+            "updated",
+            id="changed field ownership",
+        ),
         pytest.param(LIVE, None, "unchanged", id="without a dry run, up to date"),
         pytest.param({**LIVE, "data": {"a": "2"}}, None, "updated", id="without a dry run, changed value"),
     ],
@@ -145,17 +166,23 @@ def test_report_lists_all_objects_and_the_diff_of_changed_ones() -> None:
     ],
 )
 def test_error_after_the_timeout(present: bool, terminal: bool, text: str) -> None:
-    assert _manifests_plan.waiting_failed(_manifests_plan.Pending(("because",), terminal), present=present, seconds=7).startswith(text)
+    assert _manifests_plan.waiting_failed(
+        _manifests_plan.Pending(("because",), terminal), present=present, seconds=7
+    ).startswith(text)
 
 
 def test_new_namespaces() -> None:
     steps = [
         _manifests_plan.plan_present(kube_object("Namespace", "new"), live=None, result=None, manager="q"),
-        _manifests_plan.plan_present(kube_object("Namespace", "old"), live=kube_object("Namespace", "old"), result=None, manager="q"),
+        _manifests_plan.plan_present(
+            kube_object("Namespace", "old"), live=kube_object("Namespace", "old"), result=None, manager="q"
+        ),
     ]
     assert _manifests_plan.new_namespaces(steps) == {"new"}
 
 
 def test_plan_without_an_api_server() -> None:
     assert [step.action for step in _manifests_plan.plan_without_server([kube_object()], present=True)] == ["created"]
-    assert [step.action for step in _manifests_plan.plan_without_server([kube_object()], present=False)] == ["unchanged"]
+    assert [step.action for step in _manifests_plan.plan_without_server([kube_object()], present=False)] == [
+        "unchanged"
+    ]

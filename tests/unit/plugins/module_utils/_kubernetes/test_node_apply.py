@@ -62,4 +62,6 @@ def test_change_is_retried_after_a_conflict(state: str, cordoned: bool, unschedu
     client = FakeClient(cordoned=cordoned)
     nodes = _node_apply.Nodes(client, PARAMETERS)  # type: ignore[arg-type]
     nodes.change(state=state)
-    assert [(patch["metadata"]["resourceVersion"], patch["spec"]["unschedulable"]) for patch in client.patches] == [("2", unschedulable)]
+    assert [(patch["metadata"]["resourceVersion"], patch["spec"]["unschedulable"]) for patch in client.patches] == [
+        ("2", unschedulable)
+    ]

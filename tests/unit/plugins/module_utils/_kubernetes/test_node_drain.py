@@ -32,7 +32,10 @@ class Server(_client.Client):
     def __init__(self, clock: Clock) -> None:
         super().__init__("https://api", context=None)
         self.clock = clock
-        self.node: dict[str, Any] = {"metadata": {"name": "w1"}, "status": {"conditions": [{"type": "Ready", "status": "True"}]}}
+        self.node: dict[str, Any] = {
+            "metadata": {"name": "w1"},
+            "status": {"conditions": [{"type": "Ready", "status": "True"}]},
+        }
         self.pods, self.budgets = [pod("web")], []
         self.errors: list[tuple[str, int, float, float]] = []
         self.delay = 0.0
@@ -59,7 +62,9 @@ class Server(_client.Client):
 
     def run(self, state: str = "drained", **options: Any) -> dict[str, Any]:
         defaults = {name: spec.get("default") for name, spec in node.ARGUMENT_SPEC.items()}
-        return node.run({**defaults, "name": "w1", "state": state, "uncordon_on_failure": True, **options}, check_mode=False)
+        return node.run(
+            {**defaults, "name": "w1", "state": state, "uncordon_on_failure": True, **options}, check_mode=False
+        )
 
 
 @pytest.fixture
@@ -120,7 +125,11 @@ def test_pod_counts_as_gone_only_if_the_list_lacks_it(server: Server, status: in
         pytest.param({}, 1, 500, ["guard.example.com", "allows no disruption"], id="webhook and budget"),
         pytest.param({}, 2, 500, ["more than one PodDisruptionBudget"], id="two budgets"),
         pytest.param(
-            {"deletionTimestamp": "1970-01-01T00:00:00Z", "finalizers": ["a.io/keep"]}, 0, 0, ["finalizer a.io/keep"], id="finalizer"
+            {"deletionTimestamp": "1970-01-01T00:00:00Z", "finalizers": ["a.io/keep"]},
+            0,
+            0,
+            ["finalizer a.io/keep"],
+            id="finalizer",
         ),
         pytest.param(
             {"deletionTimestamp": "1970-01-01T01:00:00Z", "deletionGracePeriodSeconds": 3600},
@@ -138,7 +147,9 @@ def test_pod_counts_as_gone_only_if_the_list_lacks_it(server: Server, status: in
         ),
     ],
 )
-def test_failure_says_what_holds_the_pod(server: Server, metadata: dict[str, Any], budgets: int, status: int, words: list[str]) -> None:
+def test_failure_says_what_holds_the_pod(
+    server: Server, metadata: dict[str, Any], budgets: int, status: int, words: list[str]
+) -> None:
     server.pods, server.budgets = [pod("web", **metadata)], [BUDGET] * budgets
     server.fail(EVICTION, status, until=FOR_EVER)
     result = server.run(wait_timeout=60)

@@ -29,7 +29,9 @@ def taint(key: str, effect: str = "NoSchedule", value: str = "") -> dict[str, st
     [
         pytest.param({"labels": {}}, "has no name", id="no name"),
         pytest.param({"name": "m1", "taints": ["a"]}, "the taint 'a' is not key=value:effect", id="no effect"),
-        pytest.param({"name": "m1", "taints": ["a=b:Sometimes"]}, "NoSchedule, PreferNoSchedule, NoExecute", id="unknown effect"),
+        pytest.param(
+            {"name": "m1", "taints": ["a=b:Sometimes"]}, "NoSchedule, PreferNoSchedule, NoExecute", id="unknown effect"
+        ),
         pytest.param({"name": "m1", "taints": [{"key": "a"}]}, "is not key=value:effect", id="taint is no text"),
     ],
 )
@@ -40,7 +42,9 @@ def test_invalid_entries(entry: dict[str, Any], problem: str) -> None:
 
 
 def test_values_become_text() -> None:
-    want = _node_plan.wanted({"name": "m1", "labels": {"a": 1, "b": True, "c": None}, "taints": ["k=v:NoExecute", "l:NoSchedule"]})
+    want = _node_plan.wanted(
+        {"name": "m1", "labels": {"a": 1, "b": True, "c": None}, "taints": ["k=v:NoExecute", "l:NoSchedule"]}
+    )
     assert want.labels == {"a": "1", "b": "true", "c": ""}
     assert want.annotations is None
     assert want.taints == {("k", "NoExecute"): "v", ("l", "NoSchedule"): ""}
@@ -166,12 +170,16 @@ def cordoned(by: str) -> dict[str, Any]:
 @pytest.mark.parametrize(
     ("live", "patch"),
     [
-        pytest.param(node(), {"metadata": {"annotations": {"quorate.io/cordoned-by": "me"}}, "spec": CORDONED}, id="schedulable"),
+        pytest.param(
+            node(), {"metadata": {"annotations": {"quorate.io/cordoned-by": "me"}}, "spec": CORDONED}, id="schedulable"
+        ),
         pytest.param(node(spec=CORDONED), {}, id="cordoned by a user"),
         pytest.param(node(spec=CORDONED, annotations=CORDONED_BY_RUN), {}, id="cordoned by a run"),
         pytest.param(cordoned("quorate-node"), {}, id="cordoned by a run according to the field manager"),
         pytest.param(
-            cordoned("kubectl-cordon"), {"metadata": {"annotations": {"quorate.io/cordoned-by": None}}}, id="cordoned again by a user"
+            cordoned("kubectl-cordon"),
+            {"metadata": {"annotations": {"quorate.io/cordoned-by": None}}},
+            id="cordoned again by a user",
         ),
     ],
 )
@@ -186,12 +194,22 @@ REMOVE_ANNOTATION: dict[str, Any] = {"metadata": {"annotations": {"quorate.io/co
 @pytest.mark.parametrize(
     ("live", "force", "patch"),
     [
-        pytest.param(node(spec=CORDONED, annotations=CORDONED_BY_RUN), False, {**UNCORDON, **REMOVE_ANNOTATION}, id="cordoned by a run"),
         pytest.param(
-            cordoned("quorate-node"), False, {**UNCORDON, **REMOVE_ANNOTATION}, id="cordoned by a run according to the field manager"
+            node(spec=CORDONED, annotations=CORDONED_BY_RUN),
+            False,
+            {**UNCORDON, **REMOVE_ANNOTATION},
+            id="cordoned by a run",
+        ),
+        pytest.param(
+            cordoned("quorate-node"),
+            False,
+            {**UNCORDON, **REMOVE_ANNOTATION},
+            id="cordoned by a run according to the field manager",
         ),
         pytest.param(cordoned("kubectl-cordon"), False, REMOVE_ANNOTATION, id="cordoned again by a user"),
-        pytest.param(cordoned("kubectl-cordon"), True, {**UNCORDON, **REMOVE_ANNOTATION}, id="cordoned again by a user, forced"),
+        pytest.param(
+            cordoned("kubectl-cordon"), True, {**UNCORDON, **REMOVE_ANNOTATION}, id="cordoned again by a user, forced"
+        ),
         pytest.param(node(spec=CORDONED), False, {}, id="cordoned by a user"),
         pytest.param(node(spec=CORDONED), True, UNCORDON, id="cordoned by a user, forced"),
         pytest.param(node(annotations=CORDONED_BY_RUN), False, REMOVE_ANNOTATION, id="uncordoned by a user since"),
@@ -252,7 +270,10 @@ def node_status(ready: str, version: str = "v1.37.1") -> dict[str, Any]:
         pytest.param(node_status("True"), "", "", id="ready"),
         pytest.param(node_status("True"), "1.37.1", "", id="wanted version"),
         pytest.param(
-            node_status("True", "v1.36.4"), "1.37.1", "node n: its kubelet reports version v1.36.4, not 1.37.1", id="other version"
+            node_status("True", "v1.36.4"),
+            "1.37.1",
+            "node n: its kubelet reports version v1.36.4, not 1.37.1",
+            id="other version",
         ),
         pytest.param(node_status("False"), "", "node n: KubeletNotReady: no network", id="not ready"),
         pytest.param(node_status("Unknown"), "", "node n: KubeletNotReady: no network", id="unknown"),
@@ -277,7 +298,9 @@ def test_node_must_report_its_status_after_the_restart_of_its_kubelet(since: flo
     live = node_status("True")
     live["status"]["conditions"][0]["lastHeartbeatTime"] = "2027-01-15T08:00:00Z"
     lines = _node_plan.not_ready(["n"], {"n": live}, since=since)
-    assert lines == ([] if reported else ["node n: its kubelet was restarted, and has not reported since. Look at its journal"])
+    assert lines == (
+        [] if reported else ["node n: its kubelet was restarted, and has not reported since. Look at its journal"]
+    )
 
 
 def test_summary() -> None:

@@ -53,7 +53,11 @@ class Server:
             for location, entry in self.objects
             if location == path and f"metadata.name={entry['metadata']['name']}" == query["fieldSelector"]
         ]
-        return {"items": [{key: value for key, value in entry.items() if key not in ("apiVersion", "kind")} for entry in found]}
+        return {
+            "items": [
+                {key: value for key, value in entry.items() if key not in ("apiVersion", "kind")} for entry in found
+            ]
+        }
 
 
 def changed(entry: Mapping[str, Any], *path: str, to: Any) -> dict[str, Any]:
@@ -67,7 +71,9 @@ def changed(entry: Mapping[str, Any], *path: str, to: Any) -> dict[str, Any]:
 
 
 def observed(*objects: tuple[str, Mapping[str, Any]]) -> dict[str, str | None]:
-    _object_record.remember("addons", wanted="w", manager="quorate", objects={(MAPS, "settings"): MAP, (DEPLOYMENTS, "web"): DEPLOYMENT})
+    _object_record.remember(
+        "addons", wanted="w", manager="quorate", objects={(MAPS, "settings"): MAP, (DEPLOYMENTS, "web"): DEPLOYMENT}
+    )
     return _object_record.observe(Server(*objects))  # type: ignore[arg-type]
 
 
@@ -88,7 +94,10 @@ def test_host_without_a_record() -> None:
         pytest.param(changed(MAP, "metadata", "managedFields", to=[]), DEPLOYMENT, False, id="changed field ownership"),
         pytest.param(MAP, changed(DEPLOYMENT, "spec", "replicas", to=0), False, id="scaled manually"),
         pytest.param(
-            MAP, changed(DEPLOYMENT, "status", "conditions", to=[{"type": "Available", "status": "False"}]), False, id="not available"
+            MAP,
+            changed(DEPLOYMENT, "status", "conditions", to=[{"type": "Available", "status": "False"}]),
+            False,
+            id="not available",
         ),
         pytest.param(changed(MAP, "metadata", "name", to="other"), DEPLOYMENT, False, id="deleted"),
     ],

@@ -18,7 +18,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
         pytest.param({"a": [1, {"b": 2, "c": 3}]}, "a:\n  - 1\n  - b: 2\n    c: 3", id="list"),
         pytest.param({"a": {}, "b": []}, "a: {}\nb: []", id="empty"),
         pytest.param(
-            {"a": "true", "b": "1", "c": None, "d": ""}, 'a: "true"\nb: "1"\nc: null\nd: ""', id="text that looks like another type"
+            {"a": "true", "b": "1", "c": None, "d": ""},
+            'a: "true"\nb: "1"\nc: null\nd: ""',
+            id="text that looks like another type",
         ),
         pytest.param({"a": "one\ntwo\n"}, "a: |\n  one\n  two", id="multiple lines"),
         pytest.param({"a": "one\n\ntwo"}, "a: |-\n  one\n\n  two", id="multiple lines without a final newline"),
@@ -41,7 +43,9 @@ def secret(**changes: Any) -> dict[str, Any]:
     [
         pytest.param(None, secret(), ["", "(secret)"], id="new"),
         pytest.param(secret(), secret(data={"a": "Qg=="}), ["(secret)", "(secret, changed)"], id="changed"),
-        pytest.param(secret(), secret(data={"a": "QQ==", "b": "Qg=="}), ["(secret)", "b: (secret, changed)"], id="added key"),
+        pytest.param(
+            secret(), secret(data={"a": "QQ==", "b": "Qg=="}), ["(secret)", "b: (secret, changed)"], id="added key"
+        ),
         pytest.param(secret(), None, ["(secret)", ""], id="removed"),
         pytest.param(None, secret(stringData={"c": "Qg=="}), ["", "c: (secret)"], id="plain text"),
     ],
@@ -55,7 +59,9 @@ def test_secrets_are_hidden(before: Any, after: Any, shown: list[str]) -> None:
 
 
 def test_copy_of_a_secret_in_an_annotation_is_hidden() -> None:
-    annotated = secret(metadata={"name": "s", "annotations": {"kubectl.kubernetes.io/last-applied-configuration": "QQ==", "team": "a"}})
+    annotated = secret(
+        metadata={"name": "s", "annotations": {"kubectl.kubernetes.io/last-applied-configuration": "QQ==", "team": "a"}}
+    )
     _before, after = _object_text.object_texts(None, annotated)
     assert "QQ==" not in after
     assert "team: a" in after

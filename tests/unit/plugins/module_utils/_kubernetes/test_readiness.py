@@ -14,14 +14,22 @@ def kube_object(kind: str, status: dict[str, Any], *, generation: int = 2, **spe
 
 
 def conditions(**states: str) -> dict[str, Any]:
-    return {"conditions": [{"type": name, "status": status, "reason": "Because", "message": "of it"} for name, status in states.items()]}
+    return {
+        "conditions": [
+            {"type": name, "status": status, "reason": "Because", "message": "of it"} for name, status in states.items()
+        ]
+    }
 
 
 OBSERVED = {"observedGeneration": 2}
 ROLLED = {**OBSERVED, "replicas": 2, "updatedReplicas": 2, "availableReplicas": 2, "readyReplicas": 2}
 SCHEDULED = {**OBSERVED, "desiredNumberScheduled": 3, "updatedNumberScheduled": 3, "numberAvailable": 3}
 NAMED = {"currentRevision": "a", "updateRevision": "a"}
-EXCEEDED = {"conditions": [{"type": "Progressing", "status": "False", "reason": "ProgressDeadlineExceeded", "message": "timed out"}]}
+EXCEEDED = {
+    "conditions": [
+        {"type": "Progressing", "status": "False", "reason": "ProgressDeadlineExceeded", "message": "timed out"}
+    ]
+}
 
 
 @pytest.mark.parametrize(
@@ -68,7 +76,10 @@ EXCEEDED = {"conditions": [{"type": "Progressing", "status": "False", "reason": 
             id="DaemonSet with unavailable pods",
         ),
         pytest.param(
-            kube_object("DaemonSet", {**SCHEDULED, "updatedNumberScheduled": 1}), False, "newest version on 1", id="DaemonSet with old pods"
+            kube_object("DaemonSet", {**SCHEDULED, "updatedNumberScheduled": 1}),
+            False,
+            "newest version on 1",
+            id="DaemonSet with old pods",
         ),
         pytest.param(
             kube_object("DaemonSet", {**SCHEDULED, "updatedNumberScheduled": 1}, updateStrategy={"type": "OnDelete"}),
@@ -92,7 +103,10 @@ EXCEEDED = {"conditions": [{"type": "Progressing", "status": "False", "reason": 
         ),
         pytest.param(
             kube_object(
-                "StatefulSet", {**ROLLED, **NAMED, "updateRevision": "b"}, replicas=2, updateStrategy={"rollingUpdate": {"partition": 1}}
+                "StatefulSet",
+                {**ROLLED, **NAMED, "updateRevision": "b"},
+                replicas=2,
+                updateStrategy={"rollingUpdate": {"partition": 1}},
             ),
             True,
             "",
@@ -105,13 +119,30 @@ EXCEEDED = {"conditions": [{"type": "Progressing", "status": "False", "reason": 
         pytest.param(kube_object("Pod", {"phase": "Succeeded"}), True, "", id="succeeded Pod"),
         pytest.param(kube_object("Pod", {"phase": "Pending"}), False, "phase Pending", id="pending Pod"),
         pytest.param(kube_object("Node", conditions(Ready="True")), True, "", id="Node"),
-        pytest.param(kube_object("Node", conditions(Ready="Unknown")), False, "Because: of it", id="Node with unknown status"),
+        pytest.param(
+            kube_object("Node", conditions(Ready="Unknown")), False, "Because: of it", id="Node with unknown status"
+        ),
         pytest.param(kube_object("Node", {}), False, "Ready is not reported yet", id="Node without conditions"),
         pytest.param(kube_object("Namespace", {"phase": "Active"}), True, "", id="Namespace"),
-        pytest.param(kube_object("Namespace", {"phase": "Terminating"}), False, "its phase is Terminating", id="terminating Namespace"),
+        pytest.param(
+            kube_object("Namespace", {"phase": "Terminating"}),
+            False,
+            "its phase is Terminating",
+            id="terminating Namespace",
+        ),
         pytest.param(kube_object("APIService", conditions(Available="True")), True, "", id="APIService"),
-        pytest.param(kube_object("APIService", conditions(Available="False")), False, "Because: of it", id="unavailable APIService"),
-        pytest.param(kube_object("CustomResourceDefinition", conditions(Established="True")), True, "", id="CustomResourceDefinition"),
+        pytest.param(
+            kube_object("APIService", conditions(Available="False")),
+            False,
+            "Because: of it",
+            id="unavailable APIService",
+        ),
+        pytest.param(
+            kube_object("CustomResourceDefinition", conditions(Established="True")),
+            True,
+            "",
+            id="CustomResourceDefinition",
+        ),
         pytest.param(
             kube_object("CustomResourceDefinition", conditions(NamesAccepted="False")),
             False,
@@ -134,7 +165,9 @@ def test_readiness(entry: dict[str, Any], ready: bool, reason: str) -> None:
         pytest.param(kube_object("Job", conditions(Failed="True")), id="Job"),
         pytest.param(kube_object("Deployment", {**OBSERVED, **EXCEEDED}), id="Deployment"),
         pytest.param(kube_object("Namespace", {"phase": "Terminating"}), id="Namespace"),
-        pytest.param(kube_object("CustomResourceDefinition", conditions(NamesAccepted="False")), id="CustomResourceDefinition"),
+        pytest.param(
+            kube_object("CustomResourceDefinition", conditions(NamesAccepted="False")), id="CustomResourceDefinition"
+        ),
     ],
 )
 def test_terminal_states(entry: dict[str, Any]) -> None:
@@ -151,7 +184,9 @@ def container(**state: Any) -> list[dict[str, Any]]:
 
 PULL = {"waiting": {"reason": "ImagePullBackOff", "message": "no such image"}}
 CRASH = {"state": {"waiting": {"reason": "CrashLoopBackOff"}}, "lastState": {"terminated": {"exitCode": 3}}}
-UNSCHEDULED = {"conditions": [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": "0/3 nodes"}]}
+UNSCHEDULED = {
+    "conditions": [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": "0/3 nodes"}]
+}
 
 
 @pytest.mark.parametrize(
@@ -175,11 +210,19 @@ UNSCHEDULED = {"conditions": [{"type": "PodScheduled", "status": "False", "reaso
         ),
         pytest.param([pod("a", **UNSCHEDULED)], ["pod a: Unschedulable: 0/3 nodes"], id="unscheduled"),
         pytest.param(
-            [pod("a", **UNSCHEDULED), pod("b", **UNSCHEDULED)], ["pod a: Unschedulable: 0/3 nodes"], id="two pods with the same problem"
+            [pod("a", **UNSCHEDULED), pod("b", **UNSCHEDULED)],
+            ["pod a: Unschedulable: 0/3 nodes"],
+            id="two pods with the same problem",
         ),
         pytest.param([pod("a", phase="Failed", reason="Evicted")], ["pod a: Evicted"], id="failed"),
         pytest.param(
-            [pod("a", phase="Pending", containerStatuses=container(state={"waiting": {"reason": "ContainerCreating"}}))],
+            [
+                pod(
+                    "a",
+                    phase="Pending",
+                    containerStatuses=container(state={"waiting": {"reason": "ContainerCreating"}}),
+                )
+            ],
             ["pod a: phase Pending"],
             id="container being created",
         ),
@@ -204,7 +247,11 @@ def test_pod_problems(pods: list[dict[str, Any]], lines: list[str]) -> None:
                 "kind": "Namespace",
                 "metadata": {},
                 "spec": {"finalizers": ["kubernetes"]},
-                "status": {"conditions": [{"type": "NamespaceContentRemaining", "status": "True", "message": "ships. has 1 instance"}]},
+                "status": {
+                    "conditions": [
+                        {"type": "NamespaceContentRemaining", "status": "True", "message": "ships. has 1 instance"}
+                    ]
+                },
             },
             "it still exists, blocked by the finalizers kubernetes: ships. has 1 instance",
             id="namespace with content",

@@ -17,6 +17,8 @@ def test_each_key_of_a_bundle_has_the_id_that_its_tokens_name(tmp_path):
     assert _tokens.key_ids("".join(_x509.public_pem(key.public_key()) for key in keys)) == expected
 
 
-@pytest.mark.parametrize(("token", "expected"), [("eyJraWQiOiAiYSJ9.b.c", "a"), ("e30.b.c", ""), ("W10.b.c", ""), ("ä", ""), ("", "")])
+@pytest.mark.parametrize(
+    ("token", "expected"), [("eyJraWQiOiAiYSJ9.b.c", "a"), ("e30.b.c", ""), ("W10.b.c", ""), ("ä", ""), ("", "")]
+)
 def test_key_id(token, expected):
     assert _tokens.key_id(token) == expected

@@ -6,9 +6,20 @@ import ipaddress
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._netlink import Address, Link, Neighbour, Route, Vxlan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._netlink import (
+    Address,
+    Link,
+    Neighbour,
+    Route,
+    Vxlan,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _tunnel_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import Announcements, Config, End, Subnets
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
+    Announcements,
+    Config,
+    End,
+    Subnets,
+)
 
 UPLINK = Link(2, "eth0", mtu=1500)
 VXLAN = Link(3, "flannel.1", "vxlan", mtu=1450, mac="m1", vxlan=Vxlan(1, 8472, "192.0.2.1", 2))
@@ -17,11 +28,18 @@ OWN, OTHER = End("10.244.1.0/24", "192.0.2.1", "m1"), End("10.244.2.0/24", "192.
 
 
 def losses(backend, mtu, *links, own=OWN, others=(), flags=None, **entries):
-    subnets = Subnets.parse(f"FLANNEL_NETWORK=10.244.0.0/16\nFLANNEL_SUBNET=10.244.1.1/24\nFLANNEL_MTU={mtu}\n".encode())
-    addresses = [Address(2, ipaddress.ip_interface("192.0.2.1/24")), Address(3, ipaddress.ip_interface("10.244.1.0/32"))]
+    subnets = Subnets.parse(
+        f"FLANNEL_NETWORK=10.244.0.0/16\nFLANNEL_SUBNET=10.244.1.1/24\nFLANNEL_MTU={mtu}\n".encode()
+    )
+    addresses = [
+        Address(2, ipaddress.ip_interface("192.0.2.1/24")),
+        Address(3, ipaddress.ip_interface("10.244.1.0/32")),
+    ]
     kernel = _tunnel_plan.Kernel({link.name: link for link in (UPLINK, *links)}, addresses, **entries)
     announced = Announcements([own] if own else [], others)
-    found = _tunnel_plan.losses(Config(backend), subnets, kernel, flags={"iface": "192.0.2.1", **(flags or {})}, announced=announced)
+    found = _tunnel_plan.losses(
+        Config(backend), subnets, kernel, flags={"iface": "192.0.2.1", **(flags or {})}, announced=announced
+    )
     return [one.text for one in found]
 
 
@@ -31,7 +49,12 @@ def losses(backend, mtu, *links, own=OWN, others=(), flags=None, **entries):
         (1420, [WIREGUARD], [Route("10.244.0.0/16", "", 3)], []),
         (1420, [WIREGUARD], [], ["routes of the interface flannel-wg are missing"]),
         (1420, [], [], ["the interface flannel-wg is missing"]),
-        (1450, [WIREGUARD._replace(up=False)], [], ["the MTU of new pods is 1450, more than 1420", "the interface flannel-wg is down"]),
+        (
+            1450,
+            [WIREGUARD._replace(up=False)],
+            [],
+            ["the MTU of new pods is 1450, more than 1420", "the interface flannel-wg is down"],
+        ),
     ],
 )
 def test_wireguard(mtu, links, routes, expected):
@@ -42,12 +65,20 @@ def test_wireguard(mtu, links, routes, expected):
     ("given", "expected"),
     [
         pytest.param({}, [], id="only node"),
-        pytest.param({"others": [OTHER]}, ["routes of the interface flannel.1 are missing"], id="flanneld has created the tunnel again"),
-        pytest.param({"own": None}, ["flanneld no longer announces the node to the others"], id="Node without annotations"),
+        pytest.param(
+            {"others": [OTHER]},
+            ["routes of the interface flannel.1 are missing"],
+            id="flanneld has created the tunnel again",
+        ),
+        pytest.param(
+            {"own": None}, ["flanneld no longer announces the node to the others"], id="Node without annotations"
+        ),
         pytest.param({"forwarding": [Neighbour(3, "192.0.2.9", "former")]}, [], id="entry of a former MAC address"),
         pytest.param({"others": [End(OTHER.subnet, OWN.host, "m0")]}, [], id="former Node of this host"),
         pytest.param({"others": [OTHER, End("10.244.3.0/24", "192.0.2.3", OTHER.mac)]}, [], id="clones"),
-        pytest.param({"own": End(OWN.subnet, "203.0.113.1", "m1"), "flags": {"public-ip": "203.0.113.1"}}, [], id="NAT"),
+        pytest.param(
+            {"own": End(OWN.subnet, "203.0.113.1", "m1"), "flags": {"public-ip": "203.0.113.1"}}, [], id="NAT"
+        ),
     ],
 )
 def test_vxlan(given, expected):
@@ -85,5 +116,13 @@ def test_ends_of_node(changes, expected):
 
 def test_flags():
     arguments = ["--iface=eth1", "-iface", "eth0", "--ip-masq", "--etcd-prefix", "/a", "--public-ipv6="]
-    found = _model.parse_flags(arguments, {"FLANNELD_IP_MASQ": "false", "FLANNELD_PUBLIC_IP": "192.0.2.1", "PATH": "/bin"})
-    assert found == {"iface": "eth1", "ip-masq": "true", "etcd-prefix": "/a", "public-ipv6": "", "public-ip": "192.0.2.1"}
+    found = _model.parse_flags(
+        arguments, {"FLANNELD_IP_MASQ": "false", "FLANNELD_PUBLIC_IP": "192.0.2.1", "PATH": "/bin"}
+    )
+    assert found == {
+        "iface": "eth1",
+        "ip-masq": "true",
+        "etcd-prefix": "/a",
+        "public-ipv6": "",
+        "public-ip": "192.0.2.1",
+    }

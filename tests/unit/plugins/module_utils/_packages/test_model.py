@@ -29,13 +29,20 @@ def dnf(tmp_path, monkeypatch):
 def test_plan_has_each_row(after_long_name, dnf, tmp_path):
     dnf((FIXTURES / "dnf_upgrade.txt").read_text().replace(f"{LONG}   ", LONG + after_long_name))
     changes = _dnf.plan(["upgrade"], repository=tmp_path, work=tmp_path)
-    assert list(map(str, changes)) == ["install upgrade 1-1.el9", "upgrade old-lib 1:2-1.el9", f"install {LONG} 1-1.el9"]
+    assert list(map(str, changes)) == [
+        "install upgrade 1-1.el9",
+        "upgrade old-lib 1:2-1.el9",
+        f"install {LONG} 1-1.el9",
+    ]
     assert _model.harmful(changes) == []
 
 
 @pytest.mark.parametrize(
     ("name", "message"),
-    [("downgrade", "dnf would have to downgrade new-lib 2-1.el9."), ("obsolete", "dnf would have to remove former 1-1.el9.")],
+    [
+        ("downgrade", "dnf would have to downgrade new-lib 2-1.el9."),
+        ("obsolete", "dnf would have to remove former 1-1.el9."),
+    ],
 )
 def test_module_refuses_to_downgrade_or_remove(name, message, dnf):
     dnf((FIXTURES / f"dnf_{name}.txt").read_text())

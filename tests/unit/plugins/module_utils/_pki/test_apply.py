@@ -25,7 +25,11 @@ Make = Callable[..., _model.Certificate]
 def make(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Make:
     monkeypatch.setattr(_observe, "RECORD", str(tmp_path / "state" / "certificates.json"))
     # Only root can create files for root, so the tests use the current user as the owner.
-    monkeypatch.setattr(_files.write_file, "__kwdefaults__", {**(_files.write_file.__kwdefaults__ or {}), "owner": OWNER, "group": GROUP})
+    monkeypatch.setattr(
+        _files.write_file,
+        "__kwdefaults__",
+        {**(_files.write_file.__kwdefaults__ or {}), "owner": OWNER, "group": GROUP},
+    )
     monkeypatch.setattr(_files.make_directory, "__kwdefaults__", {"mode": "0755", "owner": OWNER, "group": GROUP})
 
     def make(**changes: Any) -> _model.Certificate:
@@ -52,7 +56,9 @@ def signed(request: str, folder: Path) -> str:
     if not key.exists():
         openssl("ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", str(key))
         openssl("req", "-x509", "-new", "-key", str(key), "-subj", "/CN=ca", "-days", "9", "-out", str(authority))
-    return openssl("x509", "-req", "-CA", str(authority), "-CAkey", str(key), "-CAcreateserial", "-days", "5", text=request)
+    return openssl(
+        "x509", "-req", "-CA", str(authority), "-CAkey", str(key), "-CAcreateserial", "-days", "5", text=request
+    )
 
 
 def mode(path: str) -> int:
@@ -92,7 +98,9 @@ def test_new_key_is_installed_together_with_its_certificate(make: Make, tmp_path
     files.install(certificate, content=signed(request.pem, tmp_path), new_key=True)
     assert Path(certificate.key).read_bytes() != before
     assert not os.path.exists(certificate.key + ".new")
-    assert openssl("x509", "-noout", "-pubkey", "-in", certificate.path) == openssl("pkey", "-pubout", "-in", certificate.key)
+    assert openssl("x509", "-noout", "-pubkey", "-in", certificate.path) == openssl(
+        "pkey", "-pubout", "-in", certificate.key
+    )
     assert (mode(certificate.path), mode(certificate.key)) == (0o644, 0o600)
 
 
@@ -105,19 +113,34 @@ def test_renewal_keeps_the_key(make: Make, tmp_path: Path) -> None:
     assert Path(certificate.path).read_bytes() != before[1]
 
 
-@pytest.mark.parametrize("damage", [pytest.param(b"", id="empty"), pytest.param(b"-----BEGIN PRIVATE KEY-----\nMIG", id="truncated")])
+@pytest.mark.parametrize(
+    "damage", [pytest.param(b"", id="empty"), pytest.param(b"-----BEGIN PRIVATE KEY-----\nMIG", id="truncated")]
+)
 def test_damaged_key_is_replaced(make: Make, tmp_path: Path, damage: bytes) -> None:
     certificate = make()
     install(certificate, tmp_path, rekey=False)
     Path(certificate.key).write_bytes(damage)
     assert install(certificate, tmp_path, rekey=False).new_key
-    assert openssl("x509", "-noout", "-pubkey", "-in", certificate.path) == openssl("pkey", "-pubout", "-in", certificate.key)
+    assert openssl("x509", "-noout", "-pubkey", "-in", certificate.path) == openssl(
+        "pkey", "-pubout", "-in", certificate.key
+    )
 
 
 def test_encrypted_key_is_replaced_without_a_password_prompt(make: Make) -> None:
     certificate = make()
     Path(certificate.key).parent.mkdir()
-    openssl("genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256", "-aes128", "-pass", "pass:x", "-out", certificate.key)
+    openssl(
+        "genpkey",
+        "-algorithm",
+        "EC",
+        "-pkeyopt",
+        "ec_paramgen_curve:P-256",
+        "-aes128",
+        "-pass",
+        "pass:x",
+        "-out",
+        certificate.key,
+    )
     assert files.request(certificate, rekey=False).new_key
 
 
@@ -139,7 +162,9 @@ def test_observation_of_a_fresh_host() -> None:
 def test_observation_contains_installed_files(make: Make, tmp_path: Path) -> None:
     certificate = make()
     install(certificate, tmp_path, rekey=False)
-    trust = _model.parse_trust({"path": str(tmp_path / "ca.pem"), "authorities": ["etcd"], "owner": OWNER, "group": GROUP})
+    trust = _model.parse_trust(
+        {"path": str(tmp_path / "ca.pem"), "authorities": ["etcd"], "owner": OWNER, "group": GROUP}
+    )
     files.write_trust(trust, "bundle")
     files.record_installed({}, [trust.path])
     observation = _observe.observe()
@@ -165,7 +190,9 @@ def test_observation_contains_installed_files(make: Make, tmp_path: Path) -> Non
         pytest.param(lambda cert: os.unlink(cert.key), {"key_matches": False}, id="key removed"),
         pytest.param(lambda cert: Path(cert.key).write_bytes(b"x"), {"key_matches": False}, id="key damaged"),
         pytest.param(lambda cert: os.unlink(cert.path), {"key_matches": True, "pem": None}, id="certificate removed"),
-        pytest.param(lambda cert: Path(cert.path).write_bytes(b"\xff\xfe"), {"pem": "\ufffd\ufffd"}, id="certificate damaged"),
+        pytest.param(
+            lambda cert: Path(cert.path).write_bytes(b"\xff\xfe"), {"pem": "\ufffd\ufffd"}, id="certificate damaged"
+        ),
     ],
 )
 def test_observation_of_missing_and_damaged_files(
@@ -179,7 +206,8 @@ def test_observation_of_missing_and_damaged_files(
 
 
 @pytest.mark.parametrize(
-    "record", [pytest.param("", id="empty"), pytest.param("[]", id="no mapping"), pytest.param('{"trust": null}', id="null")]
+    "record",
+    [pytest.param("", id="empty"), pytest.param("[]", id="no mapping"), pytest.param('{"trust": null}', id="null")],
 )
 @pytest.mark.usefixtures("make")
 def test_damaged_record_is_ignored(record: str) -> None:

@@ -28,7 +28,9 @@ TABLE = Path(__file__).resolve().parents[5] / "roles/pki/vars/main/certificates.
 def test_components_are_those_of_the_certificates_of_the_role() -> None:
     table = yaml.safe_load(TABLE.read_text(encoding="utf-8"))["__pki_certificates"]
     table = _standalone.with_certificates(table, node="w1")
-    assert sorted({entry["name"].partition(" ")[0] for entries in table.values() for entry in entries}) == sorted(c.COMPONENTS)
+    assert sorted({entry["name"].partition(" ")[0] for entries in table.values() for entry in entries}) == sorted(
+        c.COMPONENTS
+    )
 
 
 def test_definition_gets_defaults_and_is_sorted() -> None:
@@ -41,7 +43,9 @@ def test_definition_gets_defaults_and_is_sorted() -> None:
 
 
 def test_addresses_in_dns_become_canonical_addresses() -> None:
-    certificate = c.parse_certificate({**ENTRY, "dns": ["M1", "2001:DB8:0::1"], "addresses": ["192.0.2.1", "192.0.2.1"]})
+    certificate = c.parse_certificate(
+        {**ENTRY, "dns": ["M1", "2001:DB8:0::1"], "addresses": ["192.0.2.1", "192.0.2.1"]}
+    )
     assert certificate.dns == ("m1",)
     assert certificate.addresses == ("192.0.2.1", "2001:db8::1")
 
@@ -95,10 +99,19 @@ def test_invalid_bundle_is_an_error(entry: dict[str, Any], words: str) -> None:
     ("certificates", "trust", "words"),
     [
         pytest.param([{**ENTRY, "usages": []}], [], "usages is empty", id="no usage"),
-        pytest.param([{**ENTRY, "dns": [], "addresses": []}], [], "needs a name or an address", id="server without a name"),
+        pytest.param(
+            [{**ENTRY, "dns": [], "addresses": []}], [], "needs a name or an address", id="server without a name"
+        ),
         pytest.param([ENTRY, ENTRY], [], "named twice", id="path twice"),
-        pytest.param([ENTRY, {**ENTRY, "path": "/b.crt", "key": WANTED.key}], [], "server.key is named twice", id="shared key"),
-        pytest.param([ENTRY], [{"path": WANTED.path, "authorities": ["etcd"]}], "named twice", id="bundle with the path of a certificate"),
+        pytest.param(
+            [ENTRY, {**ENTRY, "path": "/b.crt", "key": WANTED.key}], [], "server.key is named twice", id="shared key"
+        ),
+        pytest.param(
+            [ENTRY],
+            [{"path": WANTED.path, "authorities": ["etcd"]}],
+            "named twice",
+            id="bundle with the path of a certificate",
+        ),
     ],
 )
 def test_invalid_combination_is_an_error(certificates: list[Any], trust: list[Any], words: str) -> None:

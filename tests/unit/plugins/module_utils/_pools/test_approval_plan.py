@@ -26,9 +26,13 @@ def machine():
     return Machine(Target(None, "", {}, "10.0.1", ("m1", "10.0.1.1")), "web-1")
 
 
-@pytest.mark.parametrize(("cloud", "taints"), [(False, ["only"]), (True, ["node.cloudprovider.kubernetes.io/uninitialized", "only"])])
+@pytest.mark.parametrize(
+    ("cloud", "taints"), [(False, ["only"]), (True, ["node.cloudprovider.kubernetes.io/uninitialized", "only"])]
+)
 def test_new_node_has_its_taints_from_the_start(machine, cloud, taints):
-    decision = _approval_plan.decide(request_of(machine), wanted=dataclasses.replace(SETTINGS, has_cloud_provider=cloud), nodes={})
+    decision = _approval_plan.decide(
+        request_of(machine), wanted=dataclasses.replace(SETTINGS, has_cloud_provider=cloud), nodes={}
+    )
     assert sorted(taint["key"] for taint in decision.node["spec"]["taints"]) == taints
 
 
@@ -41,7 +45,10 @@ def test_node_renews_after_its_pool_has_shrunk_or_moved(machine):
 
 def test_address_of_a_node_outside_of_the_inventory_is_taken(machine):
     other = {"metadata": {"name": "other"}, "status": {"addresses": [{"type": "ExternalIP", "address": "10.0.1.100"}]}}
-    assert "the Node other has the address" in _approval_plan.decide(request_of(machine), wanted=SETTINGS, nodes={"other": other}).refusal
+    assert (
+        "the Node other has the address"
+        in _approval_plan.decide(request_of(machine), wanted=SETTINGS, nodes={"other": other}).refusal
+    )
 
 
 @pytest.mark.parametrize(
@@ -58,10 +65,15 @@ def test_address_of_a_node_outside_of_the_inventory_is_taken(machine):
 )
 def test_vanished(ready, changes, gone):
     conditions = [{"type": "Ready", "status": ready[0], "lastTransitionTime": ready[1]}] if ready else []
-    node = {"metadata": {"creationTimestamp": "2025-01-01T00:00:00Z", "labels": {_model.POOL: "web"}}, "status": {"conditions": conditions}}
+    node = {
+        "metadata": {"creationTimestamp": "2025-01-01T00:00:00Z", "labels": {_model.POOL: "web"}},
+        "status": {"conditions": conditions},
+    }
     assert _approval_plan.vanished([node], wanted=dataclasses.replace(SETTINGS, **changes), now=NOW) == [node] * gone
 
 
 def test_settings_of_a_later_version_are_read():
-    text = json.dumps({"pools": {"web": {"names": "web-*", "network": "10.0.1.0/24", "maximum": 3, "new": 1}}, "new": 1})
+    text = json.dumps(
+        {"pools": {"web": {"names": "web-*", "network": "10.0.1.0/24", "maximum": 3, "new": 1}}, "new": 1}
+    )
     assert _approval_plan.settings(text).pools["web"].maximum == 3

@@ -7,14 +7,23 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _lease
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _approval_plan, _approver, _model, _request
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import (
+    _approval_plan,
+    _approver,
+    _model,
+    _request,
+)
 
 OLD = "2020-01-01T00:00:00Z"
 
 
 def request(name, sender="web", *, decided=False, **metadata):
     status = {"conditions": [{"type": "Denied"}]} if decided else {}
-    return {"metadata": {"name": name, "uid": name, "creationTimestamp": OLD, **metadata}, "spec": {"username": sender}, "status": status}
+    return {
+        "metadata": {"name": name, "uid": name, "creationTimestamp": OLD, **metadata},
+        "spec": {"username": sender},
+        "status": status,
+    }
 
 
 def silent_node(name):
@@ -36,7 +45,10 @@ class Api(_client.Client):
             return {}
         if path == _request.PATH:
             end = (start := int(query.get("continue", 0))) + int(query["limit"])
-            return {"items": self.requests[start:end], "metadata": {"resourceVersion": "1", "continue": self.requests[end:] and str(end)}}
+            return {
+                "items": self.requests[start:end],
+                "metadata": {"resourceVersion": "1", "continue": self.requests[end:] and str(end)},
+            }
         return {"items": self.nodes, "data": {"settings.json": '{"pools": {}, "forget_after": 30}'}}
 
     def await_change(self, *_arguments, **_options):
@@ -48,12 +60,18 @@ def _has_lease(monkeypatch):
     monkeypatch.setattr(_lease.Lease, "is_held", lambda _self: True)
 
 
-@pytest.mark.parametrize("error", [_client.KubernetesError("no", status=500), _client.KubernetesError("no"), UnicodeError(), KeyError()])
+@pytest.mark.parametrize(
+    "error", [_client.KubernetesError("no", status=500), _client.KubernetesError("no"), UnicodeError(), KeyError()]
+)
 def test_failure_with_one_object_does_not_end_the_round(error):
     requests = [request("bad"), request("bad-old", decided=True), request("good"), request("old", decided=True)]
     api = Api(requests, nodes=[silent_node("bad-node"), silent_node("gone")], error=error)
     _approver.Approver(api).step()
-    assert [one for one in api.changes if "bad" not in one[1]] == [("PUT", "good"), ("DELETE", "old"), ("DELETE", "gone")]
+    assert [one for one in api.changes if "bad" not in one[1]] == [
+        ("PUT", "good"),
+        ("DELETE", "old"),
+        ("DELETE", "gone"),
+    ]
 
 
 def test_flood_of_one_token_does_not_delay_another():
@@ -64,7 +82,10 @@ def test_flood_of_one_token_does_not_delay_another():
 
 def test_requests_that_stay_do_not_use_up_the_share_of_their_token():
     stuck = [request(f"bad-{number}") for number in range(_approver.SHARE)]
-    api = Api([*stuck, request("kept", decided=True, deletionTimestamp=OLD), request("good")], error=_client.KubernetesError("no"))
+    api = Api(
+        [*stuck, request("kept", decided=True, deletionTimestamp=OLD), request("good")],
+        error=_client.KubernetesError("no"),
+    )
     approver = _approver.Approver(api)
     approver.step()
     api.changes.clear()
@@ -84,7 +105,11 @@ def test_nodes_are_read_again_if_one_may_have_been_created(monkeypatch):
 
     def decide(_request, *, nodes, **_options):
         seen.append(list(nodes))
-        return _approval_plan.Decision("full") if nodes else _approval_plan.Decision(node={"metadata": {"name": "web-1", "uid": "1"}})
+        return (
+            _approval_plan.Decision("full")
+            if nodes
+            else _approval_plan.Decision(node={"metadata": {"name": "web-1", "uid": "1"}})
+        )
 
     monkeypatch.setattr(_approval_plan, "decide", decide)
     with mock.patch.object(api, "request", lose_the_answer):

@@ -9,7 +9,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _
 
 @pytest.mark.parametrize(
     ("names", "name", "matches"),
-    [("web-*", "web-1", True), ("web-*", "my-web-1", False), ("*.internal", "a.internal", True), ("*.internal", "a-internal", False)],
+    [
+        ("web-*", "web-1", True),
+        ("web-*", "my-web-1", False),
+        ("*.internal", "a.internal", True),
+        ("*.internal", "a-internal", False),
+    ],
 )
 def test_pattern_matches_the_whole_name(names, name, matches):
     assert _model.Pool(names, "10.0.0.0/24", 1).has_name(name) is matches

@@ -18,7 +18,17 @@ ENFORCING = {"/sys/fs/selinux/enforce": "1"}
 def prepare(monkeypatch):
     """A function that prepares a machine, and returns the commands that it has run."""
 
-    def run(*, firewall="", networks=None, files=None, absent=(), runs=False, refuses=True, allows_selinux=False, label="u:r:bin_t:s0"):
+    def run(
+        *,
+        firewall="",
+        networks=None,
+        files=None,
+        absent=(),
+        runs=False,
+        refuses=True,
+        allows_selinux=False,
+        label="u:r:bin_t:s0",
+    ):
         commands = []
         monkeypatch.setattr(_observe, "read_records", lambda: {"kubelet": {}} if runs else {})
         monkeypatch.setattr(_units, "running_services", lambda names: [name for name in names if name == firewall])
@@ -28,8 +38,15 @@ def prepare(monkeypatch):
         monkeypatch.setattr(_host, "run", lambda command: commands.append(" ".join(command)))
         monkeypatch.setattr(_abilities, "observe", lambda name: "it cannot load xt_nat" if name in absent else "")
         monkeypatch.setattr(_system, "folder", lambda _path, **_options: {"label": label})
-        of_kernel = {"abilities": ["flannel_iptables"], "allows_selinux": allows_selinux, "modules": ["br_netfilter"], "refuses": refuses}
-        _preparation.prepare({**of_kernel, "firewall_networks": networks, "pod_networks": [PODS], "programs_directory": "/opt/quorate"})
+        of_kernel = {
+            "abilities": ["flannel_iptables"],
+            "allows_selinux": allows_selinux,
+            "modules": ["br_netfilter"],
+            "refuses": refuses,
+        }
+        _preparation.prepare(
+            {**of_kernel, "firewall_networks": networks, "pod_networks": [PODS], "programs_directory": "/opt/quorate"}
+        )
         return commands
 
     return run
@@ -40,8 +57,14 @@ UNFIT = [
     ({"firewall": "ufw"}, "Its firewall ufw would block"),
     ({"firewall": "nftables"}, "set node_firewall_networks: []"),
     ({"files": ENFORCING}, "SELinux is enforcing"),
-    ({"files": {**ENFORCING, "/sys/fs/selinux/booleans/haproxy_connect_any": "0 0"}, "allows_selinux": True}, "-P haproxy_connect_any=on."),
-    ({"files": ENFORCING, "allows_selinux": True, "label": "u:r:usr_t:s0"}, "/opt/quorate does not have the type bin_t"),
+    (
+        {"files": {**ENFORCING, "/sys/fs/selinux/booleans/haproxy_connect_any": "0 0"}, "allows_selinux": True},
+        "-P haproxy_connect_any=on.",
+    ),
+    (
+        {"files": ENFORCING, "allows_selinux": True, "label": "u:r:usr_t:s0"},
+        "/opt/quorate does not have the type bin_t",
+    ),
     ({"absent": ["flannel_iptables"]}, "cannot run flannel with iptables"),
     ({"absent": ["br_netfilter"]}, "cannot load the kernel module br_netfilter"),
 ]
@@ -69,7 +92,11 @@ def test_pool_of_an_older_cluster_keeps_growing(prepare, capsys, machine, words)
         {"networks": [HOSTS]},
         {"files": {"/sys/fs/selinux/enforce": "0"}},
         {"files": {**ENFORCING, "/sys/fs/selinux/booleans/haproxy_connect_any": "1 1"}, "allows_selinux": True},
-        {"files": {"/sys/fs/selinux/booleans/haproxy_connect_any": "0 0"}, "allows_selinux": True, "label": "u:r:usr_t:s0"},
+        {
+            "files": {"/sys/fs/selinux/booleans/haproxy_connect_any": "0 0"},
+            "allows_selinux": True,
+            "label": "u:r:usr_t:s0",
+        },
         {"firewall": "firewalld", "networks": []},
         {"firewall": "firewalld", "files": TRUSTS_PODS},
         {"firewall": "nftables", "networks": [HOSTS]},
@@ -82,5 +109,8 @@ def test_machine_is_left_alone(prepare, machine):
 @pytest.mark.parametrize("runs", [False, True])
 def test_firewall_gets_the_rules_that_it_lacks(prepare, runs):
     command = f"firewall-cmd --zone=trusted --add-source={HOSTS}"
-    assert prepare(firewall="firewalld", networks=[HOSTS], files=TRUSTS_PODS, runs=runs) == [command, f"{command} --permanent"]
+    assert prepare(firewall="firewalld", networks=[HOSTS], files=TRUSTS_PODS, runs=runs) == [
+        command,
+        f"{command} --permanent",
+    ]
     assert prepare(firewall="ufw", networks=[HOSTS], runs=runs) == [f"ufw allow from {PODS}", f"ufw allow from {HOSTS}"]

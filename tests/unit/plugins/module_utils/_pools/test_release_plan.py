@@ -14,7 +14,14 @@ def node(release, revision, ready="True"):
 
 @pytest.mark.parametrize(
     ("release", "revision", "patched"),
-    [("", "old", True), ("old", "old", True), ("new", "old", False), ("new", "new", False), ("", "new", False), ("other", "new", True)],
+    [
+        ("", "old", True),
+        ("old", "old", True),
+        ("new", "old", False),
+        ("new", "new", False),
+        ("", "new", False),
+        ("other", "new", True),
+    ],
 )
 def test_patch(release, revision, patched):
     assert bool(_release_plan.patch(node(release, revision), "new", now=1)) is patched

@@ -20,7 +20,10 @@ def test_request_asks_for_the_claim_and_nothing_else(name, usage, has_names):
     parsed = x509.load_pem_x509_csr(base64.b64decode(request["spec"]["request"]))
     assert parsed.is_signature_valid
     assert parsed.subject.rfc4514_string() == f"CN=system:node:{name},O=system:nodes"
-    assert [str(one.value) for extension in parsed.extensions for one in extension.value] == [name, "10.0.1.100"] * has_names
+    assert [str(one.value) for extension in parsed.extensions for one in extension.value] == [
+        name,
+        "10.0.1.100",
+    ] * has_names
     claim = _request.claim_of(request)
     assert (claim.name, claim.address, claim.usage) == (name, "10.0.1.100", usage)
 
@@ -45,7 +48,9 @@ def test_other_annotation_is_no_claim(key, value):
     assert _request.claim_of(request) is None
 
 
-@pytest.mark.parametrize("change", [{"usages": ["digital signature", "client auth", "cert sign"]}, {"signerName": "example.com/other"}])
+@pytest.mark.parametrize(
+    "change", [{"usages": ["digital signature", "client auth", "cert sign"]}, {"signerName": "example.com/other"}]
+)
 def test_other_spec_is_no_claim(change):
     request = Machine(TARGET, "web-1").signing_request()
     assert _request.claim_of({**request, "spec": {**request["spec"], **change}}) is None
@@ -54,7 +59,10 @@ def test_other_spec_is_no_claim(change):
 def test_second_request_in_the_same_text_is_no_claim():
     machine = Machine(TARGET, "web-1")
     request = machine.signing_request()
-    texts = [base64.b64decode(one["spec"]["request"]) for one in (foreign_request(machine, "CN=system:node:m1,O=system:nodes"), request)]
+    texts = [
+        base64.b64decode(one["spec"]["request"])
+        for one in (foreign_request(machine, "CN=system:node:m1,O=system:nodes"), request)
+    ]
     request["spec"]["request"] = base64.b64encode(b"".join(texts)).decode()
     assert _request.claim_of(request) is None
 

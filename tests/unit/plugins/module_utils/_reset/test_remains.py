@@ -20,8 +20,12 @@ def fixture(name: str) -> str:
 
 
 def test_mounts_of_pods_are_unmounted_and_disks_are_not() -> None:
-    result = _remains.to_unmount(_remains.mounts(fixture("mountinfo")), {"/var/lib/kubelet", "/var/lib/containerd", "/run/containerd"})
-    assert result[-2:] == [POD, "/var/lib/kubelet"], "kubelet mounts its directory on itself, so inner mounts come first"
+    result = _remains.to_unmount(
+        _remains.mounts(fixture("mountinfo")), {"/var/lib/kubelet", "/var/lib/containerd", "/run/containerd"}
+    )
+    assert result[-2:] == [POD, "/var/lib/kubelet"], (
+        "kubelet mounts its directory on itself, so inner mounts come first"
+    )
     assert [path.split("/")[2] for path in result[:-2]] == ["containerd"] * 3
     assert "/var/lib/containerd" not in result, "it is a disk"
 
@@ -63,7 +67,9 @@ def test_path_mounted_twice_is_unmounted_twice() -> None:
     ("cgroup", "expected"),
     [
         pytest.param("0::/kubepods.slice/kubepods-burstable.slice/x.scope\n", True, id="cgroup version 2"),
-        pytest.param("3:cpu:/\n1:name=systemd:/kubepods.slice/kubepods-besteffort.slice\n", True, id="cgroup version 1"),
+        pytest.param(
+            "3:cpu:/\n1:name=systemd:/kubepods.slice/kubepods-besteffort.slice\n", True, id="cgroup version 1"
+        ),
         pytest.param("0::/kubepods/burstable/pod1\n", True, id="without systemd"),
         pytest.param("0::/../../kubepods.slice/x\n", True, id="path outside the cgroup namespace"),
         pytest.param("0::/system.slice/kubelet.service\n", False, id="kubelet"),
@@ -116,9 +122,7 @@ def test_pod_routes() -> None:
 
 
 def test_tables_of_kubernetes() -> None:
-    output = (
-        "table ip nat\ntable ip kube-proxy\ntable ip6 kube-proxy\ntable inet firewalld\ntable ip flannel-ipv4\ntable ip my-kube-proxy\n"
-    )
+    output = "table ip nat\ntable ip kube-proxy\ntable ip6 kube-proxy\ntable inet firewalld\ntable ip flannel-ipv4\ntable ip my-kube-proxy\n"
     assert _remains.our_tables(output) == ["ip kube-proxy", "ip6 kube-proxy", "ip flannel-ipv4"]
 
 
@@ -135,7 +139,9 @@ def test_all_kubernetes_rules_of_a_real_node_are_removed(name: str, count: int) 
     assert [line[3:] for line in lines if line.startswith("-X ")] == declared
     assert not [chain for chain in declared if not chain.startswith(("KUBE-", "FLANNEL-", "CNI-"))]
     leading = [
-        line for line in saved.splitlines() if line.startswith(("-A INPUT", "-A FORWARD", "-A OUTPUT", "-A PREROUTING", "-A POSTROUTING"))
+        line
+        for line in saved.splitlines()
+        if line.startswith(("-A INPUT", "-A FORWARD", "-A OUTPUT", "-A PREROUTING", "-A POSTROUTING"))
     ]
     assert [line.replace("-D ", "-A ", 1) for line in lines if line.startswith("-D ")] == leading
     assert lines.count("COMMIT") == len([line for line in lines if line.startswith("*")])

@@ -151,7 +151,9 @@ def test_remains_of_pods_are_observed_only_on_nodes(host: Host, monkeypatch: pyt
     monkeypatch.setattr(_reset_observe, "output_of", lambda *_words: "")
     monkeypatch.setattr(_reset_observe, "pod_processes", lambda: {7: "pause"})
     host.record("components/etcd.json", {})
-    assert host.observe().runtime == _reset_plan.Runtime(), "pods on a host without kubelet do not belong to this cluster"
+    assert host.observe().runtime == _reset_plan.Runtime(), (
+        "pods on a host without kubelet do not belong to this cluster"
+    )
     host.record("components/kubelet.json", {})
     runtime = host.observe().runtime
     assert (runtime.processes, runtime.directories) == (1, (host.path("var/lib/kubelet"),))
@@ -211,7 +213,9 @@ def test_clear_of_a_symlinked_directory_keeps_the_link(host: Host) -> None:
     assert os.listdir(host.path("disk")) == []
 
 
-def test_clear_is_refused_while_something_is_mounted_in_the_directory(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_clear_is_refused_while_something_is_mounted_in_the_directory(
+    host: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
     volume = host.write("pods/volume/precious")
     mountinfo = f"1 0 8:1 / / rw - ext4 /dev/sda rw\n2 1 8:2 / {host.path('pods/volume')} rw - ext4 /dev/sdb rw\n"
     monkeypatch.setattr(_files, "read_file", lambda _path: mountinfo.encode())
@@ -278,11 +282,15 @@ def test_directory_that_is_not_empty_is_not_removed(host: Host) -> None:
 def test_pod_processes_that_ignore_sigterm_are_killed(monkeypatch: pytest.MonkeyPatch) -> None:
     # Each process prints a line once it runs, so that the signal does not arrive too early.
     command = "trap '' TERM; echo ready; exec sleep 60"
-    processes = [subprocess.Popen(["sh", "-c", text], stdout=subprocess.PIPE) for text in ("echo ready; exec sleep 60", command)]
+    processes = [
+        subprocess.Popen(["sh", "-c", text], stdout=subprocess.PIPE) for text in ("echo ready; exec sleep 60", command)
+    ]
     for process in processes:
         assert process.stdout
         assert process.stdout.readline() == b"ready\n"
-    monkeypatch.setattr(_reset_observe, "pod_processes", lambda: {one.pid: "pod" for one in processes if one.poll() is None})
+    monkeypatch.setattr(
+        _reset_observe, "pod_processes", lambda: {one.pid: "pod" for one in processes if one.poll() is None}
+    )
     _reset_apply.terminate_pod_processes(0.3)
     assert [process.wait(50) for process in processes] == [-signal.SIGTERM, -signal.SIGKILL]
     for process in processes:
@@ -299,7 +307,13 @@ def test_error_names_a_process_that_cannot_be_killed(monkeypatch: pytest.MonkeyP
 
 def test_each_planned_removal_is_implemented() -> None:
     runtime = _reset_plan.Runtime(
-        cgroups=("x",), mounts=("x",), links=("x",), routes=("x",), namespaces=("x",), chains={"iptables": 1}, tables=("x",)
+        cgroups=("x",),
+        mounts=("x",),
+        links=("x",),
+        routes=("x",),
+        namespaces=("x",),
+        chains={"iptables": 1},
+        tables=("x",),
     )
     observed = _reset_plan.Observed(files=("/a/b",), entries={"/c/d": ()}, users=("x",), runtime=runtime)
     verbs = {step.verb for step in _reset_plan.plan(observed, delete_data=False)}
@@ -319,7 +333,9 @@ def test_only_locks_of_the_collection_are_removed(tmp_path: Path, monkeypatch: p
 def test_reset_removes_all_records_of_the_collection() -> None:
     utils = Path(_host.__file__).parents[1]
     written = {
-        name for file in utils.rglob("*.py") for name in re.findall(r'STATE_DIRECTORY \+ "/([\w.-]+)"', file.read_text(encoding="utf-8"))
+        name
+        for file in utils.rglob("*.py")
+        for name in re.findall(r'STATE_DIRECTORY \+ "/([\w.-]+)"', file.read_text(encoding="utf-8"))
     }
     assert "objects.json" in written
     assert written <= set(_reset_observe.RECORDS)

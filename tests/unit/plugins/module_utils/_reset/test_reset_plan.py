@@ -24,7 +24,11 @@ def sentences(observed: Observed, *, delete_data: bool = False) -> list[str]:
             ["stop kubelet.service", "disable kubelet.service", "reload systemd"],
             id="running unit",
         ),
-        pytest.param(Observed(units=(Unit("kubelet", stale=True),)), ["reload systemd"], id="deleted unit that systemd still has loaded"),
+        pytest.param(
+            Observed(units=(Unit("kubelet", stale=True),)),
+            ["reload systemd"],
+            id="deleted unit that systemd still has loaded",
+        ),
         pytest.param(
             Observed(units=(Unit("systemd-sysctl", own=False, running=True, enabled=True, stale=True),)),
             [],
@@ -38,7 +42,9 @@ def sentences(observed: Observed, *, delete_data: bool = False) -> list[str]:
             ["remove /etc/systemd/system/systemd-sysctl.service.d/50-inputs.conf", "reload systemd"],
             id="drop-in for a unit of the operating system",
         ),
-        pytest.param(Observed(files=("/opt/quorate/x",)), ["remove /opt/quorate/x"], id="files that systemd does not read"),
+        pytest.param(
+            Observed(files=("/opt/quorate/x",)), ["remove /opt/quorate/x"], id="files that systemd does not read"
+        ),
         pytest.param(Observed(records=True), ["remove records in /var/lib/quorate"], id="records"),
         pytest.param(
             Observed(records=True, kept=("snapshots", "restore.db")),
@@ -51,8 +57,14 @@ def sentences(observed: Observed, *, delete_data: bool = False) -> list[str]:
             id="records already removed, snapshots not backed up yet",
         ),
         pytest.param(Observed(users=("etcd",)), ["remove user etcd"], id="user"),
-        pytest.param(Observed(entries={"/var/lib/etcd": ("member",)}, data=("/var/lib/etcd",)), ["back up /var/lib/etcd"], id="data"),
-        pytest.param(Observed(entries={"/var/lib/etcd": ()}), ["remove directory /var/lib/etcd"], id="empty data directory"),
+        pytest.param(
+            Observed(entries={"/var/lib/etcd": ("member",)}, data=("/var/lib/etcd",)),
+            ["back up /var/lib/etcd"],
+            id="data",
+        ),
+        pytest.param(
+            Observed(entries={"/var/lib/etcd": ()}), ["remove directory /var/lib/etcd"], id="empty data directory"
+        ),
     ],
 )
 def test_plan(observed: Observed, wanted: list[str]) -> None:
@@ -62,10 +74,16 @@ def test_plan(observed: Observed, wanted: list[str]) -> None:
 @pytest.mark.parametrize(
     ("delete_data", "wanted"),
     [
-        pytest.param(False, ["back up /var/log/kubernetes/api", "back up /var/lib/quorate (snapshots)"], id="backed up"),
+        pytest.param(
+            False, ["back up /var/log/kubernetes/api", "back up /var/lib/quorate (snapshots)"], id="backed up"
+        ),
         pytest.param(
             True,
-            ["delete /var/log/kubernetes/api", "remove directory /var/log/kubernetes", "delete /var/lib/quorate (snapshots)"],
+            [
+                "delete /var/log/kubernetes/api",
+                "remove directory /var/log/kubernetes",
+                "delete /var/lib/quorate (snapshots)",
+            ],
             id="deleted",
         ),
     ],
@@ -80,7 +98,16 @@ def test_data_is_backed_up_or_deleted(delete_data: bool, wanted: list[str]) -> N
 
 
 def test_units_are_stopped_before_their_dependencies() -> None:
-    names = ["containerd", "etcd", "flanneld", "container-images", "kube-apiserver", "api-load-balancer", "kubelet", "kube-proxy"]
+    names = [
+        "containerd",
+        "etcd",
+        "flanneld",
+        "container-images",
+        "kube-apiserver",
+        "api-load-balancer",
+        "kubelet",
+        "kube-proxy",
+    ]
     steps = _reset_plan.plan(Observed(units=tuple(Unit(name, running=True) for name in names)), delete_data=False)
     assert [step.target.removesuffix(".service") for step in steps[:-1]] == [
         "kubelet",
@@ -126,7 +153,12 @@ def test_order_of_all_steps() -> None:
     observed = Observed(
         units=(Unit("kubelet", running=True),),
         files=(UNIT, "/opt/quorate/a/1/kubelet"),
-        entries={"/opt/quorate": ("a",), "/opt/quorate/a": ("1",), "/opt/quorate/a/1": ("kubelet",), "/run/netns": ("cni-1",)},
+        entries={
+            "/opt/quorate": ("a",),
+            "/opt/quorate/a": ("1",),
+            "/opt/quorate/a/1": ("kubelet",),
+            "/run/netns": ("cni-1",),
+        },
         data=("/var/lib/etcd",),
         users=("etcd",),
         runtime=Runtime(
@@ -177,9 +209,17 @@ def test_order_of_all_steps() -> None:
         pytest.param(["/etc/etcd/pki/ca.crt"], [], ["/etc/etcd/pki", "/etc/etcd"], id="parents of a file"),
         pytest.param([], ["/var/lib/etcd"], ["/var/lib/etcd"], id="directory"),
         pytest.param(
-            ["/usr/local/bin/kubectl", "/etc/sysctl.d/90-kubernetes.conf", UNIT], [], [], id="directories of the operating system"
+            ["/usr/local/bin/kubectl", "/etc/sysctl.d/90-kubernetes.conf", UNIT],
+            [],
+            [],
+            id="directories of the operating system",
         ),
-        pytest.param(["/etc/systemd/system/a.service.d/50.conf"], [], ["/etc/systemd/system/a.service.d"], id="directory of drop-ins"),
+        pytest.param(
+            ["/etc/systemd/system/a.service.d/50.conf"],
+            [],
+            ["/etc/systemd/system/a.service.d"],
+            id="directory of drop-ins",
+        ),
         pytest.param([], ["/data"], [], id="directory in the root directory"),
         pytest.param(["/a/b/c", "/a/b/d"], ["/a/b"], ["/a/b"], id="no duplicates"),
     ],
@@ -194,11 +234,18 @@ def test_own_directories(files: list[str], directories: list[str], expected: lis
         pytest.param({"/a/b": ("c",)}, ["/a/b/c"], ["/a/b"], id="all entries removed"),
         pytest.param({"/a/b": ("c", "d")}, ["/a/b/c"], [], id="another entry remains"),
         pytest.param({"/a/b": ("c",), "/a/b/c": ("d",)}, ["/a/b/c/d"], ["/a/b/c", "/a/b"], id="inner directory first"),
-        pytest.param({"/a/b": ("c",), "/a/b/c": ("d", "mine")}, ["/a/b/c/d"], [], id="another entry remains in the inner directory"),
+        pytest.param(
+            {"/a/b": ("c",), "/a/b/c": ("d", "mine")},
+            ["/a/b/c/d"],
+            [],
+            id="another entry remains in the inner directory",
+        ),
         pytest.param({"/a/b": ()}, ["/a/b"], [], id="directory itself removed"),
     ],
 )
-def test_directories_that_become_empty(entries: dict[str, tuple[str, ...]], removed: list[str], expected: list[str]) -> None:
+def test_directories_that_become_empty(
+    entries: dict[str, tuple[str, ...]], removed: list[str], expected: list[str]
+) -> None:
     assert _reset_plan.emptied(entries, removed) == expected
 
 
@@ -211,9 +258,15 @@ def test_temporary_files_of_an_interrupted_run_are_removed() -> None:
 @pytest.mark.parametrize(
     ("observed", "expected"),
     [
-        pytest.param(Observed(entries={"/etc/etcd": ("pki", "mine"), "/etc/etcd/pki": ()}), {"/etc/etcd": ["mine"]}, id="file of a user"),
+        pytest.param(
+            Observed(entries={"/etc/etcd": ("pki", "mine"), "/etc/etcd/pki": ()}),
+            {"/etc/etcd": ["mine"]},
+            id="file of a user",
+        ),
         pytest.param(Observed(entries={"/etc/cni/net.d": ("other.conf",)}), {}, id="shared directory"),
-        pytest.param(Observed(entries={"/var/log/kubernetes": ("api.backup-20261121T120000Z",)}), {}, id="backed up earlier"),
+        pytest.param(
+            Observed(entries={"/var/log/kubernetes": ("api.backup-20261121T120000Z",)}), {}, id="backed up earlier"
+        ),
         pytest.param(Observed(entries={"/var/lib/etcd": ("member",)}, data=("/var/lib/etcd",)), {}, id="data"),
     ],
 )
@@ -241,7 +294,8 @@ def test_outermost() -> None:
 
 
 @pytest.mark.parametrize(
-    "path", ["/", "/var", "/var/lib", "/etc", "var/lib/x", "/var/lib/../../etc/x", "/var/lib/", "/usr/local", "", "/data"]
+    "path",
+    ["/", "/var", "/var/lib", "/etc", "var/lib/x", "/var/lib/../../etc/x", "/var/lib/", "/usr/local", "", "/data"],
 )
 def test_directories_of_the_operating_system_are_refused(path: str) -> None:
     with pytest.raises(_reset_plan.ResetError, match="Nothing was changed"):

@@ -20,14 +20,23 @@ def _no_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_cluster, "POLL_SECONDS", 0)
 
 
-def run(check: str, ask: Callable[[_dns.Query], str], *, proxy: Exception | None = None, dns_required: bool = True) -> Outcome:
+def run(
+    check: str, ask: Callable[[_dns.Query], str], *, proxy: Exception | None = None, dns_required: bool = True
+) -> Outcome:
     """Run a check. The address of a client is the name of its node, and there is no DNS server."""
     pods = [{"metadata": {"name": _objects.pod_name("client", node)}, "status": {"podIP": node}} for node in NODES]
     client = mock.create_autospec(_client.Client, instance=True)
     client.collection.side_effect = lambda path, **_query: pods if path.endswith("/pods") else []
     client.request.return_value = {"spec": {"clusterIP": "10.96.0.7"}}
     client.text.side_effect = proxy
-    unused: dict[str, Any] = {"server": "", "namespace": "test", "image": "", "domain": "local", "sample": 9, "cordoned": False}
+    unused: dict[str, Any] = {
+        "server": "",
+        "namespace": "test",
+        "image": "",
+        "domain": "local",
+        "sample": 9,
+        "cordoned": False,
+    }
     settings = _checks.Settings(
         nodes=NODES, runner="m1", api_servers={"m1": "", "m2": ""}, dns_required=dns_required, wait_timeout=0, **unused
     )
@@ -49,7 +58,9 @@ def test_one_lost_request_is_no_failure() -> None:
 
 def isolated_master(query: _dns.Query) -> str:
     return (
-        "" if query.address == "m1" and query.expected in (_objects.pod_name(part, "m1") for part in ("client", "server")) else "no answer"
+        ""
+        if query.address == "m1" and query.expected in (_objects.pod_name(part, "m1") for part in ("client", "server"))
+        else "no answer"
     )
 
 

@@ -37,7 +37,10 @@ def test_deleted_pod_is_an_error(client: mock.Mock) -> None:
 
 
 def test_only_ready_dns_servers_are_asked(client: mock.Mock) -> None:
-    endpoints = [{"addresses": [f"10.244.{number}.2"], "nodeName": f"m{number}", "conditions": {"ready": number == 1}} for number in (1, 2)]
+    endpoints = [
+        {"addresses": [f"10.244.{number}.2"], "nodeName": f"m{number}", "conditions": {"ready": number == 1}}
+        for number in (1, 2)
+    ]
     ports = [{"port": 9153, "protocol": "TCP"}, {"port": 1053, "protocol": "UDP"}]
     client.collection.return_value = [{"ports": ports, "endpoints": endpoints}, {"ports": None, "endpoints": None}]
     assert _cluster.Cluster(client, "test").dns_servers() == [("m1", "10.244.1.2", 1053)]

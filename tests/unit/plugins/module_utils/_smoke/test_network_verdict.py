@@ -23,7 +23,9 @@ def observed(nodes: list[str], fails: Callable[[Path], bool], kinds: list[str]) 
 
 
 def not_forwarding(*nodes: str) -> Callable[[Path], bool]:
-    return lambda path: path.source != path.target and (path.target in nodes or (path.source in nodes and not path.from_host))
+    return lambda path: (
+        path.source != path.target and (path.target in nodes or (path.source in nodes and not path.from_host))
+    )
 
 
 @pytest.mark.parametrize(
@@ -31,19 +33,27 @@ def not_forwarding(*nodes: str) -> Callable[[Path], bool]:
     [
         pytest.param(FIVE, lambda _path: False, ALL, [], id="healthy"),
         pytest.param(["m1"], lambda _path: False, ALL, [], id="one node"),
-        pytest.param(["m1"], lambda path: not path.from_host, ALL, [(("m1",), verdict.BRIDGE)], id="bridge of one node"),
+        pytest.param(
+            ["m1"], lambda path: not path.from_host, ALL, [(("m1",), verdict.BRIDGE)], id="bridge of one node"
+        ),
         pytest.param(FIVE, not_forwarding("w1"), ALL, [(("w1",), verdict.NODE)], id="worker"),
         pytest.param(FIVE, not_forwarding("w1", "m3"), ALL, [(("m3", "w1"), verdict.NODE)], id="two nodes"),
         pytest.param(FIVE, not_forwarding("m1"), ALL, [(("m1",), verdict.NODE)], id="the master of the test"),
         pytest.param(["m1", "w1"], not_forwarding("m1"), ALL, [(("m1",), verdict.NODE)], id="the master of two nodes"),
-        pytest.param(FIVE, lambda path: path.source == "w2" != path.target, ALL, [(("w2",), verdict.NODE)], id="only outgoing"),
+        pytest.param(
+            FIVE, lambda path: path.source == "w2" != path.target, ALL, [(("w2",), verdict.NODE)], id="only outgoing"
+        ),
         pytest.param(FIVE, not_forwarding("w1"), [LARGE], [(("w1",), verdict.MTU)], id="MTU of a node"),
         pytest.param(FIVE, not_forwarding(*FIVE), [LARGE], [(tuple(FIVE), verdict.MTU)], id="MTU of all"),
         pytest.param(FIVE, not_forwarding("w1"), [UDP], [(("w1",), verdict.PROTOCOL)], id="only UDP"),
-        pytest.param(FIVE, lambda path: path == Path("w1", "w2"), ALL, [(("w1", "w2"), verdict.BETWEEN)], id="one pair"),
+        pytest.param(
+            FIVE, lambda path: path == Path("w1", "w2"), ALL, [(("w1", "w2"), verdict.BETWEEN)], id="one pair"
+        ),
     ],
 )
-def test_blame(nodes: list[str], fails: Callable[[Path], bool], kinds: list[str], expected: list[tuple[tuple[str, ...], str]]) -> None:
+def test_blame(
+    nodes: list[str], fails: Callable[[Path], bool], kinds: list[str], expected: list[tuple[tuple[str, ...], str]]
+) -> None:
     findings, broken = verdict.network(observed(nodes, fails, kinds))
     assert [(finding.nodes, finding.cause) for finding in findings] == expected
     assert bool(broken) == bool(expected)
@@ -66,11 +76,17 @@ def test_path_from_another_master_puts_the_blame_on_this_one() -> None:
 def test_paths_grow_with_the_nodes_and_cover_each_one_alike() -> None:
     nodes = [f"w{number}" for number in range(100)]
     paths = verdict.paths(nodes, nodes)
-    assert set(Counter(path.source for path in paths).values()) == set(Counter(path.target for path in paths).values()) == {10}
+    assert (
+        set(Counter(path.source for path in paths).values())
+        == set(Counter(path.target for path in paths).values())
+        == {10}
+    )
 
 
 def test_services_tell_kube_proxy_from_the_bridge() -> None:
-    proxy, bridge = verdict.services(any_node={"m1": [], "w1": [TCP, UDP], "w2": []}, same_node={"m1": [], "w1": [TCP, UDP], "w2": [UDP]})
+    proxy, bridge = verdict.services(
+        any_node={"m1": [], "w1": [TCP, UDP], "w2": []}, same_node={"m1": [], "w1": [TCP, UDP], "w2": [UDP]}
+    )
     assert (proxy.nodes, bridge.nodes) == (("w1",), ("w2",))
     assert "bridge-nf-call-iptables" in bridge.cause
     assert "bridge-nf-call-iptables" not in proxy.cause
@@ -80,10 +96,24 @@ def test_services_tell_kube_proxy_from_the_bridge() -> None:
 @pytest.mark.parametrize(
     ("clients", "servers", "named", "cause"),
     [
-        pytest.param({"w1": {}}, {"m1": "", "m2": "no answer"}, ("m2",), "does not reach the API", id="one server, hidden by the other"),
-        pytest.param({"w1": {UDP: "no answer"}}, {"m2": "no answer"}, ("m2",), "does not reach the API", id="a server and its client"),
+        pytest.param(
+            {"w1": {}},
+            {"m1": "", "m2": "no answer"},
+            ("m2",),
+            "does not reach the API",
+            id="one server, hidden by the other",
+        ),
+        pytest.param(
+            {"w1": {UDP: "no answer"}},
+            {"m2": "no answer"},
+            ("m2",),
+            "does not reach the API",
+            id="a server and its client",
+        ),
         pytest.param({"w1": {UDP: "no answer"}, "w2": {}}, {"m1": ""}, ("w1",), "clusterDNS", id="one client"),
-        pytest.param({"w1": {UDP: "SERVFAIL"}, "w2": {UDP: "SERVFAIL"}}, {}, ("w1", "w2"), "No CoreDNS pod", id="no server"),
+        pytest.param(
+            {"w1": {UDP: "SERVFAIL"}, "w2": {UDP: "SERVFAIL"}}, {}, ("w1", "w2"), "No CoreDNS pod", id="no server"
+        ),
     ],
 )
 def test_dns(clients: dict[str, dict[str, str]], servers: dict[str, str], named: tuple[str, ...], cause: str) -> None:

@@ -11,12 +11,21 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model i
 
 
 def node(name: str, *, ready: str = "True", cordoned: bool = False, architecture: str = "amd64") -> dict[str, Any]:
-    status = {"conditions": [{"type": "Ready", "status": ready, "reason": "Why"}], "nodeInfo": {"architecture": architecture}}
+    status = {
+        "conditions": [{"type": "Ready", "status": ready, "reason": "Why"}],
+        "nodeInfo": {"architecture": architecture},
+    }
     return {"metadata": {"name": name}, "spec": {"unschedulable": cordoned}, "status": status}
 
 
 def select(nodes: list[dict[str, Any]], **options: Any) -> Outcome:
-    defaults = {"wanted": [one["metadata"]["name"] for one in nodes], "runner": "m1", "size": 10, "cordoned": False, "seed": "a"}
+    defaults = {
+        "wanted": [one["metadata"]["name"] for one in nodes],
+        "runner": "m1",
+        "size": 10,
+        "cordoned": False,
+        "seed": "a",
+    }
     return _node_verdict.select(nodes, **{**defaults, **options})
 
 
@@ -54,8 +63,15 @@ def waiting(reason: str) -> dict[str, Any]:
     ("status", "warning", "cause"),
     [
         pytest.param(waiting("ImagePullBackOff"), "", "registry", id="image"),
-        pytest.param(waiting("ContainerCreating"), "Failed to create pod sandbox: cni0 already has an IP address", "subnet", id="sandbox"),
-        pytest.param({"phase": "Failed", "reason": "Evicted", "message": "low on memory"}, "", "short of", id="evicted"),
+        pytest.param(
+            waiting("ContainerCreating"),
+            "Failed to create pod sandbox: cni0 already has an IP address",
+            "subnet",
+            id="sandbox",
+        ),
+        pytest.param(
+            {"phase": "Failed", "reason": "Evicted", "message": "low on memory"}, "", "short of", id="evicted"
+        ),
         pytest.param({"phase": "Running"}, "Readiness probe failed: i/o timeout", "firewall", id="probe"),
         pytest.param({"phase": "Pending"}, "", "journalctl -u kubelet", id="silent kubelet"),
     ],
@@ -63,7 +79,9 @@ def waiting(reason: str) -> dict[str, Any]:
 def test_cause_of_a_pod_that_does_not_start(status: dict[str, Any], warning: str, cause: str) -> None:
     events = [{"involvedObject": {"name": "a"}, "message": warning}] if warning else []
     events.append({"involvedObject": {"name": "other"}, "message": "ErrImagePull"})
-    finding = _node_verdict.pod_finding({"metadata": {"name": "a"}, "spec": {"nodeName": "w1"}, "status": status}, events=events)
+    finding = _node_verdict.pod_finding(
+        {"metadata": {"name": "a"}, "spec": {"nodeName": "w1"}, "status": status}, events=events
+    )
     assert finding.nodes == ("w1",)
     assert cause in finding.cause
     assert warning in finding.what

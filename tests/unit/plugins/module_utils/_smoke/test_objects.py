@@ -19,7 +19,9 @@ PODS = {
 
 @pytest.mark.parametrize("spec", PODS.values(), ids=PODS)
 def test_pods_reserve_nothing_and_yield_to_all_others(spec: dict[str, Any]) -> None:
-    (priority,) = (one for one in OBJECTS.foundation() if one["metadata"]["name"] == spec["priorityClassName"] and "value" in one)
+    (priority,) = (
+        one for one in OBJECTS.foundation() if one["metadata"]["name"] == spec["priorityClassName"] and "value" in one
+    )
     assert priority["value"] < -10
     assert priority["preemptionPolicy"] == "Never"
     resources = spec["containers"][0]["resources"]

@@ -10,7 +10,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _
 
 ALLOWED = _scheduler_verdict.Case("a", "fits", ["w1"], {})
 FORBIDDEN = _scheduler_verdict.Case("b", "does not fit", [], {})
-REFUSED = {"spec": {}, "status": {"conditions": [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}]}}
+REFUSED = {
+    "spec": {},
+    "status": {"conditions": [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}]},
+}
 UNSEEN = {"spec": {}, "status": {}}
 
 
@@ -25,7 +28,9 @@ UNSEEN = {"spec": {}, "status": {}}
         pytest.param(FORBIDDEN, UNSEEN, False, [()], id="Pending without a scheduler proves nothing"),
     ],
 )
-def test_verdict(case: _scheduler_verdict.Case, pod: dict[str, Any], decided: bool, named: list[tuple[str, ...]]) -> None:
+def test_verdict(
+    case: _scheduler_verdict.Case, pod: dict[str, Any], decided: bool, named: list[tuple[str, ...]]
+) -> None:
     assert _scheduler_verdict.is_decided(case, pod) == decided
     assert [finding.nodes for finding in _scheduler_verdict.findings(case, pod)] == named
 

@@ -14,7 +14,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import seconds_of
 
 SERVICES = [
-    {"metadata": {"namespace": "shop", "name": name, "creationTimestamp": f"2027-01-15T{time}Z"}, "spec": {"clusterIP": address}}
+    {
+        "metadata": {"namespace": "shop", "name": name, "creationTimestamp": f"2027-01-15T{time}Z"},
+        "spec": {"clusterIP": address},
+    }
     for name, time, address in (
         ("old", "07:00:00", "10.96.0.2"),
         ("new", "07:58:00", "10.96.0.3"),
@@ -34,14 +37,20 @@ def answer(server, records):
     request, client = server.recvfrom(512)
     address = records.get(request[13 : 13 + request[12]])
     record = struct.pack("!HHHIH", 0xC00C, 1, 1, 30, 4) + socket.inet_aton(address) if address else b""
-    server.sendto(request[:2] + struct.pack("!5H", 0x8180 if address else 0x8183, 1, bool(address), 0, 0) + request[12:] + record, client)
+    server.sendto(
+        request[:2] + struct.pack("!5H", 0x8180 if address else 0x8183, 1, bool(address), 0, 0) + request[12:] + record,
+        client,
+    )
 
 
 @pytest.mark.parametrize(
     ("servers", "expected"),
     [
         ([CURRENT, CURRENT], []),
-        ([CURRENT, {b"old": "10.96.0.2"}], [("dns-1", True, "lags behind the API: for new.shop.svc.cluster.local it gives NXDOMAIN")]),
+        (
+            [CURRENT, {b"old": "10.96.0.2"}],
+            [("dns-1", True, "lags behind the API: for new.shop.svc.cluster.local it gives NXDOMAIN")],
+        ),
         ([{b"new": "10.96.0.9"}], [("dns-0", True, "instead of '10.96.0.3'")]),
         ([CURRENT, None], [("dns-1", False, "does not answer")]),
         ([None], [("dns-0", True, "does not answer")]),
@@ -60,7 +69,14 @@ def test_each_server_is_asked_for_the_newest_service(servers, expected, policies
                 threading.Thread(target=answer, args=(server, records), daemon=True).start()
             endpoints = [{"addresses": ["127.0.0.1"], "targetRef": {"name": f"dns-{number}"}}]
             ports = [{"protocol": "UDP", "port": server.getsockname()[1]}]
-            slices.append({"metadata": {"namespace": "kube-system"}, "addressType": "IPv4", "ports": ports, "endpoints": endpoints})
+            slices.append(
+                {
+                    "metadata": {"namespace": "kube-system"},
+                    "addressType": "IPv4",
+                    "ports": ports,
+                    "endpoints": endpoints,
+                }
+            )
         lists = {_reader.SERVICES: SERVICES, _cluster_dns.POLICIES: policies}
         source = mock.MagicMock(objects=lambda listing, **_options: (lists.get(listing, slices), True))
         source.connect().__enter__().get.return_value = {"spec": SPEC}
@@ -79,7 +95,11 @@ def test_each_server_is_asked_for_the_newest_service(servers, expected, policies
         ({"ports": SPEC["ports"][:1]}, {}, (False, "TCP port 53")),
         ({}, {"endpoints": None}, (True, "app=dns")),
         ({}, {"ports": None}, (True, "targetPort dns")),
-        ({}, {"endpoints": [{"addresses": ["127.0.0.1"], "conditions": {"ready": False}}]}, (True, "no ready endpoint")),
+        (
+            {},
+            {"endpoints": [{"addresses": ["127.0.0.1"], "conditions": {"ready": False}}]},
+            (True, "no ready endpoint"),
+        ),
     ],
 )
 def test_broken_part_of_the_service_is_named(spec, endpoints, expected):
@@ -106,4 +126,7 @@ def test_flags_and_drop_ins_of_kubelet_win_over_its_file(tmp_path):
     arguments = ["kubelet", "--fail-swap-on", f"--config={tmp_path}/config.yaml"]
     assert _pod_dns.read_settings(arguments) == (["10.96.0.10", "fd00::a"], "cluster.local")
     assert _pod_dns.read_settings([*arguments, f"--config-dir={tmp_path}"]) == (["169.254.20.10"], "cluster.local")
-    assert _pod_dns.read_settings([*arguments, "--cluster-dns", "10.0.0.2", "--cluster-domain=shop"]) == (["10.0.0.2"], "shop")
+    assert _pod_dns.read_settings([*arguments, "--cluster-dns", "10.0.0.2", "--cluster-domain=shop"]) == (
+        ["10.0.0.2"],
+        "shop",
+    )

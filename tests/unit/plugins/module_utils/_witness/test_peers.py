@@ -8,7 +8,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model im
 from ansible_collections.quorate.kubernetes.plugins.module_utils._witness import _peers
 
 EXPECTED = {"m1": "192.0.2.1", "m2": "192.0.2.2"}
-BALANCER = "backend api-servers\n    default-server check\n    server m1 192.0.2.1:6443\n    server M_3 192.0.2.3:6443\n"
+BALANCER = (
+    "backend api-servers\n    default-server check\n    server m1 192.0.2.1:6443\n    server M_3 192.0.2.3:6443\n"
+)
 
 
 def member(name, number, *, learner=False):
@@ -17,8 +19,13 @@ def member(name, number, *, learner=False):
 
 def test_only_unexpected_voters_are_probed():
     listed = [member("m1", 1), member("m2", 9), member("", 10), member("m4", 4, learner=True)]
-    found = _peers.members(listed, expected=EXPECTED, probe=lambda targets: [one == ("192.0.2.9", 2380) for one in targets])
-    assert found == [{"name": "m2", "address": "192.0.2.9", "runs": True}, {"name": "a", "address": "192.0.2.10", "runs": False}]
+    found = _peers.members(
+        listed, expected=EXPECTED, probe=lambda targets: [one == ("192.0.2.9", 2380) for one in targets]
+    )
+    assert found == [
+        {"name": "m2", "address": "192.0.2.9", "runs": True},
+        {"name": "a", "address": "192.0.2.10", "runs": False},
+    ]
 
 
 @pytest.mark.parametrize(

@@ -39,7 +39,10 @@ def test_each_further_round_of_a_wait_is_counted_as_a_repeat(rounds: int) -> Non
     action._execute_module.side_effect = [*[{"waiting": ["a pod"]}] * (rounds - 1), {"waiting": []}]
     with mock.patch.object(_executions, "record") as note:
         result = _api.ApiAction.poll(action, {}, task_vars={}, timeout=300, merge=_api.merge_wait_status)
-    assert (result["executions"], [call.kwargs["kind"] for call in note.call_args_list]) == (rounds, [_executions.REPEAT] * (rounds - 1))
+    assert (result["executions"], [call.kwargs["kind"] for call in note.call_args_list]) == (
+        rounds,
+        [_executions.REPEAT] * (rounds - 1),
+    )
 
 
 def test_changes_come_from_the_first_run_and_the_wait_from_the_last() -> None:
@@ -72,7 +75,12 @@ def test_only_masters_and_the_control_node_get_an_admin_certificate(host: str, *
 @pytest.mark.parametrize(
     ("delegate_to", "error", "words"),
     [
-        pytest.param("m1", AnsibleActionFail, "m1, the master from which this run changes nodes, does not answer: no route", id="master"),
+        pytest.param(
+            "m1",
+            AnsibleActionFail,
+            "m1, the master from which this run changes nodes, does not answer: no route",
+            id="master",
+        ),
         pytest.param(None, AnsibleConnectionFailure, "no route", id="host itself"),
     ],
 )

@@ -35,7 +35,9 @@ def run(result=CHANGED, *, notes=(), variables=(), module="new", **keywords):
     keywords = {"check_mode": False, "diff": False, "run_once": False, "changed_when": [], "args": {}, **keywords}
     task = mock.MagicMock(action=f"quorate.kubernetes.{module}", async_val=0, **keywords)
     task.name = "Do it"
-    return Action(task, mock.MagicMock(), mock.MagicMock(), None, None, None).run(None, {"inventory_hostname": "m1", **dict(variables)})
+    return Action(task, mock.MagicMock(), mock.MagicMock(), None, None, None).run(
+        None, {"inventory_hostname": "m1", **dict(variables)}
+    )
 
 
 @pytest.mark.parametrize(
@@ -46,7 +48,9 @@ def run(result=CHANGED, *, notes=(), variables=(), module="new", **keywords):
         pytest.param({"notes": [OWN]}, [("m1", "object", "Secret a")], id="described"),
         pytest.param({"result": {"changed": False}}, [], id="no change"),
         pytest.param({"changed_when": [False]}, [], id="the task says that it is none"),
-        pytest.param({"check_mode": True, "variables": {"ansible_check_mode": True}}, [("m1", "task", "Do it")], id="check"),
+        pytest.param(
+            {"check_mode": True, "variables": {"ansible_check_mode": True}}, [("m1", "task", "Do it")], id="check"
+        ),
         pytest.param({"check_mode": True, "notes": [OWN]}, [], id="question within a real run"),
     ],
 )
@@ -71,7 +75,9 @@ def test_comparisons_neither_make_nor_report_a_change(phase):
         pytest.param({}, ("m1", "component", "etcd"), False, id="unknown module"),
         pytest.param({"module": "etcd_member"}, ("m1", "member", "etcd"), True, id="means"),
         pytest.param({"module": "etcd_member"}, ("m1", "component", "kubelet"), False, id="means of something else"),
-        pytest.param({"module": "timer", "args": {"name": "a"}}, ("m1", "file", "/etc/systemd/system/a.timer"), True, id="timer"),
+        pytest.param(
+            {"module": "timer", "args": {"name": "a"}}, ("m1", "file", "/etc/systemd/system/a.timer"), True, id="timer"
+        ),
         pytest.param({"notes": [{**OWN, "host": _journal.CONTROL_NODE}]}, (), True, id="file of the control node"),
         pytest.param({"variables": {"__cluster_hook": "after_run"}}, (), True, id="hook"),
     ],
@@ -106,4 +112,7 @@ def test_task_that_raises_is_noted_as_failed():
     """The history names it."""
     with pytest.raises(AnsibleActionFail):
         run(AnsibleActionFail("The master does not answer."))
-    assert [task.has_failed for _id, task, _changes in _journal.parse(_journal.ensure_file().read_bytes().splitlines(keepends=True))] == [True]
+    assert [
+        task.has_failed
+        for _id, task, _changes in _journal.parse(_journal.ensure_file().read_bytes().splitlines(keepends=True))
+    ] == [True]

@@ -33,11 +33,15 @@ def cluster_with(*, check=False, **results):
     [(True, True, False, 1), (True, False, False, 0), (False, True, False, 0), (True, True, True, 0)],
 )
 def test_object_that_moves_out_of_a_chart_is_applied_again(objects_change, chart_changes, check, again):
-    cluster, calls = cluster_with(check=check, manifests={"changed": objects_change}, helm_release={"changed": chart_changes})
+    cluster, calls = cluster_with(
+        check=check, manifests={"changed": objects_change}, helm_release={"changed": chart_changes}
+    )
     cluster.install(Addon("settings", manifests={"objects": MOVED}), MOVED, is_healthy=True)
     cluster.install(Addon("shop", chart={"chart": "shop"}), [], is_healthy=True)
     assert [one.module for one in calls[:2]] == ["manifests", "helm_release"]
-    assert [(one.arguments["record"], one.arguments["objects"]) for one in calls[2:]] == [("addon settings", MOVED)] * again
+    assert [(one.arguments["record"], one.arguments["objects"]) for one in calls[2:]] == [
+        ("addon settings", MOVED)
+    ] * again
 
 
 def test_uninstall_is_checked_before_the_run():
@@ -45,4 +49,6 @@ def test_uninstall_is_checked_before_the_run():
     plan = _plan.plan({}, {"shop": Record(releases=("web/shop",))}, applied=[], allowed=["shop"])
     with pytest.raises(_base.Refused, match="Add-on shop: no Helm"):
         cluster.fetch([], plan.removals)
-    assert [(one.arguments["state"], one.arguments["chart"]) for one in calls] == [("removable", {"namespace": "web", "release": "shop"})]
+    assert [(one.arguments["state"], one.arguments["chart"]) for one in calls] == [
+        ("removable", {"namespace": "web", "release": "shop"})
+    ]

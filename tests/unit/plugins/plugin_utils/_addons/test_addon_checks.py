@@ -18,7 +18,13 @@ def problems(extra):
 
 
 @pytest.mark.parametrize(
-    "row", [FILES, CHART, {"enabled": False}, {"files": "a", "needs": "coredns", "timeout": "60", "wait": "no", "health": [SIGN]}]
+    "row",
+    [
+        FILES,
+        CHART,
+        {"enabled": False},
+        {"files": "a", "needs": "coredns", "timeout": "60", "wait": "no", "health": [SIGN]},
+    ],
 )
 def test_accepted(row):
     assert problems({"x": row}) == []
@@ -52,7 +58,13 @@ def test_refused(extra, words):
 
 def test_order():
     rows = _rows.of_user(
-        {"issuer": {**FILES, "needs": ["operator"]}, "operator": CHART, "shop": CHART, "secrets": FILES, "off": {"enabled": "no"}}
+        {
+            "issuer": {**FILES, "needs": ["operator"]},
+            "operator": CHART,
+            "shop": CHART,
+            "secrets": FILES,
+            "off": {"enabled": "no"},
+        }
     )
     ordered = _rows.in_order([*rows, BUILT_IN["ingress"], BUILT_IN["coredns"]])
     assert [row.name for row in ordered] == ["coredns", "ingress", "secrets", "operator", "issuer", "shop"]

@@ -30,11 +30,18 @@ def plan(wanted, recorded, *, others=(), allowed=None):
         pytest.param({"y": Record((A, B))}, [], [], id="renamed"),
         pytest.param({}, [A], [B], id="moved to addons_files"),
         pytest.param({"x": Record((A,), prune=False)}, [], [], id="without prune"),
-        pytest.param({"x": Record((A, Identity("apps/v2", "Deployment", "", "b")))}, [], [], id="other version, default namespace"),
+        pytest.param(
+            {"x": Record((A, Identity("apps/v2", "Deployment", "", "b")))},
+            [],
+            [],
+            id="other version, default namespace",
+        ),
     ],
 )
 def test_deleted_objects(wanted, others, deleted):
-    assert [one for removal in plan(wanted, {"x": Record((A, B))}, others=others).removals for one in removal.objects] == deleted
+    assert [
+        one for removal in plan(wanted, {"x": Record((A, B))}, others=others).removals for one in removal.objects
+    ] == deleted
 
 
 @pytest.mark.parametrize("kind", ["CustomResourceDefinition", "Namespace", "PersistentVolume", "PersistentVolumeClaim"])
@@ -68,17 +75,26 @@ def test_add_ons_leave_before_those_that_they_need():
     assert [one.name for one in plan({}, recorded).removals] == ["issuer", "operator", "plain", "storage"]
 
 
-@pytest.mark.parametrize(("wanted", "uninstalled"), [({"x": Record(releases=("b/x",))}, ("a/x",)), ({"y": Record(releases=("a/x",))}, ())])
+@pytest.mark.parametrize(
+    ("wanted", "uninstalled"), [({"x": Record(releases=("b/x",))}, ("a/x",)), ({"y": Record(releases=("a/x",))}, ())]
+)
 def test_release_is_uninstalled_first_unless_another_add_on_has_it(wanted, uninstalled):
-    assert [(one.releases, one.is_early) for one in plan(wanted, {"x": Record(releases=("a/x",))}).removals] == [(uninstalled, True)]
+    assert [(one.releases, one.is_early) for one in plan(wanted, {"x": Record(releases=("a/x",))}).removals] == [
+        (uninstalled, True)
+    ]
 
 
 def test_object_leaves_before_its_operator():
     recorded = {"app": Record((A, B), needs=("operator",)), "operator": Record(releases=("a/b",))}
-    assert [(one.name, one.is_early) for one in plan({"app": Record((A,))}, recorded).removals] == [("app", True), ("operator", True)]
+    assert [(one.name, one.is_early) for one in plan({"app": Record((A,))}, recorded).removals] == [
+        ("app", True),
+        ("operator", True),
+    ]
 
 
-@pytest.mark.parametrize(("version", "allowed", "withheld"), [("1.9.0", [], 1), ("1.9.0", ["x"], 0), ("v1.11.0", [], 0), ("", [], 0)])
+@pytest.mark.parametrize(
+    ("version", "allowed", "withheld"), [("1.9.0", [], 1), ("1.9.0", ["x"], 0), ("v1.11.0", [], 0), ("", [], 0)]
+)
 def test_downgrade_of_a_chart_needs_a_confirmation(version, allowed, withheld):
     wanted, recorded = ({"x": Record(releases=("a/x",), version=one)} for one in (version, "1.10.0"))
     found = plan(wanted, recorded, allowed=allowed)
@@ -91,7 +107,10 @@ def test_playbooks_without_a_preview_only_name_the_add_ons_of_users():
 
 
 def test_namespace_in_two_places_keeps_its_labels():
-    one, two = (_wanted.Manifest(apiVersion="v1", kind="Namespace", metadata={"name": "a", "labels": {key: "1"}}) for key in "xy")
+    one, two = (
+        _wanted.Manifest(apiVersion="v1", kind="Namespace", metadata={"name": "a", "labels": {key: "1"}})
+        for key in "xy"
+    )
     (found,) = _wanted.arranged([Addon("x", definitions=("x",))], {"x": [one]}, [two]).definitions
     assert found["metadata"]["labels"] == {"x": "1", "y": "1"}
 
@@ -101,10 +120,24 @@ def test_namespace_in_two_places_keeps_its_labels():
     [
         ("Deployment", {"replicas": 2, "updatedReplicas": 2, "availableReplicas": 1}, 1),
         ("Deployment", {"replicas": 2, "updatedReplicas": 1, "availableReplicas": 1}, math.inf),
-        ("DaemonSet", {"desiredNumberScheduled": 3, "currentNumberScheduled": 3, "updatedNumberScheduled": 3, "numberAvailable": 2}, 1),
         (
             "DaemonSet",
-            {"desiredNumberScheduled": 3, "currentNumberScheduled": 3, "updatedNumberScheduled": 1, "numberAvailable": 2},
+            {
+                "desiredNumberScheduled": 3,
+                "currentNumberScheduled": 3,
+                "updatedNumberScheduled": 3,
+                "numberAvailable": 2,
+            },
+            1,
+        ),
+        (
+            "DaemonSet",
+            {
+                "desiredNumberScheduled": 3,
+                "currentNumberScheduled": 3,
+                "updatedNumberScheduled": 1,
+                "numberAvailable": 2,
+            },
             math.inf,
         ),
         ("Job", {}, math.inf),
@@ -112,7 +145,9 @@ def test_namespace_in_two_places_keeps_its_labels():
 )
 def test_lost_node_explains_a_missing_pod_but_no_stuck_rollout(kind, status, lacking):
     assert (
-        _readiness.lacking_pods({"kind": kind, "metadata": {}, "spec": {"replicas": 2}, "status": {"observedGeneration": 1, **status}})
+        _readiness.lacking_pods(
+            {"kind": kind, "metadata": {}, "spec": {"replicas": 2}, "status": {"observedGeneration": 1, **status}}
+        )
         == lacking
     )
 
@@ -134,5 +169,7 @@ def test_damaged_record(text):
 
 @pytest.mark.parametrize(("name", "other", "conflicts"), [("x", 2, 1), ("x", 1, 0), ("coredns", 2, 0)])
 def test_object_in_two_places(name, other, conflicts):
-    one, two = (_wanted.Manifest(apiVersion="v1", kind="ConfigMap", metadata={"name": "a"}, data=value) for value in (1, other))
+    one, two = (
+        _wanted.Manifest(apiVersion="v1", kind="ConfigMap", metadata={"name": "a"}, data=value) for value in (1, other)
+    )
     assert len([*_wanted.conflicts(_wanted.Wanted([], [], {name: [one]}, [two]))]) == conflicts

@@ -19,7 +19,9 @@ def cluster(owners, stage="begun", *, absent=(), lost=(), **observed):
     hosts = {}
     for name, word in zip(("m1", "m2", "m3", "a1", "w2"), owners.split(), strict=False):
         parts = dict(zip(PARTS[-len(word) :], map(OWNERS.get, word), strict=True))
-        record = {"stage": stage, "since": 100, "owners": parts, "daemon_sets": [f"of/{name}"]} if word.isalpha() else None
+        record = (
+            {"stage": stage, "since": 100, "owners": parts, "daemon_sets": [f"of/{name}"]} if word.isalpha() else None
+        )
         hosts[name] = {
             "record": record,
             "has_components": bool(set(word) - set("k-")),
@@ -78,7 +80,11 @@ def test_cluster_is_surveyed_until_a_part_moves(owners, surveys):
         (_plan.plan_rollback, cluster("+ + ccc", "adopted"), "no way back for m1, m2"),
         (_plan.plan_rollback, cluster("ccc ccc ccc", m2={"expired": ["/a.crt"]}), "/a.crt on m2"),
         (_plan.plan_rollback, cluster("ccc ccc ccc", m2={"missing": ["/a.toml"]}), "/a.toml on m2"),
-        (lambda given: _plan.plan_finish(given, DRILLED), cluster("ccc ccc", "adopted", absent=["m3"]), "m3 would keep"),
+        (
+            lambda given: _plan.plan_finish(given, DRILLED),
+            cluster("ccc ccc", "adopted", absent=["m3"]),
+            "m3 would keep",
+        ),
     ],
 )
 def test_refusal(goal, given, words):
@@ -92,10 +98,25 @@ def test_refusal(goal, given, words):
         ("begun", DRILLED, "not complete"),
         ("returning", DRILLED, "not complete"),
         ("adopted", Document(), "no backup"),
-        pytest.param("adopted", Document(backup={"time": 90, "keys": True}, drill=DRILLED.drill), "no backup", id="earlier adoption"),
+        pytest.param(
+            "adopted",
+            Document(backup={"time": 90, "keys": True}, drill=DRILLED.drill),
+            "no backup",
+            id="earlier adoption",
+        ),
         ("adopted", Document(backup={"time": 110, "keys": False}, drill=DRILLED.drill), "no keys"),
-        pytest.param("adopted", Document(backup={"time": 130, "keys": True}, drill=DRILLED.drill), "not passed", id="later backup"),
-        pytest.param("adopted", Document(backup=DRILLED.backup, drill={"time": 120, "begun": 125}), "not passed", id="failed drill"),
+        pytest.param(
+            "adopted",
+            Document(backup={"time": 130, "keys": True}, drill=DRILLED.drill),
+            "not passed",
+            id="later backup",
+        ),
+        pytest.param(
+            "adopted",
+            Document(backup=DRILLED.backup, drill={"time": 120, "begun": 125}),
+            "not passed",
+            id="failed drill",
+        ),
     ],
 )
 def test_keys_stay_without_a_proven_backup(stage, records, words):
@@ -110,7 +131,10 @@ def test_worker_neither_skips_the_drill_nor_names_what_is_deleted():
 
 
 def test_last_step_goes_on_without_a_lost_master_and_reaches_it_later():
-    assert _plan.plan_finish(cluster("ccc ccc", "adopted", absent=["m3"], lost=["m3"]), DRILLED).recorded == ["m1", "m2"]
+    assert _plan.plan_finish(cluster("ccc ccc", "adopted", absent=["m3"], lost=["m3"]), DRILLED).recorded == [
+        "m1",
+        "m2",
+    ]
     assert _plan.plan_finish(cluster("+ + ccc", "adopted"), Document()).recorded == ["m3"]
 
 

@@ -155,7 +155,9 @@ class TestLockFile:
 
     def test_concurrent_changes_are_all_stored(self, cache: Cache, tmp_path: Path) -> None:
         path = str(tmp_path / "lock")
-        hosts = [threading.Thread(target=LockFile(path, cache).add, args=[{f"p/1/amd64/{number}": A}]) for number in range(8)]
+        hosts = [
+            threading.Thread(target=LockFile(path, cache).add, args=[{f"p/1/amd64/{number}": A}]) for number in range(8)
+        ]
         for host in hosts:
             host.start()
         for host in hosts:

@@ -18,12 +18,23 @@ EXTRA = {
 
 
 def named(*names, **extra):
-    return _pin_plan.named(names, catalogue=artifact_packages({**EXTRA, **extra}), versions=VERSIONS, architectures=["amd64"])
+    return _pin_plan.named(
+        names, catalogue=artifact_packages({**EXTRA, **extra}), versions=VERSIONS, architectures=["amd64"]
+    )
 
 
 def test_names() -> None:
-    found = named("kubernetes=v1.36.9", "kubernetes=1.38.0-rc.0", "runc", " runc = 1.5.9", "pause=3.11", "tool", "tool=edge")
-    assert list(map(str, found)) == ["kubernetes 1.36.9", "kubernetes 1.38.0-rc.0", "runc 1.5.9", "pause 3.11", "tool 7", "tool edge"]
+    found = named(
+        "kubernetes=v1.36.9", "kubernetes=1.38.0-rc.0", "runc", " runc = 1.5.9", "pause=3.11", "tool", "tool=edge"
+    )
+    assert list(map(str, found)) == [
+        "kubernetes 1.36.9",
+        "kubernetes 1.38.0-rc.0",
+        "runc 1.5.9",
+        "pause 3.11",
+        "tool 7",
+        "tool edge",
+    ]
 
 
 @pytest.mark.parametrize(
@@ -54,19 +65,31 @@ LISTED = {"runc/1.5.9/amd64/runc.amd64": A, "etcd/3.7.9/amd64/etcd-v3.7.9-linux-
         pytest.param({}, "official", "etcd", "etcd", id="only what hosts need"),
         pytest.param({"official": LISTED}, "official", "etcd containerd", "", id="in the collection"),
         pytest.param({"official": LISTED}, "mirror", "etcd containerd", "etcd", id="a mirror has no archives"),
-        pytest.param({"official": LISTED}, "directory", "etcd containerd", "etcd runc", id="a directory may have other builds"),
         pytest.param(
-            {"lock": {"runc/1.5.9/amd64/runc": A, "pause/3.99/registry/manifest": A}}, "official", "containerd node", "", id="pinned"
+            {"official": LISTED}, "directory", "etcd containerd", "etcd runc", id="a directory may have other builds"
         ),
         pytest.param(
-            {"lock": {"runc/1.5.9/arm64/runc": A, "etcd/3.7.9/amd64/etcd": A}}, "official", "etcd containerd", "etcd runc", id="in part"
+            {"lock": {"runc/1.5.9/amd64/runc": A, "pause/3.99/registry/manifest": A}},
+            "official",
+            "containerd node",
+            "",
+            id="pinned",
+        ),
+        pytest.param(
+            {"lock": {"runc/1.5.9/arm64/runc": A, "etcd/3.7.9/amd64/etcd": A}},
+            "official",
+            "etcd containerd",
+            "etcd runc",
+            id="in part",
         ),
     ],
 )
 def test_missing(known, source, kinds, wanted) -> None:
     pins = _pins.Pins(**{"official": {}, "lock": {}, **known}, lock_file="", accepted=())
     catalogue = {name: artifact_packages({})[name] for name in ("etcd", "runc", "coredns", "pause")}
-    found = _pin_plan.missing(pins, catalogue=catalogue, versions=VERSIONS, architectures=["amd64"], kinds=kinds.split(), source=source)
+    found = _pin_plan.missing(
+        pins, catalogue=catalogue, versions=VERSIONS, architectures=["amd64"], kinds=kinds.split(), source=source
+    )
     assert [one.package for one in found] == wanted.split()
 
 

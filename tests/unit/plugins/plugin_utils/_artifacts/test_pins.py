@@ -46,7 +46,9 @@ PACKED = make_artifact("packed", url="https://up/tool.tgz", member="bin/tool")
 OWN = dataclasses.replace(PLAIN, official=False)
 
 
-def pins(*, official: Mapping[str, str] | None = None, lock: Mapping[str, str] | None = None, accepted: Sequence[str] = ()) -> Pins:
+def pins(
+    *, official: Mapping[str, str] | None = None, lock: Mapping[str, str] | None = None, accepted: Sequence[str] = ()
+) -> Pins:
     return Pins(official=official or {}, lock=lock or {}, lock_file="/i/lock", accepted=accepted)
 
 
@@ -69,11 +71,19 @@ UNKNOWN, INSECURE = "because their checksums are not known: ", "their source use
         pytest.param(PLAIN, upstream(PLAIN), pins(), UNKNOWN, id="not in the list"),
         pytest.param(OWN, upstream(OWN), pins(official=KNOWN), UNKNOWN, id="own build"),
         pytest.param(PLAIN, upstream(PLAIN), pins(lock={PLAIN.key: A}), "", id="in the checksum file"),
-        pytest.param(PLAIN, upstream(PLAIN, "http"), pins(lock={PLAIN.key: A}), "", id="in the checksum file, by plain HTTP"),
+        pytest.param(
+            PLAIN, upstream(PLAIN, "http"), pins(lock={PLAIN.key: A}), "", id="in the checksum file, by plain HTTP"
+        ),
         pytest.param(PLAIN, upstream(PLAIN), pins(accepted=["plain"]), "", id="accepted"),
         pytest.param(PLAIN, upstream(PLAIN), pins(accepted=["plain=1"]), "", id="its version accepted"),
         pytest.param(PLAIN, upstream(PLAIN), pins(accepted=["plain=v1"]), "", id="its version accepted, with a v"),
-        pytest.param(PLAIN, upstream(PLAIN), pins(accepted=["plain=2", "plain=1.0", "packed=1"]), UNKNOWN, id="other versions accepted"),
+        pytest.param(
+            PLAIN,
+            upstream(PLAIN),
+            pins(accepted=["plain=2", "plain=1.0", "packed=1"]),
+            UNKNOWN,
+            id="other versions accepted",
+        ),
         pytest.param(PLAIN, upstream(PLAIN), pins(accepted=["plain="]), UNKNOWN, id="an empty version accepted"),
         pytest.param(PLAIN, upstream(PLAIN), pins(accepted=["packed"]), UNKNOWN, id="only another package accepted"),
         pytest.param(PLAIN, upstream(PLAIN, "http"), pins(accepted=["plain"]), INSECURE, id="accepted, but plain HTTP"),
@@ -86,7 +96,9 @@ UNKNOWN, INSECURE = "because their checksums are not known: ", "their source use
             id="accepted, but the checksum file uses plain HTTP",
         ),
         pytest.param(PLAIN, MIRROR, pins(official=KNOWN), "", id="official file on a mirror"),
-        pytest.param(PACKED, MIRROR, pins(official=KNOWN), UNKNOWN, id="mirror with a file extracted from an official archive"),
+        pytest.param(
+            PACKED, MIRROR, pins(official=KNOWN), UNKNOWN, id="mirror with a file extracted from an official archive"
+        ),
     ],
 )
 def test_download_errors(artifact: Artifact, origin: Origin, known: Pins, error: str) -> None:
@@ -98,7 +110,9 @@ def test_download_errors(artifact: Artifact, origin: Origin, known: Pins, error:
 def test_one_error_names_all_files_and_the_solutions() -> None:
     [error] = pins(accepted=["other"]).download_errors({PLAIN: upstream(PLAIN), PACKED: upstream(PACKED)})
     assert ": plain/1/amd64/tool, packed/1/amd64/tool. " in error
-    assert "  ansible-playbook -i INVENTORY quorate.kubernetes.pin -e pin_versions=packed=1,plain=1" in error.splitlines()
+    assert (
+        "  ansible-playbook -i INVENTORY quorate.kubernetes.pin -e pin_versions=packed=1,plain=1" in error.splitlines()
+    )
     for solution in ("SHA-256 of each file to /i/lock", "artifacts_accept_unpinned: [other, packed=1, plain=1]"):
         assert solution in error
 
@@ -120,7 +134,13 @@ def test_error_has_no_command_that_cannot_help(artifact: Artifact, known: Pins) 
     [
         pytest.param(PLAIN, pins(official=KNOWN), A, False, id="official file"),
         pytest.param(PACKED, pins(official=KNOWN), "", False, id="file in an official archive"),
-        pytest.param(PACKED, pins(official=KNOWN, lock={PACKED.key: B}), B, False, id="file in an official archive, in the checksum file"),
+        pytest.param(
+            PACKED,
+            pins(official=KNOWN, lock={PACKED.key: B}),
+            B,
+            False,
+            id="file in an official archive, in the checksum file",
+        ),
         pytest.param(PLAIN, pins(official=KNOWN, lock={PLAIN.key: A}), A, False, id="both agree"),
         pytest.param(PLAIN, pins(official=KNOWN, lock={PLAIN.key: B}), B, True, id="both differ"),
         pytest.param(OWN, pins(official=KNOWN, lock={OWN.key: B}), B, False, id="own build"),
@@ -131,7 +151,11 @@ def test_digest_before_a_download(artifact: Artifact, known: Pins, digest: str, 
     assert known.digest(artifact) == digest
     conflicts = list(known.conflicts([artifact]))
     assert bool(conflicts) == conflict
-    assert all(part in text for text in conflicts for part in (artifact.key, A, B, "Remove the entry from /i/lock", "official: false"))
+    assert all(
+        part in text
+        for text in conflicts
+        for part in (artifact.key, A, B, "Remove the entry from /i/lock", "official: false")
+    )
 
 
 def test_mismatch_names_both_digests_and_the_solution() -> None:
@@ -168,7 +192,10 @@ def test_official_digests_include_the_default_versions(release: _version.Release
 
 
 def test_comments_are_ignored() -> None:
-    assert _pins.parse_official(f"# {A}  x\n#\n{A}  p/1/amd64/f\n{LONG}  q/1/amd64/f\n") == {"p/1/amd64/f": A, "q/1/amd64/f": LONG}
+    assert _pins.parse_official(f"# {A}  x\n#\n{A}  p/1/amd64/f\n{LONG}  q/1/amd64/f\n") == {
+        "p/1/amd64/f": A,
+        "q/1/amd64/f": LONG,
+    }
 
 
 def test_lock_file_is_sorted_and_can_be_read() -> None:

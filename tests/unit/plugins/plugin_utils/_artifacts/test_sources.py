@@ -18,7 +18,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError, Pinned, Target
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
+    Artifact,
+    ArtifactError,
+    Pinned,
+    Target,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
 from tests import web_server
@@ -141,7 +146,9 @@ class Play:
         )
         return _plan.expand(catalogue(self.web), target)
 
-    def resolve(self, *kinds: str, check: bool = False, observed: Mapping[str, str] | None = None, **changes: Any) -> dict[str, Pinned]:
+    def resolve(
+        self, *kinds: str, check: bool = False, observed: Mapping[str, str] | None = None, **changes: Any
+    ) -> dict[str, Pinned]:
         self.settings.update(changes)
         memory = self.memory or RunMemory(tempfile.mkdtemp(dir=self.folder), host="m1")
         resolver = Resolver(self.settings, check=check, progress=self.messages.append, memory=memory)
@@ -162,7 +169,9 @@ class TestOfficial:
     def test_files_and_archives_are_downloaded_and_pinned(self, play: Play) -> None:
         result = play.resolve(*ALL)
         assert {file: Path(entry.source).read_bytes() for file, entry in result.items()} == CONTENTS
-        assert {file: entry.digest for file, entry in result.items()} == {file: sha256(content) for file, content in CONTENTS.items()}
+        assert {file: entry.digest for file, entry in result.items()} == {
+            file: sha256(content) for file, content in CONTENTS.items()
+        }
         assert play.lock.read_text().splitlines()[0] == f"{sha256(ETCD)}  etcd/1/amd64/etcd"
         assert len(play.lock.read_text().splitlines()) == 4
         assert f"artifacts: download {play.web.url}/flannel.tgz" in play.messages
@@ -208,7 +217,8 @@ class TestOfficial:
     def test_wrong_checksum_of_a_file_is_an_error(self, play: Play) -> None:
         play.web.files["/bin/kube-apiserver"] = b"tampered"
         with pytest.raises(
-            ArtifactError, match=f"kube-apiserver.sha256 expects SHA-256 {sha256(APISERVER)}, but .* has {sha256(b'tampered')}"
+            ArtifactError,
+            match=f"kube-apiserver.sha256 expects SHA-256 {sha256(APISERVER)}, but .* has {sha256(b'tampered')}",
         ):
             play.resolve("master")
         assert not play.lock.exists()
@@ -230,13 +240,25 @@ class TestOfficial:
     @pytest.mark.parametrize(
         ("path", "content", "message"),
         [
-            pytest.param("/bin/kube-apiserver", None, "/bin/kube-apiserver is not available: HTTP 404", id="missing file"),
             pytest.param(
-                "/bin/kube-apiserver.sha256", None, "/bin/kube-apiserver.sha256 is not available: HTTP 404", id="missing checksum file"
+                "/bin/kube-apiserver", None, "/bin/kube-apiserver is not available: HTTP 404", id="missing file"
             ),
-            pytest.param("/SHA256SUMS", b"", "/SHA256SUMS has no SHA-256 for etcd-v1-amd64.tar.gz", id="missing in the checksum file"),
+            pytest.param(
+                "/bin/kube-apiserver.sha256",
+                None,
+                "/bin/kube-apiserver.sha256 is not available: HTTP 404",
+                id="missing checksum file",
+            ),
+            pytest.param(
+                "/SHA256SUMS",
+                b"",
+                "/SHA256SUMS has no SHA-256 for etcd-v1-amd64.tar.gz",
+                id="missing in the checksum file",
+            ),
             pytest.param("/flannel.tgz", b"<html>", "/flannel.tgz is not a readable archive", id="invalid archive"),
-            pytest.param("/flannel.tgz", archive({"x": b""}), "/flannel.tgz has no flanneld", id="missing in the archive"),
+            pytest.param(
+                "/flannel.tgz", archive({"x": b""}), "/flannel.tgz has no flanneld", id="missing in the archive"
+            ),
         ],
     )
     def test_unavailable_or_invalid_downloads(self, play: Play, path: str, content: bytes | None, message: str) -> None:
@@ -256,11 +278,16 @@ class TestOfficial:
 
     def test_unreachable_source(self, play: Play) -> None:
         play.web.stop()
-        with pytest.raises(ArtifactError, match=r"cannot be reached from the control node: .*set artifacts_source to mirror or directory"):
+        with pytest.raises(
+            ArtifactError,
+            match=r"cannot be reached from the control node: .*set artifacts_source to mirror or directory",
+        ):
             play.resolve("master")
 
     def test_artifact_without_an_official_url(self, play: Play) -> None:
-        with pytest.raises(ArtifactError, match=r"pause/1/amd64/pause.tar has no official address.*artifacts_images to registry"):
+        with pytest.raises(
+            ArtifactError, match=r"pause/1/amd64/pause.tar has no official address.*artifacts_images to registry"
+        ):
             play.resolve("image")
 
 
@@ -274,15 +301,22 @@ class TestPins:
     @pytest.mark.parametrize("algorithm", ["sha256", "sha512"])
     def test_official_files_need_no_published_checksum(self, play: Play, algorithm: str) -> None:
         files = {"kubernetes": "/bin/kube-apiserver", "etcd": "/etcd-v1-amd64.tar.gz", "flannel": "/flannel.tgz"}
-        play.list_official(**{package: hashlib.new(algorithm, play.web.files[path]).hexdigest() for package, path in files.items()})
+        play.list_official(
+            **{package: hashlib.new(algorithm, play.web.files[path]).hexdigest() for package, path in files.items()}
+        )
         assert set(play.resolve(*ALL)) == set(CONTENTS)
         assert sorted(play.web.requests) == sorted(f"GET {path}" for path in files.values())
 
-    @pytest.mark.parametrize(("package", "kind", "key"), [("kubernetes", "master", "kube-apiserver"), ("flannel", "node", "flanneld")])
-    def test_file_that_differs_from_the_official_digest_is_an_error(self, play: Play, package: str, kind: str, key: str) -> None:
+    @pytest.mark.parametrize(
+        ("package", "kind", "key"), [("kubernetes", "master", "kube-apiserver"), ("flannel", "node", "flanneld")]
+    )
+    def test_file_that_differs_from_the_official_digest_is_an_error(
+        self, play: Play, package: str, kind: str, key: str
+    ) -> None:
         play.list_official(kubernetes="0" * 64, flannel="0" * 64, etcd=sha256(play.web.files["/etcd-v1-amd64.tar.gz"]))
         with pytest.raises(
-            ArtifactError, match=rf"{package}/1/amd64/{key}: the list of official files .* expects SHA-256 {'0' * 64}, but https"
+            ArtifactError,
+            match=rf"{package}/1/amd64/{key}: the list of official files .* expects SHA-256 {'0' * 64}, but https",
         ):
             play.resolve(kind)
         assert not [path for path in play.folder.glob(f"cache/**/{key}*") if path.is_file()]
@@ -304,7 +338,9 @@ class TestPins:
         play.lock.write_text(f"{sha256(FLANNEL)}  flannel/1/amd64/flanneld\n")
         assert play.resolve("node")["flanneld"].digest == sha256(FLANNEL)
         play.web.files["/flannel.tgz"] = archive({"flanneld": b"another"})
-        with pytest.raises(ArtifactError, match=f"expects SHA-256 {sha256(FLANNEL)}, but .*/flannel.tgz has {sha256(b'another')}"):
+        with pytest.raises(
+            ArtifactError, match=f"expects SHA-256 {sha256(FLANNEL)}, but .*/flannel.tgz has {sha256(b'another')}"
+        ):
             play.resolve("node", cache=str(play.folder / "another"))
         assert not list(play.folder.glob("another/**/flanneld"))
 
@@ -343,7 +379,9 @@ class TestPins:
 
     def test_missing_list_of_official_digests_is_an_error(self, play: Play) -> None:
         (play.folder / "digests").unlink()
-        with pytest.raises(ArtifactError, match=r"cannot be read: No such file or directory\. Install the collection again"):
+        with pytest.raises(
+            ArtifactError, match=r"cannot be read: No such file or directory\. Install the collection again"
+        ):
             play.resolve("master")
 
 
@@ -504,7 +542,10 @@ class TestMirror:
 
     def test_mirror_without_checksum_files(self, play: Play) -> None:
         result = play.resolve("etcd")
-        assert {file: Path(entry.source).read_bytes() for file, entry in result.items()} == {"etcd": ETCD, "etcdctl": ETCDCTL}
+        assert {file: Path(entry.source).read_bytes() for file, entry in result.items()} == {
+            "etcd": ETCD,
+            "etcdctl": ETCDCTL,
+        }
 
     def test_mirror_with_a_wrong_checksum(self, play: Play) -> None:
         play.web.files["/mirror/etcd/1/amd64/etcd.sha256"] = b"0" * 64
@@ -520,7 +561,9 @@ class TestMirror:
         result = play.resolve("etcd", delivery="pull")
         assert result["etcd"].digest == sha256(ETCD)
         assert "GET /mirror/etcd/1/amd64/etcd" not in play.web.requests
-        assert "GET /mirror/etcd/1/amd64/etcdctl" in play.web.requests, "it has no known digest, so it must be downloaded to pin it"
+        assert "GET /mirror/etcd/1/amd64/etcdctl" in play.web.requests, (
+            "it has no known digest, so it must be downloaded to pin it"
+        )
         assert len(play.lock.read_text().splitlines()) == 2
 
     @pytest.mark.parametrize(
@@ -552,7 +595,9 @@ class TestDirectory:
 
     def test_files_are_not_copied_to_the_cache(self, play: Play) -> None:
         result = play.resolve("etcd")
-        assert result["etcd"] == Pinned(play.expand("etcd")[0], sha256(ETCD), f"{play.folder}/artifacts/etcd/1/amd64/etcd", len(ETCD))
+        assert result["etcd"] == Pinned(
+            play.expand("etcd")[0], sha256(ETCD), f"{play.folder}/artifacts/etcd/1/amd64/etcd", len(ETCD)
+        )
         assert play.lock.read_text() == f"{sha256(ETCD)}  etcd/1/amd64/etcd\n{sha256(ETCDCTL)}  etcd/1/amd64/etcdctl\n"
         assert play.web.requests == []
 
@@ -566,7 +611,8 @@ class TestDirectory:
         path = play.folder / "artifacts/etcd/1/amd64/etcd"
         path.write_bytes(b"another")
         with pytest.raises(
-            ArtifactError, match=f"etcd/1/amd64/etcd: .* expects SHA-256 {sha256(ETCD)}, but {path} has {sha256(b'another')}"
+            ArtifactError,
+            match=f"etcd/1/amd64/etcd: .* expects SHA-256 {sha256(ETCD)}, but {path} has {sha256(b'another')}",
         ):
             play.resolve("etcd", check=check)
 

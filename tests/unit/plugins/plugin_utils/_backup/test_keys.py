@@ -7,7 +7,12 @@ import json
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _keys, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply, _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _archive,
+    _authority,
+    _authority_apply,
+    _vault,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
 from tests import snapshots
 
@@ -16,7 +21,9 @@ KEYS, FORMER = _authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS
 
 
 def needs_of(*keys):
-    return _snapshot.needs(_snapshot.Value(f"/registry/secrets/a/{key['name']}", snapshots.encrypted(b"x", key)) for key in keys)
+    return _snapshot.needs(
+        _snapshot.Value(f"/registry/secrets/a/{key['name']}", snapshots.encrypted(b"x", key)) for key in keys
+    )
 
 
 def listed(*keys):
@@ -48,7 +55,11 @@ def test_current_and_former_keys_of_pki_are_found_and_no_other_place_is_read(tmp
     (tmp_path / FORMER).write_bytes(_vault.encrypted(listed(FIRST, SECOND), "old"))
     places = [*_keys.in_directory(str(tmp_path)), _keys.Place("later", pytest.fail)]
     search = _keys.find(needs_of(FIRST, THIRD), places, passphrases=["new", "old"])
-    assert (search.places, search.missing, search.problems) == (dict.fromkeys([FIRST["name"], THIRD["name"]], str(tmp_path)), [], [])
+    assert (search.places, search.missing, search.problems) == (
+        dict.fromkeys([FIRST["name"], THIRD["name"]], str(tmp_path)),
+        [],
+        [],
+    )
 
 
 def test_key_with_the_right_name_counts_only_if_it_decrypts():
@@ -59,8 +70,12 @@ def test_key_with_the_right_name_counts_only_if_it_decrypts():
 
 def test_newest_archive_that_opens_is_used_and_the_others_are_reported(tmp_path):
     for day, passphrase in ((1, "right"), (2, "right"), (3, "other")):
-        (tmp_path / f"2026010{day}T000000Z.pki.vault").write_bytes(_archive.encrypted({KEYS: listed(FIRST)}, passphrase))
-    search = _keys.find(needs_of(FIRST), _keys.in_archives([str(tmp_path), str(tmp_path / "none")], passphrase="right"), passphrases=[])
+        (tmp_path / f"2026010{day}T000000Z.pki.vault").write_bytes(
+            _archive.encrypted({KEYS: listed(FIRST)}, passphrase)
+        )
+    search = _keys.find(
+        needs_of(FIRST), _keys.in_archives([str(tmp_path), str(tmp_path / "none")], passphrase="right"), passphrases=[]
+    )
     assert search.places == {FIRST["name"]: str(tmp_path / "20260102T000000Z.pki.vault")}
     assert ["20260103" in problem and "passphrase" in problem for problem in search.problems] == [True]
 
@@ -70,7 +85,9 @@ def test_archives_of_the_remote_are_searched_from_the_newest():
         return _vault.encrypted(_archive.packed({f"pki/{KEYS}": content}, below=""), "right")
 
     contents = [listed(FIRST), listed(FIRST, SECOND), b"{", listed(THIRD)]
-    remote = Remote({f"state/00000{number}-20260101T000000Z-ab.vault": state(one) for number, one in enumerate(contents)})
+    remote = Remote(
+        {f"state/00000{number}-20260101T000000Z-ab.vault": state(one) for number, one in enumerate(contents)}
+    )
     search = _keys.find(needs_of(FIRST), _keys.in_remote(remote, passphrase="right"), passphrases=[])
     assert search.places == {FIRST["name"]: "state/000001-20260101T000000Z-ab.vault in bucket"}
     assert (len(search.searched), len(search.problems)) == (3, 1)

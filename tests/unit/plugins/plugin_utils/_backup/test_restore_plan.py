@@ -19,12 +19,16 @@ from tests.snapshots import stored_object, with_networks
 
 OLD, NEW, LOST = (_encryption.Key(name, name.encode().ljust(32)) for name in ("old", "new", "lost"))
 NAMESAKE = _encryption.Key("new", bytes(32))
-CURRENT = _restore_plan.Current(NEW, ["secrets", "widgets.example.com"], frozenset({b"TkVX"}), ["signs"], {"web": "abcdef.current"})
+CURRENT = _restore_plan.Current(
+    NEW, ["secrets", "widgets.example.com"], frozenset({b"TkVX"}), ["signs"], {"web": "abcdef.current"}
+)
 TOKEN_TYPE = "kubernetes.io/service-account-token"
 
 
 def decide(path, content, *, keys=(OLD, NEW), **current):
-    plan = _restore_plan.Plan(dataclasses.replace(CURRENT, **current), None if keys is None else {key.name: key for key in keys})
+    plan = _restore_plan.Plan(
+        dataclasses.replace(CURRENT, **current), None if keys is None else {key.name: key for key in keys}
+    )
     return plan.content(_snapshot.Value(path, content)), plan
 
 
@@ -64,7 +68,9 @@ def test_values_of_other_programs_stay():
 
 
 def pem(*bodies):
-    return "".join(f"-----BEGIN CERTIFICATE-----\n{body[:2]}\n{body[2:]}\n-----END CERTIFICATE-----\n" for body in bodies)
+    return "".join(
+        f"-----BEGIN CERTIFICATE-----\n{body[:2]}\n{body[2:]}\n-----END CERTIFICATE-----\n" for body in bodies
+    )
 
 
 def bootstrap_token(secret, group="system:bootstrappers:quorate-pool:web"):
@@ -135,7 +141,13 @@ SERVICES, DUAL = ["10.96.0.0/16"], ["10.96.0.0/16", "fd00:96::/112"]
         pytest.param(SERVICES, ["10.244.1.0/24"], {"pods": ["10.244.0.0/14"]}, "", id="wider pod network"),
         pytest.param(SERVICES, ["10.128.1.0/24", "10.244.1.0/24"], {}, "", id="one wrong Node"),
         pytest.param(SERVICES, ["10.128.1.0/24"], {"controller_flags": ["allocate-node-cidrs"]}, "", id="own subnets"),
-        pytest.param(SERVICES, ["10.244.1.0/24", "fd01::/64"], {"pods": ["10.244.0.0/16", "fd02::/52"]}, "fd02::/52", id="other IPv6 pods"),
+        pytest.param(
+            SERVICES,
+            ["10.244.1.0/24", "fd01::/64"],
+            {"pods": ["10.244.0.0/16", "fd02::/52"]},
+            "fd02::/52",
+            id="other IPv6 pods",
+        ),
     ],
 )
 def test_networks_of_the_snapshot_have_to_fit_the_inventory(services, subnets, inventory, expected):

@@ -11,7 +11,9 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot, _snapshot_files
 from tests import snapshots
 
-OLD, NEW = ({"name": f"key-{name}", "secret": base64.b64encode(name.encode().ljust(32)).decode()} for name in ("old", "new"))
+OLD, NEW = (
+    {"name": f"key-{name}", "secret": base64.b64encode(name.encode().ljust(32)).decode()} for name in ("old", "new")
+)
 
 
 def contents(path):
@@ -19,7 +21,16 @@ def contents(path):
 
 
 def test_only_the_last_write_of_a_path_counts(tmp_path):
-    writes = [("/a", b"1"), ("/b", b"2"), ("/c", b"3"), ("/a", b"4"), ("/b", None), ("/c", None), ("/c", b"5"), ("/d", b"")]
+    writes = [
+        ("/a", b"1"),
+        ("/b", b"2"),
+        ("/c", b"3"),
+        ("/a", b"4"),
+        ("/b", None),
+        ("/c", None),
+        ("/c", b"5"),
+        ("/d", b""),
+    ]
     assert contents(snapshots.write(tmp_path / "s.db", writes)) == {"/a": b"4", "/c": b"5", "/d": b""}
 
 
@@ -53,7 +64,9 @@ def test_needs_are_the_keys_of_live_values_of_kubernetes(tmp_path):
 
 
 def test_copy_has_the_changed_values_and_no_former_revision(tmp_path):
-    source = snapshots.write(tmp_path / "s.db", [("/a", b"former"), ("/a", b"kept"), ("/b", b"replaced"), ("/c", b"left out")])
+    source = snapshots.write(
+        tmp_path / "s.db", [("/a", b"former"), ("/a", b"kept"), ("/b", b"replaced"), ("/c", b"left out")]
+    )
     changes = {"/b": b"longer than before", "/c": None}
     _snapshot.copy(source, tmp_path / "copy.db", change=lambda value: changes.get(value.path, value.content))
     assert contents(tmp_path / "copy.db") == {"/a": b"kept", "/b": b"longer than before"}
@@ -74,7 +87,9 @@ def test_damage_raises_no_other_error(tmp_path):
     for _attempt in range(500):
         damaged = bytearray(whole)
         for _byte in range(4):
-            damaged[generator.randrange(len(whole) // 4096) * 4096 + generator.randrange(200)] = generator.choice([0, 1, 2, 5, 128, 255])
+            damaged[generator.randrange(len(whole) // 4096) * 4096 + generator.randrange(200)] = generator.choice(
+                [0, 1, 2, 5, 128, 255]
+            )
         path.write_bytes(damaged)
         with contextlib.suppress(_snapshot.SnapshotError):
             contents(path)

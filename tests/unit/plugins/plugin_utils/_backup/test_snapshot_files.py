@@ -56,7 +56,9 @@ def receive(folder: Path, content: bytes, *, sha256: str | None = None, keep: in
     def fetch(path: str) -> None:
         Path(path).write_bytes(content)
 
-    return _snapshot_files.receive(str(folder), NAME, fetch=fetch, sha256=sha256 or hashlib.sha256(content).hexdigest(), keep=keep)
+    return _snapshot_files.receive(
+        str(folder), NAME, fetch=fetch, sha256=sha256 or hashlib.sha256(content).hexdigest(), keep=keep
+    )
 
 
 def test_valid_snapshot_is_stored_and_expired_ones_are_deleted(tmp_path: Path) -> None:
@@ -70,7 +72,9 @@ def test_valid_snapshot_is_stored_and_expired_ones_are_deleted(tmp_path: Path) -
     assert sorted(entry.name for entry in folder.iterdir()) == ["20261102T120000Z.db", NAME, "mine.db"]
 
 
-@pytest.mark.parametrize("content", [pytest.param(b"all: {hosts: {evil: }}\n", id="inventory file"), pytest.param(b"", id="empty file")])
+@pytest.mark.parametrize(
+    "content", [pytest.param(b"all: {hosts: {evil: }}\n", id="inventory file"), pytest.param(b"", id="empty file")]
+)
 def test_invalid_file_is_deleted_and_older_snapshots_remain(tmp_path: Path, content: bytes) -> None:
     (tmp_path / NAME).write_text("older snapshot")
     with pytest.raises(_snapshot_files.SnapshotError, match="was deleted"):
@@ -99,7 +103,9 @@ def test_transfer_is_limited_to_the_free_space(tmp_path: Path, monkeypatch: pyte
         pytest.param("/a/production/snapshots", ["/a/production"], False, id="directory that Ansible ignores"),
         pytest.param("/a/production/saved", ["/a/production"], True, id="other directory in the inventory"),
         pytest.param("/a/production", ["/a/production"], True, id="inventory directory"),
-        pytest.param("/a/production/snapshots/etcd", ["/a/production"], False, id="inside a directory that Ansible ignores"),
+        pytest.param(
+            "/a/production/snapshots/etcd", ["/a/production"], False, id="inside a directory that Ansible ignores"
+        ),
         pytest.param("/a/backup", ["/a/production"], False, id="outside the inventory"),
         pytest.param("/a/production-2", ["/a/production"], False, id="directory with a similar name"),
         pytest.param("/b/saved", ["/a/production", "/b"], True, id="second of two inventories"),
@@ -125,6 +131,8 @@ def test_directories_that_ansible_reads_as_inventory(
         pytest.param("saved", "", [], "saved", id="directory that the user has named"),
     ],
 )
-def test_safe_folder(tmp_path: Path, folder: str, source: str, patterns: list[str], used: str, *, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_safe_folder(
+    tmp_path: Path, folder: str, source: str, patterns: list[str], used: str, *, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("ansible.constants.INVENTORY_IGNORE_PATTERNS", patterns)
     assert _snapshot_files.safe_folder(str(tmp_path / folder), sources=[str(tmp_path / source)]) == str(tmp_path / used)

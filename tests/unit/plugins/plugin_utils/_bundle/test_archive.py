@@ -21,7 +21,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpack
 
 ABOUT = {"collection": "1.0.0", "python": _standalone.python_version(), "architecture": _standalone.architecture()}
 RUNC = "artifacts/runc/1.0.0/amd64/runc"
-FILES = {RUNC: File.of(b"runc" * 1000), "charts/a.tgz": File.of(b"another kind of content"), "install.py": File.at(_standalone.__file__)}
+FILES = {
+    RUNC: File.of(b"runc" * 1000),
+    "charts/a.tgz": File.of(b"another kind of content"),
+    "install.py": File.at(_standalone.__file__),
+}
 
 
 @pytest.fixture
@@ -68,7 +72,11 @@ def test_further_member_is_refused(archive, name, attributes, expected):
 
 def test_archive_that_is_cut_anywhere_is_refused(archive):
     with tarfile.open(archive) as content:
-        ends = [end for member in content for end in (member.offset, member.offset + 100, member.offset_data + member.size - 1)]
+        ends = [
+            end
+            for member in content
+            for end in (member.offset, member.offset + 100, member.offset_data + member.size - 1)
+        ]
     for end in reversed(ends):
         os.truncate(archive, end)
         with pytest.raises(BundleError):
@@ -153,12 +161,22 @@ def test_collection_has_nothing_of_a_cluster(tmp_path, is_installed):
         (tmp_path / "MANIFEST.json").write_text(json.dumps({"collection_info": _control.description()}))
     else:
         shutil.copy(_control.ROOT / "galaxy.yml", tmp_path)
-    private = ["inventory/pki/ca.key", "inventories/a/pki/ca.key", "playbooks/group_vars/all.yml", "playbooks/.vault", "admin.kubeconfig"]
+    private = [
+        "inventory/pki/ca.key",
+        "inventories/a/pki/ca.key",
+        "playbooks/group_vars/all.yml",
+        "playbooks/.vault",
+        "admin.kubeconfig",
+    ]
     for name in [*private, "roles/pki/tasks/main.yml"]:
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).touch()
     found = _control.collection(private=[str(tmp_path / "inventory")], root=tmp_path)
-    assert {name.removeprefix(_standalone.COLLECTION) for name in found} == {"galaxy.yml", "install.py", "roles/pki/tasks/main.yml"}
+    assert {name.removeprefix(_standalone.COLLECTION) for name in found} == {
+        "galaxy.yml",
+        "install.py",
+        "roles/pki/tasks/main.yml",
+    }
     with pytest.raises(BundleError, match="its secrets"):
         _control.collection(private=[str(tmp_path / "playbooks/production")], root=tmp_path)
 

@@ -22,7 +22,12 @@ def bundle(*places, requested=None):
     files = {"packages/debian-13/amd64/Packages": "", "manifest.json": "{}"}
     for place in places:
         manager = "dnf" if place.startswith("rocky") else "apt"
-        content = {"manager": manager, "requested": requested or NAMES[manager], "index": [], "packages": {"libc6": "libc6.deb"}}
+        content = {
+            "manager": manager,
+            "requested": requested or NAMES[manager],
+            "index": [],
+            "packages": {"libc6": "libc6.deb"},
+        }
         files[f"packages/{place}/repository.json"] = json.dumps(content)
     return _packages.repositories(files, files.__getitem__)
 
@@ -37,7 +42,10 @@ def bundle(*places, requested=None):
     ],
 )
 def test_each_repository_is_downloaded_once(machines, expected):
-    found = [dict(zip(("machine", "distribution", "architecture"), (f"h{number}", *one.split("/")))) for number, one in enumerate(machines)]
+    found = [
+        dict(zip(("machine", "distribution", "architecture"), (f"h{number}", *one.split("/"))))
+        for number, one in enumerate(machines)
+    ]
     assert [_packages.share(one["machine"], found, architectures=BOTH) for one in found] == expected
 
 
@@ -48,7 +56,12 @@ def test_each_repository_is_downloaded_once(machines, expected):
         pytest.param(bundle("debian-13/amd64", "debian-13/arm64"), {"apt": ["libc6"]}, [], id="there as a dependency"),
         pytest.param(bundle(), {}, [], id="no host wants any"),
         pytest.param(bundle(), NAMES, ["of the distributions"], id="none"),
-        pytest.param(bundle("debian-13/amd64", "debian-13/arm64", "rocky-9/amd64"), NAMES, ["of rocky-9 for arm64"], id="architecture"),
+        pytest.param(
+            bundle("debian-13/amd64", "debian-13/arm64", "rocky-9/amd64"),
+            NAMES,
+            ["of rocky-9 for arm64"],
+            id="architecture",
+        ),
         pytest.param(
             bundle("rocky-9/amd64", "rocky-9/arm64", requested=["haproxy"]),
             NAMES,
@@ -94,7 +107,12 @@ def test_host_gets_only_the_repository_of_its_distribution(system, architecture,
 
 @pytest.mark.parametrize(
     ("name", "kind"),
-    [("../a.deb", tarfile.REGTYPE), ("repodata/../../a", tarfile.REGTYPE), ("a b.deb", tarfile.REGTYPE), ("a.deb", tarfile.SYMTYPE)],
+    [
+        ("../a.deb", tarfile.REGTYPE),
+        ("repodata/../../a", tarfile.REGTYPE),
+        ("a b.deb", tarfile.REGTYPE),
+        ("a.deb", tarfile.SYMTYPE),
+    ],
 )
 def test_connected_machine_writes_only_plain_files_into_its_repository(name, kind, tmp_path):
     member = tarfile.TarInfo(name)

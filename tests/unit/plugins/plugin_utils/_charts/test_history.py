@@ -17,9 +17,18 @@ def history(text):
     revisions = []
     for number, word in enumerate(text.split(), 1):
         status, _colon, origin = word.partition(":")
-        labels = {"version": str(number), "status": status, "quorate-revision": origin.rstrip("*"), "quorate-chart": "digest"}
+        labels = {
+            "version": str(number),
+            "status": status,
+            "quorate-revision": origin.rstrip("*"),
+            "quorate-chart": "digest",
+        }
         data = base64.b64encode(base64.b64encode(gzip.compress(json.dumps({"manifest": origin}).encode())))
-        revisions.append(Revision({"metadata": {"labels": labels, "creationTimestamp": "1970-01-01T00:00:00Z"}, "data": {"release": data}}))
+        revisions.append(
+            Revision(
+                {"metadata": {"labels": labels, "creationTimestamp": "1970-01-01T00:00:00Z"}, "data": {"release": data}}
+            )
+        )
     return History(revisions)
 
 

@@ -32,7 +32,10 @@ def test_line(line, expected):
         ("line 3: cannot unmarshal `1234567...`", "line 3: cannot unmarshal `(hidden)...`"),
         ("got 1.2345678e+07", "got 1.(hidden)+07"),
         ('{"url":"c3FsOi8vc2hvcDoxMjM0NTY3OEBkYg=="}', '{"url":"(hidden)"}'),
-        ("resource Deployment/shop1/frontend not ready.\nKind=Secret", "resource Deployment/shop1/frontend not ready. Kind=Secret"),
+        (
+            "resource Deployment/shop1/frontend not ready.\nKind=Secret",
+            "resource Deployment/shop1/frontend not ready. Kind=Secret",
+        ),
     ],
 )
 def test_message(message, expected):

@@ -8,23 +8,31 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import 
 
 
 def test_later_values_win(tmp_path):
-    (tmp_path / "a.yml").write_text("image: {name: shop, tag: a}\nports: [1, 2]\nprobe: {path: /}\ntext: '{{ .Release.Name }}'")
+    (tmp_path / "a.yml").write_text(
+        "image: {name: shop, tag: a}\nports: [1, 2]\nprobe: {path: /}\ntext: '{{ .Release.Name }}'"
+    )
     (tmp_path / "b.yml").write_text("image: {tag: b}\nports: [3]")
     chart = _row.Chart("shop", values={"image": {"tag": "c"}, "probe": None}, values_files=["a.yml", "b.yml"])
     expected = {"image": {"name": "shop", "tag": "c"}, "ports": [3], "probe": None, "text": "{{ .Release.Name }}"}
     assert _values.read(chart, directory=str(tmp_path), loader=None) == expected
 
 
-@pytest.mark.parametrize(("one", "other", "expected"), [(1, 1.0, True), (2**60 + 1, 2**60, True), (1, True, False), ("1", 1, False)])
+@pytest.mark.parametrize(
+    ("one", "other", "expected"), [(1, 1.0, True), (2**60 + 1, 2**60, True), (1, True, False), ("1", 1, False)]
+)
 def test_equality(one, other, expected):
     assert _values.are_equal({"a": one}, {"a": other}) == expected
 
 
 def test_only_clear_text_is_public(tmp_path):
     (tmp_path / "group_vars").mkdir()
-    (tmp_path / "group_vars/all.yml").write_text("v: {tag: new, port: 80, password: weak, word: !vault '$ANSIBLE_VAULT', pin: '{{ pin }}'}")
+    (tmp_path / "group_vars/all.yml").write_text(
+        "v: {tag: new, port: 80, password: weak, word: !vault '$ANSIBLE_VAULT', pin: '{{ pin }}'}"
+    )
     clear = _values.in_clear_text(_row.Chart("shop"), directory=str(tmp_path), inventories=[""])
-    secret, public = _values.split([{"tag": "new", "port": 80, "password": "weak", "word": "port", "pin": 1234}, {"tag": "old"}], clear)
+    secret, public = _values.split(
+        [{"tag": "new", "port": 80, "password": "weak", "word": "port", "pin": 1234}, {"tag": "old"}], clear
+    )
     assert secret == {"weak", "port", "1234", "old"}
     assert {"new", "80"} < public
 

@@ -23,10 +23,15 @@ ENTRY = {"name": "w1", "address": "192.0.2.2", "address_ipv6": "", "labels": {},
 
 def evaluate(expression, **observation):
     """The value for the first of two workers, and the paths of what it has read. Only the second has the variable rack."""
-    workers = [_alike.Worker("w1", ENTRY, observation, ("node_labels",)), _alike.Worker("w2", ENTRY, observation, ("rack",))]
+    workers = [
+        _alike.Worker("w1", ENTRY, observation, ("node_labels",)),
+        _alike.Worker("w2", ENTRY, observation, ("rack",)),
+    ]
     action, questions = SimpleNamespace(_templar=templar_with({})), set()
     task_vars = {"cluster_topology": TOPOLOGY, "ansible_check_mode": False}
-    stand_in = _alike.build_stand_in(action, task_vars, workers, settings={"workers_drain_timeout": "5m"}, questions=questions)
+    stand_in = _alike.build_stand_in(
+        action, task_vars, workers, settings={"workers_drain_timeout": "5m"}, questions=questions
+    )
     return stand_in.evaluate(expression), {".".join(one.path) for one in questions if one.path[1:]}
 
 

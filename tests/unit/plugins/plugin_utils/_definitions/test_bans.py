@@ -24,7 +24,9 @@ def line(begin: int, end: int) -> str:
 
 
 def file(comment: str = "", host: str = "w2") -> str:
-    return f"# {comment}\n" * bool(comment) + yaml.safe_dump(_authorization.build_authorization_config([host], unreachable="/x"))
+    return f"# {comment}\n" * bool(comment) + yaml.safe_dump(
+        _authorization.build_authorization_config([host], unreachable="/x")
+    )
 
 
 @pytest.fixture
@@ -43,7 +45,12 @@ def find(store: _authority.AuthorityStore, **files: str) -> _bans.Bans:
     }
     return _bans.find(
         {
-            "cluster_topology": {"run": "7", "masters": ["m1", "m2"], "expelled": {}, "directory": str(Path(store.directory).parent)},
+            "cluster_topology": {
+                "run": "7",
+                "masters": ["m1", "m2"],
+                "expelled": {},
+                "directory": str(Path(store.directory).parent),
+            },
             "hostvars": hostvars,
         },
         store,
@@ -56,7 +63,9 @@ def find(store: _authority.AuthorityStore, **files: str) -> _bans.Bans:
         pytest.param("", {"m2": file(line(-5, 360))}, [line(-5, 360)], id="no record, and a new master"),
         pytest.param(line(-5, 360), {}, [line(-5, 360)], id="all masters are new"),
         pytest.param(line(-5, 700), {"m1": file(line(-5, 360))}, [line(-5, 700)], id="extended in the record"),
-        pytest.param(line(-400, -35), {"m1": file(line(-5, 360))}, [line(-5, 360)], id="the record has an earlier expulsion"),
+        pytest.param(
+            line(-400, -35), {"m1": file(line(-5, 360))}, [line(-5, 360)], id="the record has an earlier expulsion"
+        ),
         pytest.param("", {"m1": file(line(-400, -35))}, [], id="expired"),
         pytest.param(line(-5, -5), {"m1": file(line(-5, 360))}, [], id="lifted in the record"),
         pytest.param(line(-400, -35), {"m1": file()}, [], id="expired, on a master of an earlier version"),
@@ -64,14 +73,18 @@ def find(store: _authority.AuthorityStore, **files: str) -> _bans.Bans:
         pytest.param("", {"m1": file(host="{{ x }}")}, [], id="no plain name"),
     ],
 )
-def test_denials(store: _authority.AuthorityStore, tmp_path: Path, record: str, files: dict[str, str], expected: list[str]) -> None:
+def test_denials(
+    store: _authority.AuthorityStore, tmp_path: Path, record: str, files: dict[str, str], expected: list[str]
+) -> None:
     if record:
         (tmp_path / _expulsion.FILE).write_text(record, encoding="utf-8")
     _inventory_records.forget_expulsions(directory=str(tmp_path))
     assert list(find(store, **files).lines.values()) == expected
 
 
-def test_denial_without_times_is_recorded_until_the_ca_expires(store: _authority.AuthorityStore, tmp_path: Path) -> None:
+def test_denial_without_times_is_recorded_until_the_ca_expires(
+    store: _authority.AuthorityStore, tmp_path: Path
+) -> None:
     record = tmp_path / _expulsion.FILE
     record.write_text("# ours", encoding="utf-8")
     assert find(store, m1=file()).record(apply=False)

@@ -28,10 +28,19 @@ def found(package, *, named, recorded, further=(), pinned=()):
         pytest.param("runc", {}, {}, [], {NEW["runc"]}, id="new cluster"),
         pytest.param("runc", {}, {"runc": "1.4.0"}, [], {"1.4.0", NEW["runc"]}, id="updated collection"),
         pytest.param("runc", {"runc": "1.4.1"}, {"runc": "1.4.0"}, [], {"1.4.0", "1.4.1"}, id="named"),
-        pytest.param("etcd", {"kubernetes": NEW["kubernetes"]}, OLD, [], {OLD["etcd"], NEW["etcd"]}, id="raised minor version"),
+        pytest.param(
+            "etcd", {"kubernetes": NEW["kubernetes"]}, OLD, [], {OLD["etcd"], NEW["etcd"]}, id="raised minor version"
+        ),
         pytest.param("coredns", {}, OLD, [], {OLD["coredns"]}, id="no minor version unasked"),
         pytest.param("coredns", {}, OLD, [NEW["kubernetes"]], {OLD["coredns"], NEW["coredns"]}, id="further version"),
-        pytest.param("etcd", {"etcd": OLD["etcd"]}, OLD, [NEW["kubernetes"]], {OLD["etcd"]}, id="further version keeps what is named"),
+        pytest.param(
+            "etcd",
+            {"etcd": OLD["etcd"]},
+            OLD,
+            [NEW["kubernetes"]],
+            {OLD["etcd"]},
+            id="further version keeps what is named",
+        ),
     ],
 )
 def test_versions(package, named, recorded, further, expected):
@@ -52,7 +61,11 @@ def test_unknown_minor_version_is_refused():
 
 @pytest.mark.parametrize(
     ("tagged", "expected"),
-    [("nginx:1", "docker.io/library/nginx:1"), ("shop/web:1", "docker.io/shop/web:1"), ("a.example/web:1", "a.example/web:1")],
+    [
+        ("nginx:1", "docker.io/library/nginx:1"),
+        ("shop/web:1", "docker.io/shop/web:1"),
+        ("a.example/web:1", "a.example/web:1"),
+    ],
 )
 def test_image_for_a_registry_has_its_full_name(tagged, expected):
     assert _bundle_needs.Image(tagged, tagged).directory == f"images/{expected}"

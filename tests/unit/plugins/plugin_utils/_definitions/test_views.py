@@ -51,7 +51,9 @@ def test_partial_mapping_names_what_it_lacks(read, lacking):
     assert list(_views.find_missing_keys(facts, name="facts")) == lacking
 
 
-@pytest.mark.parametrize("text", ["{{ 1 }}", "{% raw %}", "#jinja2:variable_start_string:'<',variable_end_string:'>'\n< 1 >"])
+@pytest.mark.parametrize(
+    "text", ["{{ 1 }}", "{% raw %}", "#jinja2:variable_start_string:'<',variable_end_string:'>'\n< 1 >"]
+)
 def test_expression_that_a_host_reports_is_not_handed_to_ansible(text):
     with pytest.raises(AnsibleError, match="reported an expression"):
         _views.RecordingMapping({"resolver": {"path": text}}, set())["resolver"]["path"]

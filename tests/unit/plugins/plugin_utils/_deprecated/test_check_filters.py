@@ -10,7 +10,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 
 
 def members(*, dead: str = "") -> list[dict[str, Any]]:
-    return [{"name": name, "id": name, "learner": False, "healthy": name != dead, "cause": ""} for name in ("m1", "m2", "m3")]
+    return [
+        {"name": name, "id": name, "learner": False, "healthy": name != dead, "cause": ""}
+        for name in ("m1", "m2", "m3")
+    ]
 
 
 @pytest.mark.parametrize(
@@ -26,7 +29,9 @@ def test_flannel_changes(present: str | None, changes: list[str]) -> None:
     assert _filters.flannel_changes({"Network": "a"}, present) == changes
 
 
-@pytest.mark.parametrize(("noted", "changes"), [('{"a": 2, "c": 1}', ["a from 2 to 1"]), (None, []), ('{"a": 2', []), ("5", [])])
+@pytest.mark.parametrize(
+    ("noted", "changes"), [('{"a": 2, "c": 1}', ["a from 2 to 1"]), (None, []), ('{"a": 2', []), ("5", [])]
+)
 def test_setting_changes(noted: str | None, changes: list[str]) -> None:
     assert _filters.setting_changes({"a": 1, "b": 2}, noted) == changes
 
@@ -60,7 +65,9 @@ def test_etcd_removal_problem(dead: str, names: list[str], refused: str) -> None
     assert _filters.etcd_removal_problem(members(dead=dead), names).partition(" ")[0] == refused
 
 
-@pytest.mark.parametrize(("dead", "drained", "refused"), [("", [{"name": "m3"}], False), ("m3", [], False), ("m2", [{"name": "m3"}], True)])
+@pytest.mark.parametrize(
+    ("dead", "drained", "refused"), [("", [{"name": "m3"}], False), ("m3", [], False), ("m2", [{"name": "m3"}], True)]
+)
 def test_removal_plan(dead: str, drained: list[dict[str, str]], refused: bool) -> None:
     plan = _filters.removal_plan(
         {"leaving": {"m3": {"kinds": ["etcd", "master", "node"]}}},

@@ -31,9 +31,13 @@ def host(active: str, *, cluster: str | None = "a", quorum: bool = False, etcd: 
         pytest.param(host(RUNS, quorum=True), host(RUNS, quorum=True), "keep keep", id="well"),
         pytest.param(host(RUNS, quorum=True), host(STOPPED), "keep join", id="stopped beside a quorum"),
         pytest.param(host(RUNS, quorum=True), host(FAILS), "keep join", id="ending again and again beside a quorum"),
-        pytest.param(host(RUNS, quorum=False), host(STOPPED), "keep keep", id="stopped, and so the other one has no quorum"),
+        pytest.param(
+            host(RUNS, quorum=False), host(STOPPED), "keep keep", id="stopped, and so the other one has no quorum"
+        ),
         pytest.param(host(RUNS), host(STOPPED), "keep keep", id="nobody answers"),
-        pytest.param(host(RUNS, quorum=True), host(STOPPED, cluster=None), "keep keep", id="a disk that cannot be read"),
+        pytest.param(
+            host(RUNS, quorum=True), host(STOPPED, cluster=None), "keep keep", id="a disk that cannot be read"
+        ),
         pytest.param(host(RUNS, etcd=False), host(STOPPED, etcd=False), "keep keep", id="nobody asked for it"),
         pytest.param(host(RUNS, quorum=True), host(RUNS, cluster="b", quorum=True), "refuse refuse", id="two clusters"),
     ],
@@ -47,7 +51,8 @@ def test_etcd_founding(first: dict[str, Any], second: dict[str, Any], actions: s
 
 
 @pytest.mark.parametrize(
-    ("component", "action"), [("kube-apiserver", "refuse"), ("kubelet", "refuse"), ("containerd", "found"), ("haproxy", "found")]
+    ("component", "action"),
+    [("kube-apiserver", "refuse"), ("kubelet", "refuse"), ("containerd", "found"), ("haproxy", "found")],
 )
 def test_users_of_a_founded_cluster(component: str, action: str) -> None:
     topology = {"run": "now", "etcd": ["e1"], "masters": ["m1"], "hosts": {"e1": {}, "m1": {}}}

@@ -11,7 +11,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated._fi
 DATA = "/var/lib/etcd/member"
 
 
-def topology(*, etcd: str = "e1 e2 e3", spares: str = "s1 s2", replaced: dict[str, str] | None = None) -> dict[str, Any]:
+def topology(
+    *, etcd: str = "e1 e2 e3", spares: str = "s1 s2", replaced: dict[str, str] | None = None
+) -> dict[str, Any]:
     names = {*etcd.split(), *spares.split()}
     return {
         "run": "now",
@@ -31,8 +33,16 @@ def observed(*, run: str = "now", data: str = "absent") -> dict[str, Any]:
     [
         pytest.param(topology(), {"s1": observed(), "s2": observed()}, {"e2": "s1"}, "", id="first"),
         pytest.param(topology(), {"s1": {}, "s2": observed()}, {"e2": "s2"}, "", id="one could not be reached"),
-        pytest.param(topology(), {"s1": observed(data="filled"), "s2": observed()}, {"e2": "s2"}, "", id="one holds data"),
-        pytest.param(topology(), {"s1": observed(run="before"), "s2": observed()}, {"e2": "s2"}, "", id="one was seen in another run"),
+        pytest.param(
+            topology(), {"s1": observed(data="filled"), "s2": observed()}, {"e2": "s2"}, "", id="one holds data"
+        ),
+        pytest.param(
+            topology(),
+            {"s1": observed(run="before"), "s2": observed()},
+            {"e2": "s2"},
+            "",
+            id="one was seen in another run",
+        ),
         pytest.param(
             topology(),
             {"s1": {}, "s2": observed(data="filled")},

@@ -52,7 +52,12 @@ def run(tmp_path_factory):
     groups = {"masters": {"hosts": {"m1": variables}}, "workers": {"hosts": {"m1": None}}}
     (folder / "hosts.yml").write_text(yaml.safe_dump(groups), encoding="utf-8")
     done = subprocess.run(
-        [Path(sys.executable).with_name("ansible-playbook"), "-i", folder / "hosts.yml", Path(__file__).with_name("former_names.yml")],
+        [
+            Path(sys.executable).with_name("ansible-playbook"),
+            "-i",
+            folder / "hosts.yml",
+            Path(__file__).with_name("former_names.yml"),
+        ],
         env={
             **os.environ,
             "ANSIBLE_CONFIG": str(folder / "ansible.cfg"),
@@ -112,7 +117,10 @@ def test_replacement_is_forgotten(run):
 
 
 def test_pause_delays_the_next_replacement(run):
-    assert [(one["decision"]["action"], one["silent"]) for one in run.results["paused"]] == [("heal", ["e2"]), ("wait", ["e2"])]
+    assert [(one["decision"]["action"], one["silent"]) for one in run.results["paused"]] == [
+        ("heal", ["e2"]),
+        ("wait", ["e2"]),
+    ]
 
 
 def test_filters_work_with_the_facts_of_today(run):
@@ -139,7 +147,10 @@ def test_each_name_is_warned_about(run):
         *(f"variable {name} " for name in ("artifacts_refusals", "etcd_snapshot_spread", "heal_pause")),
         *(f"option {name} " for name in ("apply", "disturb", "group", "groups", "pause", "refusals", "step")),
         "state forgotten",
-        *(f"quorate.kubernetes.{name}" for name in ("group_host", "local_aside", "rollout", "still_running", *run.results["filters"])),
+        *(
+            f"quorate.kubernetes.{name}"
+            for name in ("group_host", "local_aside", "rollout", "still_running", *run.results["filters"])
+        ),
     ]
     assert [name for name in names if not any(name in text for text in warnings)] == []
 
@@ -147,7 +158,14 @@ def test_each_name_is_warned_about(run):
 def test_current_filter_prints_no_warning():
     """Ansible loads other filters together with the one that a task uses."""
     done = subprocess.run(
-        [Path(sys.executable).with_name("ansible"), "localhost", "-m", "debug", "-a", "msg={{ {'a': 1} | quorate.kubernetes.to_toml }}"],
+        [
+            Path(sys.executable).with_name("ansible"),
+            "localhost",
+            "-m",
+            "debug",
+            "-a",
+            "msg={{ {'a': 1} | quorate.kubernetes.to_toml }}",
+        ],
         env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS)},
         stdin=subprocess.DEVNULL,
         capture_output=True,

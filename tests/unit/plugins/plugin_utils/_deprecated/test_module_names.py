@@ -16,7 +16,9 @@ class Task:
     """A task on a host that was not observed, and whose module returns this answer."""
 
     def __init__(self, module: str, answer: dict[str, Any], *, action: str = "", **arguments: Any) -> None:
-        self._task = mock.MagicMock(check_mode=False, async_val=0, diff=False, action=f"quorate.kubernetes.{module}", args=arguments)
+        self._task = mock.MagicMock(
+            check_mode=False, async_val=0, diff=False, action=f"quorate.kubernetes.{module}", args=arguments
+        )
         plugin = importlib.import_module(f"ansible_collections.quorate.kubernetes.plugins.action.{action or module}")
         self._plugin = plugin.ActionModule(self._task, mock.MagicMock(), mock.MagicMock(), None, None, None)
         self._plugin._execute_module = self._execute
@@ -54,12 +56,15 @@ def test_value_that_is_not_returned_has_no_former_name() -> None:
 
 
 def test_failure_of_a_component_says_whether_it_was_put_back() -> None:
-    result = Task("components", {"failed": True, "failure": {"rolled_back": True}}, components=[WEB], group="web", step="build").run()
+    result = Task(
+        "components", {"failed": True, "failure": {"rolled_back": True}}, components=[WEB], group="web", step="build"
+    ).run()
     assert result == {"failed": True, "failure": {"rolled_back": True, "put_back": True}}
 
 
 @pytest.mark.parametrize(
-    ("actions", "step"), [({}, "keep"), ({"web": "start"}, "build"), ({"web": "update"}, "build"), ({"web": "stop"}, "change")]
+    ("actions", "step"),
+    [({}, "keep"), ({"web": "start"}, "build"), ({"web": "update"}, "build"), ({"web": "stop"}, "change")],
 )
 def test_step_of_components(actions: dict[str, str], step: str) -> None:
     assert Task("components", {"actions": actions}, components=[WEB]).run()["step"] == step

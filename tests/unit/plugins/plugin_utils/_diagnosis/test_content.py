@@ -20,9 +20,15 @@ def report(state, *findings):
         pytest.param(report("healthy"), [], id="healthy"),
         pytest.param(report("warning", ("warning", ["w1"])), ["w1"], id="warning"),
         pytest.param(report("broken", ("broken", [])), ["m1", "m2"], id="no host is named"),
-        pytest.param(report("broken", ("warning", ["w1"]), ("broken", ["w2"])), ["w2", "w1", "m1", "m2"], id="broken first"),
+        pytest.param(
+            report("broken", ("warning", ["w1"]), ("broken", ["w2"])), ["w2", "w1", "m1", "m2"], id="broken first"
+        ),
         pytest.param({}, ["m1", "m2"], id="no report"),
-        pytest.param(report("broken", ("broken", WORKERS), ("broken", ["x"])), [WORKERS[0], "x", *WORKERS[1:17], "m1", "m2"], id="large"),
+        pytest.param(
+            report("broken", ("broken", WORKERS), ("broken", ["x"])),
+            [WORKERS[0], "x", *WORKERS[1:17], "m1", "m2"],
+            id="large",
+        ),
     ],
 )
 def test_hosts_in_trouble(found, expected):
@@ -49,7 +55,9 @@ def test_answer_decides_no_path_and_no_terminal():
     ids=range(5),
 )
 def test_invalid_answer_is_dropped(wrong):
-    assert _answers.parse({"units": "", "journals": {}, "problems": [], **wrong}) == _answers.Answer(problems=[_answers.INVALID])
+    assert _answers.parse({"units": "", "journals": {}, "problems": [], **wrong}) == _answers.Answer(
+        problems=[_answers.INVALID]
+    )
 
 
 def test_summary_of_a_large_cluster_is_short():
@@ -84,5 +92,7 @@ def test_secrets_of_manifests(name, tmp_path):
         for kind, data in (("ConfigMap", "data: {a: harmless}"), ("Secret", "stringData: {type: hunter2}"))
     )
     (tmp_path / "a.yml").write_text(text)
-    found = _secrets.Variables(directory=str(tmp_path), loader=None).secrets(name, text if "text" in name else "a.yml", is_secret=False)
+    found = _secrets.Variables(directory=str(tmp_path), loader=None).secrets(
+        name, text if "text" in name else "a.yml", is_secret=False
+    )
     assert Redactor(found).text("hunter2 harmless") == "(secret) harmless"

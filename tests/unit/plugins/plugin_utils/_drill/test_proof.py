@@ -36,7 +36,9 @@ def prove(pki, tmp_path):
     def run(values, *archives, own_encryption=False):
         content = _proof.content_of(snapshots.write(tmp_path / "snapshot.db", {**NAMESPACE, **values}))
         places = [_keys.Place(f"archive-{number}", one.copy) for number, one in enumerate(archives)]
-        return _proof.statement(content, _proof.keys_for(content, places, current=pki, passphrase="", own_encryption=own_encryption))
+        return _proof.statement(
+            content, _proof.keys_for(content, places, current=pki, passphrase="", own_encryption=own_encryption)
+        )
 
     return run
 
@@ -77,7 +79,9 @@ def test_keys_in_pki_do_not_count(pki, files, prove):
         prove(values, {**files, _authority.ENCRYPTION_KEYS: json.dumps([{**FORMER, "name": key["name"]}]).encode()})
 
 
-@pytest.mark.parametrize("name", ["etcd/ca.crt", "kubernetes/ca.key", "pools/ca.key", _authority.SIGNING_KEY, _authority.ENCRYPTION_KEYS])
+@pytest.mark.parametrize(
+    "name", ["etcd/ca.crt", "kubernetes/ca.key", "pools/ca.key", _authority.SIGNING_KEY, _authority.ENCRYPTION_KEYS]
+)
 @pytest.mark.parametrize("damage", [pytest.param(None, id="missing"), pytest.param(b"damaged", id="damaged")])
 def test_newest_archive_has_to_be_whole(files, prove, name, damage):
     newest = {other: content for other, content in {**files, name: damage}.items() if content}
@@ -100,7 +104,9 @@ def test_snapshot_of_an_etcd_without_kubernetes_fails(tmp_path):
         _proof.content_of(snapshots.write(tmp_path / "snapshot.db", {"/coreos.com/network/config": b"{}"}))
 
 
-@pytest.mark.parametrize("change", [{"objects": 1}, {"objects": None}, {"digests": {}}, {"digests": {SECRET: "0" * 64}}, {"digests": 5}])
+@pytest.mark.parametrize(
+    "change", [{"objects": 1}, {"objects": None}, {"digests": {}}, {"digests": {SECRET: "0" * 64}}, {"digests": 5}]
+)
 def test_etcd_has_to_have_what_the_file_has(tmp_path, change):
     content = _proof.content_of(snapshots.write(tmp_path / "snapshot.db", {**NAMESPACE, SECRET: b"password"}))
     right = {"objects": 2, "digests": {SECRET: "5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8"}}
@@ -109,6 +115,8 @@ def test_etcd_has_to_have_what_the_file_has(tmp_path, change):
         _proof.check_answer(content, {**right, **change}, host="m2")
 
 
-@pytest.mark.parametrize(("seconds", "words"), [(-30, "0 min"), (5400, "90 min"), (26 * 3600, "26 h"), (9 * 86400, "9 days")])
+@pytest.mark.parametrize(
+    ("seconds", "words"), [(-30, "0 min"), (5400, "90 min"), (26 * 3600, "26 h"), (9 * 86400, "9 days")]
+)
 def test_age(seconds, words):
     assert _proof.age(seconds) == words

@@ -37,7 +37,10 @@ CRASHING_A = Observation(data=True, state="existing", running=True, cluster_id="
 STARTING_A = Observation(data=True, state="existing", running=True, cluster_id="a", quorum=True)
 HEALTHY_B = Observation(data=True, state="existing", running=True, started=True, cluster_id="b", quorum=True)
 NO_BOOTSTRAP_FILE_B = Observation(data=True, cluster_id="b")
-BOOTSTRAPPING_A, BOOTSTRAPPING_B = Observation(data=True, state="new", cluster_id="a"), Observation(data=True, state="new", cluster_id="b")
+BOOTSTRAPPING_A, BOOTSTRAPPING_B = (
+    Observation(data=True, state="new", cluster_id="a"),
+    Observation(data=True, state="new", cluster_id="b"),
+)
 UNOBSERVED = None
 
 
@@ -46,9 +49,13 @@ UNOBSERVED = None
     [
         pytest.param([FRESH], "bootstrap", id="one fresh host"),
         pytest.param([FRESH, FRESH, FRESH], "bootstrap bootstrap bootstrap", id="three fresh hosts"),
-        pytest.param([BOOTSTRAPPING, FRESH, PREPARED], "bootstrap bootstrap bootstrap", id="bootstrap interrupted before quorum"),
         pytest.param(
-            [BOOTSTRAPPING, BOOTSTRAPPING, BOOTSTRAPPING], "bootstrap bootstrap bootstrap", id="all members started, quorum not recorded"
+            [BOOTSTRAPPING, FRESH, PREPARED], "bootstrap bootstrap bootstrap", id="bootstrap interrupted before quorum"
+        ),
+        pytest.param(
+            [BOOTSTRAPPING, BOOTSTRAPPING, BOOTSTRAPPING],
+            "bootstrap bootstrap bootstrap",
+            id="all members started, quorum not recorded",
         ),
         pytest.param([MEMBER, BOOTSTRAPPING, BOOTSTRAPPING], "keep keep keep", id="quorum recorded on one host only"),
         pytest.param([MEMBER, BOOTSTRAPPING, PREPARED], "keep keep join", id="a host that missed the bootstrap joins"),
@@ -58,17 +65,33 @@ UNOBSERVED = None
         pytest.param([MEMBER, MEMBER, FRESH], "keep keep join", id="new or rebuilt host"),
         pytest.param([FRESH, MEMBER, MEMBER], "join keep keep", id="first host rebuilt"),
         pytest.param([MEMBER, MEMBER, DATA_LOST], "keep keep join", id="data directory lost"),
-        pytest.param([MEMBER, MEMBER, DATA_LOST_RUNNING], "keep keep join", id="data directory of a running process lost"),
+        pytest.param(
+            [MEMBER, MEMBER, DATA_LOST_RUNNING], "keep keep join", id="data directory of a running process lost"
+        ),
         pytest.param([MEMBER, MEMBER, JOINING], "keep keep join", id="join interrupted"),
         pytest.param([MEMBER, JOINING_WITHOUT_DATA], "keep join", id="join interrupted before the first start"),
         pytest.param([MEMBER, MEMBER, NO_BOOTSTRAP_FILE], "keep keep keep", id="bootstrap file lost"),
         pytest.param([NO_BOOTSTRAP_FILE], "keep", id="single member, bootstrap file lost"),
-        pytest.param([NO_BOOTSTRAP_FILE, NO_BOOTSTRAP_FILE, NO_BOOTSTRAP_FILE], "keep keep keep", id="all bootstrap files lost"),
-        pytest.param([NO_BOOTSTRAP_FILE, FRESH, FRESH], "refuse refuse refuse", id="data without a bootstrap file, and fresh hosts"),
+        pytest.param(
+            [NO_BOOTSTRAP_FILE, NO_BOOTSTRAP_FILE, NO_BOOTSTRAP_FILE], "keep keep keep", id="all bootstrap files lost"
+        ),
+        pytest.param(
+            [NO_BOOTSTRAP_FILE, FRESH, FRESH],
+            "refuse refuse refuse",
+            id="data without a bootstrap file, and fresh hosts",
+        ),
         pytest.param([FRESH, FRESH, UNOBSERVED], "refuse refuse", id="no bootstrap while one host is down"),
         pytest.param([FRESH, UNOBSERVED, UNOBSERVED], "refuse", id="no bootstrap with a limit to one host"),
-        pytest.param([BOOTSTRAPPING, BOOTSTRAPPING, UNOBSERVED], "bootstrap bootstrap", id="bootstrap resumed while one host is down"),
-        pytest.param([BOOTSTRAPPING, FRESH, UNOBSERVED], "bootstrap refuse", id="bootstrap not extended to a fresh host while one is down"),
+        pytest.param(
+            [BOOTSTRAPPING, BOOTSTRAPPING, UNOBSERVED],
+            "bootstrap bootstrap",
+            id="bootstrap resumed while one host is down",
+        ),
+        pytest.param(
+            [BOOTSTRAPPING, FRESH, UNOBSERVED],
+            "bootstrap refuse",
+            id="bootstrap not extended to a fresh host while one is down",
+        ),
         pytest.param([MEMBER, FRESH, UNOBSERVED], "keep join", id="one host down in an existing cluster"),
         pytest.param([DATA_LOST, UNOBSERVED, UNOBSERVED], "join", id="former member without data, others not observed"),
         pytest.param([DATA_LOST, DATA_LOST, DATA_LOST], "join join join", id="all data lost: needs a restore"),
@@ -82,14 +105,28 @@ UNOBSERVED = None
         pytest.param([NO_QUORUM_A, DOWN_A, DOWN_A], "keep keep keep", id="no quorum: start all members"),
         pytest.param([DOWN_A, DOWN_A, DOWN_A], "keep keep keep", id="stopped cluster with one cluster ID"),
         pytest.param([FIRST_QUORUM, DOWN_A], "keep keep", id="quorum on a member with unknown cluster ID"),
-        pytest.param([HEALTHY_A, HEALTHY_B, HEALTHY_B], "refuse refuse refuse", id="two hosts still run the cluster from before a restore"),
-        pytest.param([HEALTHY_A, HEALTHY_B, FRESH], "refuse refuse refuse", id="two clusters and a fresh host"),
-        pytest.param([HEALTHY_A, HEALTHY_A, NO_BOOTSTRAP_FILE_B], "refuse refuse refuse", id="two clusters, one bootstrap file lost"),
         pytest.param(
-            [Observation(data=True, cluster_id="a"), NO_BOOTSTRAP_FILE_B], "refuse refuse", id="two clusters, all bootstrap files lost"
+            [HEALTHY_A, HEALTHY_B, HEALTHY_B],
+            "refuse refuse refuse",
+            id="two hosts still run the cluster from before a restore",
+        ),
+        pytest.param([HEALTHY_A, HEALTHY_B, FRESH], "refuse refuse refuse", id="two clusters and a fresh host"),
+        pytest.param(
+            [HEALTHY_A, HEALTHY_A, NO_BOOTSTRAP_FILE_B],
+            "refuse refuse refuse",
+            id="two clusters, one bootstrap file lost",
+        ),
+        pytest.param(
+            [Observation(data=True, cluster_id="a"), NO_BOOTSTRAP_FILE_B],
+            "refuse refuse",
+            id="two clusters, all bootstrap files lost",
         ),
         pytest.param([HEALTHY_A, BOOTSTRAPPING_B], "refuse refuse", id="failed bootstrap beside a running cluster"),
-        pytest.param([BOOTSTRAPPING_A, BOOTSTRAPPING_B, FRESH], "bootstrap bootstrap bootstrap", id="two bootstraps that never had quorum"),
+        pytest.param(
+            [BOOTSTRAPPING_A, BOOTSTRAPPING_B, FRESH],
+            "bootstrap bootstrap bootstrap",
+            id="two bootstraps that never had quorum",
+        ),
         pytest.param([HEALTHY_A, UNOBSERVED, HEALTHY_B], "refuse refuse", id="two clusters, one host down"),
     ],
 )
@@ -104,7 +141,11 @@ def test_decide(hosts: list[Optional[Observation]], actions: str) -> None:
 
 def test_a_member_that_is_down_returns_before_others_join() -> None:
     decided = decide({"m1": FRESH, "m2": DOWN_A, "m3": JOINING, "m4": HEALTHY_A}, initial_cluster=CLUSTER)
-    assert {name: one.returns for name, one in decided.items() if one.action == "join"} == {"m1": False, "m2": True, "m3": False}
+    assert {name: one.returns for name, one in decided.items() if one.action == "join"} == {
+        "m1": False,
+        "m2": True,
+        "m3": False,
+    }
 
 
 @pytest.mark.parametrize(
@@ -117,7 +158,9 @@ def test_a_member_that_is_down_returns_before_others_join() -> None:
         pytest.param([MEMBER, FRESH], "keep join", id="one member left"),
     ],
 )
-def test_no_bootstrap_if_kubernetes_hosts_of_an_existing_cluster_remain(hosts: list[Optional[Observation]], actions: str) -> None:
+def test_no_bootstrap_if_kubernetes_hosts_of_an_existing_cluster_remain(
+    hosts: list[Optional[Observation]], actions: str
+) -> None:
     names = dict(zip(("e1", "e2", "e3"), hosts))
     decided = decide(names, kubernetes_hosts=["w1", "m1"])
     assert " ".join(decided[name].action for name, one in names.items() if one) == actions
@@ -134,7 +177,11 @@ def test_order_of_hosts_does_not_matter() -> None:
 
 def test_bootstrap_without_quorum_starts_over_if_addresses_changed() -> None:
     decided = decide({"m1": BOOTSTRAPPING_OTHER_ADDRESSES, "m2": BOOTSTRAPPING, "m3": FRESH}, initial_cluster=CLUSTER)
-    assert [(one.action, one.back_up) for one in decided.values()] == [("bootstrap", True), ("bootstrap", True), ("bootstrap", False)]
+    assert [(one.action, one.back_up) for one in decided.values()] == [
+        ("bootstrap", True),
+        ("bootstrap", True),
+        ("bootstrap", False),
+    ]
 
 
 @pytest.mark.parametrize(
@@ -149,7 +196,8 @@ def test_bootstrap_without_quorum_starts_over_if_addresses_changed() -> None:
 )
 def test_token_of_a_bootstrap(tokens: list[Optional[str]], expected: str) -> None:
     hosts = {
-        f"m{number}": FRESH if token is None else dataclasses.replace(BOOTSTRAPPING, token=token) for number, token in enumerate(tokens, 1)
+        f"m{number}": FRESH if token is None else dataclasses.replace(BOOTSTRAPPING, token=token)
+        for number, token in enumerate(tokens, 1)
     }
     decided = decide(hosts, initial_cluster=CLUSTER, token="now")
     assert " ".join(one.token for one in decided.values()) == expected
@@ -160,7 +208,9 @@ def test_token_of_a_bootstrap(tokens: list[Optional[str]], expected: str) -> Non
 
 def test_token_without_data_is_ignored() -> None:
     prepared = dataclasses.replace(PREPARED, token="first")
-    assert {one.token for one in decide({"m1": prepared, "m2": FRESH}, initial_cluster=CLUSTER, token="now").values()} == {"now"}
+    assert {
+        one.token for one in decide({"m1": prepared, "m2": FRESH}, initial_cluster=CLUSTER, token="now").values()
+    } == {"now"}
 
 
 def test_data_of_an_existing_cluster_is_not_backed_up() -> None:
@@ -178,7 +228,9 @@ def test_errors_name_the_hosts_and_the_solution() -> None:
 
 
 def test_error_for_two_clusters_names_their_hosts_and_the_solution() -> None:
-    decided = decide({"m1": HEALTHY_A, "m2": HEALTHY_B, "m3": dataclasses.replace(DOWN_A, cluster_id="b"), "m4": DOWN_A})
+    decided = decide(
+        {"m1": HEALTHY_A, "m2": HEALTHY_B, "m3": dataclasses.replace(DOWN_A, cluster_id="b"), "m4": DOWN_A}
+    )
     reasons = {one.reason for one in decided.values()}
     assert len(reasons) == 1, "all hosts report the same error"
     assert "m1, m4: cluster a (has quorum on m1); m2, m3: cluster b (has quorum on m2)" in reasons.pop()
@@ -193,8 +245,12 @@ def test_error_for_two_clusters_names_their_hosts_and_the_solution() -> None:
         pytest.param("", "absent", "", id="empty file"),
         pytest.param("ETCD_INITIAL_CLUSTER_STATE=existing\n", "existing", "", id="existing"),
         pytest.param(f"ETCD_INITIAL_CLUSTER={CLUSTER}\nETCD_INITIAL_CLUSTER_STATE=new\n", "new", CLUSTER, id="new"),
-        pytest.param(f'ETCD_INITIAL_CLUSTER_STATE="new"\nETCD_INITIAL_CLUSTER="{CLUSTER}"', "new", CLUSTER, id="quoted"),
-        pytest.param(f"ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={CLUSTER}\n", "joining", CLUSTER, id="joining"),
+        pytest.param(
+            f'ETCD_INITIAL_CLUSTER_STATE="new"\nETCD_INITIAL_CLUSTER="{CLUSTER}"', "new", CLUSTER, id="quoted"
+        ),
+        pytest.param(
+            f"ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={CLUSTER}\n", "joining", CLUSTER, id="joining"
+        ),
         pytest.param("ETCD_INITIAL_CLUSTER_STATE=exis", "absent", "", id="truncated"),
         pytest.param("# ETCD_INITIAL_CLUSTER_STATE=new\n", "absent", "", id="comment"),
     ],
@@ -204,7 +260,10 @@ def test_parse_bootstrap(text: str, state: str, cluster: str) -> None:
 
 
 def test_parse_bootstrap_token() -> None:
-    assert parse_bootstrap("ETCD_INITIAL_CLUSTER_STATE=new\nETCD_INITIAL_CLUSTER_TOKEN=kubernetes-1\n").token == "kubernetes-1"
+    assert (
+        parse_bootstrap("ETCD_INITIAL_CLUSTER_STATE=new\nETCD_INITIAL_CLUSTER_TOKEN=kubernetes-1\n").token
+        == "kubernetes-1"
+    )
 
 
 @pytest.mark.parametrize(
@@ -230,13 +289,24 @@ def test_problem_that_prevents_the_start(hosts: list[Optional[Observation]], pro
 @pytest.mark.parametrize(
     ("hosts", "former_host", "actions"),
     [
-        pytest.param([FRESH, FRESH, FRESH], MEMBER, "refuse refuse refuse", id="all etcd hosts replaced: would be a second cluster"),
-        pytest.param([FRESH, FRESH, UNOBSERVED], STOPPED, "refuse refuse", id="all etcd hosts replaced, former member stopped"),
+        pytest.param(
+            [FRESH, FRESH, FRESH],
+            MEMBER,
+            "refuse refuse refuse",
+            id="all etcd hosts replaced: would be a second cluster",
+        ),
+        pytest.param(
+            [FRESH, FRESH, UNOBSERVED], STOPPED, "refuse refuse", id="all etcd hosts replaced, former member stopped"
+        ),
         pytest.param([MEMBER, FRESH, FRESH], MEMBER, "keep join join", id="move to other hosts in progress"),
-        pytest.param([FRESH, FRESH, FRESH], DATA_LOST, "bootstrap bootstrap bootstrap", id="former member without data"),
+        pytest.param(
+            [FRESH, FRESH, FRESH], DATA_LOST, "bootstrap bootstrap bootstrap", id="former member without data"
+        ),
     ],
 )
-def test_no_bootstrap_if_a_former_etcd_host_has_data(hosts: list[Optional[Observation]], former_host: Observation, actions: str) -> None:
+def test_no_bootstrap_if_a_former_etcd_host_has_data(
+    hosts: list[Optional[Observation]], former_host: Observation, actions: str
+) -> None:
     names = dict(zip(("e1", "e2", "e3"), hosts))
     decided = decide(names, other_hosts={"m1": former_host})
     assert " ".join(decided[name].action for name, one in names.items() if one) == actions
@@ -266,9 +336,14 @@ def test_healthy_members_whose_directory_looks_empty(hosts: list[Optional[Observ
         pytest.param([FRESH, FRESH, FRESH], "bootstrap bootstrap bootstrap", "", id="new"),
         pytest.param([HEALTHY_A, DATA_LOST, UNOBSERVED], "keep join", "", id="data lost"),
         pytest.param([FRESH, FRESH, UNOBSERVED], "refuse refuse", "m3 could not be observed", id="new, with a limit"),
-        pytest.param([HEALTHY_A, HEALTHY_A, HEALTHY_B], "refuse refuse refuse", "Only the Events are lost", id="two clusters"),
         pytest.param(
-            [BOOTSTRAPPING_OTHER_ADDRESSES, FRESH, FRESH], "refuse bootstrap bootstrap", "Only the Events are lost", id="start over"
+            [HEALTHY_A, HEALTHY_A, HEALTHY_B], "refuse refuse refuse", "Only the Events are lost", id="two clusters"
+        ),
+        pytest.param(
+            [BOOTSTRAPPING_OTHER_ADDRESSES, FRESH, FRESH],
+            "refuse bootstrap bootstrap",
+            "Only the Events are lost",
+            id="start over",
         ),
     ],
 )

@@ -51,8 +51,15 @@ def test_failed_start_names_both_ways() -> None:
 
 def rejoin(names: str, *, version: str = "3.7.3", **members: dict[str, Any]) -> list[str]:
     topology = {"etcd": list(members), "binaries": {"etcd": f"/opt/{version}"}, "versions": {"etcd": version}}
-    common = {"artifacts": {"/opt/3.7.3/etcd": "0"}, "contents": {"/etc/etcd/bootstrap.env": "ETCD_INITIAL_CLUSTER_STATE=existing"}}
-    return list(_rejoin.plan_named(topology, {name: {**common, "etcd": one} for name, one in members.items()}, names.split()).etcd)
+    common = {
+        "artifacts": {"/opt/3.7.3/etcd": "0"},
+        "contents": {"/etc/etcd/bootstrap.env": "ETCD_INITIAL_CLUSTER_STATE=existing"},
+    }
+    return list(
+        _rejoin.plan_named(
+            topology, {name: {**common, "etcd": one} for name, one in members.items()}, names.split()
+        ).etcd
+    )
 
 
 UP, DOWN = {"trouble": "", "quorum": True}, {"trouble": None, "quorum": False, "damage": CAUSE}

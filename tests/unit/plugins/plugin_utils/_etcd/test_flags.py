@@ -17,9 +17,14 @@ OLD, NEW = (3, 6), (3, 7)
         pytest.param({"name": "m1", "feature-gates": {"InitialCorruptCheck": True}}, NEW, "", id="valid flags"),
         pytest.param({"experimental-initial-corrupt-check": True}, OLD, "", id="valid in the older version"),
         pytest.param(
-            {"experimental-initial-corrupt-check": True}, NEW, "set InitialCorruptCheck in feature-gates", id="became a feature gate"
+            {"experimental-initial-corrupt-check": True},
+            NEW,
+            "set InitialCorruptCheck in feature-gates",
+            id="became a feature gate",
         ),
-        pytest.param({"experimental-corrupt-check-time": "1h"}, NEW, "it is called --corrupt-check-time now", id="renamed"),
+        pytest.param(
+            {"experimental-corrupt-check-time": "1h"}, NEW, "it is called --corrupt-check-time now", id="renamed"
+        ),
         pytest.param({"hearbeat-interval": 100}, NEW, "did you mean --heartbeat-interval?", id="misspelt"),
         pytest.param({"enable-v2": True}, OLD, "--enable-v2 is not known to etcd 3.6", id="removed flag"),
         pytest.param({"enable-v2": None}, OLD, "", id="removed flag without a value"),

@@ -8,7 +8,14 @@ import re
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._healing_plan import Decision, Entry, Limits, Memory, State, View
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._healing_plan import (
+    Decision,
+    Entry,
+    Limits,
+    Memory,
+    State,
+    View,
+)
 
 NOW = 1_000_000.0
 AUTOMATIC = Limits(after=300, cooldown=1800, per_day=3)
@@ -38,9 +45,18 @@ UNREACHABLE = View(cause="no SSH")
     ("views", "dead", "problem"),
     [
         pytest.param({"e1": view(), "e2": view(), "e3": view()}, (), "", id="all healthy"),
-        pytest.param({"e1": view(dead="e2"), "e2": UNREACHABLE, "e3": view(dead="e2")}, ("e2",), "", id="one dead according to all others"),
-        pytest.param({"e1": view(dead="e2"), "e2": UNREACHABLE, "e3": view()}, (), "", id="one dead according to only one member"),
-        pytest.param({"e1": UNREACHABLE, "e2": view(), "e3": view()}, (), "", id="unreachable only for the control node"),
+        pytest.param(
+            {"e1": view(dead="e2"), "e2": UNREACHABLE, "e3": view(dead="e2")},
+            ("e2",),
+            "",
+            id="one dead according to all others",
+        ),
+        pytest.param(
+            {"e1": view(dead="e2"), "e2": UNREACHABLE, "e3": view()}, (), "", id="one dead according to only one member"
+        ),
+        pytest.param(
+            {"e1": UNREACHABLE, "e2": view(), "e3": view()}, (), "", id="unreachable only for the control node"
+        ),
         pytest.param(
             {"e1": view(dead="e2"), "e2": UNREACHABLE, "e3": UNREACHABLE},
             (),
@@ -54,11 +70,21 @@ UNREACHABLE = View(cause="no SSH")
             id="no member reachable",
         ),
         pytest.param({"e1": view(), "e2": view(cluster="d"), "e3": view()}, (), "do not agree", id="two clusters"),
-        pytest.param({"e1": view(), "e2": view("e1 e2 s1"), "e3": view()}, (), "do not agree", id="membership change in progress"),
         pytest.param(
-            {"x": view(dead="e2"), "y": view(dead="e2")}, (), "only none could be asked", id="hosts that are no voters do not count"
+            {"e1": view(), "e2": view("e1 e2 s1"), "e3": view()}, (), "do not agree", id="membership change in progress"
         ),
-        pytest.param({name: view("e1 e2 e3 e4 e5", dead="e4 e5") for name in ("e1", "e2", "e3")}, ("e4", "e5"), "", id="two of five dead"),
+        pytest.param(
+            {"x": view(dead="e2"), "y": view(dead="e2")},
+            (),
+            "only none could be asked",
+            id="hosts that are no voters do not count",
+        ),
+        pytest.param(
+            {name: view("e1 e2 e3 e4 e5", dead="e4 e5") for name in ("e1", "e2", "e3")},
+            ("e4", "e5"),
+            "",
+            id="two of five dead",
+        ),
     ],
 )
 def test_state(views: dict[str, View], dead: tuple[str, ...], problem: str) -> None:
@@ -69,7 +95,10 @@ def test_state(views: dict[str, View], dead: tuple[str, ...], problem: str) -> N
 
 def test_views_agree_if_only_one_knows_the_name_of_a_new_member() -> None:
     learner = Entry("id-s1", voter=False, live=True, healthy=True)
-    views = {name: View(cluster="c", entries={**entries("e1 e3"), label: learner}) for name, label in (("e1", "s1"), ("e3", "id-s1"))}
+    views = {
+        name: View(cluster="c", entries={**entries("e1 e3"), label: learner})
+        for name, label in (("e1", "s1"), ("e3", "id-s1"))
+    }
     assert _healing_plan.state(views).problem == ""
 
 
@@ -81,7 +110,9 @@ def cluster_state(names: str = "e1 e2 e3", *, dead: str = "", unhealthy: str = "
     )
 
 
-def decide(state: State, *, memory: Memory | None = None, limits: Limits = AUTOMATIC, spares: str = "s1", **inventory: object) -> Decision:
+def decide(
+    state: State, *, memory: Memory | None = None, limits: Limits = AUTOMATIC, spares: str = "s1", **inventory: object
+) -> Decision:
     members = str(inventory.get("members", "e1 e2 e3")).split()
     replaced = dict(inventory.get("replaced", {}))  # type: ignore[call-overload]
     return _healing_plan.decide(
@@ -97,20 +128,40 @@ def decide(state: State, *, memory: Memory | None = None, limits: Limits = AUTOM
 
 
 def dead_for(seconds: float, *names: str, attempts: tuple[float, ...] = ()) -> Memory:
-    return Memory(looked=NOW, since=dict.fromkeys(names or ("e2",), NOW - seconds), attempts=tuple(NOW - ago for ago in attempts))
+    return Memory(
+        looked=NOW, since=dict.fromkeys(names or ("e2",), NOW - seconds), attempts=tuple(NOW - ago for ago in attempts)
+    )
 
 
 @pytest.mark.parametrize(
     ("state", "memory", "action", "words"),
     [
         pytest.param(cluster_state(), Memory(), "nothing", "All voters (e1, e2, e3) answer.", id="all healthy"),
-        pytest.param(cluster_state(unhealthy="e2"), Memory(), "nothing", "e2 not through the quorum", id="unhealthy, but alive"),
+        pytest.param(
+            cluster_state(unhealthy="e2"), Memory(), "nothing", "e2 not through the quorum", id="unhealthy, but alive"
+        ),
         pytest.param(State(problem="no quorum"), dead_for(9999), "refuse", "no quorum", id="no quorum"),
-        pytest.param(State(problem="it changes", transient=True), dead_for(9999), "wait", "it changes", id="membership change in progress"),
+        pytest.param(
+            State(problem="it changes", transient=True),
+            dead_for(9999),
+            "wait",
+            "it changes",
+            id="membership change in progress",
+        ),
         pytest.param(cluster_state(dead="e2"), dead_for(0), "wait", "e2 for 0 s", id="dead since this check"),
-        pytest.param(cluster_state(dead="e2"), dead_for(299), "wait", "replaced after 300 s", id="dead for less than the delay"),
-        pytest.param(cluster_state(dead="e2"), dead_for(300), "heal", "e2 is dead (e2: refused)", id="dead for the whole delay"),
-        pytest.param(cluster_state(dead="e2"), dead_for(400, attempts=(1799,)), "wait", "the cooldown is 1800 s", id="in the cooldown"),
+        pytest.param(
+            cluster_state(dead="e2"), dead_for(299), "wait", "replaced after 300 s", id="dead for less than the delay"
+        ),
+        pytest.param(
+            cluster_state(dead="e2"), dead_for(300), "heal", "e2 is dead (e2: refused)", id="dead for the whole delay"
+        ),
+        pytest.param(
+            cluster_state(dead="e2"),
+            dead_for(400, attempts=(1799,)),
+            "wait",
+            "the cooldown is 1800 s",
+            id="in the cooldown",
+        ),
         pytest.param(cluster_state(dead="e2"), dead_for(400, attempts=(1801,)), "heal", "", id="after the cooldown"),
         pytest.param(
             cluster_state(dead="e2"),
@@ -119,10 +170,22 @@ def dead_for(seconds: float, *names: str, attempts: tuple[float, ...] = ()) -> M
             "3 healings were begun",
             id="daily limit reached",
         ),
-        pytest.param(cluster_state(dead="e2"), dead_for(400, attempts=(90000, 70000, 60000)), "heal", "", id="daily limit not reached"),
-        pytest.param(cluster_state("e1 e2", dead="e2"), dead_for(400), "refuse", "e2 may not be removed", id="one of two"),
         pytest.param(
-            cluster_state(dead="e2", unhealthy="e3"), dead_for(400), "refuse", "e2 may not be removed", id="another one is unhealthy"
+            cluster_state(dead="e2"),
+            dead_for(400, attempts=(90000, 70000, 60000)),
+            "heal",
+            "",
+            id="daily limit not reached",
+        ),
+        pytest.param(
+            cluster_state("e1 e2", dead="e2"), dead_for(400), "refuse", "e2 may not be removed", id="one of two"
+        ),
+        pytest.param(
+            cluster_state(dead="e2", unhealthy="e3"),
+            dead_for(400),
+            "refuse",
+            "e2 may not be removed",
+            id="another one is unhealthy",
         ),
         pytest.param(
             cluster_state("e1 e2 e3 e4 e5", dead="e2", unhealthy="e3"),
@@ -161,14 +224,19 @@ def test_two_dead_members_of_five_are_replaced_together(spares: str, action: str
 
 def test_no_healing_without_quorum() -> None:
     found = decide(
-        cluster_state("e1 e2 e3 e4 e5", dead="e3 e4 e5"), memory=dead_for(400, "e3", "e4", "e5"), spares="a b c", members="e1 e2 e3 e4 e5"
+        cluster_state("e1 e2 e3 e4 e5", dead="e3 e4 e5"),
+        memory=dead_for(400, "e3", "e4", "e5"),
+        spares="a b c",
+        members="e1 e2 e3 e4 e5",
     )
     assert found.action == "refuse"
 
 
 def test_healing_waits_until_each_dead_member_is_due() -> None:
     memory = Memory(looked=NOW, since={"e4": NOW - 400, "e5": NOW - 10})
-    found = decide(cluster_state("e1 e2 e3 e4 e5", dead="e4 e5"), memory=memory, spares="s1 s2", members="e1 e2 e3 e4 e5")
+    found = decide(
+        cluster_state("e1 e2 e3 e4 e5", dead="e4 e5"), memory=memory, spares="s1 s2", members="e1 e2 e3 e4 e5"
+    )
     assert found.action == "wait"
 
 
@@ -199,7 +267,13 @@ def test_interrupted_healing(state: State, action: str, members: tuple[str, ...]
     ],
 )
 def test_interrupted_healing_is_resumed(attempts: tuple[float, ...], action: str) -> None:
-    found = decide(cluster_state("e1 e3"), memory=dead_for(10, attempts=attempts), members="e1 e3 s1", replaced={"e2": "s1"}, spares="")
+    found = decide(
+        cluster_state("e1 e3"),
+        memory=dead_for(10, attempts=attempts),
+        members="e1 e3 s1",
+        replaced={"e2": "s1"},
+        spares="",
+    )
     assert found.action == action
 
 
@@ -210,11 +284,15 @@ def test_interrupted_healing_is_resumed(attempts: tuple[float, ...], action: str
         pytest.param({"e2": NOW - 100}, cluster_state(dead="e2"), 30, {"e2": NOW - 100}, id="still dead"),
         pytest.param({"e2": NOW - 100}, cluster_state(), 30, {}, id="recovered"),
         pytest.param({"e2": NOW - 100}, cluster_state(dead="e2"), 400, {"e2": NOW}, id="no check for a long time"),
-        pytest.param({"e2": NOW - 100}, State(problem="no quorum"), 30, {"e2": NOW - 100}, id="check without a majority"),
+        pytest.param(
+            {"e2": NOW - 100}, State(problem="no quorum"), 30, {"e2": NOW - 100}, id="check without a majority"
+        ),
         pytest.param({"e2": NOW + 50}, cluster_state(dead="e2"), -60, {"e2": NOW}, id="clock set back"),
     ],
 )
-def test_remember_since_when_members_are_dead(before: dict[str, float], state: State, ago: float, since: dict[str, float]) -> None:
+def test_remember_since_when_members_are_dead(
+    before: dict[str, float], state: State, ago: float, since: dict[str, float]
+) -> None:
     found = _healing_plan.remember(Memory(looked=NOW - ago, since=before), state, now=NOW, gap=300)
     assert found.since == since
 
@@ -240,7 +318,9 @@ def test_memory_is_stored_and_loaded() -> None:
         pytest.param({"s2": ""}, {}, {"e2": "s1"}, {"s1": "s2"}, id="chosen by an earlier run, and lost since"),
     ],
 )
-def test_choice_of_a_spare(candidates: dict[str, str], zones: dict[str, str], fixed: dict[str, str], expected: dict[str, str]) -> None:
+def test_choice_of_a_spare(
+    candidates: dict[str, str], zones: dict[str, str], fixed: dict[str, str], expected: dict[str, str]
+) -> None:
     pairs, problem = _healing_plan.pair(["e2"], candidates=candidates, zones=zones, fixed=fixed)
     assert (pairs, bool(problem)) == (expected, not expected)
 
@@ -282,27 +362,51 @@ def test_view_of(result: object, expected: View) -> None:
     ],
 )
 def test_version_that_a_spare_may_not_join_with(running: list[str], wanted: str, refused: bool) -> None:
-    members = {f"e{number}": Entry(str(number), True, True, True, version=version) for number, version in enumerate(running)}
+    members = {
+        f"e{number}": Entry(str(number), True, True, True, version=version) for number, version in enumerate(running)
+    }
     assert bool(_healing_plan.version_problem(State(entries=members), wanted)) == refused
 
 
 @pytest.mark.parametrize(
     ("views", "unfinished", "attempts", "action"),
     [
-        pytest.param(dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), ("s1",), 1, "heal", id="at once, despite the cooldown"),
-        pytest.param(dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), ("s1",), 3, "heal", id="the last healing of a day"),
-        pytest.param(dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), ("s1",), 4, "refuse", id="it fails again and again"),
+        pytest.param(
+            dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), ("s1",), 1, "heal", id="at once, despite the cooldown"
+        ),
+        pytest.param(
+            dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), ("s1",), 3, "heal", id="the last healing of a day"
+        ),
+        pytest.param(
+            dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), ("s1",), 4, "refuse", id="it fails again and again"
+        ),
         pytest.param(dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), (), 1, "nothing", id="finished"),
-        pytest.param(dict.fromkeys(["e1", "e3"], view("e1 e3 s1")), ("s1",), 1, "nothing", id="the host of the spare is unreachable"),
-        pytest.param(dict.fromkeys(["e1", "s1"], view("e1 e3 s1", unhealthy="e3")), ("s1",), 1, "nothing", id="a member is unhealthy"),
-        pytest.param(dict.fromkeys(["e1", "s1"], view("e1 e3 s1", dead="e3")), ("s1",), 1, "wait", id="another member is dead"),
+        pytest.param(
+            dict.fromkeys(["e1", "e3"], view("e1 e3 s1")),
+            ("s1",),
+            1,
+            "nothing",
+            id="the host of the spare is unreachable",
+        ),
+        pytest.param(
+            dict.fromkeys(["e1", "s1"], view("e1 e3 s1", unhealthy="e3")),
+            ("s1",),
+            1,
+            "nothing",
+            id="a member is unhealthy",
+        ),
+        pytest.param(
+            dict.fromkeys(["e1", "s1"], view("e1 e3 s1", dead="e3")), ("s1",), 1, "wait", id="another member is dead"
+        ),
     ],
 )
 def test_healing_that_was_interrupted_after_the_promotion(
     views: dict[str, View], unfinished: tuple[str, ...], attempts: int, action: str
 ) -> None:
     seen = _healing_plan.state(views)
-    memory = _healing_plan.remember(Memory(attempts=(NOW - 5,) * attempts, unfinished=unfinished), seen, now=NOW, gap=300)
+    memory = _healing_plan.remember(
+        Memory(attempts=(NOW - 5,) * attempts, unfinished=unfinished), seen, now=NOW, gap=300
+    )
     decision = _healing_plan.decide(
         seen, memory=memory, limits=AUTOMATIC, now=NOW, members=["e1", "e3", "s1"], spares=[], replaced={"e2": "s1"}
     )
@@ -331,7 +435,9 @@ def test_hook_makes_one_machine_for_each_dead_member(dead, spares, provided, act
     assert (decision.action, decision.need_machine) == (action, need_machine)
 
 
-@pytest.mark.parametrize("memory", [dead_for(299), dead_for(301, attempts=(60,)), dead_for(301, attempts=(9000, 8000, 7000))])
+@pytest.mark.parametrize(
+    "memory", [dead_for(299), dead_for(301, attempts=(60,)), dead_for(301, attempts=(9000, 8000, 7000))]
+)
 def test_no_machine_is_made_before_the_replacement_is_due(memory):
     decision = decide(cluster_state(dead="e2"), memory=memory, spares="", has_hook=True)
     assert (decision.action in ("wait", "refuse"), decision.need_machine) == (True, ())

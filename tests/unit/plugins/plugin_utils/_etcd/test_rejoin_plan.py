@@ -14,7 +14,9 @@ THREE, FIVE = ("e1 e2 e3", "e1 e2 e3 e4 e5")
 DAY = 86400
 
 
-def views(names: str = THREE, *, damaged: str = "", gone: str = "", stopped: str = "", removed: str = "", lies: str = "") -> dict[str, Any]:
+def views(
+    names: str = THREE, *, damaged: str = "", gone: str = "", stopped: str = "", removed: str = "", lies: str = ""
+) -> dict[str, Any]:
     down = f"{damaged} {gone} {stopped} {removed}".split()
     members = [
         {"name": name, "id": name, "learner": False, "live": name not in down, "healthy": name not in down, "cause": ""}
@@ -23,7 +25,9 @@ def views(names: str = THREE, *, damaged: str = "", gone: str = "", stopped: str
     ]
     found = {name: {"reachable": True, "cluster_id": "c", "members": members} for name in names.split()}
     found |= {name: {"reachable": False, "cause": "refused"} for name in down}
-    found |= {name: {"reachable": False, "damage": "panic:\n\x1b invalid database"} for name in f"{damaged} {lies}".split()}
+    found |= {
+        name: {"reachable": False, "damage": "panic:\n\x1b invalid database"} for name in f"{damaged} {lies}".split()
+    }
     return found | {name: {"unreachable": True} for name in gone.split()}
 
 
@@ -63,10 +67,21 @@ REJOINS, REPLACES, REFUSES = ("heal", [], {"etcd": ["e3"]}), ("heal", ["e3"], {}
         pytest.param(views(stopped="e3"), {}, REPLACES, id="down for another reason"),
         pytest.param(views(lies="e3"), {}, ("nothing", [], {}), id="the others find it healthy"),
         pytest.param(views(FIVE, damaged="e3 e4"), {}, ("heal", [], {"etcd": ["e3", "e4"]}), id="two of five"),
-        pytest.param(views(FIVE, damaged="e3", gone="e4"), {}, ("heal", ["e4"], {"etcd": ["e3"]}), id="another one is dead"),
-        pytest.param(views(FIVE, damaged="e3", gone="e4"), {"spares": []}, REFUSES, id="another one is dead, without a spare"),
-        pytest.param(views(), {"events_views": views(damaged="e3")}, ("heal", [], {"etcd-events": ["e3"]}), id="events"),
-        pytest.param(views(FIVE), {"events_views": views(FIVE, damaged="e3", stopped="e4")}, REFUSES, id="events, another one is down"),
+        pytest.param(
+            views(FIVE, damaged="e3", gone="e4"), {}, ("heal", ["e4"], {"etcd": ["e3"]}), id="another one is dead"
+        ),
+        pytest.param(
+            views(FIVE, damaged="e3", gone="e4"), {"spares": []}, REFUSES, id="another one is dead, without a spare"
+        ),
+        pytest.param(
+            views(), {"events_views": views(damaged="e3")}, ("heal", [], {"etcd-events": ["e3"]}), id="events"
+        ),
+        pytest.param(
+            views(FIVE),
+            {"events_views": views(FIVE, damaged="e3", stopped="e4")},
+            REFUSES,
+            id="events, another one is down",
+        ),
     ],
 )
 def test_decision(heal: Heal, seen: dict[str, Any], given: dict[str, Any], expected: tuple) -> None:

@@ -12,7 +12,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion impo
     ("kinds", "exposed", "words"),
     [
         pytest.param(["worker"], ExposedSecrets(), [], id="worker without Secrets"),
-        pytest.param(["worker"], ExposedSecrets(secrets=("shop/database",)), ["shop/database", "service-account-token"], id="worker"),
+        pytest.param(
+            ["worker"],
+            ExposedSecrets(secrets=("shop/database",)),
+            ["shop/database", "service-account-token"],
+            id="worker",
+        ),
         pytest.param(["etcd"], ExposedSecrets(), ["the authority etcd", "all Secrets"], id="etcd host"),
         pytest.param(
             ["etcd", "master"],
@@ -32,15 +37,23 @@ def test_secrets_to_rotate(kinds: list[str], exposed: ExposedSecrets, words: lis
     ("kinds", "unreachable_masters", "words"),
     [
         pytest.param(
-            ["worker"], [], ["Switch off w2", "expelled_hosts.txt", "knows of no Secrets", "container_runtime_registries"], id="worker"
+            ["worker"],
+            [],
+            ["Switch off w2", "expelled_hosts.txt", "knows of no Secrets", "container_runtime_registries"],
+            id="worker",
         ),
         pytest.param(
-            ["worker"], ["m3"], ["Switch off", "expelled_hosts", "m3 did not answer", "no Secrets", "registries"], id="unreachable master"
+            ["worker"],
+            ["m3"],
+            ["Switch off", "expelled_hosts", "m3 did not answer", "no Secrets", "registries"],
+            id="unreachable master",
         ),
     ],
 )
 def test_report(kinds: list[str], unreachable_masters: list[str], words: list[str]) -> None:
-    result = _expulsion_report.build_report(["w2"], kinds=kinds, exposed=ExposedSecrets(), unreachable_masters=unreachable_masters)
+    result = _expulsion_report.build_report(
+        ["w2"], kinds=kinds, exposed=ExposedSecrets(), unreachable_masters=unreachable_masters
+    )
     assert len(result) == len(words)
     assert [word for word, line in zip(words, result) if word not in line] == []
 
@@ -56,12 +69,16 @@ def test_report(kinds: list[str], unreachable_masters: list[str], words: list[st
     ],
 )
 def test_report_names_the_credentials_of_the_log_shipper(kinds, has_pools, named):
-    lines = _expulsion_report.build_report(["w2"], kinds=kinds, exposed=ExposedSecrets(), unreachable_masters=[], has_pools=has_pools)
+    lines = _expulsion_report.build_report(
+        ["w2"], kinds=kinds, exposed=ExposedSecrets(), unreachable_masters=[], has_pools=has_pools
+    )
     assert any("log_shipper_headers, log_shipper_tls" in line for line in lines) == named
 
 
 def test_report_warns_about_an_expelled_master() -> None:
     assert (
         "controls the cluster"
-        in _expulsion_report.build_report(["m3"], kinds=["master"], exposed=ExposedSecrets(), unreachable_masters=[])[-1]
+        in _expulsion_report.build_report(["m3"], kinds=["master"], exposed=ExposedSecrets(), unreachable_masters=[])[
+            -1
+        ]
     )

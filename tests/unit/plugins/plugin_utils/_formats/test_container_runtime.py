@@ -13,7 +13,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import
 
 CERTIFICATE = "-----BEGIN CERTIFICATE-----\nMII\n-----END CERTIFICATE-----\n"
 REGISTRIES: dict[str, Any] = {
-    "docker.io": {"mirrors": ["https://hub.example.com:5000/proxy", "http://192.0.2.9"], "username": "me", "password": "pass word"},
+    "docker.io": {
+        "mirrors": ["https://hub.example.com:5000/proxy", "http://192.0.2.9"],
+        "username": "me",
+        "password": "pass word",
+    },
     "hub.example.com:5000": {"ca": CERTIFICATE, "username": "you", "password": 'quo"te'},
 }
 
@@ -39,7 +43,11 @@ def test_registries_of_containerd() -> None:
     assert {path: tomllib.loads(text) for path, text in files.items()} == {
         f"{folder}/docker.io/hosts.toml": {
             "host": {
-                "https://hub.example.com:5000/v2/proxy": {"capabilities": ["pull", "resolve"], "override_path": True, "ca": ca},
+                "https://hub.example.com:5000/v2/proxy": {
+                    "capabilities": ["pull", "resolve"],
+                    "override_path": True,
+                    "ca": ca,
+                },
                 "http://192.0.2.9": {"capabilities": ["pull", "resolve"]},
             }
         },
@@ -67,7 +75,10 @@ def test_registries_of_crio() -> None:
     assert tomllib.loads(files["/etc/containers/registries.conf.d/50-quorate.conf"]) == {
         "unqualified-search-registries": ["docker.io"],
         "registry": [
-            {"location": "docker.io", "mirror": [{"location": "hub.example.com:5000/proxy"}, {"location": "192.0.2.9", "insecure": True}]}
+            {
+                "location": "docker.io",
+                "mirror": [{"location": "hub.example.com:5000/proxy"}, {"location": "192.0.2.9", "insecure": True}],
+            }
         ],
     }
     logins = json.loads(files["/etc/crio/logins.json"])["auths"]
@@ -89,11 +100,22 @@ def test_proxy_is_a_secret_dropin_of_the_unit(runtime: str) -> None:
     proxy = {"https": "http://me:a%40b@proxy:3128", "no_proxy": [".example.com", "192.0.2.0/24"]}
     result = _container_runtime.common(runtime, registries={}, proxy=proxy, classes={})
     assert [
-        file["secret"].splitlines() for file in result["files"] if file["path"] == f"/etc/systemd/system/{runtime}.service.d/40-proxy.conf"
-    ] == [["[Service]", 'Environment="HTTPS_PROXY=http://me:a%%40b@proxy:3128"', 'Environment="NO_PROXY=.example.com,192.0.2.0/24"']]
+        file["secret"].splitlines()
+        for file in result["files"]
+        if file["path"] == f"/etc/systemd/system/{runtime}.service.d/40-proxy.conf"
+    ] == [
+        [
+            "[Service]",
+            'Environment="HTTPS_PROXY=http://me:a%%40b@proxy:3128"',
+            'Environment="NO_PROXY=.example.com,192.0.2.0/24"',
+        ]
+    ]
 
 
-CLASSES = {"nvidia": {"path": "/usr/bin/nvidia-container-runtime"}, "gvisor": {"runtime_type": "io.containerd.runsc.v1"}}
+CLASSES = {
+    "nvidia": {"path": "/usr/bin/nvidia-container-runtime"},
+    "gvisor": {"runtime_type": "io.containerd.runsc.v1"},
+}
 
 
 @pytest.mark.parametrize(
@@ -108,7 +130,9 @@ CLASSES = {"nvidia": {"path": "/usr/bin/nvidia-container-runtime"}, "gvisor": {"
             },
             id="containerd",
         ),
-        pytest.param("crio", ["crio", "runtime", "runtimes"], {"runtime_path": "/usr/bin/nvidia-container-runtime"}, id="crio"),
+        pytest.param(
+            "crio", ["crio", "runtime", "runtimes"], {"runtime_path": "/usr/bin/nvidia-container-runtime"}, id="crio"
+        ),
     ],
 )
 def test_runtime_classes(runtime: str, keys: list[str], nvidia: dict[str, Any]) -> None:
@@ -124,22 +148,50 @@ MIRROR = {"mirrors": ["https://hub.example.com"]}
 @pytest.mark.parametrize(
     ("runtime", "settings", "found"),
     [
-        pytest.param("containerd", {"registries": REGISTRIES, "classes": CLASSES, "proxy": {"http": "http://p:1"}}, "", id="valid"),
+        pytest.param(
+            "containerd",
+            {"registries": REGISTRIES, "classes": CLASSES, "proxy": {"http": "http://p:1"}},
+            "",
+            id="valid",
+        ),
         pytest.param("crio", {"registries": REGISTRIES}, "", id="valid for CRI-O"),
         pytest.param("docker", {"registries": {"docker.io": MIRROR}}, "", id="valid for Docker"),
         pytest.param("containerd", {"imports_archives": True}, "", id="containerd imports archives"),
         pytest.param("docker", {"imports_archives": True}, "", id="Docker imports archives"),
-        pytest.param("crio", {"imports_archives": True}, "CRI-O cannot import image archives", id="CRI-O cannot import archives"),
+        pytest.param(
+            "crio", {"imports_archives": True}, "CRI-O cannot import image archives", id="CRI-O cannot import archives"
+        ),
         pytest.param("docker", {"registries": REGISTRIES}, "imagePullSecrets", id="login with Docker"),
-        pytest.param("docker", {"classes": CLASSES}, "cri-dockerd refuses pods with a runtime class", id="runtime class with Docker"),
-        pytest.param("docker", {"registries": {"quay.io": MIRROR}}, "only for docker.io", id="other mirror with Docker"),
-        pytest.param("docker", {"registries": {"docker.io": {"mirrors": ["https://a/b"]}}}, "with a path", id="path with Docker"),
+        pytest.param(
+            "docker",
+            {"classes": CLASSES},
+            "cri-dockerd refuses pods with a runtime class",
+            id="runtime class with Docker",
+        ),
+        pytest.param(
+            "docker", {"registries": {"quay.io": MIRROR}}, "only for docker.io", id="other mirror with Docker"
+        ),
+        pytest.param(
+            "docker", {"registries": {"docker.io": {"mirrors": ["https://a/b"]}}}, "with a path", id="path with Docker"
+        ),
         pytest.param("containerd", {"registries": {"https://quay.io": MIRROR}}, "is no HOST", id="URL as name"),
         pytest.param("containerd", {"registries": {"../../x": MIRROR}}, "is no HOST", id="path as name"),
         pytest.param("containerd", {"registries": {"quay.io": {}}}, "", id="no settings"),
-        pytest.param("containerd", {"registries": {"quay.io": {"username": "me"}}}, "both username and password", id="half a login"),
-        pytest.param("containerd", {"registries": {"quay.io": {"mirrors": ["hub"]}}}, "a list of URLs", id="mirror without scheme"),
-        pytest.param("containerd", {"registries": {"quay.io": {"ca": "/etc/ca.crt"}}}, "text of a PEM", id="path of a CA"),
+        pytest.param(
+            "containerd",
+            {"registries": {"quay.io": {"username": "me"}}},
+            "both username and password",
+            id="half a login",
+        ),
+        pytest.param(
+            "containerd",
+            {"registries": {"quay.io": {"mirrors": ["hub"]}}},
+            "a list of URLs",
+            id="mirror without scheme",
+        ),
+        pytest.param(
+            "containerd", {"registries": {"quay.io": {"ca": "/etc/ca.crt"}}}, "text of a PEM", id="path of a CA"
+        ),
         pytest.param("containerd", {"proxy": {"https": "hush:3128"}}, '"https"', id="proxy without scheme"),
         pytest.param("containerd", {"classes": {"gVisor": {"path": "/x"}}}, '"gVisor"', id="upper-case class"),
         pytest.param("containerd", {"classes": {"gvisor": {}}}, '"gvisor"', id="class without settings"),

@@ -16,7 +16,10 @@ PLAIN = "def f(a, b=1):\n    return ['x' + a, f'{a!r} {b}']\n"
     ("source", "is_same"),
     [
         (f'# A comment.\n"""A docstring."""\n\n{PLAIN}"""Of an attribute."""\n', True),
-        ('def f(\n  a: str,\n  b: int = 0x1,\n) -> list:\n  """Text."""\n  return [("x" + a), f"{a!r}" " " f"{b}",]  # Why.\n', True),
+        (
+            'def f(\n  a: str,\n  b: int = 0x1,\n) -> list:\n  """Text."""\n  return [("x" + a), f"{a!r}" " " f"{b}",]  # Why.\n',
+            True,
+        ),
         (f"if TYPE_CHECKING:\n    import types\n{PLAIN}", True),
         (PLAIN.replace("'x'", "'x '"), False),
         (PLAIN.replace("!r", ""), False),
@@ -50,9 +53,9 @@ def test_it_computes_the_same(source):
 def test_all_code_for_hosts_keeps_its_syntax_tree():
     for path in ROOT.glob("plugins/module_utils/**/*.py"):
         source = path.read_text()
-        assert ast.dump(ast.parse(_python_source.canonical(source), feature_version=(3, 9))) == ast.dump(_python_source.essence(source)), (
-            path
-        )
+        assert ast.dump(ast.parse(_python_source.canonical(source), feature_version=(3, 9))) == ast.dump(
+            _python_source.essence(source)
+        ), path
 
 
 def test_unknown_syntax_is_an_error():

@@ -15,7 +15,11 @@ def topology(*, metrics: bool = True, balanced: bool = True) -> dict[str, Any]:
         name: {"address": f"192.0.2.{number}", "kinds": [*kinds[name], *(["node_metrics"] if metrics else [])]}
         for number, name in enumerate(kinds, 1)
     }
-    return {"api": {"port": 8443, "balanced": balanced}, "hosts": {**hosts, "spare": {"address": "", "kinds": []}}, "in_use": [*hosts]}
+    return {
+        "api": {"port": 8443, "balanced": balanced},
+        "hosts": {**hosts, "spare": {"address": "", "kinds": []}},
+        "in_use": [*hosts],
+    }
 
 
 def targets(**settings: bool) -> dict[str, list[str]]:
@@ -40,7 +44,9 @@ def test_targets_of_each_component() -> None:
     ("settings", "expected"),
     [
         pytest.param({"balanced": False}, {*targets()} - {"api-load-balancer"}, id="no load balancer"),
-        pytest.param({"metrics": False}, {"kube-apiserver", "kubelet", "cadvisor"}, id="no access to the loopback address"),
+        pytest.param(
+            {"metrics": False}, {"kube-apiserver", "kubelet", "cadvisor"}, id="no access to the loopback address"
+        ),
     ],
 )
 def test_components_without_metrics_have_no_targets(settings: dict[str, bool], expected: set[str]) -> None:
@@ -48,12 +54,18 @@ def test_components_without_metrics_have_no_targets(settings: dict[str, bool], e
 
 
 def test_only_controllers_have_another_name_in_their_certificate() -> None:
-    names = {entry["job_name"] for entry in _scraping.prometheus(topology())["scrape_configs"] if "server_name" in entry["tls_config"]}
+    names = {
+        entry["job_name"]
+        for entry in _scraping.prometheus(topology())["scrape_configs"]
+        if "server_name" in entry["tls_config"]
+    }
     assert names == {"kube-controller-manager", "kube-scheduler"}
 
 
 def test_objects_of_the_operator_have_the_same_targets() -> None:
     *scraping, rule = _scraping.operator(topology(), {"groups": []})
     configuration = _scraping.prometheus(topology())["scrape_configs"]
-    assert [entry["spec"]["staticConfigs"] for entry in scraping] == [entry["static_configs"] for entry in configuration]
+    assert [entry["spec"]["staticConfigs"] for entry in scraping] == [
+        entry["static_configs"] for entry in configuration
+    ]
     assert rule["spec"] == {"groups": []}

@@ -18,7 +18,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import
         pytest.param({"a": {"x": 1}, "b": 2}, "b = 2\n\n[a]\nx = 1\n", id="values come before tables"),
         pytest.param({"a": {"b": {"c": 1}}}, "[a.b]\nc = 1\n", id="no header for a table of tables"),
         pytest.param({"a": {}}, "[a]\n", id="empty table"),
-        pytest.param({"a": {"io.containerd.cri.v1": {"x": True}}}, '[a."io.containerd.cri.v1"]\nx = true\n', id="key with dots"),
+        pytest.param(
+            {"a": {"io.containerd.cri.v1": {"x": True}}}, '[a."io.containerd.cri.v1"]\nx = true\n', id="key with dots"
+        ),
     ],
 )
 def test_toml(settings: dict[str, Any], text: str) -> None:

@@ -7,7 +7,10 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _application_checks, _topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._application_checks import ADDRESSES, DIRECTORY
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._application_checks import (
+    ADDRESSES,
+    DIRECTORY,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from tests.unit.plugins.plugin_utils._inventory.test_network_checks import DUAL
 from tests.unit.plugins.plugin_utils._inventory.test_topology import inventory
@@ -19,7 +22,10 @@ DEFAULTS = {**load("etcd/defaults/main.yml"), **load("addons/defaults/main.yml")
 
 def problems(**settings):
     given = inventory(**{"groups": DUAL["groups"], **settings})
-    return {one.what for one in _topology.problems(dataclasses.replace(given, host_defaults={**DEFAULTS, **given.host_defaults}))}
+    return {
+        one.what
+        for one in _topology.problems(dataclasses.replace(given, host_defaults={**DEFAULTS, **given.host_defaults}))
+    }
 
 
 @pytest.mark.parametrize(
@@ -69,8 +75,14 @@ def test_malformed_range(text):
         ({ADDRESSES: FREE, "cluster_cloud_provider": "external"}, "both claim"),
         ({ADDRESSES: FREE, "workers_kube_proxy_config": {"mode": "ipvs"}}, "strictARP"),
         ({"hosts": {"w1": {DIRECTORY: "/srv/volumes"}}}, "must be the same everywhere"),
-        ({"groups": {"masters": ["m1", "m2", "m3"], "workers": ["w1"]}, "hosts": {"m1": {"addons_ingress": True}}}, "false on m2"),
-        ({"addons_ingress": True, "cluster_api_port": 443, "groups": {"masters": ["m1"], "workers": ["m1"]}}, "host port of Traefik"),
+        (
+            {"groups": {"masters": ["m1", "m2", "m3"], "workers": ["w1"]}, "hosts": {"m1": {"addons_ingress": True}}},
+            "false on m2",
+        ),
+        (
+            {"addons_ingress": True, "cluster_api_port": 443, "groups": {"masters": ["m1"], "workers": ["m1"]}},
+            "host port of Traefik",
+        ),
         ({DIRECTORY: "/var/lib/etcd/volumes"}, "etcd_data_directory"),
         ({DIRECTORY: "/var/lib"}, "overlaps"),
         ({DIRECTORY: "/opt/quorate/volumes"}, "cluster_binaries_directory"),

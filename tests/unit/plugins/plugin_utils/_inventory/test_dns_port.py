@@ -11,7 +11,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._dns
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 from tests.unit.plugins.plugin_utils._inventory.test_topology import inventory
 
-CURRENT, CURRENT_OBJECTS = ((ROLES / "addons/templates" / name).read_text() for name in ("Corefile.j2", "coredns.yml.j2"))
+CURRENT, CURRENT_OBJECTS = (
+    (ROLES / "addons/templates" / name).read_text() for name in ("Corefile.j2", "coredns.yml.j2")
+)
 TEMPLATES = {
     "copy": CURRENT,
     "1053": "corp.example:1053 {\n  forward . 192.0.2.1:53\n}\n.:1053 {\n  forward . 192.0.2.2:53 {\n    max_concurrent 1\n  }\n}\n",
@@ -33,7 +35,9 @@ NEW = None
 def decide(built, settings, **more):
     found = inventory(**settings, **more)
     defaults = {COREFILE: "Corefile.j2", OBJECTS: "coredns.yml.j2"}
-    found = dataclasses.replace(found, host_defaults=defaults, is_new=built is NEW, scale=_scale.Scale(dns_port=built or 1053))
+    found = dataclasses.replace(
+        found, host_defaults=defaults, is_new=built is NEW, scale=_scale.Scale(dns_port=built or 1053)
+    )
     return _dns_port.with_port(found, source=TEMPLATES.__getitem__)
 
 

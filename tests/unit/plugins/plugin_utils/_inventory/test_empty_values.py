@@ -16,8 +16,12 @@ KNOWN, DEFAULTS = _expressions.known(), _expressions.role_defaults()
 EMPTY = (None, "", " ", "\n")
 
 # The words in the name of a setting that say which of its values is the careful one.
-WAIVES = re.compile(r"accept|allow|confirmed|delete|emptydir|force|ignore|lost|older_keys|take_over|unmanaged|insecure|skip")
-GUARDS = re.compile(r"approved|check$|compromised|drain$|encrypt|fail_on|lock_|^pki_(archive_)?passphrase|verif|^cluster_network_policy$")
+WAIVES = re.compile(
+    r"accept|allow|confirmed|delete|emptydir|force|ignore|lost|older_keys|take_over|unmanaged|insecure|skip"
+)
+GUARDS = re.compile(
+    r"approved|check$|compromised|drain$|encrypt|fail_on|lock_|^pki_(archive_)?passphrase|verif|^cluster_network_policy$"
+)
 
 
 def outcome(name, value):
@@ -44,12 +48,22 @@ def test_empty_value_waives_nothing():
 
 def test_empty_value_turns_no_guard_off():
     names = [name for name in KNOWN.specs if GUARDS.search(name)]
-    assert {"cluster_plan_approved", "artifacts_lock_file", "workers_drain", "masters_encryption", "pki_passphrase"} <= set(names)
+    assert {
+        "cluster_plan_approved",
+        "artifacts_lock_file",
+        "workers_drain",
+        "masters_encryption",
+        "pki_passphrase",
+    } <= set(names)
     assert [(name, value) for name in names for value in EMPTY if not is_on(outcome(name, value))] == []
 
 
 def test_empty_value_is_the_default_unless_the_page_of_the_role_says_otherwise():
-    differing = {name for name in KNOWN.specs if outcome(name, "") not in ("refused", DEFAULTS.get(name)) and DEFAULTS.get(name) != []}
+    differing = {
+        name
+        for name in KNOWN.specs
+        if outcome(name, "") not in ("refused", DEFAULTS.get(name)) and DEFAULTS.get(name) != []
+    }
     assert [name for name in differing if not _empty_values.says(KNOWN.specs[name], _empty_values.HAS_MEANING)] == []
     assert differing.isdisjoint(("cluster_remote", "etcd_snapshot_destination", "etcd_snapshot_schedule"))
 
@@ -60,8 +74,12 @@ def test_switch_of_a_module_takes_no_empty_value():
     for path in (*plugins.glob("modules/*.py"), *plugins.glob("action/*.py")):
         if "ARGUMENT_SPEC" not in path.read_text():
             continue
-        module = importlib.import_module(f"ansible_collections.quorate.kubernetes.plugins.{path.parent.name}.{path.stem}")
-        options = getattr(module, "ARGUMENT_SPEC", None) or getattr(getattr(module, "ActionModule", None), "ARGUMENT_SPEC", {})
+        module = importlib.import_module(
+            f"ansible_collections.quorate.kubernetes.plugins.{path.parent.name}.{path.stem}"
+        )
+        options = getattr(module, "ARGUMENT_SPEC", None) or getattr(
+            getattr(module, "ActionModule", None), "ARGUMENT_SPEC", {}
+        )
         for name, spec in options.items():
             # Like kubectl, which needs this flag on every node that has a DaemonSet.
             if WAIVES.search(name) and name != "ignore_daemonsets":
@@ -69,7 +87,11 @@ def test_switch_of_a_module_takes_no_empty_value():
                 for value in (None, ""):
                     result = ArgumentSpecValidator({name: spec}).validate({name: value})
                     got = result.validated_parameters[name]
-                    assert result.error_messages or not (any(got) if isinstance(got, list) else got), (path.name, name, value)
+                    assert result.error_messages or not (any(got) if isinstance(got, list) else got), (
+                        path.name,
+                        name,
+                        value,
+                    )
     assert {("etcd_quorum", "force"), ("node", "delete_emptydir_data"), ("rotation", "accept_downtime")} <= checked
 
 

@@ -31,13 +31,15 @@ def test_record_is_written_and_read() -> None:
 
 def test_error_names_an_invalid_line() -> None:
     with pytest.raises(
-        RecordError, match=r"Line 2 of expelled_hosts\.txt cannot be read: .w2 is bad.\. Write it as: HOST expelled at 2026"
+        RecordError,
+        match=r"Line 2 of expelled_hosts\.txt cannot be read: .w2 is bad.\. Write it as: HOST expelled at 2026",
     ):
         _expulsion.parse("\nw2 is bad\n")
 
 
 @pytest.mark.parametrize(
-    ("days", "remaining"), [pytest.param(364, [W2], id="certificates still valid"), pytest.param(366, [], id="certificates expired")]
+    ("days", "remaining"),
+    [pytest.param(364, [W2], id="certificates still valid"), pytest.param(366, [], id="certificates expired")],
 )
 def test_entry_is_removed_after_the_certificates_have_expired(days: int, remaining: list[Expulsion]) -> None:
     assert _expulsion.unexpired([W2], now=NOW + days * _expulsion.DAY) == remaining
@@ -52,8 +54,16 @@ def test_entry_is_removed_after_the_certificates_have_expired(days: int, remaini
     ],
 )
 def test_expelled_name_in_the_inventory_is_a_problem(groups: dict[str, list[str]], *, refused: bool) -> None:
-    inventory = Inventory({"masters": ["m1"], **groups}, {}, {"m1": "192.0.2.1", "w1": "192.0.2.2", "w2": "192.0.2.3"}, {}, expulsions=[W2])
-    result = [problem for problem in _expulsion.problems(inventory.hosts, inventory.expulsions) if "expelled" in problem.what]
+    inventory = Inventory(
+        {"masters": ["m1"], **groups},
+        {},
+        {"m1": "192.0.2.1", "w1": "192.0.2.2", "w2": "192.0.2.3"},
+        {},
+        expulsions=[W2],
+    )
+    result = [
+        problem for problem in _expulsion.problems(inventory.hosts, inventory.expulsions) if "expelled" in problem.what
+    ]
     assert [problem.hosts for problem in result] == [("w2",)] * refused
     assert all("Give a new machine another name" in problem.remedy for problem in result)
 

@@ -25,7 +25,11 @@ def inventory(variables: dict[str, Any]) -> Inventory:
     known = _expressions.known()
     defaults = {name: known.default(name) for name in known.specs}
     return Inventory(
-        groups={"masters": ["a", "b", "c"]}, variables={"a": variables}, connections={}, defaults=DEFAULTS, host_defaults=defaults
+        groups={"masters": ["a", "b", "c"]},
+        variables={"a": variables},
+        connections={},
+        defaults=DEFAULTS,
+        host_defaults=defaults,
     )
 
 
@@ -68,15 +72,35 @@ def test_contradiction(variables: dict[str, Any], expected: str) -> None:
     "variables",
     [
         {},
-        {CONTROLLERS: {"leader-elect-lease-duration": 60, "leader-elect-renew-deadline": 40}},  # another check asks for a unit
+        {
+            CONTROLLERS: {"leader-elect-lease-duration": 60, "leader-elect-renew-deadline": 40}
+        },  # another check asks for a unit
         {API_SERVER: {"secure-port": 6443.0}},
         {API_SERVER: {"oidc-issuer-url": "https://a", "authentication-config": None}},
-        {API_SERVER: {"oidc-issuer-url": None, "secure-port": 6443, "disable-admission-plugins": "DefaultStorageClass"}},
+        {
+            API_SERVER: {
+                "oidc-issuer-url": None,
+                "secure-port": 6443,
+                "disable-admission-plugins": "DefaultStorageClass",
+            }
+        },
         {API_SERVER: {"anonymous-auth": True}, "masters_authentication_config": {"anonymous": None}},
         {API_SERVER: {"disable-admission-plugins": "EventRateLimit", "enable-admission-plugins": "NodeRestriction"}},
-        {CONTROLLERS: {"leader-elect-lease-duration": "1m30s", "leader-elect-renew-deadline": "80s", "bind-address": "::"}},
-        {API_SERVER: {"service-cluster-ip-range": "10.96.0.0/12"}, CONTROLLERS: {"service-cluster-ip-range": "10.96.0.0/12"}},
-        {API_SERVER: {"audit-log-path": "/tmp/audit.log"}, CONTROLLERS: {"flex-volume-plugin-dir": "/home/kubernetes/flexvolume"}},
+        {
+            CONTROLLERS: {
+                "leader-elect-lease-duration": "1m30s",
+                "leader-elect-renew-deadline": "80s",
+                "bind-address": "::",
+            }
+        },
+        {
+            API_SERVER: {"service-cluster-ip-range": "10.96.0.0/12"},
+            CONTROLLERS: {"service-cluster-ip-range": "10.96.0.0/12"},
+        },
+        {
+            API_SERVER: {"audit-log-path": "/tmp/audit.log"},
+            CONTROLLERS: {"flex-volume-plugin-dir": "/home/kubernetes/flexvolume"},
+        },
         {CONTROLLERS: {"cluster-cidr": "10.244.0.0/17", "leader-elect": False}},
         {"masters_scheduler_config": {"leaderElection": {"leaseDuration": "12s", "renewDeadline": None}}},
         {"workers_kubelet_config": {"clusterDomain": "k8s.local"}, "addons_coredns": False},
@@ -119,9 +143,13 @@ def test_null_with_an_underscore_removes_no_flag() -> None:
 
 def test_checks_know_what_the_roles_set() -> None:
     texts = [
-        path.read_text(encoding="utf-8") for role in ("masters", "workers") for path in _expressions.ROLES.glob(f"{role}/vars/**/*.yml")
+        path.read_text(encoding="utf-8")
+        for role in ("masters", "workers")
+        for path in _expressions.ROLES.glob(f"{role}/vars/**/*.yml")
     ]
     variables = {name: value for text in texts for name, value in yaml.safe_load(text).items()}
     assert tuple(variables["__masters_admission_plugins"]) == _flag_checks.ADMISSION_PLUGINS
     assert variables["__masters_lease"] == {"duration": _flag_checks.LEASE, "renewal": _flag_checks.RENEWAL}
-    assert [port for port in _flag_checks.HEALTH_PORTS.values() if f"127.0.0.1:{port}/healthz" not in "".join(texts)] == []
+    assert [
+        port for port in _flag_checks.HEALTH_PORTS.values() if f"127.0.0.1:{port}/healthz" not in "".join(texts)
+    ] == []

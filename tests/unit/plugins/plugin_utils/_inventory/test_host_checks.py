@@ -35,29 +35,51 @@ def test_names(hosts, expected):
         pytest.param("a.example.com", None, None, "", [], id="DNS name"),
         pytest.param("", None, None, "", [], id="alias"),
         pytest.param("127.0.0.1", None, None, "", [], id="forwarded port"),
-        pytest.param("192.0.2.9", "x", None, "x", ['a: node_address "x" is no IPv4 address'], id="node_address is no address"),
         pytest.param(
-            "", "127.0.0.1", None, "127.0.0.1", ['a: node_address "127.0.0.1" cannot be reached from the other hosts'], id="loopback"
+            "192.0.2.9", "x", None, "x", ['a: node_address "x" is no IPv4 address'], id="node_address is no address"
         ),
-        pytest.param("192.0.2.2", None, None, "192.0.2.2", ["a+b: a, b have the same address 192.0.2.2"], id="duplicate"),
-        pytest.param("", None, "192.0.2.2", "192.0.2.2", ["a+b: a, b have the same address 192.0.2.2"], id="duplicate in the record"),
+        pytest.param(
+            "",
+            "127.0.0.1",
+            None,
+            "127.0.0.1",
+            ['a: node_address "127.0.0.1" cannot be reached from the other hosts'],
+            id="loopback",
+        ),
+        pytest.param(
+            "192.0.2.2", None, None, "192.0.2.2", ["a+b: a, b have the same address 192.0.2.2"], id="duplicate"
+        ),
+        pytest.param(
+            "",
+            None,
+            "192.0.2.2",
+            "192.0.2.2",
+            ["a+b: a, b have the same address 192.0.2.2"],
+            id="duplicate in the record",
+        ),
     ],
 )
 def test_addresses(connection, node_address, found, address, expected):
     connections = {"a": connection, "b": "192.0.2.2"}
-    inventory = Inventory({"masters": ["a", "b"]}, {"a": {"node_address": node_address}}, connections, {}, found_addresses={"a": found})
+    inventory = Inventory(
+        {"masters": ["a", "b"]}, {"a": {"node_address": node_address}}, connections, {}, found_addresses={"a": found}
+    )
     assert (inventory.address("a"), problems_of(inventory)) == (address, expected)
 
 
 @pytest.mark.parametrize(("node_address", "is_recorded"), [(None, True), ("192.0.2.2", False)])
 def test_duplicate_that_is_not_in_the_inventory_names_the_record(node_address, is_recorded):
     connections, values = {"a": "192.0.2.1", "b": "192.0.2.2"}, {"a": {"node_address": node_address}}
-    [problem] = _host_checks.problems(Inventory({"masters": ["a", "b"]}, values, connections, {}, found_addresses={"a": "192.0.2.2"}))
+    [problem] = _host_checks.problems(
+        Inventory({"masters": ["a", "b"]}, values, connections, {}, found_addresses={"a": "192.0.2.2"})
+    )
     assert ("on a, and node_addresses.txt" in problem.remedy) == is_recorded
 
 
 def test_spare_needs_its_address_unless_it_is_a_node_too():
-    [problem] = _host_checks.problems(Inventory({"masters": ["m1"], "workers": ["w1"], "etcd_spares": ["s1", "w1"]}, {}, {}, {}))
+    [problem] = _host_checks.problems(
+        Inventory({"masters": ["m1"], "workers": ["w1"], "etcd_spares": ["s1", "w1"]}, {}, {}, {})
+    )
     assert problem.hosts == ("s1",)
 
 

@@ -25,7 +25,11 @@ OWN = {"cluster_network": "none", "cluster_kube_proxy": False}
         (OLD, {"cluster_etcd_preference": "local"}, FORMER | {"etcd-load-balancer"}),
         (NEW, {"cluster_api_virtual_address": "192.0.2.5"}, OPTIONAL),
         (NEW, {"cluster_network_policy": "none", "cluster_etcd_preference": "none"}, FORMER),
-        (NEW, {"node_ignores_network_policy": True, "masters_api_server_flags": {"etcd-servers": "https://etcd:2379"}}, FORMER),
+        (
+            NEW,
+            {"node_ignores_network_policy": True, "masters_api_server_flags": {"etcd-servers": "https://etcd:2379"}},
+            FORMER,
+        ),
         (NEW, OWN, {"etcd-load-balancer"}),
         (NEW, {**OWN, "groups": {"masters": ["m1", "m2"], "workers": ["w1"], "etcd": ["e1", "e2", "e3"]}}, set()),
     ],
@@ -38,13 +42,17 @@ def test_components_of_a_master(scale, settings, expected):
 
 def test_replaced_programs_are_not_downloaded():
     def files(topology):
-        target = _plan.Target(frozenset(topology["hosts"]["w1"]["kinds"]), topology["versions"], "amd64", "/opt", images=False)
+        target = _plan.Target(
+            frozenset(topology["hosts"]["w1"]["kinds"]), topology["versions"], "amd64", "/opt", images=False
+        )
         return {one.file for one in _plan.expand(_component_table.artifacts(), target)}
 
     assert files(fact()) - files(fact(**OWN)) == {"flannel", "flanneld", "kube-proxy"}
 
 
-@pytest.mark.parametrize(("endpoint", "url"), [("", "https://192.0.2.5:6443"), ("api.example.com:6443", "https://api.example.com:6443")])
+@pytest.mark.parametrize(
+    ("endpoint", "url"), [("", "https://192.0.2.5:6443"), ("api.example.com:6443", "https://api.example.com:6443")]
+)
 def test_virtual_address_is_in_the_certificates(endpoint, url):
     api = fact(cluster_api_virtual_address="192.0.2.5", cluster_api_endpoint=endpoint)["api"]
     assert (api["endpoint"], api["virtual_router_id"]) == (url, 5)

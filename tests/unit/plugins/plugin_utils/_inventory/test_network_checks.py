@@ -47,8 +47,14 @@ def test_dual_stack_adds_a_family_and_changes_no_other_value():
         ({"node_firewall_networks": ["192.0.2.0/24"]}, "Add the IPv6 network"),
         ({"masters_controller_manager_flags": {"node-cidr-mask-size": 25}}, "node-cidr-mask-size-ipv4"),
         ({"masters_controller_manager_flags": {"cluster-cidr": "10.244.0.0/16"}}, "lacks IPv6"),
-        ({"masters_api_server_flags": {"service-cluster-ip-range": "fd00:10:96::/112,10.96.0.0/16"}}, "begins with IPv6"),
-        ({"masters_api_server_flags": {"service-cluster-ip-range": ["10.96.0.0/16", "fd00:20::/112"]}}, "DNS has its address"),
+        (
+            {"masters_api_server_flags": {"service-cluster-ip-range": "fd00:10:96::/112,10.96.0.0/16"}},
+            "begins with IPv6",
+        ),
+        (
+            {"masters_api_server_flags": {"service-cluster-ip-range": ["10.96.0.0/16", "fd00:20::/112"]}},
+            "DNS has its address",
+        ),
         ({"flannel_backend": {"Type": "ipip"}}, "has no IPv6"),
         ({"flannel_backend": {"Type": "vxlan", "MTU": 1300}}, "Set it to 1330 or more"),
         ({"flannel_network": {"EnableIPv6": False}}, "Take EnableIPv6 out"),
@@ -73,7 +79,9 @@ def test_dual_stack_by_flags_is_refused_only_for_a_new_cluster():
     assert "cluster_pod_network_ipv6" in remedy
 
 
-@pytest.mark.parametrize("settings", [{"node_address_ipv6": "2001:db8::12"}, {"cluster_api_virtual_router_id": 7}], ids=str)
+@pytest.mark.parametrize(
+    "settings", [{"node_address_ipv6": "2001:db8::12"}, {"cluster_api_virtual_router_id": 7}], ids=str
+)
 def test_setting_without_effect_gives_a_warning(settings):
     assert [line.split()[0] for line in _network_checks.warnings(inventory(**settings))] == [*settings]
     assert _network_checks.warnings(inventory(**DUAL)) == []

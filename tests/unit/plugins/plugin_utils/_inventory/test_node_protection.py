@@ -20,7 +20,9 @@ MEMORY = {"memory": "512Mi"}
     ],
 )
 def test_no_resource_is_reserved_twice(config, flags, expected):
-    assert _node_protection.build_settings(CPU | MEMORY, graceful_shutdown=False, config=config, flags=flags) == expected
+    assert (
+        _node_protection.build_settings(CPU | MEMORY, graceful_shutdown=False, config=config, flags=flags) == expected
+    )
 
 
 @pytest.mark.parametrize(

@@ -21,7 +21,12 @@ INVENTORY = Inventory(groups={"masters": ["a"]}, variables={}, connections={"a":
         pytest.param({"SERVICE_CIDR": "10.68.0.0/16"}, [], "Set cluster_service_network", id="kubeasz"),
         pytest.param({"kube_version": "v1.37.1"}, [], "", id="same as the default"),
         pytest.param({"kube_version": "v1.36.4"}, ["cluster_version"], "", id="ours is set too"),
-        pytest.param({"CLUSTER_DNS_DOMAIN": "cluster.local.", "MAX_PODS": 110, "ipv6_stack": False}, [], "", id="what is built anyway"),
+        pytest.param(
+            {"CLUSTER_DNS_DOMAIN": "cluster.local.", "MAX_PODS": 110, "ipv6_stack": False},
+            [],
+            "",
+            id="what is built anyway",
+        ),
         pytest.param({"MAX_PODS": 250}, [], "Set workers_kubelet_config", id="more pods"),
         pytest.param({"ipv6_stack": True}, [], "Set cluster_pod_network_ipv6", id="IPv6"),
         pytest.param({"k8s_nodename": "master-01"}, [], "Remove it", id="other name of the node"),
@@ -54,4 +59,7 @@ def test_ours_may_be_set_only_for_the_hosts_that_need_it() -> None:
 
 
 def test_common_names_count_only_in_the_groups_of_an_installer() -> None:
-    assert [_other_tools.is_setting("dns_domain", groups=[group]) for group in ("kube_node", "workers")] == [True, False]
+    assert [_other_tools.is_setting("dns_domain", groups=[group]) for group in ("kube_node", "workers")] == [
+        True,
+        False,
+    ]

@@ -19,7 +19,9 @@ def inventory(pools, **variables):
 
 
 def test_text_and_empty_values_are_read_as_everywhere():
-    given = inventory({"web": {**VALID, "maximum": "0", "names": "", "labels": None, "taints": "a:NoSchedule", "architectures": []}})
+    given = inventory(
+        {"web": {**VALID, "maximum": "0", "names": "", "labels": None, "taints": "a:NoSchedule", "architectures": []}}
+    )
     assert list(_pool_checks.problems(given)) == []
     assert _pool_checks.pools(given) == {"web": Pool("web-*", "10.0.1.0/24", 0, taints=["a:NoSchedule"])}
 
@@ -40,7 +42,10 @@ def test_text_and_empty_values_are_read_as_everywhere():
         ({"web": {**VALID, "names": "web-')"}}, "digits, dots, dashes and *"),
         ({"node": VALID}, "also matches Node_1"),
         ({"web": {**VALID, "labels": {"a": 1}}}, "is no text"),
-        ({"web": {**VALID, "labels": {"node-restriction.kubernetes.io/quorate-pool": "db"}}}, "belongs to the collection"),
+        (
+            {"web": {**VALID, "labels": {"node-restriction.kubernetes.io/quorate-pool": "db"}}},
+            "belongs to the collection",
+        ),
         ({"web": {**VALID, "taints": ["a"]}}, "in taints"),
         ({"web": {**VALID, "architectures": ["x86"]}}, "only amd64, arm64"),
     ],

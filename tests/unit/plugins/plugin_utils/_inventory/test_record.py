@@ -24,5 +24,7 @@ def test_entries(text: str, entries: list[tuple[str, ...]]) -> None:
 
 
 def test_error_names_the_line_and_shows_a_valid_example() -> None:
-    with pytest.raises(_record.RecordError, match=r'^Line 2 of record\.txt cannot be read: "c is"\. Write it as: a is b$'):
+    with pytest.raises(
+        _record.RecordError, match=r'^Line 2 of record\.txt cannot be read: "c is"\. Write it as: a is b$'
+    ):
         _record.parse("a is b\nc is\n", PATTERN, file="record.txt", example="a is b")

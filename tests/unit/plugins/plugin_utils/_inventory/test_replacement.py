@@ -23,14 +23,26 @@ def record(*pairs: str) -> list[Replacement]:
     [
         pytest.param("e1 e2 e3", "s1", [], ("e1 e2 e3", "s1", {}), id="nothing recorded"),
         pytest.param("e1 e2 e3", "s1", ["e2>s1"], ("e1 e3 s1", "", {"e2": "s1"}), id="one member replaced"),
-        pytest.param("e1 e2 e3", "s1 s2", ["e2>s1", "s1>s2"], ("e1 e3 s2", "", {"e2": "s1", "s1": "s2"}), id="spare replaced too"),
+        pytest.param(
+            "e1 e2 e3", "s1 s2", ["e2>s1", "s1>s2"], ("e1 e3 s2", "", {"e2": "s1", "s1": "s2"}), id="spare replaced too"
+        ),
         pytest.param("e1 s1 e3", "s2", ["e2>s1"], ("e1 e3 s1", "s2", {}), id="inventory changed"),
-        pytest.param("e1 s1 e3", "e2", ["e2>s1"], ("e1 e3 s1", "e2", {}), id="inventory changed, old member is a spare now"),
-        pytest.param("e1 s1 e3", "e2", ["e2>s1", "s1>e2"], ("e1 e2 e3", "", {"s1": "e2"}), id="old member replaced the spare later"),
+        pytest.param(
+            "e1 s1 e3", "e2", ["e2>s1"], ("e1 e3 s1", "e2", {}), id="inventory changed, old member is a spare now"
+        ),
+        pytest.param(
+            "e1 s1 e3",
+            "e2",
+            ["e2>s1", "s1>e2"],
+            ("e1 e2 e3", "", {"s1": "e2"}),
+            id="old member replaced the spare later",
+        ),
         pytest.param("e1 e2 e3", "", ["e2>s1"], ("e1 e2 e3", "", {}), id="spare not in the inventory"),
     ],
 )
-def test_effective_members_and_spares(members: str, spares: str, pairs: list[str], expected: tuple[str, str, dict[str, str]]) -> None:
+def test_effective_members_and_spares(
+    members: str, spares: str, pairs: list[str], expected: tuple[str, str, dict[str, str]]
+) -> None:
     result = _replacement.effective(members=members.split(), spares=spares.split(), replacements=record(*pairs))
     assert (" ".join(result.members), " ".join(result.spares), result.replaced) == expected
 
@@ -41,7 +53,9 @@ def test_effective_members_and_spares(members: str, spares: str, pairs: list[str
         pytest.param("e1 e2 e3", ["e2>s1"], ["e2>s1"], id="inventory unchanged"),
         pytest.param("e1 s1 e3", ["e2>s1"], [], id="inventory changed"),
         pytest.param("e1 s2 e3", ["e2>s1", "s1>s2"], [], id="inventory changed after two replacements"),
-        pytest.param("e1 s1 e3", ["e2>s1", "s1>s2"], ["s1>s2"], id="inventory changed after the first of two replacements"),
+        pytest.param(
+            "e1 s1 e3", ["e2>s1", "s1>s2"], ["s1>s2"], id="inventory changed after the first of two replacements"
+        ),
         pytest.param("a b c", ["e2>s1"], ["e2>s1"], id="another inventory in the same directory"),
     ],
 )
@@ -61,7 +75,9 @@ def test_entries_are_removed_once_the_inventory_is_changed(members: str, pairs: 
             id="old member not removed",
         ),
         pytest.param(
-            {"etcd": "e1 e3 e5", "etcd_spares": "s1"}, ["s1: it has taken the place of e2"], id="spare not removed from the spares"
+            {"etcd": "e1 e3 e5", "etcd_spares": "s1"},
+            ["s1: it has taken the place of e2"],
+            id="spare not removed from the spares",
         ),
     ],
 )
@@ -92,7 +108,9 @@ def test_record_is_written_and_read() -> None:
     assert _replacement.parse(_replacement.render(lines)) == lines
 
 
-@pytest.mark.parametrize("line", ["e2 s1", "e2 replaced by s1", f"e2 replaced by at {TIME}", "e2 replaced by s1 at noon"])
+@pytest.mark.parametrize(
+    "line", ["e2 s1", "e2 replaced by s1", f"e2 replaced by at {TIME}", "e2 replaced by s1 at noon"]
+)
 def test_invalid_line_is_an_error(line: str) -> None:
     with pytest.raises(RecordError, match=r"Line 2 of etcd_replaced\.txt"):
         _replacement.parse(f"# heading\n{line}\n")
@@ -103,10 +121,16 @@ def test_invalid_line_is_an_error(line: str) -> None:
     [
         pytest.param(True, [], [], id="no replacement"),
         pytest.param(
-            True, ["e2>s1"], ["in the group etcd: remove e2, add s1", "in the group etcd_spares: remove s1"], id="group etcd exists"
+            True,
+            ["e2>s1"],
+            ["in the group etcd: remove e2, add s1", "in the group etcd_spares: remove s1"],
+            id="group etcd exists",
         ),
         pytest.param(
-            False, ["e2>s1"], ["make a group etcd of e1, e3, s1", "in the group etcd_spares: remove s1"], id="etcd on the masters"
+            False,
+            ["e2>s1"],
+            ["make a group etcd of e1, e3, s1", "in the group etcd_spares: remove s1"],
+            id="etcd on the masters",
         ),
         pytest.param(
             True,

@@ -24,7 +24,13 @@ def test_growth(former, numbers, expected):
 
 @pytest.mark.parametrize(
     "content",
-    [b"", b"[]", b"{}", b"\xff", *(_scale.render(one) for one in (Scale(7), Scale([]), Scale(pod_network="x"), Scale(pod_network=1)))],
+    [
+        b"",
+        b"[]",
+        b"{}",
+        b"\xff",
+        *(_scale.render(one) for one in (Scale(7), Scale([]), Scale(pod_network="x"), Scale(pod_network=1))),
+    ],
 )
 def test_damaged_record_is_refused(content):
     with pytest.raises(_record.RecordError):

@@ -36,7 +36,15 @@ def check(variables: dict[str, Any], *, pools: Any = None, is_new: bool = True) 
 @pytest.mark.parametrize(
     "variables",
     [
-        {CONFIG: {"maxPods": 200.0, "failSwapOn": "n", "podPidsLimit": None, "removed": None, "clusterDNS": ["10.0.0.1"]}},
+        {
+            CONFIG: {
+                "maxPods": 200.0,
+                "failSwapOn": "n",
+                "podPidsLimit": None,
+                "removed": None,
+                "clusterDNS": ["10.0.0.1"],
+            }
+        },
         {CONFIG: {"reservedMemory": [{"numaNode": 0, "limits": {"memory": "1Gi", "cpu": 1}}]}},
         {CONFIG: {"evictionHard": MEMORY}},
         {CONFIG: {"maxPods": "unread"}, FLAGS: {"config": "/etc/own.yaml"}},

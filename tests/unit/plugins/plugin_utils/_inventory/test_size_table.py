@@ -13,7 +13,9 @@ def test_size(nodes, size):
 
 
 def test_small_cluster_keeps_the_units_of_earlier_versions():
-    assert {name: value for name, value in _size_table.settings(size=100, without_pools=100, masters=3).items() if value} == {
+    assert {
+        name: value for name, value in _size_table.settings(size=100, without_pools=100, masters=3).items() if value
+    } == {
         "addons_coredns_replicas": 2,
         "cluster_events_store": "shared",
         "etcd_quota_bytes": 2147483648,

@@ -16,7 +16,11 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _rows
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _value_reader, _value_types, _variable_rules
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _value_reader,
+    _value_types,
+    _variable_rules,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._empty_values import Spec
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
@@ -24,8 +28,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._temp
 
 KNOWN = _expressions.known()
 WORDS = ("web", "no", "1.10", "010", "a-b.example.com", "x/y")
-SUFFIXES = {"seconds": {"s": 1, "m": 60}, "milliseconds": {"ms": 1, "s": 1000}, "days": {"d": 1}, "bytes": {"Ki": 1024, " KiB": 1024}}
-TRUTHS = {True: ("true", "True", "YES", "on", 1, "1", "true\n"), False: ("false", "False", "NO", "off", 0, "0", "false\n")}
+SUFFIXES = {
+    "seconds": {"s": 1, "m": 60},
+    "milliseconds": {"ms": 1, "s": 1000},
+    "days": {"d": 1},
+    "bytes": {"Ki": 1024, " KiB": 1024},
+}
+TRUTHS = {
+    True: ("true", "True", "YES", "on", 1, "1", "true\n"),
+    False: ("false", "False", "NO", "off", 0, "0", "false\n"),
+}
 
 
 def read(name: str, value: Any) -> Any:
@@ -101,10 +113,14 @@ def test_each_spelling_gives_the_same_value(seed: int) -> None:
             assert json.dumps(read(name, written), sort_keys=True) == json.dumps(value, sort_keys=True), (name, written)
 
 
-@pytest.mark.parametrize(("empty", "guards"), [(None, set()), ("", {"namespace", "release"}), (" ", {"namespace", "release"})])
+@pytest.mark.parametrize(
+    ("empty", "guards"), [(None, set()), ("", {"namespace", "release"}), (" ", {"namespace", "release"})]
+)
 def test_empty_option_is_left_out_unless_that_could_delete_something(empty: Any, guards: set[str]) -> None:
     refused = set()
-    mappings = [{**spec, "type": "dict"} for name in KNOWN.specs for spec in walk(KNOWN.type_of(name)) if "options" in spec]
+    mappings = [
+        {**spec, "type": "dict"} for name in KNOWN.specs for spec in walk(KNOWN.type_of(name)) if "options" in spec
+    ]
     for spec in mappings:
         value = draw(spec, random.Random(0))  # noqa: S311 - no secret
         for key in value:
@@ -136,7 +152,11 @@ def test_each_refusal_shows_a_form_that_is_accepted() -> None:
         ("node_labels", "a=b,c=", {"a": "b", "c": ""}),
         ("node_taints", [{"key": "a", "value": "b", "effect": "NoExecute"}], ["a=b:NoExecute"]),
         ("node_taints", {"key": "a", "effect": "NoExecute"}, ["a:NoExecute"]),
-        ("addons_ingress_flags", {"--accessLog": True, "log.Level": "DEBUG"}, {"accesslog": True, "log.level": "DEBUG"}),
+        (
+            "addons_ingress_flags",
+            {"--accessLog": True, "log.Level": "DEBUG"},
+            {"accesslog": True, "log.level": "DEBUG"},
+        ),
         ("addons_extra", {"a": {"enabled": "no", "values": 1}}, {"a": {"enabled": False}}),
         ("cluster_versions", {"etcd": None}, {}),
         ("remove_hosts", ["a,b", 7], ["a", "b", "7"]),

@@ -6,7 +6,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import as_list, as_mapping, size_problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import (
+    as_list,
+    as_mapping,
+    size_problem,
+)
 
 
 @pytest.mark.parametrize(

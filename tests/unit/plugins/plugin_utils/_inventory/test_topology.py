@@ -24,7 +24,9 @@ HOST_DEFAULTS: dict[str, Any] = {
 STACKED = {"masters": ["m2", "m1", "m3"], "workers": ["w1", "w2"]}
 
 
-def inventory(groups: dict[str, list[str]] | None = None, *, hosts: dict[str, dict[str, Any]] | None = None, **settings: Any) -> Inventory:
+def inventory(
+    groups: dict[str, list[str]] | None = None, *, hosts: dict[str, dict[str, Any]] | None = None, **settings: Any
+) -> Inventory:
     """An inventory. All hosts have the settings; `hosts` adds variables of single hosts."""
     groups = STACKED if groups is None else groups
     names = sorted({host for members in groups.values() for host in members})
@@ -57,7 +59,9 @@ def test_enabled_options_are_kinds_of_a_host() -> None:
 
 def test_the_container_runtime_is_a_kind_of_each_node() -> None:
     hosts = {"w1": {"container_runtime_name": "crio"}, "e1": {"container_runtime_name": "crio"}}
-    result = fact({"masters": ["m1"], "workers": ["w1"], "etcd": ["e1"]}, hosts=hosts, container_runtime_name="containerd")["hosts"]
+    result = fact(
+        {"masters": ["m1"], "workers": ["w1"], "etcd": ["e1"]}, hosts=hosts, container_runtime_name="containerd"
+    )["hosts"]
     assert {name: host["kinds"] for name, host in result.items()} == {
         "e1": ["etcd"],
         "m1": ["master", "node", "containerd"],
@@ -75,13 +79,23 @@ def test_only_masters_run_metrics_server() -> None:
     ("kind", "value", "packages", "in_pools"),
     [
         ("storage", True, {"local_path_provisioner", "busybox"}, False),
-        ("load_balancer_addresses", ["192.0.2.240/28"], {"metallb_controller", "metallb_speaker", "metallb_definitions"}, True),
+        (
+            "load_balancer_addresses",
+            ["192.0.2.240/28"],
+            {"metallb_controller", "metallb_speaker", "metallb_definitions"},
+            True,
+        ),
         ("ingress", True, {"traefik", "gateway_api"}, True),
     ],
 )
-def test_addon_of_the_masters_brings_its_packages_to_all_nodes(kind: str, value: object, packages: set[str], in_pools: bool) -> None:
+def test_addon_of_the_masters_brings_its_packages_to_all_nodes(
+    kind: str, value: object, packages: set[str], in_pools: bool
+) -> None:
     groups = {"masters": ["m1"], "workers": ["w1"], "etcd": ["e1"]}
-    without, result = fact(groups), fact(groups, hosts={"m1": {f"addons_{kind}": value}}, addons_storage_directory="/srv/volumes")
+    without, result = (
+        fact(groups),
+        fact(groups, hosts={"m1": {f"addons_{kind}": value}}, addons_storage_directory="/srv/volumes"),
+    )
     assert [name for name, host in result["hosts"].items() if kind in host["kinds"]] == ["m1", "w1"]
     assert set(result["packages"]) - set(without["packages"]) == packages
     assert packages.isdisjoint(result["binaries"])
@@ -89,7 +103,9 @@ def test_addon_of_the_masters_brings_its_packages_to_all_nodes(kind: str, value:
 
 
 def test_stacked_cluster() -> None:
-    result = fact(hosts={"m1": {"node_zone": "a"}, "w1": {"node_labels": {"disk": "ssd"}, "node_taints": ["gpu:NoSchedule"]}})
+    result = fact(
+        hosts={"m1": {"node_zone": "a"}, "w1": {"node_labels": {"disk": "ssd"}, "node_taints": ["gpu:NoSchedule"]}}
+    )
     assert {key: result[key] for key in ("name", "domain", "layout", "networks", "services")} == {
         "name": "kubernetes",
         "domain": "cluster.local",
@@ -102,9 +118,20 @@ def test_stacked_cluster() -> None:
     assert result["nodes"] == ["m1", "m2", "m3", "w1", "w2"]
     assert result["etcd_spares"] == []
     assert result["in_use"] == ["m1", "m2", "m3", "w1", "w2"]
-    assert result["etcd_urls"] == {"m1": "https://192.0.2.11:2379", "m2": "https://192.0.2.12:2379", "m3": "https://192.0.2.13:2379"}
-    assert result["etcd_initial_cluster"] == "m1=https://192.0.2.11:2380,m2=https://192.0.2.12:2380,m3=https://192.0.2.13:2380"
-    assert result["api"]["servers"] == {"m1": "https://192.0.2.11:6443", "m2": "https://192.0.2.12:6443", "m3": "https://192.0.2.13:6443"}
+    assert result["etcd_urls"] == {
+        "m1": "https://192.0.2.11:2379",
+        "m2": "https://192.0.2.12:2379",
+        "m3": "https://192.0.2.13:2379",
+    }
+    assert (
+        result["etcd_initial_cluster"]
+        == "m1=https://192.0.2.11:2380,m2=https://192.0.2.12:2380,m3=https://192.0.2.13:2380"
+    )
+    assert result["api"]["servers"] == {
+        "m1": "https://192.0.2.11:6443",
+        "m2": "https://192.0.2.12:6443",
+        "m3": "https://192.0.2.13:6443",
+    }
     assert result["hosts"]["m1"] == {
         "name": "m1",
         "address": "192.0.2.11",
@@ -150,7 +177,12 @@ def test_order_of_groups_and_hosts_does_not_matter() -> None:
 @pytest.mark.parametrize(
     ("groups", "layout", "kinds"),
     [
-        pytest.param({"masters": ["a"], "workers": ["a"]}, "stacked", {"a": ["etcd", "master", "node", "worker"]}, id="single host"),
+        pytest.param(
+            {"masters": ["a"], "workers": ["a"]},
+            "stacked",
+            {"a": ["etcd", "master", "node", "worker"]},
+            id="single host",
+        ),
         pytest.param(
             {"masters": ["a"], "workers": ["b"], "etcd": ["a"]},
             "stacked",
@@ -181,7 +213,9 @@ def test_layout_and_kinds(groups: dict[str, list[str]], layout: str, kinds: dict
 @pytest.mark.parametrize(
     ("groups", "taints"),
     [
-        pytest.param({"masters": ["a"], "workers": ["b"]}, ["x:NoSchedule", _topology.CONTROL_PLANE_TAINT], id="only a master"),
+        pytest.param(
+            {"masters": ["a"], "workers": ["b"]}, ["x:NoSchedule", _topology.CONTROL_PLANE_TAINT], id="only a master"
+        ),
         pytest.param({"masters": ["a"], "workers": ["a"]}, ["x:NoSchedule"], id="master and worker"),
     ],
 )
@@ -190,7 +224,11 @@ def test_masters_are_tainted_unless_they_are_workers(groups: dict[str, list[str]
 
 
 def test_versions_and_binaries() -> None:
-    result = fact(cluster_version="v1.36.4", cluster_versions={"runc": "1.1.5", "pause": "3.10"}, cluster_binaries_directory="/srv/bin")
+    result = fact(
+        cluster_version="v1.36.4",
+        cluster_versions={"runc": "1.1.5", "pause": "3.10"},
+        cluster_binaries_directory="/srv/bin",
+    )
     assert result["versions"] == {**_version.RELEASES["1.36"].packages, "kubernetes": "1.36.4", "runc": "1.1.5"}
     assert result["binaries"]["kubernetes"] == "/srv/bin/kubernetes/1.36.4"
     assert result["binaries"]["runc"] == "/srv/bin/runc/1.1.5"
@@ -215,7 +253,10 @@ def test_images_from_the_registry_are_pinned_by_digest(version: str, registry: s
         pytest.param({}, "https://127.0.0.1:7443", "https://192.0.2.11:6443", id="default"),
         pytest.param({"cluster_api_port": 443}, "https://127.0.0.1:7443", "https://192.0.2.11:443", id="port"),
         pytest.param(
-            {"cluster_api_endpoint": "kube.example.com:443"}, "https://127.0.0.1:7443", "https://kube.example.com:443", id="endpoint"
+            {"cluster_api_endpoint": "kube.example.com:443"},
+            "https://127.0.0.1:7443",
+            "https://kube.example.com:443",
+            id="endpoint",
         ),
         pytest.param(
             {"cluster_api_endpoint": "192.0.2.10:443", "cluster_api_balanced": False},
@@ -232,7 +273,9 @@ def test_api_addresses(settings: dict[str, Any], local: str, endpoint: str) -> N
 
 def test_names_and_addresses_in_the_api_server_certificate() -> None:
     api = fact(
-        cluster_domain="example.org", cluster_api_endpoint="kube.example.com:443", cluster_api_names=["192.0.2.9", "k8s.example.com"]
+        cluster_domain="example.org",
+        cluster_api_endpoint="kube.example.com:443",
+        cluster_api_names=["192.0.2.9", "k8s.example.com"],
     )["api"]
     assert api["names"] == [
         "k8s.example.com",
@@ -252,32 +295,74 @@ def test_names_and_addresses_in_the_api_server_certificate() -> None:
         pytest.param({"cluster_name": "a/../b"}, 'cluster_name "a/../b" is no name', id="name"),
         pytest.param({"cluster_domain": "Cluster.local"}, 'cluster_domain "Cluster.local" is no DNS name', id="domain"),
         pytest.param({"cluster_domain": "x\ny"}, 'cluster_domain "x\\ny" is no DNS name', id="newline"),
-        pytest.param({"cluster_version": "1.99.0"}, 'cluster_version "1.99.0": Kubernetes 1.99 is not known', id="unknown version"),
-        pytest.param({"cluster_version": "1.37"}, "cluster_version \"1.37\": '1.37' is no version", id="no patch version"),
-        pytest.param({"cluster_versions": {"ectd": "3.7.3"}}, 'cluster_versions names "ectd"; did you mean etcd?', id="package"),
-        pytest.param({"cluster_versions": {"podman": "1"}}, 'cluster_versions names "podman"; known are etcd', id="unknown package"),
         pytest.param(
-            {"cluster_versions": {"kubernetes": "1.36.4"}}, "cluster_versions names kubernetes", id="kubernetes in cluster_versions"
+            {"cluster_version": "1.99.0"},
+            'cluster_version "1.99.0": Kubernetes 1.99 is not known',
+            id="unknown version",
         ),
         pytest.param(
-            {"cluster_versions": {"pause": 3.1}}, "cluster_versions says pause is 3.1, which is no text: quote it", id="not quoted"
+            {"cluster_version": "1.37"}, "cluster_version \"1.37\": '1.37' is no version", id="no patch version"
         ),
         pytest.param(
-            {"cluster_versions": {"runc": "../1"}}, 'cluster_versions says runc is "../1", which is no version', id="version as path"
+            {"cluster_versions": {"ectd": "3.7.3"}}, 'cluster_versions names "ectd"; did you mean etcd?', id="package"
         ),
-        pytest.param({"cluster_versions": {"etcd": "3.6"}}, 'cluster_versions says etcd is "3.6"', id="etcd without patch"),
         pytest.param(
-            {"cluster_versions": {"etcd": "3.5.1"}}, "cluster_versions says etcd 3.5.1: etcd 3.5.1 can lose data", id="broken etcd"
+            {"cluster_versions": {"podman": "1"}},
+            'cluster_versions names "podman"; known are etcd',
+            id="unknown package",
         ),
-        pytest.param({"cluster_versions": {"etcd": "3.5.9"}}, "cluster_versions says etcd 3.5.9: etcd 3.5.9 is too old", id="old etcd"),
-        pytest.param({"cluster_pod_network": "10.244.0.1/16"}, 'cluster_pod_network "10.244.0.1/16" is no IPv4 network', id="host bits"),
         pytest.param(
-            {"cluster_pod_network": "10.244.0.0/22"}, "cluster_pod_network 10.244.0.0/22 has room for 4 nodes", id="too few node subnets"
+            {"cluster_versions": {"kubernetes": "1.36.4"}},
+            "cluster_versions names kubernetes",
+            id="kubernetes in cluster_versions",
         ),
-        pytest.param({"cluster_service_network": "172.0.0.0/8"}, "cluster_service_network 172.0.0.0/8 is too large", id="too large"),
-        pytest.param({"cluster_service_network": "10.96.0.0/29"}, "cluster_service_network 10.96.0.0/29 is too small", id="too small"),
         pytest.param(
-            {"cluster_pod_network": "10.0.0.0/8"}, "cluster_pod_network 10.0.0.0/8 overlaps cluster_service_network", id="overlap"
+            {"cluster_versions": {"pause": 3.1}},
+            "cluster_versions says pause is 3.1, which is no text: quote it",
+            id="not quoted",
+        ),
+        pytest.param(
+            {"cluster_versions": {"runc": "../1"}},
+            'cluster_versions says runc is "../1", which is no version',
+            id="version as path",
+        ),
+        pytest.param(
+            {"cluster_versions": {"etcd": "3.6"}}, 'cluster_versions says etcd is "3.6"', id="etcd without patch"
+        ),
+        pytest.param(
+            {"cluster_versions": {"etcd": "3.5.1"}},
+            "cluster_versions says etcd 3.5.1: etcd 3.5.1 can lose data",
+            id="broken etcd",
+        ),
+        pytest.param(
+            {"cluster_versions": {"etcd": "3.5.9"}},
+            "cluster_versions says etcd 3.5.9: etcd 3.5.9 is too old",
+            id="old etcd",
+        ),
+        pytest.param(
+            {"cluster_pod_network": "10.244.0.1/16"},
+            'cluster_pod_network "10.244.0.1/16" is no IPv4 network',
+            id="host bits",
+        ),
+        pytest.param(
+            {"cluster_pod_network": "10.244.0.0/22"},
+            "cluster_pod_network 10.244.0.0/22 has room for 4 nodes",
+            id="too few node subnets",
+        ),
+        pytest.param(
+            {"cluster_service_network": "172.0.0.0/8"},
+            "cluster_service_network 172.0.0.0/8 is too large",
+            id="too large",
+        ),
+        pytest.param(
+            {"cluster_service_network": "10.96.0.0/29"},
+            "cluster_service_network 10.96.0.0/29 is too small",
+            id="too small",
+        ),
+        pytest.param(
+            {"cluster_pod_network": "10.0.0.0/8"},
+            "cluster_pod_network 10.0.0.0/8 overlaps cluster_service_network",
+            id="overlap",
         ),
         pytest.param(
             {"cluster_pod_network": "192.0.2.12/30", "masters_controller_manager_flags": {"node-cidr-mask-size": 32}},
@@ -285,9 +370,15 @@ def test_names_and_addresses_in_the_api_server_certificate() -> None:
             id="host addresses inside, with a custom mask size",
         ),
         pytest.param({"cluster_api_port": 0}, "cluster_api_port 0 is no port", id="port"),
-        pytest.param({"cluster_api_local_port": 6443}, "cluster_api_local_port 6443 is also cluster_api_port", id="same port"),
+        pytest.param(
+            {"cluster_api_local_port": 6443}, "cluster_api_local_port 6443 is also cluster_api_port", id="same port"
+        ),
         pytest.param({"cluster_api_endpoint": "kube"}, 'cluster_api_endpoint "kube" is no HOST:PORT', id="endpoint"),
-        pytest.param({"cluster_api_balanced": False}, "cluster_api_balanced is false, but there is no", id="no load balancer at all"),
+        pytest.param(
+            {"cluster_api_balanced": False},
+            "cluster_api_balanced is false, but there is no",
+            id="no load balancer at all",
+        ),
         pytest.param({"cluster_api_names": ["ok", "a b"]}, 'cluster_api_names contains "a b"', id="names"),
     ],
 )
@@ -340,13 +431,17 @@ def test_etcd_flags_must_exist_in_its_version() -> None:
 
 
 def test_invalid_etcd_version_is_reported_once() -> None:
-    [problem] = _topology.problems(inventory(cluster_versions={"etcd": 3.7}, hosts={"m1": {"etcd_flags": {"nothing": 1}}}))
+    [problem] = _topology.problems(
+        inventory(cluster_versions={"etcd": 3.7}, hosts={"m1": {"etcd_flags": {"nothing": 1}}})
+    )
     assert "which is no text: quote it" in problem.what
 
 
 def test_problem_names_hosts_inside_the_pod_network() -> None:
     shares = {"node-cidr-mask-size": 32}
-    result = list(_topology.problems(inventory(cluster_pod_network="192.0.2.12/30", masters_controller_manager_flags=shares)))
+    result = list(
+        _topology.problems(inventory(cluster_pod_network="192.0.2.12/30", masters_controller_manager_flags=shares))
+    )
     assert [problem.hosts for problem in result] == [("m2", "m3", "w1", "w2")]
 
 
@@ -360,7 +455,9 @@ def test_firewall_networks_contain_all_hosts() -> None:
 def test_endpoint_for_logs_is_required() -> None:
     [problem] = _topology.problems(inventory(hosts={"w1": {"node_logs": True}}))
     assert (problem.hosts, problem.what) == (("w1",), "node_logs is true, but log_shipper_endpoint is empty")
-    assert list(_topology.problems(inventory(node_logs=True, log_shipper_endpoint="https://logs.example.com:4318"))) == []
+    assert (
+        list(_topology.problems(inventory(node_logs=True, log_shipper_endpoint="https://logs.example.com:4318"))) == []
+    )
 
 
 def test_all_problems_are_reported() -> None:
@@ -380,24 +477,39 @@ def test_leaving_hosts_are_listed_separately_with_their_addresses() -> None:
 
 @pytest.mark.parametrize(
     ("connection", "outside"),
-    [("203.0.113.9", "203.0.113.9"), ("M1.example.com", "m1.example.com"), ("alias", ""), ("127.0.0.1", ""), ("10.0.0.5", "")],
+    [
+        ("203.0.113.9", "203.0.113.9"),
+        ("M1.example.com", "m1.example.com"),
+        ("alias", ""),
+        ("127.0.0.1", ""),
+        ("10.0.0.5", ""),
+    ],
 )
 def test_api_is_reached_from_outside_as_ansible_reaches_the_master(connection: str, outside: str) -> None:
     cluster = inventory({"masters": ["M_1"], "workers": ["M_1"]})
-    result = _topology.topology(dataclasses.replace(cluster, connections={"M_1": connection}, found_addresses={"M_1": "10.0.0.5"}))
+    result = _topology.topology(
+        dataclasses.replace(cluster, connections={"M_1": connection}, found_addresses={"M_1": "10.0.0.5"})
+    )
     api = result["api"]
-    assert (api["endpoint"], api["servers"]) == (f"https://{outside or '10.0.0.5'}:6443", {"M_1": "https://10.0.0.5:6443"})
+    assert (api["endpoint"], api["servers"]) == (
+        f"https://{outside or '10.0.0.5'}:6443",
+        {"M_1": "https://10.0.0.5:6443"},
+    )
     assert (connection.lower() in [*api["names"], *api["addresses"]]) == (bool(outside) or connection == "127.0.0.1")
     assert (result["hosts"]["M_1"]["name"], result["etcd_initial_cluster"]) == ("m-1", "M_1=https://10.0.0.5:2380")
 
 
 def test_prefixes_in_etcd_cannot_change() -> None:
-    fixed = fact(masters_api_server_flags={"etcd-prefix": "/a"}, flannel_store="etcd", flannel_etcd_prefix="/b")["fixed_settings"]
+    fixed = fact(masters_api_server_flags={"etcd-prefix": "/a"}, flannel_store="etcd", flannel_etcd_prefix="/b")[
+        "fixed_settings"
+    ]
     assert (fixed["etcd-prefix in masters_api_server_flags"], fixed["flannel_etcd_prefix"]) == ("/a", "/b")
 
 
 def test_moved_ports_are_not_checked() -> None:
-    host = fact(workers_kube_proxy_config={"metricsBindAddress": "127.0.0.1:1"}, flannel_backend={"Type": "host-gw"})["hosts"]["w1"]
+    host = fact(workers_kube_proxy_config={"metricsBindAddress": "127.0.0.1:1"}, flannel_backend={"Type": "host-gw"})[
+        "hosts"
+    ]["w1"]
     assert host["expects"]["moved_ports"] == [8472, 10249]
 
 
@@ -430,7 +542,9 @@ def test_fact_has_its_type() -> None:
 
 def test_each_version_may_begin_with_v() -> None:
     versions = {"etcd": "3.7.3", "containerd": "2.4.2", "pause": "3.10"}
-    assert fact(cluster_versions={name: f"v{version}" for name, version in versions.items()}) == fact(cluster_versions=versions)
+    assert fact(cluster_versions={name: f"v{version}" for name, version in versions.items()}) == fact(
+        cluster_versions=versions
+    )
 
 
 def test_masters_with_pools_need_no_worker() -> None:

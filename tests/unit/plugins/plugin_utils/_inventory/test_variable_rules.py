@@ -42,7 +42,10 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     **dict.fromkeys(BATCHES, ([1, "3", "25%", "100%"], [0, -1, "0%", "101%", "two", True, None, [1, 2]])),
     "addons_coredns_replicas": ([1, 10], [0, -2, None]),
     "addons_ingress_certificate": (["", "wildcard.example.com"], ["shop/tls", "TLS"]),
-    "addons_ingress_flags": ([{"log.level": "DEBUG", "ping": None}], [{"--ping": True}, {"accessLog": True}, {"log": {"level": "INFO"}}]),
+    "addons_ingress_flags": (
+        [{"log.level": "DEBUG", "ping": None}],
+        [{"--ping": True}, {"accessLog": True}, {"log": {"level": "INFO"}}],
+    ),
     "addons_ingress_replicas": ([1, 3], [0]),
     "addons_metrics_server_replicas": ([1, 3], [0, -1]),
     "artifacts_accept_unpinned": ([[], ["flannel", "runc=1.5.4"]], [["true"], ["all"]]),
@@ -59,7 +62,10 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     "flannel_etcd_prefix": (["/coreos.com/network", "/a"], ["", "coreos.com/network", "/a/", "/a b"]),
     "heal_every": ([1, 30], [0, -30]),
     "heal_watcher_unit": (["quorate-watch", "watch@a"], ["", "a b", "a/b", "-a"]),
-    "node_firewall_networks": ([None, [], ["192.0.2.0/24", "198.51.100.7/32"]], [["192.0.2.1/24"], ["192.0.2.1"], ["eth0"]]),
+    "node_firewall_networks": (
+        [None, [], ["192.0.2.0/24", "198.51.100.7/32"]],
+        [["192.0.2.1/24"], ["192.0.2.1"], ["eth0"]],
+    ),
     "load_balancer_check_interval": ([1, 1000, 60000], [0, -1, 60001, None]),
     "log_shipper_endpoint": (
         [
@@ -84,9 +90,18 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
         [{}, {"PodSecurity": {"defaults": {"enforce": "restricted"}}}, {"EventRateLimit": None}],
         [{"PodSecurity": "restricted"}, {"pod security": {}}, {"ImagePolicyWebhook": ["x"]}],
     ),
-    "masters_admission_plugins": ([[], ["AlwaysPullImages"]], [["Always PullImages"], ["NodeRestriction,AlwaysPullImages"], [""]]),
-    "masters_pod_security_exempt_namespaces": ([[], ["kube-system", "a"]], [["Kube"], ["a/b"], ["-a"], [""], ["a" * 64]]),
-    "masters_shutdown_delay": (["3s", "1m30s", "1.5s", ".5s", "0", "250ms", "90µs"], ["soon", "", "3", "-3s", "3 s", "3s\n", "3d", None]),
+    "masters_admission_plugins": (
+        [[], ["AlwaysPullImages"]],
+        [["Always PullImages"], ["NodeRestriction,AlwaysPullImages"], [""]],
+    ),
+    "masters_pod_security_exempt_namespaces": (
+        [[], ["kube-system", "a"]],
+        [["Kube"], ["a/b"], ["-a"], [""], ["a" * 64]],
+    ),
+    "masters_shutdown_delay": (
+        ["3s", "1m30s", "1.5s", ".5s", "0", "250ms", "90µs"],
+        ["soon", "", "3", "-3s", "3 s", "3s\n", "3d", None],
+    ),
     "cluster_size": ([0, 2000], [-1]),
     "node_answer_timeout": ([1, 300], [0, -1]),
     "node_package_lock_timeout": ([1, 300], [0, -1]),
@@ -166,12 +181,16 @@ def test_each_rule_has_cases() -> None:
     assert sorted(CASES) == sorted(_variable_rules.RULES)
 
 
-@pytest.mark.parametrize(("name", "value"), [(name, value) for name, (valid, _invalid) in CASES.items() for value in valid])
+@pytest.mark.parametrize(
+    ("name", "value"), [(name, value) for name, (valid, _invalid) in CASES.items() for value in valid]
+)
 def test_valid_values(name: str, value: Any) -> None:
     assert reasons(name, value) == []
 
 
-@pytest.mark.parametrize(("name", "value"), [(name, value) for name, (_valid, invalid) in CASES.items() for value in invalid])
+@pytest.mark.parametrize(
+    ("name", "value"), [(name, value) for name, (_valid, invalid) in CASES.items() for value in invalid]
+)
 def test_invalid_values(name: str, value: Any) -> None:
     [reason] = reasons(name, value)
     assert reason.endswith(f", but {_variable_rules.RULES[name].words} is needed")
@@ -192,7 +211,11 @@ def test_invalid_values(name: str, value: Any) -> None:
                 ' has {"c": ""}, but a name of a kernel setting and a text or a number on one line is needed',
             ],
         ),
-        ("node_modules", ["a b", "c"], ['[0] is "a b", but a name of a kernel module, such as br_netfilter, is needed']),
+        (
+            "node_modules",
+            ["a b", "c"],
+            ['[0] is "a b", but a name of a kernel module, such as br_netfilter, is needed'],
+        ),
     ],
 )
 def test_reasons(name: str, value: Any, expected: list[str]) -> None:

@@ -6,7 +6,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values, _value_reader, _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _text_values,
+    _value_reader,
+    _variables,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 KNOWN = _variables.declared(
@@ -16,18 +20,28 @@ KNOWN = _variables.declared(
                 "main": {
                     "options": {
                         "cluster_name": {"type": "str", "default": "kubernetes"},
-                        "cluster_foreign_variables": {"type": "list", "elements": "str", "default": ["etcd_exporter_*"]},
+                        "cluster_foreign_variables": {
+                            "type": "list",
+                            "elements": "str",
+                            "default": ["etcd_exporter_*"],
+                        },
                     }
                 }
             }
         },
         "etcd": {
             "argument_specs": {
-                "main": {"options": {"etcd_heartbeat_interval": {"type": "int", "default": 100, "aliases": ["etcd_heartbeat"]}}},
+                "main": {
+                    "options": {
+                        "etcd_heartbeat_interval": {"type": "int", "default": 100, "aliases": ["etcd_heartbeat"]}
+                    }
+                },
                 "plan": {},
             }
         },
-        "container_runtime": {"argument_specs": {"main": {"options": {"container_runtime_token": {"type": "str", "no_log": True}}}}},
+        "container_runtime": {
+            "argument_specs": {"main": {"options": {"container_runtime_token": {"type": "str", "no_log": True}}}}
+        },
     }
 )
 
@@ -48,7 +62,9 @@ KNOWN = _variables.declared(
         pytest.param({"type": "list", "elements": "int"}, "1,2", [1, 2], id="list from the command line"),
         pytest.param({"type": "dict"}, '{"a": false}', {"a": False}, id="mapping from an INI file"),
         pytest.param({"type": "dict"}, {1: None}, {"1": None}, id="mapping"),
-        pytest.param({"type": "dict", "options": {"a": {"type": "int"}}}, {"a": "1"}, {"a": 1}, id="mapping with options"),
+        pytest.param(
+            {"type": "dict", "options": {"a": {"type": "int"}}}, {"a": "1"}, {"a": 1}, id="mapping with options"
+        ),
         pytest.param({"type": "raw"}, {1}, {1}, id="anything"),
         pytest.param({"type": "str"}, None, None, id="null for an optional value"),
         pytest.param({"type": "str", "choices": ["a", "b"]}, "b", "b", id="choice"),
@@ -79,13 +95,26 @@ def test_valid_values(spec: dict[str, Any], value: Any, result: Any) -> None:
             id="half a list",
         ),
         pytest.param({"type": "list"}, "[" * 70 + "]" * 70, " is nested more than 64 levels deep", id="deep text"),
-        pytest.param({"type": "list", "elements": "int"}, [1, "b"], '[1] is "b", but a whole number is needed', id="element"),
+        pytest.param(
+            {"type": "list", "elements": "int"}, [1, "b"], '[1] is "b", but a whole number is needed', id="element"
+        ),
         pytest.param({"type": "list", "elements": "str"}, [None], "[0] has no value (null)", id="null in a list"),
-        pytest.param({"type": "dict"}, ["a"], ' is ["a"], but a mapping of names to values is needed', id="list as mapping"),
+        pytest.param(
+            {"type": "dict"}, ["a"], ' is ["a"], but a mapping of names to values is needed', id="list as mapping"
+        ),
         pytest.param({"type": "dict", "options": {"mode": {}}}, {"moed": 1}, ' has an unknown key "moed"', id="key"),
-        pytest.param({"type": "dict", "options": {"mode": {}}}, {"colour": 1}, ' has an unknown key "colour"', id="unknown key"),
-        pytest.param({"type": "dict", "options": {"a": {"type": "int"}}}, {"a": []}, ".a is [], but a whole number is needed", id="nested"),
-        pytest.param({"type": "dict", "options": {"a": {"required": True}, "b": {}}}, {"b": 1}, " has no a", id="missing key"),
+        pytest.param(
+            {"type": "dict", "options": {"mode": {}}}, {"colour": 1}, ' has an unknown key "colour"', id="unknown key"
+        ),
+        pytest.param(
+            {"type": "dict", "options": {"a": {"type": "int"}}},
+            {"a": []},
+            ".a is [], but a whole number is needed",
+            id="nested",
+        ),
+        pytest.param(
+            {"type": "dict", "options": {"a": {"required": True}, "b": {}}}, {"b": 1}, " has no a", id="missing key"
+        ),
         pytest.param(
             {"type": "list", "elements": "dict", "options": {"a": {"type": "int"}}},
             [{"a": 1}, {"a": "x"}],
@@ -94,11 +123,19 @@ def test_valid_values(spec: dict[str, Any], value: Any, result: Any) -> None:
         ),
         pytest.param({"type": "str", "choices": ["a", "b"]}, "c", ' is "c", but only a, b are possible', id="choice"),
         pytest.param(
-            {"type": "list", "elements": "str", "choices": ["a"]}, ["a", "c"], '[1] is "c", but only a are possible', id="choices"
+            {"type": "list", "elements": "str", "choices": ["a"]},
+            ["a", "c"],
+            '[1] is "c", but only a are possible',
+            id="choices",
         ),
-        pytest.param({"type": "int", "no_log": True}, "hush", " is (secret), but a whole number is needed", id="secret"),
         pytest.param(
-            {"type": "list", "elements": "int", "no_log": True}, ["hush"], "[0] is (secret), but a whole number is needed", id="secrets"
+            {"type": "int", "no_log": True}, "hush", " is (secret), but a whole number is needed", id="secret"
+        ),
+        pytest.param(
+            {"type": "list", "elements": "int", "no_log": True},
+            ["hush"],
+            "[0] is (secret), but a whole number is needed",
+            id="secrets",
         ),
     ],
 )
@@ -120,7 +157,9 @@ def test_invalid_values(spec: dict[str, Any], value: Any, reason: str) -> None:
         pytest.param("etcd_heart_int", "Did you mean etcd_heartbeat_interval?", id="abbreviated"),
         pytest.param("etcd_interval_heartbeat", "Did you mean etcd_heartbeat_interval?", id="words in another order"),
         pytest.param("clutser_name", "Did you mean cluster_name?", id="prefix misspelt"),
-        pytest.param("container_runtme_token", "Did you mean container_runtime_token?", id="prefix of two words misspelt"),
+        pytest.param(
+            "container_runtme_token", "Did you mean container_runtime_token?", id="prefix of two words misspelt"
+        ),
         pytest.param("containers_running", None, id="similar prefix, no similar variable"),
         pytest.param("http_proxy", None, id="unrelated variable"),
         pytest.param("etcd", None, id="prefix only"),
@@ -144,14 +183,25 @@ def test_unknown_variable(name: str, remedy: str | None) -> None:
     ("name", "value", "expected"),
     [
         pytest.param("etcd_data_directory", "/srv/etcd", "", id="valid"),
-        pytest.param("etcd_data_directory", "srv/etcd", 'etcd_data_directory is "srv/etcd", but an absolute path', id="relative"),
+        pytest.param(
+            "etcd_data_directory", "srv/etcd", 'etcd_data_directory is "srv/etcd", but an absolute path', id="relative"
+        ),
         pytest.param("etcd_data_directory", "~/etcd", 'etcd_data_directory is "~/etcd"', id="home directory"),
         pytest.param("etcd_data_directory", "/srv/../etcd", 'etcd_data_directory is "/srv/../etcd"', id="parent"),
-        pytest.param("etcd_data_directory", "/srv/$(reboot)", 'etcd_data_directory is "/srv/$(reboot)"', id="special characters"),
+        pytest.param(
+            "etcd_data_directory", "/srv/$(reboot)", 'etcd_data_directory is "/srv/$(reboot)"', id="special characters"
+        ),
         pytest.param("etcd_data_directory", "", 'etcd_data_directory is ""', id="empty"),
         pytest.param("workers_network_ready_path", "", "", id="optional and empty"),
-        pytest.param("workers_network_ready_path", "ready", 'workers_network_ready_path is "ready"', id="optional and relative"),
-        pytest.param("container_runtime_archives", ["/srv/a.tar", "b.tar"], 'container_runtime_archives[1] is "b.tar"', id="in a list"),
+        pytest.param(
+            "workers_network_ready_path", "ready", 'workers_network_ready_path is "ready"', id="optional and relative"
+        ),
+        pytest.param(
+            "container_runtime_archives",
+            ["/srv/a.tar", "b.tar"],
+            'container_runtime_archives[1] is "b.tar"',
+            id="in a list",
+        ),
         pytest.param("container_runtime_archives", [], "", id="empty list"),
         pytest.param("etcd_restore_path", None, "", id="null for an optional value"),
         pytest.param("etcd_snapshot_destination", "../snapshots", "", id="on the control node"),
@@ -161,7 +211,9 @@ def test_paths_on_hosts_must_be_absolute(name: str, value: Any, expected: str) -
     spec = {"type": "list", "elements": "path"} if isinstance(value, list) else {"type": "path"}
     if name == "etcd_data_directory":
         spec["default"] = "/var/lib/etcd"
-    found = _variables.check({"m1": {name: value}}, known=_variables.Declared(specs={name: spec}, roles=("etcd",))).problems
+    found = _variables.check(
+        {"m1": {name: value}}, known=_variables.Declared(specs={name: spec}, roles=("etcd",))
+    ).problems
     assert [problem.what for problem in found if not problem.what.startswith(expected or "none")] == []
     assert len(found) == bool(expected)
     assert all("such as /" in problem.what and problem.remedy and problem.hosts == ("m1",) for problem in found)
@@ -234,8 +286,14 @@ def test_a_word_of_its_own_is_no_abbreviation() -> None:
 @pytest.mark.parametrize(
     ("names", "is_error"),
     [
-        ("remote_hosts worker_batch nodes_labels real_mode head_mode artifact_directory pool_batch cluster_site rebooted_all", False),
-        ("clustr_version clutser_name ndoe_labels node_lables ectd_flags master_api_server_flags cluster_verison pki_dir", True),
+        (
+            "remote_hosts worker_batch nodes_labels real_mode head_mode artifact_directory pool_batch cluster_site rebooted_all",
+            False,
+        ),
+        (
+            "clustr_version clutser_name ndoe_labels node_lables ectd_flags master_api_server_flags cluster_verison pki_dir",
+            True,
+        ),
     ],
 )
 def test_name_of_a_company_is_no_error(names: str, *, is_error: bool) -> None:

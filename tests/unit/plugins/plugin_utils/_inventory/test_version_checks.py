@@ -62,10 +62,16 @@ def test_only_the_newest_release_can_be_upgraded_to_it(minor: str) -> None:
     ("entry", "addons", "is_refused"),
     [
         pytest.param({"version": "2", "files": {"traefik": {}}}, ["ingress"], True, id="own package, and its add-on"),
-        pytest.param({"version": "2", "files": {"traefik": {}}}, ["storage"], False, id="own package, and another add-on"),
+        pytest.param(
+            {"version": "2", "files": {"traefik": {}}}, ["storage"], False, id="own package, and another add-on"
+        ),
         pytest.param({"url": "https://example.com/traefik.tar"}, ["ingress"], False, id="another address"),
     ],
 )
 def test_package_with_the_name_of_an_addon(entry: dict[str, Any], addons: list[str], is_refused: bool) -> None:
-    found = {one.what for one in _version_checks.name_problems(inventory(artifacts_extra={"traefik": entry}), addons=addons)}
-    assert list(found) == ["artifacts_extra has its own package traefik, but addons_ingress needs this name"] * is_refused
+    found = {
+        one.what for one in _version_checks.name_problems(inventory(artifacts_extra={"traefik": entry}), addons=addons)
+    }
+    assert (
+        list(found) == ["artifacts_extra has its own package traefik, but addons_ingress needs this name"] * is_refused
+    )

@@ -35,10 +35,18 @@ NEXT, BACK = ({"kubernetes": one["kubernetes"]} for one in (HIGH, LOW))
         pytest.param({}, RUNNING, ["runc"], {**LOW, **RUNNING, "runc": LOW["runc"]}, id="one package"),
         pytest.param({}, AHEAD, ALL, {**LOW, **AHEAD}, id="upgrade does not go back"),
         pytest.param(NEXT, RUNNING, ALL, HIGH, id="next minor version"),
-        pytest.param(NEXT, RUNNING, ["kubernetes"], {**HIGH, "etcd": "3.6.11", "runc": "1.0.0"}, id="only CRI-O has to follow"),
+        pytest.param(
+            NEXT, RUNNING, ["kubernetes"], {**HIGH, "etcd": "3.6.11", "runc": "1.0.0"}, id="only CRI-O has to follow"
+        ),
         pytest.param(BACK, {**HIGH, "runc": "9.0.0"}, (), {**LOW, "runc": "9.0.0"}, id="an upgrade is given up"),
         pytest.param({}, {"later": "1.0.0"}, ALL, HIGH, id="package of a later collection"),
-        pytest.param({}, {"kubernetes": "1.99.0"}, ALL, {"kubernetes": "1.99.0"}, id="unknown minor version is left to the checks"),
+        pytest.param(
+            {},
+            {"kubernetes": "1.99.0"},
+            ALL,
+            {"kubernetes": "1.99.0"},
+            id="unknown minor version is left to the checks",
+        ),
     ],
 )
 def test_choose(named, recorded, renewed, expected):
@@ -76,7 +84,9 @@ def test_lines_that_a_run_changes(kubernetes, masters, members, expected):
             {**_versions.UNRECORDED["1.36"], "kubernetes": "1.36.10", "runc": "1.3.4"},
             id="the newest that a host has",
         ),
-        pytest.param([("runc", "../1.0"), ("etcd", "3.6"), ("own", "1.0.0")], "", _versions.UNRECORDED["1.37"], id="nonsense"),
+        pytest.param(
+            [("runc", "../1.0"), ("etcd", "3.6"), ("own", "1.0.0")], "", _versions.UNRECORDED["1.37"], id="nonsense"
+        ),
     ],
 )
 def test_cluster_without_a_record(said, named, expected):
@@ -93,7 +103,17 @@ def test_former_defaults_can_still_be_installed():
 
 
 def test_order():
-    versions = ["1.9.0", "1.9.1-beta.2", "1.9.1-rc.2", "1.9.1-rc.10", "1.9.1", "1.9.1-flannel2", "1.9.1-flannel10", "1.10", "1.10.1"]
+    versions = [
+        "1.9.0",
+        "1.9.1-beta.2",
+        "1.9.1-rc.2",
+        "1.9.1-rc.10",
+        "1.9.1",
+        "1.9.1-flannel2",
+        "1.9.1-flannel10",
+        "1.10",
+        "1.10.1",
+    ]
     assert [pair for pair in itertools.pairwise(versions) if _versions.order(pair[0]) >= _versions.order(pair[1])] == []
 
 

@@ -17,7 +17,10 @@ ANNA = {"user": "anna", "machine": "laptop", "playbook": "site", "since": "2026-
 def ask(tmp_path):
     def run(name, *workers, holder=None, **options):
         return _claim.parse_answer(
-            claims.run(_claim.build_script(_claim.Claim(name, ANNA if holder is None else holder, workers), **options), root=tmp_path).decode(),
+            claims.run(
+                _claim.build_script(_claim.Claim(name, ANNA if holder is None else holder, workers), **options),
+                root=tmp_path,
+            ).decode(),
             "",
         )
 

@@ -16,7 +16,11 @@ def note(host, module="components", *, reason="", **state):
 
 
 RESTART = [note("m1", reason="changed: etcd.service"), note("m1", reason="changed: flag --a", has_changed=True)]
-BEGIN = ["09:15 site, by anna on laptop, commit 0123abc", "  changed components on m1", "  restarted etcd on m1 (changed: flag --a)"]
+BEGIN = [
+    "09:15 site, by anna on laptop, commit 0123abc",
+    "  changed components on m1",
+    "  restarted etcd on m1 (changed: flag --a)",
+]
 
 
 def record(notes, *, absent=None, run="1", over=True, now="09:20"):
@@ -43,7 +47,11 @@ def test_run_without_changes_has_no_record(notes):
     [
         ([], {"absent": []}, ["  finished at 09:20"]),
         ([note("w1", "node", has_failed=True)], {"absent": ["w1"]}, ["  finished at 09:20, without w1"]),
-        ([note("m2", "node", has_failed=True)], {}, ["  failed or was interrupted at 09:20; the last failure was node on m2"]),
+        (
+            [note("m2", "node", has_failed=True)],
+            {},
+            ["  failed or was interrupted at 09:20; the last failure was node on m2"],
+        ),
         ([], {"over": False}, ["  has no end: it still runs, or its control node was lost after 09:20"]),
         (
             [note("m2", reason="changed: etcd.service")],
@@ -59,11 +67,16 @@ def test_report_says_how_a_run_has_ended(notes, state, end):
 def test_last_copy_of_each_of_the_newest_runs_counts():
     done = record(RESTART, absent=[], run="3")
     copies = [done, record(RESTART, run="3", over=False), record(RESTART, run="1"), record(RESTART, run="2")]
-    assert [(one["run"], one["state"]) for one in _history.merge_records(copies, limit=2)] == [("2", "failed"), ("3", "finished")]
+    assert [(one["run"], one["state"]) for one in _history.merge_records(copies, limit=2)] == [
+        ("2", "failed"),
+        ("3", "finished"),
+    ]
 
 
 def test_records_of_a_host_are_not_trusted():
     good = record(RESTART)
-    found = _history.merge_records(["text", {}, {**good, "run": "2", "changes": [1]}, {**good, "user": "a\n\x1bb", "later": 1}], limit=5)
+    found = _history.merge_records(
+        ["text", {}, {**good, "run": "2", "changes": [1]}, {**good, "user": "a\n\x1bb", "later": 1}], limit=5
+    )
     assert _history.format_report(found)[0] == "09:15 site, by a b on laptop, commit 0123abc"
     assert len(found) == 1

@@ -35,7 +35,9 @@ def test_no_line_is_lost_if_two_runs_find_an_address_each(tmp_path):
         renewer = _renewer.LockRenewer(claim, host="m1", directory=folder, run_script=ask, merge=join, records=records)
         renewer.start(process=os.getpid())
     for number, (worker, folder) in enumerate([*folders.items()] * 2):
-        folder.offer(signed(_revision.advance(f"{FIRST}{worker} has the address 192.0.2.1{number % 2}\n")), replaces_foreign=True)
+        folder.offer(
+            signed(_revision.advance(f"{FIRST}{worker} has the address 192.0.2.1{number % 2}\n")), replaces_foreign=True
+        )
         assert wait_until(lambda folder=folder: folder.has_seen_offer("m1"), timeout=120, poll=0.05)
     for folder in folders.values():
         shutil.rmtree(folder.path)

@@ -28,7 +28,9 @@ def test_second_run_is_refused_while_the_first_one_runs(tmp_path: Path) -> None:
 
 
 def test_other_process_with_the_same_pid_is_not_the_holder(tmp_path: Path) -> None:
-    (tmp_path / _run_lock.NAME).write_text(json.dumps({"process": 1, "started": "another", "user": "root", "since": "x"}))
+    (tmp_path / _run_lock.NAME).write_text(
+        json.dumps({"process": 1, "started": "another", "user": "root", "since": "x"})
+    )
     assert _run_lock.acquire(tmp_path, process=os.getpid()) == ""
 
 
@@ -53,8 +55,12 @@ def test_one_of_two_simultaneous_runs_is_refused(tmp_path: Path, monkeypatch: py
     assert sorted(bool(word) for word in words) == [False, True]
 
 
-@pytest.mark.parametrize("program", ['echo "Sat Nov 21 12:00:00 2026 $TZ $LC_ALL"', None], ids=["with ps", "without ps"])
-def test_lock_ends_with_its_process_without_proc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, program: str | None) -> None:
+@pytest.mark.parametrize(
+    "program", ['echo "Sat Nov 21 12:00:00 2026 $TZ $LC_ALL"', None], ids=["with ps", "without ps"]
+)
+def test_lock_ends_with_its_process_without_proc(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, program: str | None
+) -> None:
     with subprocess.Popen(["cat"], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as first:
         without_proc(tmp_path, monkeypatch, ps=program)
         assert _run_lock.acquire(tmp_path, process=first.pid) == ""
@@ -64,8 +70,12 @@ def test_lock_ends_with_its_process_without_proc(tmp_path: Path, monkeypatch: py
     assert _run_lock.acquire(tmp_path, process=os.getpid()) == ""
 
 
-@pytest.mark.parametrize("started", ["Fri Nov 20 12:00:00 2026", ""], ids=["another start", "lock of an earlier version"])
-def test_reused_pid_is_not_the_holder_without_proc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, started: str) -> None:
+@pytest.mark.parametrize(
+    "started", ["Fri Nov 20 12:00:00 2026", ""], ids=["another start", "lock of an earlier version"]
+)
+def test_reused_pid_is_not_the_holder_without_proc(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, started: str
+) -> None:
     without_proc(tmp_path, monkeypatch, ps="echo Sat Nov 21 12:00:00 2026")
     (tmp_path / _run_lock.NAME).write_text(json.dumps({"process": os.getppid(), "started": started}))
     assert _run_lock.acquire(tmp_path, process=os.getpid()) == ""

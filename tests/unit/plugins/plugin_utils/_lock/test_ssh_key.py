@@ -27,14 +27,19 @@ def test_agent_of_the_run_is_replaced_for_the_block(key, monkeypatch):
     with _ssh_key.provide_key(connection := Connection(private_key=key.read_text())):
         subprocess.run(["ssh-add", "-T", connection["private_key_file"]], check=True)
         folder = Path(connection["private_key_file"]).parent
-        assert [path.read_text().split() for path in folder.iterdir() if path.is_file()] == [key.with_suffix(".pub").read_text().split()]
+        assert [path.read_text().split() for path in folder.iterdir() if path.is_file()] == [
+            key.with_suffix(".pub").read_text().split()
+        ]
     assert (connection["private_key"], folder.exists()) == (None, False)
 
 
 def test_agent_of_the_user_stays(key, tmp_path, monkeypatch):
     monkeypatch.setenv(_ssh_key.SOCKET, str(tmp_path / "own"))
     with _ssh_key.provide_key(connection := Connection(private_key=key.read_text())):
-        assert (os.environ[_ssh_key.SOCKET], Path(connection["private_key_file"]).exists()) == (str(tmp_path / "own"), True)
+        assert (os.environ[_ssh_key.SOCKET], Path(connection["private_key_file"]).exists()) == (
+            str(tmp_path / "own"),
+            True,
+        )
 
 
 def test_connection_without_such_a_key_is_not_changed():

@@ -13,7 +13,12 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check, _model, _reader, _yaml
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import (
+    _inventory_check,
+    _model,
+    _reader,
+    _yaml,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 PLAYBOOKS = Path(__file__).resolve().parents[5] / "playbooks"
@@ -72,7 +77,9 @@ def test_values(text, value):
         pytest.param(f"\ufeff{thing()}---\n\ufeff{thing(name='b')}", ["a", "b"], id="two files with marks"),
         pytest.param(as_json() + as_json("b") + as_json("c"), ["a", "b", "c"], id="stream of JSON"),
         pytest.param(f"{as_json()}\n---\n{thing(name='b')}", ["a", "b"], id="YAML after JSON"),
-        pytest.param("{apiVersion: v1, kind: ThingList, items: [{metadata: {name: a}}]}", ["a"], id="response of the API"),
+        pytest.param(
+            "{apiVersion: v1, kind: ThingList, items: [{metadata: {name: a}}]}", ["a"], id="response of the API"
+        ),
         pytest.param(f"{{kind: List, items: [{{kind: List, items: [{as_json()}]}}]}}", ["a"], id="list in a list"),
         pytest.param("apiVersion: v1\nkind: List\nitems:\n", [], id="list without items"),
         pytest.param(thing().encode("utf-16").decode("utf-8", "surrogateescape"), ["a"], id="UTF-16 from a lookup"),
@@ -105,14 +112,24 @@ BOMB = "[&a0 [x, x, x, x, x, x, x, x, x, x], " + ", ".join(f"&a{n + 1} [{f'*a{n}
         pytest.param(thing(name="1"), "line 1: Thing has no metadata.name", id="number as a name"),
         pytest.param(f"kind: List\nitems:\n- {as_json()}\n- kind: A\n", "line 4: A has no apiVersion", id="item"),
         pytest.param('{"kind": "List", "items": [1]}', "line 1, items[0]: this is a single value", id="item of JSON"),
-        pytest.param(SECRET + "  labels:\n    a: b\n    v: 1.0\n", 'line 7: Secret "a": the value of "v" in its labels', id="label"),
+        pytest.param(
+            SECRET + "  labels:\n    a: b\n    v: 1.0\n",
+            'line 7: Secret "a": the value of "v" in its labels',
+            id="label",
+        ),
         pytest.param("kind: Kustomization\nresources: []", "line 1: a Kustomization is no object", id="Kustomization"),
         pytest.param("resources: [a.yaml]", "line 1: a Kustomization is no object", id="Kustomization without kind"),
         pytest.param("/srv/inventory/../manifests\n", "text: this looks like a path", id="path"),
         pytest.param(thing(BOMB), "line 4: the aliases stand for more than 1,000,000 items", id="aliases"),
-        pytest.param(thing(f"[&a {'x' * 2**20}{', *a' * 40}]"), "line 4: the aliases stand for more", id="aliases of a long text"),
+        pytest.param(
+            thing(f"[&a {'x' * 2**20}{', *a' * 40}]"), "line 4: the aliases stand for more", id="aliases of a long text"
+        ),
         pytest.param(thing("[" * 64 + "]" * 64), "nested more than 64 levels", id="65 levels"),
-        pytest.param(thing(f"[&a {'[' * 40}{']' * 40}, {'[' * 40}*a{']' * 40}]"), "nested more than 64 levels", id="levels of an alias"),
+        pytest.param(
+            thing(f"[&a {'[' * 40}{']' * 40}, {'[' * 40}*a{']' * 40}]"),
+            "nested more than 64 levels",
+            id="levels of an alias",
+        ),
         pytest.param('{"a":' * 70 + "1" + "}" * 70, "nested more than 64 levels", id="levels of JSON"),
         pytest.param('{"a":' * 100_000, "nested more than 64 levels", id="more levels than Python has"),
         pytest.param(thing("x" * 3 * 2**20), "more than 3 MiB", id="large object"),
@@ -123,7 +140,9 @@ def test_mistakes(text, problem):
     assert problem in found
 
 
-@pytest.mark.parametrize(("text", "cause"), [("a:\n\tb: c", "tab"), ("a:\xa0b\nc: d", "no-break space"), ('{"a": 1 "b": 2}', "commas")])
+@pytest.mark.parametrize(
+    ("text", "cause"), [("a:\n\tb: c", "tab"), ("a:\xa0b\nc: d", "no-break space"), ('{"a": 1 "b": 2}', "commas")]
+)
 def test_remedy_names_what_is_hard_to_see(text, cause):
     assert cause in read(text).problems[0].remedy
 
@@ -169,14 +188,21 @@ def test_no_message_has_a_value_of_a_secret(rest, parser, monkeypatch):
 
 
 def test_later_object_replaces_one_of_the_same_name():
-    reading = read("---\n".join([thing(), thing(), thing("2", "a, namespace: default"), thing("3", "a, namespace: other")]))
+    reading = read(
+        "---\n".join([thing(), thing(), thing("2", "a, namespace: default"), thing("3", "a, namespace: other")])
+    )
     assert [one["spec"] for one in reading.objects] == [2, 3]
     assert reading.warnings == ["Thing default/a of text, line 11 replaces the one of text, line 6, which differs."]
 
 
 def test_list_of_ansible_is_unpacked_only_by_its_kind():
     own = {**json.loads(as_json()), "items": [1]}
-    assert _reader.read(_reader.Given(objects=[None, {"kind": "List", "items": [json.loads(as_json("b"))]}, own])).objects[1] == own
+    assert (
+        _reader.read(_reader.Given(objects=[None, {"kind": "List", "items": [json.loads(as_json("b"))]}, own])).objects[
+            1
+        ]
+        == own
+    )
 
 
 @pytest.fixture
@@ -200,7 +226,10 @@ def files(tmp_path):
 
 def test_files_are_decrypted_and_named_as_the_user_names_them(files):
     reading = files("../linked", "../empty")
-    assert [(one["metadata"]["name"], one.file) for one in reading.objects] == [("a", "../linked/a.yaml"), ("b", "../linked/b.yml")]
+    assert [(one["metadata"]["name"], one.file) for one in reading.objects] == [
+        ("a", "../linked/a.yaml"),
+        ("b", "../linked/b.yml"),
+    ]
     assert [warning.split()[0] for warning in reading.warnings] == ["../empty"]
 
 
@@ -225,7 +254,9 @@ def test_files_that_cannot_be_used(entry, problem, files):
 
 def test_each_variable_with_manifests_is_checked():
     declared = {
-        name for name in _expressions.known().specs if name.startswith("addons_") and name.endswith(("_files", "_objects", "_text"))
+        name
+        for name in _expressions.known().specs
+        if name.startswith("addons_") and name.endswith(("_files", "_objects", "_text"))
     }
     assert {name for one in _inventory_check.SETS for name in dataclasses.astuple(one)} == declared
 
@@ -240,4 +271,6 @@ def imports(path):
 @pytest.mark.parametrize("playbook", sorted(PLAYBOOKS.glob("*.yml")), ids=lambda path: path.stem)
 def test_playbook_checks_the_manifests_if_it_applies_them(playbook):
     stages = [*imports(playbook)]
-    assert any(variables.get("__cluster_manifests") for _name, variables in stages) == any(name == "finish" for name, _variables in stages)
+    assert any(variables.get("__cluster_manifests") for _name, variables in stages) == any(
+        name == "finish" for name, _variables in stages
+    )

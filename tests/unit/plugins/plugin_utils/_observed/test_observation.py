@@ -26,7 +26,11 @@ RUN = {"cluster_topology": {"run": "7"}}
             id="fact takes precedence over the injected fact",
         ),
         pytest.param({**RUN, "ansible_facts": {"host_observation": OLD}}, {}, id="cached fact of an earlier run"),
-        pytest.param({"ansible_facts": {"host_observation": {"run": "", "files": {}}}}, {"run": "", "files": {}}, id="without a topology"),
+        pytest.param(
+            {"ansible_facts": {"host_observation": {"run": "", "files": {}}}},
+            {"run": "", "files": {}},
+            id="without a topology",
+        ),
         pytest.param({"ansible_facts": {"host_observation": {"files": {}}}}, {}, id="incomplete observation"),
         pytest.param({**RUN, "ansible_facts": None}, {}, id="no facts"),
     ],
@@ -36,7 +40,10 @@ def test_current_observation(variables: dict[str, Any], expected: dict[str, Any]
 
 
 def test_observations_of_hosts() -> None:
-    hostvars = {"m1": {"ansible_facts": {"host_observation": CURRENT}}, "m2": {"ansible_facts": {"host_observation": OLD}}}
+    hostvars = {
+        "m1": {"ansible_facts": {"host_observation": CURRENT}},
+        "m2": {"ansible_facts": {"host_observation": OLD}},
+    }
     assert _observation.of_hosts(["m1", "m2", "m3"], hostvars, run="7") == {"m1": CURRENT, "m2": {}, "m3": {}}
 
 
@@ -46,8 +53,12 @@ def test_observations_of_hosts() -> None:
         pytest.param({}, {"a": {"x": 1, "y": 1}, "b": 2}, id="no update"),
         pytest.param({"a": {"y": 2, "z": 3}}, {"a": {"x": 1, "y": 2, "z": 3}, "b": 2}, id="entries of a section"),
         pytest.param({"a": {"x": None}}, {"a": {"x": None, "y": 1}, "b": 2}, id="null marks a deleted file"),
-        pytest.param({"a": {"x": {"deep": 1}}}, {"a": {"x": {"deep": 1}, "y": 1}, "b": 2}, id="entries are replaced, not merged"),
-        pytest.param({"b": 3, "c": {"n": 1}}, {"a": {"x": 1, "y": 1}, "b": 3, "c": {"n": 1}}, id="values and new sections"),
+        pytest.param(
+            {"a": {"x": {"deep": 1}}}, {"a": {"x": {"deep": 1}, "y": 1}, "b": 2}, id="entries are replaced, not merged"
+        ),
+        pytest.param(
+            {"b": 3, "c": {"n": 1}}, {"a": {"x": 1, "y": 1}, "b": 3, "c": {"n": 1}}, id="values and new sections"
+        ),
     ],
 )
 def test_update_is_merged(part: dict[str, Any], merged: dict[str, Any]) -> None:
@@ -65,7 +76,9 @@ def test_module_result_updates_the_fact() -> None:
 
 
 def test_module_result_without_an_observation_does_not_update_the_fact() -> None:
-    assert _observation.with_updated_facts({"failed": True}, {"ansible_facts": {"host_observation": CURRENT}}) == {"failed": True}
+    assert _observation.with_updated_facts({"failed": True}, {"ansible_facts": {"host_observation": CURRENT}}) == {
+        "failed": True
+    }
 
 
 def test_observations_of_the_cluster_have_only_observed_hosts() -> None:

@@ -32,12 +32,17 @@ COMPONENT = {
 NODE = {
     "metadata": {"name": "w1", "labels": {"a": "b"}, "annotations": None},
     "spec": {"taints": [{"key": "a", "effect": "NoSchedule"}], "unschedulable": None},
-    "status": {"conditions": [{"type": "Ready", "status": "True", "message": None}], "nodeInfo": {"swap": {"capacity": 0}}},
+    "status": {
+        "conditions": [{"type": "Ready", "status": "True", "message": None}],
+        "nodeInfo": {"swap": {"capacity": 0}},
+    },
 }
 COMPLETE: dict[str, Any] = {
     **observations.ordinary("192.0.2.1"),
     "artifacts": {"/opt/a": "00"},
-    "certificates": {"/a.crt": {"pem": None, "key": "/a.key", "key_matches": False, "public_key": "", "authority": "etcd"}},
+    "certificates": {
+        "/a.crt": {"pem": None, "key": "/a.key", "key_matches": False, "public_key": "", "authority": "etcd"}
+    },
     "clock": 1.5,
     "commands": {"haproxy": None},
     "components": {"kubelet": COMPONENT},
@@ -76,16 +81,33 @@ def test_complete_observation_is_valid() -> None:
         pytest.param(["clock"], 10**400, "observation.clock is no number", id="number that is too large"),
         pytest.param(["kernel", "memory"], 1.5, "observation.kernel.memory is no whole number", id="fraction"),
         pytest.param(["clock"], True, "observation.clock is no number", id="Boolean as a number"),
-        pytest.param(["components"], ["kubelet"], "observation.components is no mapping of names", id="list as a mapping"),
-        pytest.param(["components", "kubelet", "unit"], {}, "observation.components['kubelet'].active is missing", id="empty unit"),
-        pytest.param(["files", "/etc/x", "digest"], {"a": 1}, "observation.files['/etc/x'].digest is no text", id="mapping as text"),
+        pytest.param(
+            ["components"], ["kubelet"], "observation.components is no mapping of names", id="list as a mapping"
+        ),
+        pytest.param(
+            ["components", "kubelet", "unit"],
+            {},
+            "observation.components['kubelet'].active is missing",
+            id="empty unit",
+        ),
+        pytest.param(
+            ["files", "/etc/x", "digest"],
+            {"a": 1},
+            "observation.files['/etc/x'].digest is no text",
+            id="mapping as text",
+        ),
         pytest.param(["compressions"], "zlib", "observation.compressions is no list", id="text as a list"),
         pytest.param(["node"], {"metadata": {}}, "observation.node.spec is missing", id="incomplete node"),
         pytest.param(
-            ["node", "metadata", "labels"], {"a": {"b": "c"}}, "observation.node.metadata.labels['a'] is no text", id="mapping as a label"
+            ["node", "metadata", "labels"],
+            {"a": {"b": "c"}},
+            "observation.node.metadata.labels['a'] is no text",
+            id="mapping as a label",
         ),
         pytest.param(["contents"], {"/a": "x" * 5_000_000}, "observation has more than 4 MiB", id="too large"),
-        pytest.param(["run"], "another run", "observation.run is unknown", id="section that only the control node sets"),
+        pytest.param(
+            ["run"], "another run", "observation.run is unknown", id="section that only the control node sets"
+        ),
     ],
 )
 def test_problem_names_the_invalid_value(path: list[str], value: Any, expected: str) -> None:
@@ -99,7 +121,10 @@ def test_problem_names_the_invalid_value(path: list[str], value: Any, expected: 
 
 @pytest.mark.parametrize("name", sorted(COMPLETE))
 def test_missing_section_is_a_problem(name: str) -> None:
-    assert problem({key: value for key, value in COMPLETE.items() if key != name}, whole=True) == f"observation.{name} is missing"
+    assert (
+        problem({key: value for key, value in COMPLETE.items() if key != name}, whole=True)
+        == f"observation.{name} is missing"
+    )
 
 
 def test_update_from_a_module_may_have_only_some_sections() -> None:

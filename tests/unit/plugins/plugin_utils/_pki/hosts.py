@@ -10,7 +10,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _host_files, _pool_secrets, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _host_files,
+    _pool_secrets,
+    _x509,
+)
 from tests.observations import NETWORK
 
 SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
@@ -27,13 +33,18 @@ class Hosts:
             "in_use": list(KINDS),
             "masters": [name for name, kinds in KINDS.items() if "master" in kinds],
             "name": "kubernetes",
-            "hosts": {name: {"kinds": kinds, "address": f"192.0.2.{number}"} for number, (name, kinds) in enumerate(KINDS.items(), 1)},
+            "hosts": {
+                name: {"kinds": kinds, "address": f"192.0.2.{number}"}
+                for number, (name, kinds) in enumerate(KINDS.items(), 1)
+            },
             "network": NETWORK,
             "api": {"balanced": True},
         }
         for name in self.topology["masters"] if pools else ():
             self.topology["hosts"][name]["kinds"] = [*KINDS[name], "pool_approver"]
-        self.observations: dict[str, Any] = {name: {"run": "7", "files": {}, "certificates": {}, "components": {}} for name in KINDS}
+        self.observations: dict[str, Any] = {
+            name: {"run": "7", "files": {}, "certificates": {}, "components": {}} for name in KINDS
+        }
         _authority_apply.AuthorityMaker(self.store(), SETTINGS, pools=pools).carry_out()
         self.apply()
 
@@ -67,7 +78,8 @@ class Hosts:
                 for file in component.written():
                     self._write(host, file)
                 observation["components"].setdefault(component.name, {}).update(
-                    recorded=[*(file.path for file in component.written()), component.inputs_path], named_keys=named.get(component.name, [])
+                    recorded=[*(file.path for file in component.written()), component.inputs_path],
+                    named_keys=named.get(component.name, []),
                 )
 
     def let_pass(self, seconds: float) -> None:
@@ -110,5 +122,12 @@ class Hosts:
 
     def _start(self, host: str, component: _model.Component) -> None:
         observation = self.observations[host]
-        unit = _model.Unit(active="active", process=True, inputs=_model.inputs_digest(component, observation["files"]), started=time.time())
-        observation["components"][component.name].update(unit=dataclasses.asdict(unit), reloaded=_model.reload_digest(component))
+        unit = _model.Unit(
+            active="active",
+            process=True,
+            inputs=_model.inputs_digest(component, observation["files"]),
+            started=time.time(),
+        )
+        observation["components"][component.name].update(
+            unit=dataclasses.asdict(unit), reloaded=_model.reload_digest(component)
+        )

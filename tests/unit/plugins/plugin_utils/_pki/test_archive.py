@@ -61,7 +61,8 @@ def test_ansible_vault_and_tar_can_extract_the_archive(tmp_path: Path, passphras
 
 
 @pytest.mark.parametrize(
-    ("then", "now"), [("secret\n", "secret\n"), (" secret ", " secret "), ("secret\n", "secret"), ("secret", "secret\r\n")]
+    ("then", "now"),
+    [("secret\n", "secret\n"), (" secret ", " secret "), ("secret\n", "secret"), ("secret", "secret\r\n")],
 )
 def test_what_an_earlier_version_has_encrypted_opens(then: str, now: str) -> None:
     assert _archive.open_archive(bytes(_ansible.vault(then).encrypt(_archive.packed(FILES))), now) == FILES
@@ -87,8 +88,18 @@ def tar(name: str) -> bytes:
 @pytest.mark.parametrize(
     ("content", "passphrase", "words"),
     [
-        pytest.param(_archive.encrypted(FILES, "secret"), "wrong", "passphrase is wrong, or the file is damaged", id="wrong passphrase"),
-        pytest.param(_archive.encrypted(FILES, "secret")[:-200], "secret", "passphrase is wrong, or the file is damaged", id="truncated"),
+        pytest.param(
+            _archive.encrypted(FILES, "secret"),
+            "wrong",
+            "passphrase is wrong, or the file is damaged",
+            id="wrong passphrase",
+        ),
+        pytest.param(
+            _archive.encrypted(FILES, "secret")[:-200],
+            "secret",
+            "passphrase is wrong, or the file is damaged",
+            id="truncated",
+        ),
         pytest.param(b"", "secret", "cannot be unpacked", id="empty"),
         pytest.param(tar("../outside"), "secret", "not a file below pki", id="path outside the archive"),
     ],

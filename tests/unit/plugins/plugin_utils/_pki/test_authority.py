@@ -13,7 +13,12 @@ import pytest
 from cryptography import x509
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _foreign_certificates, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _foreign_certificates,
+    _x509,
+)
 from tests.certificates import build_certificate, distinguished_name
 from tests.signing_program import write_program
 
@@ -138,7 +143,8 @@ def test_client_certificate_is_issued_without_files(pki: Path, tmp_path: Path) -
     (tmp_path / "ca").write_text(pair.trusted)
     (tmp_path / "leaf").write_text(pair.certificate)
     verified = subprocess.run(
-        ["openssl", "verify", "-purpose", "sslclient", "-CAfile", str(tmp_path / "ca"), str(tmp_path / "leaf")], check=False
+        ["openssl", "verify", "-purpose", "sslclient", "-CAfile", str(tmp_path / "ca"), str(tmp_path / "leaf")],
+        check=False,
     )
     assert verified.returncode == 0
     content = _x509.read_content(pair.certificate, store(pki).known("kubernetes"))
@@ -204,7 +210,9 @@ def test_imported_authority_that_cannot_sign_is_an_error(
     pki: Path, days: int, may_sign: bool, own_key: Optional[bool], reason: str
 ) -> None:
     key = _x509.make_key("ecdsa-p256")
-    imported = _authority_certificate("imported", key.public_key(), issuer="imported", key=key, days=days, may_sign=may_sign)
+    imported = _authority_certificate(
+        "imported", key.public_key(), issuer="imported", key=key, days=days, may_sign=may_sign
+    )
     (pki / "etcd/ca.crt").write_text(_x509.bundle_pem([imported]))
     (pki / "etcd/trusted.crt").unlink()
     if own_key is None:
@@ -218,7 +226,9 @@ def test_imported_authority_that_cannot_sign_is_an_error(
 @pytest.mark.parametrize("days", [-1, 0.5])
 def test_authority_that_expires_within_a_day_is_an_error(pki: Path, days: float) -> None:
     key = _x509.make_key("ecdsa-p256")
-    imported = _authority_certificate("imported", key.public_key(), issuer="imported", key=key, days=days, may_sign=True)
+    imported = _authority_certificate(
+        "imported", key.public_key(), issuer="imported", key=key, days=days, may_sign=True
+    )
     (pki / "etcd/ca.crt").write_text(_x509.bundle_pem([imported]))
     with pytest.raises(_authority.AuthorityError, match="expires within a day"):
         maker(pki).check()
@@ -294,7 +304,9 @@ def test_certificate_of_a_foreign_authority_is_an_error(pki: Path, tmp_path: Pat
 
 
 def test_unreadable_certificates_are_ignored(pki: Path) -> None:
-    _foreign_certificates.refuse(store(pki), {"m1": {"/etc/x.crt": {"pem": "x", "authority": "etcd"}, "/etc/y.crt": {"pem": None}}})
+    _foreign_certificates.refuse(
+        store(pki), {"m1": {"/etc/x.crt": {"pem": "x", "authority": "etcd"}, "/etc/y.crt": {"pem": None}}}
+    )
 
 
 def test_no_authority_is_created_while_a_host_is_unreachable(tmp_path: Path) -> None:
@@ -341,13 +353,21 @@ def test_program_signs_instead_of_the_key(pki: Path, tmp_path: Path) -> None:
     signing = with_program(pki, tmp_path / "keys")
     assert maker(pki).check() == []
     signing.check_signer("etcd")
-    subject = _x509.Subject(common_name="m1", organizations=["b", "a"], dns=["m1"], addresses=["192.0.2.1"], usages=("server", "client"))
+    subject = _x509.Subject(
+        common_name="m1", organizations=["b", "a"], dns=["m1"], addresses=["192.0.2.1"], usages=("server", "client")
+    )
     key = _x509.make_key("ecdsa-p256")
     content = _x509.read_content(
-        signing.sign("etcd", subject, public_key=key.public_key(), life=datetime.timedelta(days=9)), signing.known("etcd")
+        signing.sign("etcd", subject, public_key=key.public_key(), life=datetime.timedelta(days=9)),
+        signing.known("etcd"),
     )
     assert content
-    assert (content.common_name, content.organizations, content.dns, content.addresses) == ("m1", ("a", "b"), ("m1",), ("192.0.2.1",))
+    assert (content.common_name, content.organizations, content.dns, content.addresses) == (
+        "m1",
+        ("a", "b"),
+        ("m1",),
+        ("192.0.2.1",),
+    )
     assert signing.issue(authority="etcd", common_name="root", organizations=[], minutes=10).certificate
 
 
@@ -356,7 +376,9 @@ def test_program_signs_instead_of_the_key(pki: Path, tmp_path: Path) -> None:
     [
         pytest.param('request["common_name"] = "root"', "it has other names or usages", id="other common name"),
         pytest.param('request["dns"] = ["m9"]', "it has other names or usages", id="other DNS name"),
-        pytest.param('sys.exit("not allowed")', "did not sign a certificate for m1: not allowed", id="error with a message"),
+        pytest.param(
+            'sys.exit("not allowed")', "did not sign a certificate for m1: not allowed", id="error with a message"
+        ),
         pytest.param('print("hello"); sys.exit()', "it returned no certificate", id="output without a certificate"),
         pytest.param("sys.exit(3)", "it gives no reason", id="error without a message"),
     ],

@@ -16,7 +16,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 )
 
 
-def cluster(*, name: str = "kubernetes", file: str = "/a/hosts.yml", network: str = "192.0.2", ssh: str = "") -> dict[str, Any]:
+def cluster(
+    *, name: str = "kubernetes", file: str = "/a/hosts.yml", network: str = "192.0.2", ssh: str = ""
+) -> dict[str, Any]:
     hosts = {"m1": {"address": f"{network}.1"}, "w1": {"address": f"{network}.2"}}
     return {
         "cluster_topology": {"name": name, "masters": ["m1"], "etcd": ["m1"], "hosts": hosts},
@@ -30,11 +32,15 @@ SECOND = cluster(file="/a/staging.yml", network="198.51.100")
 @pytest.fixture
 def store(tmp_path: Path) -> _authority.AuthorityStore:
     found = _authority.AuthorityStore(str(tmp_path / "pki"))
-    _authority_apply.AuthorityMaker(found, _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")).carry_out()
+    _authority_apply.AuthorityMaker(
+        found, _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    ).carry_out()
     return found
 
 
-def outcome(store: _authority.AuthorityStore, variables: dict[str, Any], observed: dict[str, Any] | None = None, **options: str) -> str:
+def outcome(
+    store: _authority.AuthorityStore, variables: dict[str, Any], observed: dict[str, Any] | None = None, **options: str
+) -> str:
     try:
         return "warned" if _folder_owners.check_authorities(store, variables, observed or {}, **options) else "accepted"
     except _authority.AuthorityError:
@@ -49,7 +55,11 @@ def outcome(store: _authority.AuthorityStore, variables: dict[str, Any], observe
         pytest.param(cluster(network="198.51.100"), "warned", id="rebuilt on other hosts"),
         pytest.param(SECOND, "refused", id="a second inventory with the same name"),
         pytest.param(cluster(file="/b/hosts.yml", network="198.51.100"), "refused", id="a copied directory"),
-        pytest.param(cluster(file="/b/hosts.yml", ssh="203.0.113.1"), "refused", id="the same private addresses in another network"),
+        pytest.param(
+            cluster(file="/b/hosts.yml", ssh="203.0.113.1"),
+            "refused",
+            id="the same private addresses in another network",
+        ),
         pytest.param(cluster(name="staging", network="198.51.100"), "refused", id="one file for two clusters"),
     ],
 )
@@ -60,7 +70,9 @@ def test_use_of_authorities(store: _authority.AuthorityStore, variables: dict[st
 
 
 @pytest.mark.parametrize(("host", "expected"), [("m1", "warned"), ("w1", "refused")])
-def test_cluster_that_has_the_authorities_already_keeps_working(store: _authority.AuthorityStore, host: str, expected: str) -> None:
+def test_cluster_that_has_the_authorities_already_keeps_working(
+    store: _authority.AuthorityStore, host: str, expected: str
+) -> None:
     _folder_owners.claim_authorities(store, cluster())
     pem = store.issue(authority="kubernetes", common_name=host, organizations=[], minutes=5).certificate
     assert outcome(store, SECOND, {host: {"certificates": {"/x.crt": {"pem": pem}}}}) == expected
@@ -71,8 +83,12 @@ def test_kubeconfig_tells_the_owner_of_an_older_folder(
     store: _authority.AuthorityStore, tmp_path: Path, network: str, expected: str
 ) -> None:
     pair = store.issue(authority="kubernetes", common_name="admin", organizations=[], minutes=5)
-    content = _kubeconfig.Kubeconfig("prod", "https://api:6443", (("m1", "https://192.0.2.1:6443"),), "admin", (), pair.trusted)
-    (tmp_path / "admin").write_text(_kubeconfig.render(content, certificate=pair.certificate, key=pair.key), encoding="utf-8")
+    content = _kubeconfig.Kubeconfig(
+        "prod", "https://api:6443", (("m1", "https://192.0.2.1:6443"),), "admin", (), pair.trusted
+    )
+    (tmp_path / "admin").write_text(
+        _kubeconfig.render(content, certificate=pair.certificate, key=pair.key), encoding="utf-8"
+    )
     assert outcome(store, cluster(name="staging", network=network), kubeconfig=str(tmp_path / "admin")) == expected
 
 
@@ -85,5 +101,7 @@ def test_both_clusters_learn_that_they_share_a_folder_of_backups(tmp_path: Path)
     folder = tmp_path / "snapshots"
     assert _folder_owners.claim_backups(str(folder), SECOND, apply=False) == []
     assert not folder.exists()
-    found = [_folder_owners.claim_backups(str(folder), one, apply=True) for one in (cluster(), cluster(), SECOND, cluster())]
+    found = [
+        _folder_owners.claim_backups(str(folder), one, apply=True) for one in (cluster(), cluster(), SECOND, cluster())
+    ]
     assert [len(warnings) for warnings in found] == [0, 0, 1, 1]

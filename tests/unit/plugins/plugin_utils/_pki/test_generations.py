@@ -28,7 +28,9 @@ def test_each_stage_of_a_rotation_is_newer_than_those_before(name):
 
 def test_signing_key_of_two_rotations_ago_needs_what_the_remote_has_seen():
     last = keys.rotated(keys.rotated(keys.made(), "service_account"), "service_account")
-    assert behind(keys.made(), last, seen=_generations.of(keys.made(), "").known) == ["service_account is from before a rotation"]
+    assert behind(keys.made(), last, seen=_generations.of(keys.made(), "").known) == [
+        "service_account is from before a rotation"
+    ]
 
 
 def test_other_cluster_is_neither_older_nor_a_replacement():

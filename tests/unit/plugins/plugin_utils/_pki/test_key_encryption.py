@@ -37,5 +37,9 @@ def test_stored_key_opens_and_is_not_encrypted_again(kind: str) -> None:
 def test_new_key_is_encrypted_like_a_stored_one(kind: str, passphrase: str) -> None:
     stored = (FIXTURES / f"{kind}.pem").read_bytes()
     pem = _key_encryption.encrypt(_x509.read_private_key(stored, PASSPHRASE), passphrase)
-    assert algorithms(pem) == algorithms(stored) == ["PBES2", "PBKDF2", f"{600_000:06X}", "hmacWithSHA256", "aes-256-cbc"]
-    assert openssl("pkey", "-pubout", "-passin", f"pass:{passphrase}", pem=pem) == (FIXTURES / f"{kind}.pub").read_text(encoding="ascii")
+    assert (
+        algorithms(pem) == algorithms(stored) == ["PBES2", "PBKDF2", f"{600_000:06X}", "hmacWithSHA256", "aes-256-cbc"]
+    )
+    assert openssl("pkey", "-pubout", "-passin", f"pass:{passphrase}", pem=pem) == (FIXTURES / f"{kind}.pub").read_text(
+        encoding="ascii"
+    )

@@ -39,7 +39,9 @@ def wanted(store: _authority.AuthorityStore) -> _kubeconfig.Kubeconfig:
 
 
 def written(store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, *, days: int = DAYS) -> str:
-    pair = store.issue(authority="kubernetes", common_name=wanted.common_name, organizations=wanted.organizations, minutes=days * 1440)
+    pair = store.issue(
+        authority="kubernetes", common_name=wanted.common_name, organizations=wanted.organizations, minutes=days * 1440
+    )
     return _kubeconfig.render(wanted, certificate=pair.certificate, key=pair.key)
 
 
@@ -59,7 +61,9 @@ def test_new_kubeconfig_is_up_to_date(store: _authority.AuthorityStore, wanted: 
     assert reasons(store, wanted, written(store, wanted).encode()) == []
 
 
-def test_contexts_and_client_certificate(store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, tmp_path: Path) -> None:
+def test_contexts_and_client_certificate(
+    store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, tmp_path: Path
+) -> None:
     parsed = yaml.safe_load(written(store, wanted))
     assert parsed["current-context"] == parsed["contexts"][0]["name"] == "admin@kubernetes"
     servers = {entry["name"]: entry["cluster"]["server"] for entry in parsed["clusters"]}
@@ -70,7 +74,9 @@ def test_contexts_and_client_certificate(store: _authority.AuthorityStore, wante
     (tmp_path / "ca").write_bytes(base64.b64decode(cluster["certificate-authority-data"]))
     arguments = ["openssl", "verify", "-purpose", "sslclient", "-CAfile", str(tmp_path / "ca"), str(tmp_path / "crt")]
     assert subprocess.run(arguments, check=False).returncode == 0
-    subject = subprocess.run(["openssl", "x509", "-noout", "-subject", "-in", str(tmp_path / "crt")], capture_output=True, check=True)
+    subject = subprocess.run(
+        ["openssl", "x509", "-noout", "-subject", "-in", str(tmp_path / "crt")], capture_output=True, check=True
+    )
     assert b"O = quorate:admins, CN = admin" in subject.stdout
 
 
@@ -79,7 +85,9 @@ def test_contexts_and_client_certificate(store: _authority.AuthorityStore, wante
     [
         pytest.param({"cluster": "other"}, "cluster differs (other, wanted kubernetes)", id="cluster"),
         pytest.param({"server": "https://x"}, "server differs (https://x, wanted https://192.0.2.1:6443)", id="server"),
-        pytest.param({"others": (("m1", "https://192.0.2.1:6443"),)}, "the list of further servers differs", id="missing master"),
+        pytest.param(
+            {"others": (("m1", "https://192.0.2.1:6443"),)}, "the list of further servers differs", id="missing master"
+        ),
         pytest.param({"others": ()}, "the list of further servers differs", id="one server"),
         pytest.param({"common_name": "eve"}, "user differs (eve, wanted admin)", id="user"),
         pytest.param({"organizations": ("a",)}, "groups differ (a, wanted quorate:admins)", id="groups"),
@@ -93,12 +101,16 @@ def test_reason_for_each_difference(
     assert reasons(store, wanted, text) == [reason]
 
 
-def test_certificate_that_expires_soon_is_a_reason(store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig) -> None:
+def test_certificate_that_expires_soon_is_a_reason(
+    store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig
+) -> None:
     (reason,) = reasons(store, wanted, written(store, wanted, days=10).encode())
     assert reason.startswith("its certificate expires on ")
 
 
-def test_other_issuer_is_a_reason(store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, tmp_path: Path) -> None:
+def test_other_issuer_is_a_reason(
+    store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, tmp_path: Path
+) -> None:
     other = _authority.AuthorityStore(str(tmp_path / "pki"))
     settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
     _authority_apply.AuthorityMaker(other, settings).carry_out()
@@ -115,7 +127,9 @@ def _with_another_key(parsed: dict[str, Any], other: dict[str, Any]) -> None:
         pytest.param(lambda parsed, _other: parsed.clear(), "it cannot be read", id="empty"),
         pytest.param(lambda parsed, _other: parsed.update(users=[]), "it cannot be read", id="no user"),
         pytest.param(
-            lambda parsed, _other: parsed["users"][0].update(user={"token": "x"}), "it cannot be read", id="user without a certificate"
+            lambda parsed, _other: parsed["users"][0].update(user={"token": "x"}),
+            "it cannot be read",
+            id="user without a certificate",
         ),
         pytest.param(_with_another_key, "its certificate and key do not fit", id="another key"),
     ],
@@ -129,7 +143,9 @@ def test_damaged_content_is_a_reason(
 
 
 @pytest.mark.parametrize("text", [b"", b"\xff\xfe", b"a: b: c", b"- x", b"hello"])
-def test_unreadable_file_is_a_reason(store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, text: bytes) -> None:
+def test_unreadable_file_is_a_reason(
+    store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, text: bytes
+) -> None:
     assert reasons(store, wanted, text) == ["it cannot be read"]
 
 

@@ -7,25 +7,42 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _moved_members, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _moved_members,
+    _x509,
+)
 
-TOPOLOGY: dict[str, Any] = {"etcd": ["e1", "e2", "e3"], "hosts": {f"e{number}": {"address": f"192.0.2.{number}"} for number in (1, 2, 3)}}
+TOPOLOGY: dict[str, Any] = {
+    "etcd": ["e1", "e2", "e3"],
+    "hosts": {f"e{number}": {"address": f"192.0.2.{number}"} for number in (1, 2, 3)},
+}
 
 
 @pytest.fixture(scope="module")
 def store(tmp_path_factory: pytest.TempPathFactory) -> _authority.AuthorityStore:
     authority_store = _authority.AuthorityStore(str(tmp_path_factory.mktemp("pki")), "")
-    _authority_apply.AuthorityMaker(authority_store, _authority_apply.Settings(passphrase="", days=10, key_type="ecdsa-p256")).carry_out()
+    _authority_apply.AuthorityMaker(
+        authority_store, _authority_apply.Settings(passphrase="", days=10, key_type="ecdsa-p256")
+    ).carry_out()
     return authority_store
 
 
-def observation(store: _authority.AuthorityStore, address: str, *, quorum: bool = True, member: str | None = "2a") -> dict[str, Any]:
+def observation(
+    store: _authority.AuthorityStore, address: str, *, quorum: bool = True, member: str | None = "2a"
+) -> dict[str, Any]:
     """Observation of a host whose certificate contains this address."""
     pem = ""
     if address:
         subject = _x509.Subject(common_name="e", addresses=(address,))
-        pem = store.sign("etcd", subject, public_key=_x509.make_key("ecdsa-p256").public_key(), life=datetime.timedelta(days=1))
-    return {"etcd": {"quorum": quorum, "member": member}, "certificates": {_moved_members.PEER_CERTIFICATE: {"pem": pem}}}
+        pem = store.sign(
+            "etcd", subject, public_key=_x509.make_key("ecdsa-p256").public_key(), life=datetime.timedelta(days=1)
+        )
+    return {
+        "etcd": {"quorum": quorum, "member": member},
+        "certificates": {_moved_members.PEER_CERTIFICATE: {"pem": pem}},
+    }
 
 
 @pytest.mark.parametrize(

@@ -63,26 +63,64 @@ def test_no_step_if_the_certificate_is_up_to_date() -> None:
 @pytest.mark.parametrize(
     ("facts", "sentence", "rekey"),
     [
-        pytest.param(p.Facts(), "make /etc/etcd/pki/server.crt: it is missing (etcd signs m1, for ", True, id="fresh host"),
-        pytest.param(dataclasses.replace(FACTS, recorded=False), "make ", True, id="not recorded: a key of unknown origin is replaced"),
-        pytest.param(dataclasses.replace(FACTS, certificate=None, content=None), "make ", False, id="certificate removed"),
-        pytest.param(dataclasses.replace(FACTS, certificate=None, key_matches=False), "make ", True, id="certificate and key removed"),
-        pytest.param(dataclasses.replace(FACTS, content=None), "renew /etc/etcd/pki/server.crt: it cannot be read", False, id="truncated"),
-        pytest.param(dataclasses.replace(FACTS, content=None, key_matches=False), "it cannot be read", True, id="both damaged"),
+        pytest.param(
+            p.Facts(), "make /etc/etcd/pki/server.crt: it is missing (etcd signs m1, for ", True, id="fresh host"
+        ),
+        pytest.param(
+            dataclasses.replace(FACTS, recorded=False),
+            "make ",
+            True,
+            id="not recorded: a key of unknown origin is replaced",
+        ),
+        pytest.param(
+            dataclasses.replace(FACTS, certificate=None, content=None), "make ", False, id="certificate removed"
+        ),
+        pytest.param(
+            dataclasses.replace(FACTS, certificate=None, key_matches=False),
+            "make ",
+            True,
+            id="certificate and key removed",
+        ),
+        pytest.param(
+            dataclasses.replace(FACTS, content=None),
+            "renew /etc/etcd/pki/server.crt: it cannot be read",
+            False,
+            id="truncated",
+        ),
+        pytest.param(
+            dataclasses.replace(FACTS, content=None, key_matches=False), "it cannot be read", True, id="both damaged"
+        ),
         pytest.param(dataclasses.replace(FACTS, key=None), "its key is missing", True, id="key removed"),
-        pytest.param(dataclasses.replace(FACTS, key_matches=False), "its key is not the one that it was made with", True, id="other key"),
-        pytest.param(content(key_type="rsa-2048"), "key type differs (rsa-2048, wanted ecdsa-p256)", True, id="key type"),
-        pytest.param(content(common_name="m2"), "common name differs (m2, wanted m1)", True, id="subject of another host"),
+        pytest.param(
+            dataclasses.replace(FACTS, key_matches=False),
+            "its key is not the one that it was made with",
+            True,
+            id="other key",
+        ),
+        pytest.param(
+            content(key_type="rsa-2048"), "key type differs (rsa-2048, wanted ecdsa-p256)", True, id="key type"
+        ),
+        pytest.param(
+            content(common_name="m2"), "common name differs (m2, wanted m1)", True, id="subject of another host"
+        ),
         pytest.param(content(organizations=("a",)), "organizations differ (+b)", False, id="organization"),
         pytest.param(content(dns=("m1",)), "names differ (+localhost)", False, id="name added"),
-        pytest.param(content(addresses=("127.0.0.1", "192.0.2.9")), "names differ (+192.0.2.1, -192.0.2.9)", True, id="address changed"),
+        pytest.param(
+            content(addresses=("127.0.0.1", "192.0.2.9")),
+            "names differ (+192.0.2.1, -192.0.2.9)",
+            True,
+            id="address changed",
+        ),
         pytest.param(content(usages=("client",)), "usages differ (+server)", False, id="usage"),
         pytest.param(content(issuer="old"), "issuer differs", True, id="rotated authority"),
         pytest.param(content(chain=("x",)), "intermediate authorities differ", False, id="chain"),
         pytest.param(content(not_after=NOW + 59 * p.DAY), "it expires on ", False, id="expires soon"),
         pytest.param(content(not_after=NOW - p.DAY), "it expired on ", False, id="expired"),
         pytest.param(
-            content(dns=("m1",), usages=("client",)), "names differ (+localhost); usages differ (+server)", False, id="two reasons"
+            content(dns=("m1",), usages=("client",)),
+            "names differ (+localhost); usages differ (+server)",
+            False,
+            id="two reasons",
         ),
     ],
 )
@@ -97,9 +135,21 @@ def test_reasons_for_a_new_certificate(facts: p.Facts, sentence: str, rekey: boo
 @pytest.mark.parametrize(
     ("changes", "reason"),
     [
-        pytest.param({"certificate": p.Attributes("x", "0600", "etcd", "etcd")}, "certificate: mode is 0600, wanted 0644", id="mode"),
-        pytest.param({"key": p.Attributes("y", "0640", "etcd", "etcd")}, "key: mode is 0640, wanted 0600", id="key readable for the group"),
-        pytest.param({"key": p.Attributes("y", "0600", "root", "root")}, "key: owner is root, wanted etcd; key: group is", id="owner"),
+        pytest.param(
+            {"certificate": p.Attributes("x", "0600", "etcd", "etcd")},
+            "certificate: mode is 0600, wanted 0644",
+            id="mode",
+        ),
+        pytest.param(
+            {"key": p.Attributes("y", "0640", "etcd", "etcd")},
+            "key: mode is 0640, wanted 0600",
+            id="key readable for the group",
+        ),
+        pytest.param(
+            {"key": p.Attributes("y", "0600", "root", "root")},
+            "key: owner is root, wanted etcd; key: group is",
+            id="owner",
+        ),
     ],
 )
 def test_wrong_owner_or_mode_needs_no_new_certificate(changes: dict[str, Any], reason: str) -> None:
@@ -131,7 +181,9 @@ SOON: dict[str, Any] = {"not_after": NOW + 59 * p.DAY}
         pytest.param(content(common_name="m2"), id="other subject"),
         pytest.param(content(issuer="old"), id="other CA"),
         pytest.param(content(not_before=NOW, not_after=NOW + 1000 * p.DAY), id="valid for longer than wanted"),
-        pytest.param(content(not_before=NOW - 10 * p.DAY, not_after=NOW + 20 * p.DAY), id="valid for shorter than wanted"),
+        pytest.param(
+            content(not_before=NOW - 10 * p.DAY, not_after=NOW + 20 * p.DAY), id="valid for shorter than wanted"
+        ),
     ],
 )
 def test_renewal_ignores_changes_of_the_definition(facts: p.Facts) -> None:
@@ -145,7 +197,9 @@ def test_renewal_ignores_changes_of_the_definition(facts: p.Facts) -> None:
         pytest.param(content(not_after=NOW - p.DAY), False, "it expired on 2027-01-14", False, id="expired"),
         pytest.param(FACTS, True, "its renewal was requested", False, id="requested"),
         pytest.param(content(**SOON, issuer="old"), False, "it expires on 2027-03-15", True, id="other CA"),
-        pytest.param(dataclasses.replace(FACTS, key_matches=False), True, "its key is not the one", True, id="other key"),
+        pytest.param(
+            dataclasses.replace(FACTS, key_matches=False), True, "its key is not the one", True, id="other key"
+        ),
     ],
 )
 def test_reasons_for_a_renewal(facts: p.Facts, requested: bool, reason: str, rekey: bool) -> None:
@@ -168,14 +222,21 @@ def test_renewal_keeps_the_names_and_the_type_of_key() -> None:
     ("changes", "problem"),
     [
         pytest.param({"common_name": "admin"}, r"common name differs \(admin, wanted m1\)", id="other user"),
-        pytest.param({"organizations": ("a", "b", "system:masters")}, r"organizations differ \(-system:masters\)", id="other group"),
+        pytest.param(
+            {"organizations": ("a", "b", "system:masters")},
+            r"organizations differ \(-system:masters\)",
+            id="other group",
+        ),
         pytest.param({"usages": ("client",)}, r"usages differ \(\+server\)", id="other usage"),
         pytest.param({"issuer": ""}, "no trusted authority signed it", id="unknown CA"),
     ],
 )
 def test_certificate_of_another_user_is_not_renewed(changes: dict[str, Any], problem: str) -> None:
     """A compromised host can send any certificate. It must not get a new one for another user."""
-    with pytest.raises(c.CertificateError, match=rf"was not renewed, although it expires on 2027-03-15: {problem}\. Run the playbook site"):
+    with pytest.raises(
+        c.CertificateError,
+        match=rf"was not renewed, although it expires on 2027-03-15: {problem}\. Run the playbook site",
+    ):
         renewal(content(**SOON, **changes))
 
 
@@ -191,9 +252,15 @@ def test_certificate_of_another_user_is_not_renewed(changes: dict[str, Any], pro
         pytest.param(-1, 365, 60, -1, False, id="CA expired too"),
     ],
 )
-def test_renewal_before_the_expiry(days_left: float, days: float, before: float, issuer_days_left: float, renews: bool) -> None:
+def test_renewal_before_the_expiry(
+    days_left: float, days: float, before: float, issuer_days_left: float, renews: bool
+) -> None:
     expires_soon = p.expires_soon(
-        NOW + days_left * p.DAY, days=days, renew_before_days=before, issuer_ends=NOW + issuer_days_left * p.DAY, now=NOW
+        NOW + days_left * p.DAY,
+        days=days,
+        renew_before_days=before,
+        issuer_ends=NOW + issuer_days_left * p.DAY,
+        now=NOW,
     )
     assert expires_soon is renews
 
@@ -210,7 +277,9 @@ def test_existing_certificate_is_replaced_if_the_ca_does_not_exist_yet() -> None
         pytest.param(p.Attributes("d", "0644", "root", "root"), "d", None, id="up to date"),
         pytest.param(None, "d", ("it is missing",), id="missing"),
         pytest.param(None, None, ("it is missing",), id="missing, CA does not exist yet"),
-        pytest.param(p.Attributes("e", "0644", "root", "root"), "d", ("the trusted authorities differ",), id="other content"),
+        pytest.param(
+            p.Attributes("e", "0644", "root", "root"), "d", ("the trusted authorities differ",), id="other content"
+        ),
         pytest.param(p.Attributes("d", "0600", "root", "root"), "d", ("mode is 0600, wanted 0644",), id="mode"),
     ],
 )

@@ -17,7 +17,9 @@ def make(folder, *, pools=True):
 
 def test_token_follows_from_key_pool_and_version(tmp_path):
     one, other = make(tmp_path / "one"), make(tmp_path / "other")
-    tokens = [_pool_secrets.token(*parts) for parts in ((one, "web", 1), (one, "web", 2), (other, "web", 1), (one, "db", 1))]
+    tokens = [
+        _pool_secrets.token(*parts) for parts in ((one, "web", 1), (one, "web", 2), (other, "web", 1), (one, "db", 1))
+    ]
     assert all(re.fullmatch(r"[a-z0-9]{6}\.[a-z0-9]{16}", token) for token in tokens)
     assert len({token[7:] for token in tokens}) == 4
     assert (tokens[0][:6] == tokens[1][:6], _pool_secrets.token(one, "web", 1)) == (True, tokens[0])

@@ -11,7 +11,12 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _rotation,
+    _x509,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._rotation import (
     ADD,
     DROP,
@@ -40,7 +45,11 @@ class Directory:
         return _rotation.Rotation(self.store(), SETTINGS)
 
     def files(self) -> dict[Path, bytes]:
-        return {path: path.read_bytes() for path in self.path.rglob("*") if path.is_file() and path.name != _authority_apply.LOCK}
+        return {
+            path: path.read_bytes()
+            for path in self.path.rglob("*")
+            if path.is_file() and path.name != _authority_apply.LOCK
+        }
 
     def client(self) -> Peer:
         pair = self.store().issue(authority="kubernetes", common_name="alice", organizations=[], minutes=60)
@@ -213,7 +222,9 @@ def test_authority_without_a_key_is_replaced(directory: Directory, tmp_path: Pat
     assert not directory.store().is_without_key("kubernetes")
 
 
-@pytest.mark.parametrize("linked", [pytest.param(True, id="signed by the old CA"), pytest.param(False, id="not signed by the old CA")])
+@pytest.mark.parametrize(
+    "linked", [pytest.param(True, id="signed by the old CA"), pytest.param(False, id="not signed by the old CA")]
+)
 def test_authority_with_its_key_elsewhere_is_replaced(directory: Directory, tmp_path: Path, linked: bool) -> None:
     kubernetes, keys = directory.path / "kubernetes", tmp_path / "keys"
     keys.mkdir()
@@ -248,7 +259,9 @@ def test_authority_with_its_key_elsewhere_is_replaced(directory: Directory, tmp_
             "next.key in .* is not the key of the first certificate in next.crt",
             id="another key",
         ),
-        pytest.param(lambda etcd: (etcd / "next.key").unlink(), "Put the key of next.crt there as next.key", id="no key"),
+        pytest.param(
+            lambda etcd: (etcd / "next.key").unlink(), "Put the key of next.crt there as next.key", id="no key"
+        ),
         pytest.param(
             lambda etcd: write_program(etcd / "sign", keys=etcd / "keys"),
             "sign did not sign .*: no key for CN=etcd-ca",
@@ -279,7 +292,9 @@ def test_tokens_of_both_keys_are_accepted_until_the_last_stage(directory: Direct
 
 
 @pytest.mark.parametrize("clock", [pytest.param(0, id="right"), pytest.param(-86400, id="behind")])
-def test_order_of_encryption_keys_in_each_stage(clock: float, directory: Directory, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_order_of_encryption_keys_in_each_stage(
+    clock: float, directory: Directory, monkeypatch: pytest.MonkeyPatch
+) -> None:
     now = time.time() + clock
     monkeypatch.setattr(time, "time", lambda: now)
     names = []

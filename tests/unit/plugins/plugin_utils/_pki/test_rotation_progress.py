@@ -30,13 +30,33 @@ def behind(hosts: Hosts, *names: str, certificates: bool = True) -> dict[str, li
     ("change", "lacks"),
     [
         pytest.param(lambda _one: None, [], id="current"),
-        pytest.param(lambda one: one["certificates"].update({"/etc/unused.crt": {"pem": None}}), [], id="certificate that is not used"),
-        pytest.param(lambda one: one["components"]["kubelet"]["unit"].update(active="failed"), ["kubelet does not run"], id="failed"),
+        pytest.param(
+            lambda one: one["certificates"].update({"/etc/unused.crt": {"pem": None}}),
+            [],
+            id="certificate that is not used",
+        ),
+        pytest.param(
+            lambda one: one["components"]["kubelet"]["unit"].update(active="failed"),
+            ["kubelet does not run"],
+            id="failed",
+        ),
         pytest.param(lambda one: one["components"].pop("flanneld"), ["flanneld does not run"], id="not installed"),
-        pytest.param(lambda one: one["components"]["kubelet"]["unit"].update(inputs=""), ["kubelet runs with other files"], id="no inputs"),
+        pytest.param(
+            lambda one: one["components"]["kubelet"]["unit"].update(inputs=""),
+            ["kubelet runs with other files"],
+            id="no inputs",
+        ),
         pytest.param(lambda one: one["certificates"].pop(SERVING), [f"{SERVING} is outdated"], id="no certificate"),
-        pytest.param(lambda one: one["certificates"][SERVING].update(pem="x"), [f"{SERVING} is outdated"], id="damaged certificate"),
-        pytest.param(lambda one: one["certificates"][SERVING].update(key_matches=False), [f"{SERVING} is outdated"], id="other key"),
+        pytest.param(
+            lambda one: one["certificates"][SERVING].update(pem="x"),
+            [f"{SERVING} is outdated"],
+            id="damaged certificate",
+        ),
+        pytest.param(
+            lambda one: one["certificates"][SERVING].update(key_matches=False),
+            [f"{SERVING} is outdated"],
+            id="other key",
+        ),
         pytest.param(
             lambda one: one["components"]["api-load-balancer"].update(reloaded="former"),
             ["api-load-balancer runs with other files"],
@@ -47,7 +67,11 @@ def behind(hosts: Hosts, *names: str, certificates: bool = True) -> dict[str, li
             ["api-load-balancer runs with other files"],
             id="load balancer names another bundle",
         ),
-        pytest.param(lambda one: one["components"]["api-load-balancer"].update(named_keys=[]), [], id="own template of the load balancer"),
+        pytest.param(
+            lambda one: one["components"]["api-load-balancer"].update(named_keys=[]),
+            [],
+            id="own template of the load balancer",
+        ),
         pytest.param(
             lambda one: one["components"]["kubelet"].update(recorded=[f"/{number}" for number in range(100)]),
             ["kubelet runs with other files"],

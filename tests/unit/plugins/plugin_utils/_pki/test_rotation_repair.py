@@ -60,7 +60,9 @@ def peer(hosts: Hosts) -> Peer:
         pytest.param("add use drop end", "add use drop end", {"etcd": ETCD}, id="second rotation"),
     ],
 )
-def test_processes_with_only_a_dropped_ca_are_found(hosts: Hosts, with_restarts: str, without: str, expected: object) -> None:
+def test_processes_with_only_a_dropped_ca_are_found(
+    hosts: Hosts, with_restarts: str, without: str, expected: object
+) -> None:
     rotate(hosts, with_restarts, restart=True)
     rotate(hosts, without)
     assert found(hosts) == expected
@@ -93,7 +95,9 @@ def test_only_running_processes_of_the_control_plane_are_evidence(hosts: Hosts) 
 @pytest.mark.parametrize(
     ("stages", "next_stage"), [("add use drop", "drop"), ("add use drop end", "drop"), ("add use drop end add", "use")]
 )
-def test_running_processes_accept_new_certificates_after_the_repair(hosts: Hosts, stages: str, next_stage: str, tmp_path: Path) -> None:
+def test_running_processes_accept_new_certificates_after_the_repair(
+    hosts: Hosts, stages: str, next_stage: str, tmp_path: Path
+) -> None:
     running = peer(hosts)
     rotate(hosts, stages)
     restarted = peer(hosts)

@@ -22,5 +22,7 @@ def test_keys_in_a_workspace_need_a_remote_or_a_permission(monkeypatch, environm
         _workspace.refuse("/runner/project/pki", variables, allowed=False)
     _workspace.refuse("/runner/project/pki", variables, allowed=True)
     _workspace.refuse("/runner/project/pki", {**variables, "ansible_check_mode": True}, allowed=False)
-    _workspace.refuse("/runner/project/pki", {**variables, "cluster_topology": {"remote": {"path": "bucket"}}}, allowed=False)
+    _workspace.refuse(
+        "/runner/project/pki", {**variables, "cluster_topology": {"remote": {"path": "bucket"}}}, allowed=False
+    )
     _workspace.refuse("/runner-state/pki", variables, allowed=False)

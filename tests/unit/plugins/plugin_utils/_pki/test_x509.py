@@ -33,7 +33,9 @@ def authority(key_type: str = "ecdsa-p256", *, days: int = 3650) -> tuple[x509.C
     return _x509.make_authority("etcd-ca-1", key, days=days, now=NOW), key
 
 
-def leaf(issuer: tuple[x509.Certificate, Any], key_type: str = "ecdsa-p256", *, life: datetime.timedelta = YEAR) -> x509.Certificate:
+def leaf(
+    issuer: tuple[x509.Certificate, Any], key_type: str = "ecdsa-p256", *, life: datetime.timedelta = YEAR
+) -> x509.Certificate:
     key = _x509.make_key(key_type)
     return _x509.sign(SUBJECT, key.public_key(), issuer=issuer[0], key=issuer[1], life=life, now=NOW)
 
@@ -65,7 +67,9 @@ def test_certificate_without_ca_flag_cannot_sign(tmp_path: Path) -> None:
     for name, entries in (("ca", [issuer[0]]), ("middle", [middle]), ("end", [end])):
         (tmp_path / name).write_text(_x509.bundle_pem(entries))
     with pytest.raises(subprocess.CalledProcessError):
-        openssl("verify", "-CAfile", str(tmp_path / "ca"), "-untrusted", str(tmp_path / "middle"), str(tmp_path / "end"))
+        openssl(
+            "verify", "-CAfile", str(tmp_path / "ca"), "-untrusted", str(tmp_path / "middle"), str(tmp_path / "end")
+        )
 
 
 @pytest.mark.parametrize("key_type", ["ecdsa-p256", "ecdsa-p384", "rsa-2048"])
@@ -141,7 +145,9 @@ def test_request_contains_its_public_key() -> None:
 
 
 def test_request_with_an_invalid_signature_is_an_error() -> None:
-    der = bytearray(x509.load_pem_x509_csr(request(_x509.make_key("ecdsa-p256")).encode()).public_bytes(serialization.Encoding.DER))
+    der = bytearray(
+        x509.load_pem_x509_csr(request(_x509.make_key("ecdsa-p256")).encode()).public_bytes(serialization.Encoding.DER)
+    )
     der[der.index(b"system:masters")] ^= 1
     forged = x509.load_der_x509_csr(bytes(der)).public_bytes(serialization.Encoding.PEM).decode()
     with pytest.raises(_x509.X509Error, match="not signed with the key"):
@@ -169,7 +175,10 @@ def test_openssl_reads_an_encrypted_key_with_strong_key_derivation(kind: str) ->
     key = _x509.make_key(kind)
     pem = _x509.private_pem(key, "correct horse battery")
     decrypted = subprocess.run(
-        ["openssl", "pkey", "-pubout", "-passin", "pass:correct horse battery"], input=pem, capture_output=True, check=True
+        ["openssl", "pkey", "-pubout", "-passin", "pass:correct horse battery"],
+        input=pem,
+        capture_output=True,
+        check=True,
     )
     assert decrypted.stdout.decode() == _x509.public_pem(key.public_key())
     parsed = subprocess.run(["openssl", "asn1parse"], input=pem, capture_output=True, check=True).stdout.decode()
@@ -180,7 +189,9 @@ def test_openssl_reads_an_encrypted_key_with_strong_key_derivation(kind: str) ->
 def test_key_derivation_with_few_iterations_is_not_strong() -> None:
     encryption = serialization.BestAvailableEncryption(b"correct horse battery")
     key = _x509.make_key("ecdsa-p256")
-    assert not _key_encryption.is_strong(key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, encryption))
+    assert not _key_encryption.is_strong(
+        key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, encryption)
+    )
 
 
 def test_passphrase_is_ignored_for_an_unencrypted_key() -> None:
@@ -206,11 +217,15 @@ def test_damaged_requests_are_an_error_or_contain_the_original_key() -> None:
     """Hosts send the signing requests, so invalid ones must always raise an X509Error."""
     key = _x509.make_key("ecdsa-p256")
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "mine")])
-    der = x509.CertificateSigningRequestBuilder(name).sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.DER)
+    der = (
+        x509.CertificateSigningRequestBuilder(name).sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.DER)
+    )
     accepted = 0
     for text in damaged(der, times=500):
         try:
-            parsed = _x509.read_request(f"-----BEGIN CERTIFICATE REQUEST-----\n{text}-----END CERTIFICATE REQUEST-----\n")
+            parsed = _x509.read_request(
+                f"-----BEGIN CERTIFICATE REQUEST-----\n{text}-----END CERTIFICATE REQUEST-----\n"
+            )
         except _x509.X509Error:
             continue
         accepted += 1

@@ -29,7 +29,9 @@ def python(minor):
 
 def digest(interpreter, folder):
     environment = {"PYTHONPATH": str(folder / "collections"), "PYTHONDONTWRITEBYTECODE": "1"}
-    return subprocess.run([interpreter, "-S", "-c", DIGEST], env=environment, capture_output=True, text=True, check=True).stdout.strip()
+    return subprocess.run(
+        [interpreter, "-S", "-c", DIGEST], env=environment, capture_output=True, text=True, check=True
+    ).stdout.strip()
 
 
 @pytest.mark.parametrize("minor", [minor for minor in range(11, 16) if minor != sys.version_info.minor])

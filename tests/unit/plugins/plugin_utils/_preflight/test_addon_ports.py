@@ -20,7 +20,10 @@ def record(kind):
 def findings(*, port=443, protocol="tcp", records=(), applies=True, **settings):
     """A program listens on each host. The worker `new` has no kubelet yet."""
     topology = fact({"masters": ["m1"], "workers": ["new", "old"]}, **{"addons_ingress": True, **settings})
-    running = {"components": {"kubelet": {}}, "system": {"listeners": [{"protocol": protocol, "address": "192.0.2.1", "port": port}]}}
+    running = {
+        "components": {"kubelet": {}},
+        "system": {"listeners": [{"protocol": protocol, "address": "192.0.2.1", "port": port}]},
+    }
     answer = {} if records is None else {"addons": {"records": dict(records)}}
     seen = {"m1": running | answer, "old": running | {"addons": {"records": {}}}, "new": running | {"components": {}}}
     return {one.hosts[0]: one.severity for one in _addon_ports.check(Facts(topology, seen, applies_inventory=applies))}
@@ -48,6 +51,8 @@ def test_traefik_takes_no_port_by_surprise(arguments, refused):
     assert findings(**arguments) == dict.fromkeys(refused, ERROR)
 
 
-@pytest.mark.parametrize(("records", "warned"), [({}, ["m1", "new", "old"]), ({"load-balancer": record("DaemonSet")}, ["new"])])
+@pytest.mark.parametrize(
+    ("records", "warned"), [({}, ["m1", "new", "old"]), ({"load-balancer": record("DaemonSet")}, ["new"])]
+)
 def test_port_of_the_speaker_is_named_until_it_runs(records, warned):
     assert findings(port=7946, records=records, **ADDRESSES) == dict.fromkeys(warned, WARNING)

@@ -36,7 +36,9 @@ REQUIREMENTS = {
 }
 
 
-def problems(observation: dict[str, Any], *, kinds: tuple[str, ...] = ("node", "worker", "containerd"), **required: Any) -> list[str]:
+def problems(
+    observation: dict[str, Any], *, kinds: tuple[str, ...] = ("node", "worker", "containerd"), **required: Any
+) -> list[str]:
     return [one.text for one in _fitness.findings(observation, kinds=kinds, requirements={**REQUIREMENTS, **required})]
 
 
@@ -78,14 +80,20 @@ def test_suitable_hosts(observation: dict[str, Any]) -> None:
     ("observation", "words"),
     [
         pytest.param(
-            fit_host_except(platform={"architecture": "s390x", "python": "3.11.2"}), ["s390x", "amd64 and arm64"], id="architecture"
+            fit_host_except(platform={"architecture": "s390x", "python": "3.11.2"}),
+            ["s390x", "amd64 and arm64"],
+            id="architecture",
         ),
         pytest.param(
             fit_host_except(unmanaged_services=["firewalld"]),
             ["firewalld", "node_firewall_networks", "hosts.md#open-the-firewall"],
             id="firewall",
         ),
-        pytest.param(fit_host_except(contents={"/sys/fs/selinux/enforce": "1"}), ["SELINUX=permissive", "setenforce 0"], id="SELinux"),
+        pytest.param(
+            fit_host_except(contents={"/sys/fs/selinux/enforce": "1"}),
+            ["SELINUX=permissive", "setenforce 0"],
+            id="SELinux",
+        ),
         pytest.param(python("3.8.10"), ["3.8.10", "install Python 3.9"], id="old Python"),
         pytest.param(python("3.8.10rc1"), ["3.8.10rc1", "install Python 3.9"], id="pre-release of an old Python"),
         pytest.param(OLD_CGROUPS, ["cgroup v1", "failCgroupV1"], id="cgroups of version 1"),
@@ -101,14 +109,18 @@ def test_suitable_hosts(observation: dict[str, Any]) -> None:
             ["It still has kube-apiserver from", "remove"],
             id="former master",
         ),
-        pytest.param(fit_host_except(space=SMALL), ["/opt", "1.0 GiB", "4.0 GiB", "node_free_space"], id="little space"),
+        pytest.param(
+            fit_host_except(space=SMALL), ["/opt", "1.0 GiB", "4.0 GiB", "node_free_space"], id="little space"
+        ),
         pytest.param(LACKING, ["/proc/sys/net/bridge", "cannot load modules"], id="kernel lacks a feature"),
         pytest.param(
             kernel(features={"overlay": True}),
             ["/proc/sys/net/bridge"],
             id="feature not observed",
         ),
-        pytest.param(kernel(memory_cgroup=False), ["cgroup_enable=memory", "cmdline.txt", "reboot"], id="memory cgroup is off"),
+        pytest.param(
+            kernel(memory_cgroup=False), ["cgroup_enable=memory", "cmdline.txt", "reboot"], id="memory cgroup is off"
+        ),
         pytest.param(kernel(memory=(GIB >> 1) - 1), ["511 MiB", "worker", "512 MiB"], id="little memory for a worker"),
     ],
 )
@@ -122,7 +134,9 @@ def test_unsuitable_hosts(observation: dict[str, Any], words: list[str]) -> None
     [
         pytest.param({"space": {"/opt": GIB, "/var/lib": GIB}}, [], id="enough space"),
         pytest.param(
-            {"space": {"/opt": 10 * GIB, "/var/lib": GIB - 1, "/etc": GIB - 1}}, ["1024 MiB free below /var/lib, /etc"], id="one full disk"
+            {"space": {"/opt": 10 * GIB, "/var/lib": GIB - 1, "/etc": GIB - 1}},
+            ["1024 MiB free below /var/lib, /etc"],
+            id="one full disk",
         ),
         pytest.param(
             {"space": {"/opt": 5 << 20, "/var/lib": 10 * GIB}, "etcd": {"free": 0, "trouble": ""}},
@@ -130,14 +144,22 @@ def test_unsuitable_hosts(observation: dict[str, Any], words: list[str]) -> None
             id="full disks, sorted by free space",
         ),
         pytest.param(
-            {"space": {}, "etcd": {"free": GIB, "trouble": "ALARM NOSPACE"}}, ["ALARM NOSPACE. The database is full"], id="full database"
+            {"space": {}, "etcd": {"free": GIB, "trouble": "ALARM NOSPACE"}},
+            ["ALARM NOSPACE. The database is full"],
+            id="full database",
         ),
         pytest.param(
-            {"space": {}, "etcd": {"free": GIB, "trouble": "RAFT NO LEADER"}}, ["reports a problem: RAFT NO LEADER."], id="no leader"
+            {"space": {}, "etcd": {"free": GIB, "trouble": "RAFT NO LEADER"}},
+            ["reports a problem: RAFT NO LEADER."],
+            id="no leader",
         ),
         pytest.param({"space": {}, "etcd": None}, [], id="no member"),
         pytest.param({"space": {}, "etcd": {"free": GIB, "sd_card": True}}, ["SD card"], id="SD card of a new member"),
-        pytest.param({"space": {}, "etcd": {"free": GIB, "sd_card": True}, "components": {"etcd": {}}}, [], id="SD card of a member"),
+        pytest.param(
+            {"space": {}, "etcd": {"free": GIB, "sd_card": True}, "components": {"etcd": {}}},
+            [],
+            id="SD card of a member",
+        ),
     ],
 )
 def test_warnings(sections: dict[str, Any], words: list[str]) -> None:

@@ -24,7 +24,9 @@ from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
 def test_what_cannot_change(name, etcd, expected):
     found = [
         one.text
-        for one in _immutable.check_identity(Facts({}, {}), {"name": name}, {**observations.built_as("m1", "192.0.2.1"), "etcd": etcd})
+        for one in _immutable.check_identity(
+            Facts({}, {}), {"name": name}, {**observations.built_as("m1", "192.0.2.1"), "etcd": etcd}
+        )
     ]
     assert len(found) == len(expected)
     assert all(part in problem for part, problem in zip(expected, found))

@@ -5,7 +5,12 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts, on_each_host
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    WARNING,
+    Facts,
+    on_each_host,
+)
 from tests import observations
 from tests.unit.plugins.plugin_utils._inventory.test_network_checks import DUAL
 from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
@@ -14,12 +19,19 @@ VIRTUAL = {"cluster_api_virtual_address": "192.0.2.5"}
 FREE = {"links": ["eth0"], "managed": False, "owner": ""}
 IPV6 = {"addresses": {"2001:db8::11": "eth0"}, "advertised": []}
 OF_HOSTS = on_each_host(
-    _network_findings.check_kernel, _network_findings.check_proxy, _network_findings.check_engine, _network_findings.check_ipv6
+    _network_findings.check_kernel,
+    _network_findings.check_proxy,
+    _network_findings.check_engine,
+    _network_findings.check_ipv6,
 )
 
 
 def observed(*addresses, **network):
-    return {"system": observations.system(*addresses or ["192.0.2.11"]), "components": {}, "network": {"abilities": {}, **network}}
+    return {
+        "system": observations.system(*addresses or ["192.0.2.11"]),
+        "components": {},
+        "network": {"abilities": {}, **network},
+    }
 
 
 @pytest.mark.parametrize(
@@ -28,12 +40,32 @@ def observed(*addresses, **network):
         ({}, observed(abilities={"policies": "it lacks X", "nftables": "it is old"}), ""),
         ({"cluster_network_policy": "enforce"}, observed(abilities={"policies": None}), ""),
         ({"cluster_network_policy": "enforce"}, observed(abilities={"policies": "it lacks X"}), "because it lacks X"),
-        ({"workers_kube_proxy_mode": "nftables"}, observed(abilities={"nftables": "it is old"}), "workers_kube_proxy_mode: iptables"),
-        ({}, observed(abilities={"iptables": "it cannot load xt_nat"}), "xt_nat. Install kernel-modules-extra-$(uname -r) on RHEL"),
-        ({"workers_kube_proxy_config": {"mode": "ipvs"}}, observed(abilities={"ipvs": "it lacks X"}), "with ipvs, because it lacks X"),
-        ({}, observed(abilities={"flannel_iptables": "it lacks X"}), "Use another kernel. Or set flannel_mode: nftables"),
+        (
+            {"workers_kube_proxy_mode": "nftables"},
+            observed(abilities={"nftables": "it is old"}),
+            "workers_kube_proxy_mode: iptables",
+        ),
+        (
+            {},
+            observed(abilities={"iptables": "it cannot load xt_nat"}),
+            "xt_nat. Install kernel-modules-extra-$(uname -r) on RHEL",
+        ),
+        (
+            {"workers_kube_proxy_config": {"mode": "ipvs"}},
+            observed(abilities={"ipvs": "it lacks X"}),
+            "with ipvs, because it lacks X",
+        ),
+        (
+            {},
+            observed(abilities={"flannel_iptables": "it lacks X"}),
+            "Use another kernel. Or set flannel_mode: nftables",
+        ),
         ({"flannel_mode": "nftables"}, observed(abilities={"flannel_iptables": "it lacks X"}), ""),
-        ({"flannel_mode": "nftables"}, observed(abilities={"flannel_nftables": "it lacks X"}), "flannel_mode: iptables"),
+        (
+            {"flannel_mode": "nftables"},
+            observed(abilities={"flannel_nftables": "it lacks X"}),
+            "flannel_mode: iptables",
+        ),
         ({"flannel_network": {"EnableNFTables": True}}, observed(abilities={"flannel_iptables": "it lacks X"}), ""),
         ({"cluster_network": "none"}, observed(abilities={"flannel_iptables": "it lacks X"}), ""),
         ({}, {**observed(), "components": {"kube-network-policies": {}}}, "to enforce, or to none"),
@@ -51,7 +83,10 @@ def observed(*addresses, **network):
 )
 def test_findings_about_a_master(settings, observation, words):
     facts = Facts(fact(**settings), {"m1": observation})
-    found = [(one.severity, one.hosts, words in one.text) for one in (*OF_HOSTS(facts), *_network_findings.check_virtual_address(facts))]
+    found = [
+        (one.severity, one.hosts, words in one.text)
+        for one in (*OF_HOSTS(facts), *_network_findings.check_virtual_address(facts))
+    ]
     assert found == ([(ERROR, ("m1",), True)] if words else [])
 
 

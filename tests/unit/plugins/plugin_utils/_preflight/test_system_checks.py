@@ -6,12 +6,19 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _system
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _system_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts, on_each_host
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    WARNING,
+    Facts,
+    on_each_host,
+)
 from tests import observations
 
 ADDRESS = "192.0.2.1"
 KINDS = ["etcd", "master", "node", "containerd"]
-RUNNING = observations.built_as("m1", ADDRESS, components=("kubelet", "etcd", "containerd", "kube-apiserver", "flanneld"))
+RUNNING = observations.built_as(
+    "m1", ADDRESS, components=("kubelet", "etcd", "containerd", "kube-apiserver", "flanneld")
+)
 
 
 def findings(system, *, observed=None, configured=False, kinds=tuple(KINDS), plugin="flannel", **expects):
@@ -21,7 +28,12 @@ def findings(system, *, observed=None, configured=False, kinds=tuple(KINDS), plu
         "requirements": {"firewall_configured": configured, "allows_selinux": True},
         "expects": {**observations.EXPECTS, **expects},
     }
-    empty = {"components": {}, "certificates": {}, "unmanaged_services": [], "contents": {"/sys/fs/selinux/enforce": "1"}}
+    empty = {
+        "components": {},
+        "certificates": {},
+        "unmanaged_services": [],
+        "contents": {"/sys/fs/selinux/enforce": "1"},
+    }
     observation = {**empty, **(observed or {}), "system": {**observations.system(ADDRESS), **system}}
     topology = {"hosts": {"m1": host}, "api": {"port": 6443, "balanced": False}, "network": {"plugin": plugin}}
     topology["networks"] = {"services": "10.96.0.0/12"}
@@ -29,7 +41,11 @@ def findings(system, *, observed=None, configured=False, kinds=tuple(KINDS), plu
 
 
 def folder(path, **changes):
-    return {"folders": {path: {"real": path, "options": [], "label": "", "broken": "", "closed": "", "unmounted": "", **changes}}}
+    return {
+        "folders": {
+            path: {"real": path, "options": [], "label": "", "broken": "", "closed": "", "unmounted": "", **changes}
+        }
+    }
 
 
 def cni(name, *types):
@@ -85,7 +101,10 @@ def test_error_on_a_new_host_is_a_warning_on_a_running_one(system, cause):
         (folder("/var/lib/etcd", options=["noexec"], real="/srv/homework"), {}),
         (listener(6443), {"observed": RUNNING}),
         (listener(2379), {"observed": {"unmanaged_services": ["etcd"]}}),
-        (listener(8472, "udp"), {"observed": {"components": {"flanneld": {"unit": {"active": "inactive", "process": False}}}}}),
+        (
+            listener(8472, "udp"),
+            {"observed": {"components": {"flanneld": {"unit": {"active": "inactive", "process": False}}}}},
+        ),
     ],
 )
 def test_ordinary_host(system, arguments):
@@ -135,5 +154,7 @@ def test_other_cni_is_a_problem_only_for_a_network_of_the_collection():
 )
 def test_new_node_needs_a_route_to_services(rows, kinds, warns):
     lines = ["{} {} 00000000 0001 0 0 0 {} 0 0 0".format(*row.split()) for row in ("eth0 000200C0 00FFFFFF", *rows)]
-    routes = _system.widest_routes("\n".join(["Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT", *lines]))
+    routes = _system.widest_routes(
+        "\n".join(["Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT", *lines])
+    )
     assert [one.severity for one in findings({"widest_routes": routes}, kinds=kinds)] == [WARNING] * warns

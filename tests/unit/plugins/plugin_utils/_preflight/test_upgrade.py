@@ -34,9 +34,15 @@ def test_running_versions_are_read_from_program_paths() -> None:
         pytest.param({}, id="no running components"),
         pytest.param({"m1": {"kube-apiserver": "1.37.1", "kubelet": "1.37.1", "etcd": "3.7.3"}}, id="same versions"),
         pytest.param({"m1": {"kube-apiserver": "1.37.0", "kubelet": "1.37.0", "etcd": "3.7.3"}}, id="patch release"),
-        pytest.param({"m1": {"kube-apiserver": "1.36.4", "kubelet": "1.36.4", "etcd": "3.6.16"}}, id="one minor version"),
-        pytest.param({"m1": {"kube-apiserver": "1.37.1"}, "m2": {"kube-apiserver": "1.36.4"}}, id="interrupted upgrade"),
-        pytest.param({"m1": {"kube-apiserver": "1.36.4"}, "w1": {"kubelet": "1.34.4"}}, id="kubelet three minor versions older"),
+        pytest.param(
+            {"m1": {"kube-apiserver": "1.36.4", "kubelet": "1.36.4", "etcd": "3.6.16"}}, id="one minor version"
+        ),
+        pytest.param(
+            {"m1": {"kube-apiserver": "1.37.1"}, "m2": {"kube-apiserver": "1.36.4"}}, id="interrupted upgrade"
+        ),
+        pytest.param(
+            {"m1": {"kube-apiserver": "1.36.4"}, "w1": {"kubelet": "1.34.4"}}, id="kubelet three minor versions older"
+        ),
     ],
 )
 def test_allowed_upgrades(running: dict[str, dict[str, str]]) -> None:
@@ -46,14 +52,22 @@ def test_allowed_upgrades(running: dict[str, dict[str, str]]) -> None:
 @pytest.mark.parametrize(
     ("running", "words"),
     [
-        pytest.param({"m1": {"kube-apiserver": "1.35.4"}}, ["1.35.4 to 1.37.1 skips a minor", "(on m1)"], id="two minor versions"),
-        pytest.param({"m1": {"kube-apiserver": "1.38.0"}, "m2": {"kube-apiserver": "1.38.0"}}, ["(on m1, m2)"], id="downgrade"),
+        pytest.param(
+            {"m1": {"kube-apiserver": "1.35.4"}}, ["1.35.4 to 1.37.1 skips a minor", "(on m1)"], id="two minor versions"
+        ),
+        pytest.param(
+            {"m1": {"kube-apiserver": "1.38.0"}, "m2": {"kube-apiserver": "1.38.0"}}, ["(on m1, m2)"], id="downgrade"
+        ),
         pytest.param({"w1": {"kubelet": "1.38.0"}}, ["kubelet 1.38.0", "(on w1)"], id="newer kubelet"),
-        pytest.param({"w1": {"kubelet": "1.33.1"}}, ["kubelet 1.33.1", "(on w1)"], id="kubelet four minor versions older"),
+        pytest.param(
+            {"w1": {"kubelet": "1.33.1"}}, ["kubelet 1.33.1", "(on w1)"], id="kubelet four minor versions older"
+        ),
         pytest.param({"e1": {"etcd": "3.5.20"}}, ["3.5.20", "(on e1)"], id="etcd skips a minor version"),
         pytest.param({"e1": {"etcd": "3.6.1"}}, ["3.6.1", "(on e1)"], id="etcd below the minimum version"),
         pytest.param(
-            {"m1": {"kube-apiserver": "1.35.4"}, "m2": {"kube-apiserver": "1.37.1"}}, ["(on m1)"], id="masters with different versions"
+            {"m1": {"kube-apiserver": "1.35.4"}, "m2": {"kube-apiserver": "1.37.1"}},
+            ["(on m1)"],
+            id="masters with different versions",
         ),
     ],
 )
@@ -119,7 +133,10 @@ CLUSTER: dict[str, Any] = {
     "servers": {"m1": {"version": "1.36.4", "cause": ""}, "m2": {"version": "1.36.4", "cause": ""}},
     "nodes": [{"name": "w9", "version": "v1.36.4", "ready": True, "reason": ""}],
 }
-ETCD: dict[str, Any] = {"members": [{"name": "m1", "id": "1", "version": "3.6.16", "healthy": True, "cause": ""}], "alarms": []}
+ETCD: dict[str, Any] = {
+    "members": [{"name": "m1", "id": "1", "version": "3.6.16", "healthy": True, "cause": ""}],
+    "alarms": [],
+}
 
 
 def test_other_minor_versions_are_reported_with_their_hosts() -> None:
@@ -156,9 +173,19 @@ NOT_READY = {"name": "w1", "version": "v1.36.4", "ready": False, "reason": "kube
     [
         pytest.param(CLUSTER, ETCD, {}, [], id="healthy cluster"),
         pytest.param(
-            {"servers": {"m1": UNREACHABLE}}, {}, {"m1": observed_unit("kube-apiserver")}, ["API server of m1"], id="API server unreachable"
+            {"servers": {"m1": UNREACHABLE}},
+            {},
+            {"m1": observed_unit("kube-apiserver")},
+            ["API server of m1"],
+            id="API server unreachable",
         ),
-        pytest.param({"servers": {"m1": UNREACHABLE}}, {}, {}, ["API server of m1"], id="API server of an excluded host unreachable"),
+        pytest.param(
+            {"servers": {"m1": UNREACHABLE}},
+            {},
+            {},
+            ["API server of m1"],
+            id="API server of an excluded host unreachable",
+        ),
         pytest.param(
             {"servers": {"m1": UNREACHABLE}},
             {},
@@ -175,7 +202,11 @@ NOT_READY = {"name": "w1", "version": "v1.36.4", "ready": False, "reason": "kube
         ),
         pytest.param({"nodes": [NOT_READY]}, {}, {"w1": observed_unit("kubelet")}, ["node w1"], id="node not ready"),
         pytest.param(
-            {"nodes": [NOT_READY]}, {}, {"w1": observed_unit("kubelet", replaced="abc")}, [], id="node not ready after an interrupted run"
+            {"nodes": [NOT_READY]},
+            {},
+            {"w1": observed_unit("kubelet", replaced="abc")},
+            [],
+            id="node not ready after an interrupted run",
         ),
         pytest.param(
             {"nodes": [NOT_READY]},
@@ -195,7 +226,9 @@ NOT_READY = {"name": "w1", "version": "v1.36.4", "ready": False, "reason": "kube
         pytest.param({}, {"alarms": [{"alarm": "NOSPACE", "member": "1"}]}, {}, ["NOSPACE"], id="alarm of etcd"),
     ],
 )
-def test_health_problems(cluster: dict[str, Any], etcd: dict[str, Any], observations: dict[str, Any], words: list[str]) -> None:
+def test_health_problems(
+    cluster: dict[str, Any], etcd: dict[str, Any], observations: dict[str, Any], words: list[str]
+) -> None:
     result = _upgrade.health_problems(cluster=cluster, etcd=etcd, observations=observations, upgrades=True)
     assert len(result) == len(words)
     assert [word for word, line in zip(words, result) if word not in line] == []
@@ -246,22 +279,34 @@ def test_downgrade_of_etcd_needs_all_members(target: str, active: str, *, refuse
             id="API removed in the new version",
         ),
         pytest.param(
-            {"deprecated": [{"api": "a/v1/b", "removed_release": "1.40"}]}, ["which will be removed in 1.40"], id="API removed later"
-        ),
-        pytest.param({"deprecated": [{"api": "a/v1/b", "removed_release": ""}]}, ["which is deprecated"], id="deprecated API"),
-        pytest.param({"webhooks": ["gate of guard (Service a/b)"]}, ["webhook gate of guard"], id="fail-closed webhook"),
-        pytest.param(
-            {"blocked_pods": [{"node": "w1", "pod": "a/b", "cause": "budget"}]}, ["Pod a/b on w1"], id="exhausted PodDisruptionBudget"
+            {"deprecated": [{"api": "a/v1/b", "removed_release": "1.40"}]},
+            ["which will be removed in 1.40"],
+            id="API removed later",
         ),
         pytest.param(
-            {"blocked_pods": [{"node": "w9", "pod": "a/b", "cause": "budget"}]}, [], id="exhausted PodDisruptionBudget of another host"
+            {"deprecated": [{"api": "a/v1/b", "removed_release": ""}]}, ["which is deprecated"], id="deprecated API"
+        ),
+        pytest.param(
+            {"webhooks": ["gate of guard (Service a/b)"]}, ["webhook gate of guard"], id="fail-closed webhook"
+        ),
+        pytest.param(
+            {"blocked_pods": [{"node": "w1", "pod": "a/b", "cause": "budget"}]},
+            ["Pod a/b on w1"],
+            id="exhausted PodDisruptionBudget",
+        ),
+        pytest.param(
+            {"blocked_pods": [{"node": "w9", "pod": "a/b", "cause": "budget"}]},
+            [],
+            id="exhausted PodDisruptionBudget of another host",
         ),
         pytest.param({"unread": ["leaders: HTTP 403"]}, ["leaders: HTTP 403"], id="state that could not be read"),
         pytest.param({}, [], id="no warning"),
     ],
 )
 def test_warnings(cluster: dict[str, Any], words: list[str]) -> None:
-    result = _upgrade.warnings({"m1": {"etcd": "3.6.16"}}, kubernetes=DEFAULT, etcd="3.7.3", cluster=cluster, hosts={"w1"})
+    result = _upgrade.warnings(
+        {"m1": {"etcd": "3.6.16"}}, kubernetes=DEFAULT, etcd="3.7.3", cluster=cluster, hosts={"w1"}
+    )
     assert len(result) == len(words)
     assert [word for word, line in zip(words, result) if word not in line] == []
 
@@ -275,7 +320,9 @@ def test_warning_if_a_newer_patch_release_is_known() -> None:
     ("problems", "other_minors", "expected"),
     [
         pytest.param([], [], [], id="no warning"),
-        pytest.param(["a."], [], ["The versions cannot change to Kubernetes 1.37.1 and etcd 3.7.3:", "a."], id="problem"),
+        pytest.param(
+            ["a."], [], ["The versions cannot change to Kubernetes 1.37.1 and etcd 3.7.3:", "a."], id="problem"
+        ),
         pytest.param([], ["b."], ["The inventory wants another minor version", "b."], id="other minor version"),
         pytest.param(["a."], ["b."], ["The versions cannot change", "a.", "The inventory wants", "b."], id="both"),
     ],

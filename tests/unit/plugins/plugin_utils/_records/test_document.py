@@ -34,7 +34,9 @@ def test_released_format_opens():
 
 
 @pytest.mark.parametrize(
-    "text", ["", "[]", "5", "{}", '{"signature": 1}', '{"signature": "ä"}', TEXT.replace("1  a", "9  a"), "[" * 10**5], ids=len
+    "text",
+    ["", "[]", "5", "{}", '{"signature": 1}', '{"signature": "ä"}', TEXT.replace("1  a", "9  a"), "[" * 10**5],
+    ids=len,
 )
 def test_other_text_is_not_believed(text):
     assert verify(text, secrets=["former"]) is None
@@ -53,11 +55,16 @@ def test_released_versions_verify_a_document_with_a_drill():
     """They sign all other fields, and need those of their own format."""
     content = json.loads(sign(PASSED, secret="former"))
     assert set(json.loads(FORMAT)) < set(content)
-    assert content.pop("signature") == hmac.new(b"former", json.dumps(content, sort_keys=True).encode(), "sha256").hexdigest()
+    assert (
+        content.pop("signature")
+        == hmac.new(b"former", json.dumps(content, sort_keys=True).encode(), "sha256").hexdigest()
+    )
     assert verify(sign(PASSED, secret="former"), secrets=["former"]) == PASSED
 
 
-@pytest.mark.parametrize("now", [pytest.param(200, id="later"), pytest.param(130, id="same second"), pytest.param(50, id="clock behind")])
+@pytest.mark.parametrize(
+    "now", [pytest.param(200, id="later"), pytest.param(130, id="same second"), pytest.param(50, id="clock behind")]
+)
 def test_last_drill_counts_also_beside_the_copy_of_a_host_that_missed_it(now):
     failed = with_drill_begun(PASSED, now=now)
     assert merge(PASSED, failed, Document()) == merge(Document(), failed, PASSED) == failed

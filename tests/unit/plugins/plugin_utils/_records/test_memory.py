@@ -23,7 +23,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._pki_s
 def test_former_key_signs_while_it_is_being_replaced(stages, signer):
     document = _document.Document(rotation={"number": 1, "stages": stages})
     text = _memory.Memory(secrets=["current", "former"], document=document).sign_document()
-    assert [secret for secret in ("current", "former") if _document.verify(text, secrets=[secret]) == document] == [signer]
+    assert [secret for secret in ("current", "former") if _document.verify(text, secrets=[secret]) == document] == [
+        signer
+    ]
 
 
 def test_a_later_task_reads_what_an_earlier_one_has_stored(tmp_path, monkeypatch):

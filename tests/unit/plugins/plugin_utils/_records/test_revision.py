@@ -37,8 +37,15 @@ def test_only_other_entries_make_a_revision():
         pytest.param(FIRST + "3  c\n", SECOND, ["1 a", "2 b", "3 c"], id="stale, with a new line"),
         pytest.param("9  a\n3  c", SECOND, ["1 a", "2 b", "3 c"], id="never stored"),
         pytest.param(advance(FIRST + "3  c\n"), SECOND, ["1 a", "2 b", "3 c"], id="side by side"),
-        pytest.param(advance(FIRST + "3  c\n"), advance(SECOND + "4  d\n"), ["1 a", "2 b", "4 d", "3 c"], id="the other run went on"),
-        pytest.param(advance(SECOND + "4  d\n"), advance(FIRST + "3  c\n"), ["1 a", "2 b", "4 d", "3 c"], id="this run went on"),
+        pytest.param(
+            advance(FIRST + "3  c\n"),
+            advance(SECOND + "4  d\n"),
+            ["1 a", "2 b", "4 d", "3 c"],
+            id="the other run went on",
+        ),
+        pytest.param(
+            advance(SECOND + "4  d\n"), advance(FIRST + "3  c\n"), ["1 a", "2 b", "4 d", "3 c"], id="this run went on"
+        ),
         pytest.param(SECOND, RELEASED, ["2 b"], id="stale, and a released version has removed a line"),
     ],
 )
@@ -53,14 +60,23 @@ def test_older_inventory_keeps_a_replacement_unless_it_was_cancelled():
     ours = advance(_replacement.render([one]))
     cancelled = advance(ours.replace(f"{one}\n", ""))
     assert list_entries(update(_replacement.FILE, ours=ours, theirs=cancelled)) == []
-    assert list_entries(update(_replacement.FILE, ours=ours, theirs=cancelled + _replacement.render([], settled=[one]))) == [str(one)]
+    assert list_entries(
+        update(_replacement.FILE, ours=ours, theirs=cancelled + _replacement.render([], settled=[one]))
+    ) == [str(one)]
     back = _replacement.Replacement("s1", "e2", "2026-12-01T12:00:00Z")
-    assert list_entries(update(_replacement.FILE, ours=ours, theirs=cancelled + _replacement.render([], settled=[one, back]))) == []
+    assert (
+        list_entries(
+            update(_replacement.FILE, ours=ours, theirs=cancelled + _replacement.render([], settled=[one, back]))
+        )
+        == []
+    )
 
 
 def test_stale_line_does_not_bring_back_a_lifted_denial():
     line = "w1 expelled at 2026-01-01T00:00:00Z, its certificates end by {}-01-01T00:00:00Z"
-    assert list_entries(update("expelled_hosts.txt", ours=line.format(2027), theirs=advance(line.format(2026)))) == [line.format(2026)]
+    assert list_entries(update("expelled_hosts.txt", ours=line.format(2027), theirs=advance(line.format(2026)))) == [
+        line.format(2026)
+    ]
 
 
 def test_line_that_is_removed_after_two_runs_were_merged_stays_removed():

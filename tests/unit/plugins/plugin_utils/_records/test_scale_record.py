@@ -19,7 +19,9 @@ def store(tmp_path):
 
 
 def make_keys(store):
-    _authority_apply.AuthorityMaker(store, _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256")).carry_out()
+    _authority_apply.AuthorityMaker(
+        store, _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256")
+    ).carry_out()
 
 
 def topology(store, **settings):
@@ -104,7 +106,8 @@ def test_etcd_for_events_that_cannot_work_is_refused(settings, named):
 
 
 @pytest.mark.parametrize(
-    ("is_new", "abilities"), [(True, []), (True, ["nftables"]), (True, ["nftables", "policies"]), (False, ["nftables", "policies"])]
+    ("is_new", "abilities"),
+    [(True, []), (True, ["nftables"]), (True, ["nftables", "policies"]), (False, ["nftables", "policies"])],
 )
 def test_only_a_new_cluster_gets_what_its_kernels_can_do(store, is_new, abilities):
     if not is_new:
@@ -113,7 +116,9 @@ def test_only_a_new_cluster_gets_what_its_kernels_can_do(store, is_new, abilitie
     _scale_record.record(store, _topology.topology(found), apply=True)
     make_keys(store)
     later = topology(store)["scale"]
-    assert [name for name in ("local_etcd", "nftables", "policies") if later[name]] == (["local_etcd", *abilities] if is_new else [])
+    assert [name for name in ("local_etcd", "nftables", "policies") if later[name]] == (
+        ["local_etcd", *abilities] if is_new else []
+    )
     assert later["merged_eviction"] is is_new
     assert later["pool_checks"] is is_new
 

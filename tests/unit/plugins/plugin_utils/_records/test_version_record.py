@@ -9,7 +9,12 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology, _versions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _memory, _revision, _version_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import (
+    _document,
+    _memory,
+    _revision,
+    _version_record,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._host_report import HostReport
 from tests.unit.plugins.plugin_utils._inventory.test_topology import inventory
 
@@ -44,16 +49,24 @@ def test_record_has_the_packages_of_hosts_and_pools(tmp_path):
 
 def test_read_only_folder_takes_and_gives_the_record_of_the_cluster(tmp_path, memory):
     (tmp_path / _versions.FILE).write_text(old := _revision.advance("runc 1.0.0\n"))
-    memory.document = _document.Document(records={_versions.FILE: (newer := _revision.advance(old.replace("runc 1.0.0", "runc 1.1.0")))})
+    memory.document = _document.Document(
+        records={_versions.FILE: (newer := _revision.advance(old.replace("runc 1.0.0", "runc 1.1.0")))}
+    )
     found = topology(tmp_path, cluster_versions={"containerd": "9.0.0"})
     with mock.patch.object(_local, "write_private", side_effect=_local.LocalError("read-only")):
         offered = _version_record.record(found, hosts=found["hosts"])[_versions.FILE]
-    assert _versions.parse(_revision.merge(_versions.FILE, newer, offered)).items() >= {"runc": "1.1.0", "containerd": "9.0.0"}.items()
+    assert (
+        _versions.parse(_revision.merge(_versions.FILE, newer, offered)).items()
+        >= {"runc": "1.1.0", "containerd": "9.0.0"}.items()
+    )
 
 
 def test_workers_do_not_tell_the_versions_of_the_cluster(tmp_path, memory):
     memory.masters = ["m1"]
-    memory.reports = [HostReport("m1", versions=["kubernetes/1.36.2"]), HostReport("w1", versions=["kubernetes/1.37.0", "etcd/3.7.0"])]
+    memory.reports = [
+        HostReport("m1", versions=["kubernetes/1.36.2"]),
+        HostReport("w1", versions=["kubernetes/1.37.0", "etcd/3.7.0"]),
+    ]
     assert _version_record.reconcile_versions(topology(tmp_path), memory) == []
     assert memory.is_outdated
     assert topology(tmp_path)["versions"].items() >= {**_versions.UNRECORDED["1.36"], "kubernetes": "1.36.2"}.items()
@@ -70,7 +83,9 @@ def test_workers_do_not_tell_the_versions_of_the_cluster(tmp_path, memory):
 )
 def test_checksum_file_tells_of_a_package_that_only_workers_run(tmp_path, memory, pinned, said, expected):
     memory.masters, memory.reports = ["m1"], [HostReport("m1", versions=["kubernetes/1.37.1", *said])]
-    memory.installed = _versions.of_checksums(["other", "coredns/1.13.1/amd64/coredns.tar", *(f"runc/{one}/amd64/runc" for one in pinned)])
+    memory.installed = _versions.of_checksums(
+        ["other", "coredns/1.13.1/amd64/coredns.tar", *(f"runc/{one}/amd64/runc" for one in pinned)]
+    )
     _version_record.reconcile_versions(topology(tmp_path), memory)
     assert topology(tmp_path)["versions"] == {**DEFAULTS, **_versions.UNRECORDED["1.37"], "runc": expected}
 
@@ -87,7 +102,10 @@ def test_new_build_gets_the_defaults_from_an_emptied_record_and_a_stale_checkout
     assert _revision.update(_versions.FILE, ours=path.read_text(), theirs=former) == path.read_text()
     found = topology(tmp_path)
     _version_record.record(found, hosts=found["hosts"])
-    assert _versions.parse(_revision.update(_versions.FILE, ours=former, theirs=path.read_text()))["runc"] == DEFAULTS["runc"]
+    assert (
+        _versions.parse(_revision.update(_versions.FILE, ours=former, theirs=path.read_text()))["runc"]
+        == DEFAULTS["runc"]
+    )
 
 
 def test_run_warns_if_nothing_tells_the_version_of_kubernetes(tmp_path, memory):

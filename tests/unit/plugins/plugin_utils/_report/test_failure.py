@@ -21,12 +21,19 @@ NOT_READY = {
     [
         pytest.param(
             {"failure": NOT_READY},
-            ["m2: kube-apiserver did not become ready: the state of its unit is failed; it was rolled back", "  unknown flag"],
+            [
+                "m2: kube-apiserver did not become ready: the state of its unit is failed; it was rolled back",
+                "  unknown flag",
+            ],
             id="rolled back",
         ),
         pytest.param({"failure": {**NOT_READY, "rolled_back": False}}, ["IT IS NOT READY"], id="not rolled back"),
         pytest.param({"failure": {**NOT_READY, "journal": ""}}, ["Its journal is empty."], id="empty journal"),
-        pytest.param({"msg": "The nodes could not be drained"}, ["m2: The nodes could not be drained"], id="error of another task"),
+        pytest.param(
+            {"msg": "The nodes could not be drained"},
+            ["m2: The nodes could not be drained"],
+            id="error of another task",
+        ),
         pytest.param({}, ["m2: it became unreachable"], id="unreachable"),
     ],
 )

@@ -12,11 +12,15 @@ HOSTS = [f"w{number:04}" for number in range(2000)]
 
 
 def render(changes, **given):
-    return _plan_markdown.render(_plan_file.build_document(changes, **{"key": b"1", "cluster": "one", "playbook": "site", "hooks": {}, **given}))
+    return _plan_markdown.render(
+        _plan_file.build_document(changes, **{"key": b"1", "cluster": "one", "playbook": "site", "hooks": {}, **given})
+    )
 
 
 def test_equal_hosts_share_a_section():
-    text = render(_journal.Change(host, "component", "kubelet", "restart", host, [f"reason of {host}"]) for host in HOSTS)
+    text = render(
+        _journal.Change(host, "component", "kubelet", "restart", host, [f"reason of {host}"]) for host in HOSTS
+    )
     assert re.findall(r"(?m)^### (.*)", text) == ["2,000 hosts"]
     assert len(text.splitlines()) < 25
 
@@ -29,7 +33,9 @@ def test_different_hosts_fit_into_a_comment():
 
 def test_foreign_text_stays_in_code_blocks():
     text = "```\n/merge @all <img src=x>\x1b"
-    found = render([_journal.Change(text, text, text, text, "", [text, "```"])], cluster=text, not_compared=[text], order=[text])
+    found = render(
+        [_journal.Change(text, text, text, text, "", [text, "```"])], cluster=text, not_compared=[text], order=[text]
+    )
     assert "@all" in found
     assert "\x1b" not in found
     assert not re.search("@all|```", re.sub(r"(?ms)^```text$.*?^ {0,3}```+ *$", "", found))

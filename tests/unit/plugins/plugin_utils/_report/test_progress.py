@@ -14,7 +14,9 @@ RESTART = [ComponentStep("write", "/etc/web"), ComponentStep("restart", "web.ser
 @pytest.mark.parametrize(
     ("ready", "checks"),
     [
-        pytest.param(Ready(url="https://127.0.0.1/readyz", timeout=90), "https://127.0.0.1/readyz (90 s at most)", id="URL"),
+        pytest.param(
+            Ready(url="https://127.0.0.1/readyz", timeout=90), "https://127.0.0.1/readyz (90 s at most)", id="URL"
+        ),
         pytest.param(Ready(port=7443, paths=("/run/x",)), "port 7443, /run/x (60 s at most)", id="port and path"),
         pytest.param(
             Ready(url="http://127.0.0.1/healthz", object="https://127.0.0.1/nodes/w1"),
@@ -26,13 +28,17 @@ RESTART = [ComponentStep("write", "/etc/web"), ComponentStep("restart", "web.ser
 )
 def test_message_before_a_restart(ready: Ready, checks: str) -> None:
     web = Component(name="web", ready=ready)
-    assert _progress.describe_interruptions("m2", [web], [RESTART]) == [f"m2: web is restarted, then waited for: {checks}"]
+    assert _progress.describe_interruptions("m2", [web], [RESTART]) == [
+        f"m2: web is restarted, then waited for: {checks}"
+    ]
 
 
 @pytest.mark.parametrize(("timeout", "message"), [(0, "m2: web is stopped"), (10, "m2: web is stopped (10 s at most)")])
 def test_message_before_a_stop(timeout: float, message: str) -> None:
     web = Component(name="web", state="absent", stop_timeout=timeout)
-    assert _progress.describe_interruptions("m2", [web], [[ComponentStep("stop", "web.service"), ComponentStep("remove", "/etc/web")]]) == [message]
+    assert _progress.describe_interruptions(
+        "m2", [web], [[ComponentStep("stop", "web.service"), ComponentStep("remove", "/etc/web")]]
+    ) == [message]
 
 
 def test_no_message_without_a_restart() -> None:
@@ -42,7 +48,9 @@ def test_no_message_without_a_restart() -> None:
 
 def test_message_after_a_restart() -> None:
     restarts = {"etcd": {"at": 1.0, "seconds": 2.345}, "\x1b[2J": {"at": 1.0, "seconds": 1}}
-    assert _progress.describe_recoveries("m2", restarts, [Component(name="etcd")]) == ["m2: etcd is ready again after 2.3 s"]
+    assert _progress.describe_recoveries("m2", restarts, [Component(name="etcd")]) == [
+        "m2: etcd is ready again after 2.3 s"
+    ]
 
 
 @pytest.mark.parametrize(

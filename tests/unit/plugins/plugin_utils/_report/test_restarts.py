@@ -33,7 +33,10 @@ def test_clock_skew_is_corrected(skews: dict[str, float], most: int) -> None:
     at = {"m1": 100.0, "m2": 98.0}
     restarts = _restarts.collect_restarts(
         {
-            host: {"restarts": {"etcd": {"at": moment, "seconds": 4.0}}, **({"clock_skew": skews[host]} if skews else {})}
+            host: {
+                "restarts": {"etcd": {"at": moment, "seconds": 4.0}},
+                **({"clock_skew": skews[host]} if skews else {}),
+            }
             for host, moment in at.items()
         }
     )
@@ -47,7 +50,11 @@ def test_summary() -> None:
         "w1": {},
     }
     restarts = _restarts.collect_restarts(observations)
-    assert [(restart.host, restart.component) for restart in restarts] == [("m2", "etcd"), ("m1", "etcd"), ("m1", "kubelet")]
+    assert [(restart.host, restart.component) for restart in restarts] == [
+        ("m2", "etcd"),
+        ("m1", "etcd"),
+        ("m1", "kubelet"),
+    ]
     assert _restarts.summarize(restarts) == [
         "etcd: restarted on m2, m1; not ready for 3.5 s at most (m2), 1 at a time",
         "kubelet: restarted on m1; not ready for 2.0 s at most (m1), 1 at a time",

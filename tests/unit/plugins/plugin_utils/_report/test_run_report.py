@@ -39,7 +39,11 @@ def test_stages(paths: list[str], stages: list[str]) -> None:
         pytest.param(["m2"], 1, 3, "Restart, 2 of 3: m2 (after 1 min 5 s)", id="one at a time"),
         pytest.param(["w4", "w5"], 3, 9, "Restart, 4-5 of 9: w4, w5 (after 1 min 5 s)", id="batch"),
         pytest.param(
-            [f"w{number}" for number in range(1, 10)], 0, 9, "Restart: w1, w2, w3, w4 and 5 more (after 1 min 5 s)", id="many hosts"
+            [f"w{number}" for number in range(1, 10)],
+            0,
+            9,
+            "Restart: w1, w2, w3, w4 and 5 more (after 1 min 5 s)",
+            id="many hosts",
         ),
     ],
 )
@@ -52,9 +56,17 @@ def test_start_of_a_play(hosts: Sequence[str], done: int, total: int, line: str)
     [
         pytest.param([], 100.0, 200.0, [], id="no running task"),
         pytest.param(DRAIN, 110.0, 119.9, [], id="before the interval"),
-        pytest.param(DRAIN, 119.0, 121.0, ["Still running after 21 s on w1, w2: Drain the node"], id="one line for all hosts of a task"),
+        pytest.param(
+            DRAIN,
+            119.0,
+            121.0,
+            ["Still running after 21 s on w1, w2: Drain the node"],
+            id="one line for all hosts of a task",
+        ),
         pytest.param(DRAIN, 121.0, 122.0, [], id="already reported"),
-        pytest.param(DRAIN, 139.0, 141.0, ["Still running after 41 s on w1, w2: Drain the node"], id="after another interval"),
+        pytest.param(
+            DRAIN, 139.0, 141.0, ["Still running after 41 s on w1, w2: Drain the node"], id="after another interval"
+        ),
         pytest.param(
             [*DRAIN, OTHER],
             109.0,
@@ -74,7 +86,9 @@ def test_long_tasks(running: list[Started], since: float, now: float, lines: lis
     [
         pytest.param({"msg": "no space"}, "no space", id="task"),
         pytest.param(
-            {"msg": "All items", "results": [{"msg": "fine"}, {"msg": "no space", "failed": True}]}, "no space", id="first failed item"
+            {"msg": "All items", "results": [{"msg": "fine"}, {"msg": "no space", "failed": True}]},
+            "no space",
+            id="first failed item",
         ),
         pytest.param({"censored": "hidden by no_log"}, "hidden by no_log", id="secret"),
         pytest.param({"msg": "", "results": "none"}, "There is no message.", id="nothing"),
@@ -89,7 +103,10 @@ def test_message(result: Mapping[str, Any], message: str) -> None:
     [
         pytest.param(
             ["  m1: restart etcd"],
-            [Failure("m2", "Restart etcd", "It did not become ready.\n\tlast line\x1b[2J\r\n"), Failure("m3", "Other", "Another")],
+            [
+                Failure("m2", "Restart etcd", "It did not become ready.\n\tlast line\x1b[2J\r\n"),
+                Failure("m3", "Other", "Another"),
+            ],
             [
                 'The run failed after 2 s on m2, in the task "Restart etcd":',
                 "  It did not become ready.",
@@ -140,6 +157,11 @@ def test_duration(seconds: float, words: str) -> None:
         ("components", {"ended": ["claimed by a host"]}, "run the same command again"),
     ],
 )
-def test_command_that_has_done_its_work_is_not_repeated_after_a_failure(action: str, result: Mapping[str, Any], command: str) -> None:
+def test_command_that_has_done_its_work_is_not_repeated_after_a_failure(
+    action: str, result: Mapping[str, Any], command: str
+) -> None:
     then = _run_report.suggest_next_step(f"quorate.kubernetes.{action}", result)
-    assert f"then {command}" in _run_report.summarize([], [Failure("m1", "Later", "failed")], seconds=1, check=False, then=then)[-1]
+    assert (
+        f"then {command}"
+        in _run_report.summarize([], [Failure("m1", "Later", "failed")], seconds=1, check=False, then=then)[-1]
+    )

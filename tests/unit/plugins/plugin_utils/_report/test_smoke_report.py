@@ -10,7 +10,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import 
 
 def test_texts_of_a_host_cannot_control_the_terminal() -> None:
     text = "a\x1b[2J\npassed"
-    outcome = _smoke_report.parse({"outcome": dataclasses.asdict(Outcome([text], text, [Finding((text,), text, text)]))})
+    outcome = _smoke_report.parse(
+        {"outcome": dataclasses.asdict(Outcome([text], text, [Finding((text,), text, text)]))}
+    )
     assert all(line.isprintable() for line in _smoke_report.format_report({"network": outcome}))
 
 

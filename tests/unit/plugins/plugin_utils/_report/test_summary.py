@@ -4,7 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import CLUSTER, CONTROL_NODE, Change, Task
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import (
+    CLUSTER,
+    CONTROL_NODE,
+    Change,
+    Task,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _summary
 
 FLAG = "changed: flag --v"
@@ -40,16 +45,42 @@ def task(host, name, **more):
             ["m1: make certificate /a.crt", "m2 (new): start etcd, kubelet"],
             id="a new host is one line",
         ),
-        pytest.param([task("w1", "Reset the host")], {"new": {"w1"}}, ["w1: reset the host"], id="an empty host that is not built"),
-        pytest.param([Change(CLUSTER, "object", f"Role {one}", "apply") for one in "abcd"], {}, ["cluster: apply 4 objects"], id="many"),
         pytest.param(
-            [Change(CLUSTER, "authority", one, "cross_sign") for one in "ab"], {}, ["cluster: cross sign authorities a, b"], id="CAs"
+            [task("w1", "Reset the host")],
+            {"new": {"w1"}},
+            ["w1: reset the host"],
+            id="an empty host that is not built",
         ),
-        pytest.param([task(CONTROL_NODE, "Compare", details=["send it"])], {}, ["control node: send it"], id="the plan of a local action"),
         pytest.param(
-            [task("w1", "Install", serves=[SYSTEM]), Change(*SYSTEM, "prepare")], {}, ["w1: prepare packages and firewall"], id="means"
+            [Change(CLUSTER, "object", f"Role {one}", "apply") for one in "abcd"],
+            {},
+            ["cluster: apply 4 objects"],
+            id="many",
         ),
-        pytest.param([component("w1", "kubelet", "restart", reason="a\nm1: \x1b[2Jb")], {}, ["w1: restart kubelet (a m1: [2Jb)"], id="lie"),
+        pytest.param(
+            [Change(CLUSTER, "authority", one, "cross_sign") for one in "ab"],
+            {},
+            ["cluster: cross sign authorities a, b"],
+            id="CAs",
+        ),
+        pytest.param(
+            [task(CONTROL_NODE, "Compare", details=["send it"])],
+            {},
+            ["control node: send it"],
+            id="the plan of a local action",
+        ),
+        pytest.param(
+            [task("w1", "Install", serves=[SYSTEM]), Change(*SYSTEM, "prepare")],
+            {},
+            ["w1: prepare packages and firewall"],
+            id="means",
+        ),
+        pytest.param(
+            [component("w1", "kubelet", "restart", reason="a\nm1: \x1b[2Jb")],
+            {},
+            ["w1: restart kubelet (a m1: [2Jb)"],
+            id="lie",
+        ),
     ],
 )
 def test_changes(changes, given, lines):
@@ -62,7 +93,11 @@ def test_run_without_changes_is_one_line():
 
 def test_changes_of_a_failed_host_are_not_claimed():
     lines = _summary.format_summary(_summary.Run([component("w1", "kubelet", "start")], left_out=["w1"], lost=["w2"]))
-    assert [line.rpartition(": ")[2] for line in lines] == ["No changes on the hosts that the run has compared.", "w1", "w2"]
+    assert [line.rpartition(": ")[2] for line in lines] == [
+        "No changes on the hosts that the run has compared.",
+        "w1",
+        "w2",
+    ]
 
 
 def test_only_restarts_have_a_downtime():

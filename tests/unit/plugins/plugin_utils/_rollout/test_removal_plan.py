@@ -7,20 +7,33 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._removal_plan import ClusterState, Removal, Request, plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._removal_plan import (
+    ClusterState,
+    Removal,
+    Request,
+    plan,
+)
 
 MASTER, WORKER = ("etcd", "master"), ("worker",)
 
 
 def cluster_state(
-    leaving: dict[str, tuple[str, ...]], *, down: str = "", dead: str = "", members: str = "m1 m2 m3", nodes: str = "m1 m2 m3 w1 w2"
+    leaving: dict[str, tuple[str, ...]],
+    *,
+    down: str = "",
+    dead: str = "",
+    members: str = "m1 m2 m3",
+    nodes: str = "m1 m2 m3 w1 w2",
 ) -> ClusterState:
     """Three masters with stacked etcd and two workers. Nodes of hosts that are down are not ready."""
     etcd: list[dict[str, Any]] = [
-        {"name": name, "id": name, "learner": False, "healthy": name not in down.split(), "cause": "no answer"} for name in members.split()
+        {"name": name, "id": name, "learner": False, "healthy": name not in down.split(), "cause": "no answer"}
+        for name in members.split()
     ]
     node_states = [{"name": name, "ready": name not in down.split()} for name in nodes.split()]
-    return ClusterState(leaving=leaving, inventory=("m1", "m2", "m3", "w1", "w2"), dead=dead.split(), etcd=etcd, nodes=node_states)
+    return ClusterState(
+        leaving=leaving, inventory=("m1", "m2", "m3", "w1", "w2"), dead=dead.split(), etcd=etcd, nodes=node_states
+    )
 
 
 def summary(removal: Removal) -> str:
@@ -32,8 +45,16 @@ def summary(removal: Removal) -> str:
     [
         pytest.param("w2", "", cluster_state({"w2": WORKER}), "w2 |  | w2", id="worker"),
         pytest.param("m3", "", cluster_state({"m3": MASTER}), "m3 | m3 | m3", id="master"),
-        pytest.param("w2", "", cluster_state({"w2": WORKER}, down="w2", dead="w2"), "|  | w2", id="dead worker is not drained"),
-        pytest.param("w2", "", cluster_state({"w2": WORKER}, down="w2"), "|  | w2", id="worker without a running kubelet is not drained"),
+        pytest.param(
+            "w2", "", cluster_state({"w2": WORKER}, down="w2", dead="w2"), "|  | w2", id="dead worker is not drained"
+        ),
+        pytest.param(
+            "w2",
+            "",
+            cluster_state({"w2": WORKER}, down="w2"),
+            "|  | w2",
+            id="worker without a running kubelet is not drained",
+        ),
         pytest.param("m3", "", cluster_state({"m3": MASTER}, down="m3", dead="m3"), "| m3 | m3", id="dead master"),
         pytest.param("", "m3", cluster_state({"m3": ("etcd",)}), "| m3 |", id="only the etcd member"),
         pytest.param(
@@ -51,7 +72,11 @@ def summary(removal: Removal) -> str:
             id="dead member first",
         ),
         pytest.param(
-            "x9", "", cluster_state({}, members="m1 m2 m3 x9", nodes="m1 x9"), "x9 | x9 | x9", id="host no longer in the inventory"
+            "x9",
+            "",
+            cluster_state({}, members="m1 m2 m3 x9", nodes="m1 x9"),
+            "x9 | x9 | x9",
+            id="host no longer in the inventory",
         ),
         pytest.param(
             "m3",
@@ -83,7 +108,11 @@ def test_plan(hosts: str, members: str, state: ClusterState, expected: str) -> N
             id="no quorum after the removal",
         ),
         pytest.param(
-            "m2 m3", "", cluster_state({"m2": MASTER, "m3": MASTER}), "fails during the change", id="one of two members would remain"
+            "m2 m3",
+            "",
+            cluster_state({"m2": MASTER, "m3": MASTER}),
+            "fails during the change",
+            id="one of two members would remain",
         ),
     ],
 )
@@ -120,7 +149,9 @@ def test_force_ignores_problems() -> None:
             id="running host",
         ),
         pytest.param(
-            cluster_state({"m3": MASTER}, down="m3", dead="m3"), "the host itself is not reachable, and is not changed", id="dead host"
+            cluster_state({"m3": MASTER}, down="m3", dead="m3"),
+            "the host itself is not reachable, and is not changed",
+            id="dead host",
         ),
     ],
 )
@@ -138,7 +169,9 @@ def test_node_has_another_name_than_its_host() -> None:
 
 
 @pytest.mark.parametrize(
-    "known", [{"volumes": {"web-1": [{"name": "the-cause"}]}}, {"volumes_problem": "the-cause"}], ids=["known", "unknown"]
+    "known",
+    [{"volumes": {"web-1": [{"name": "the-cause"}]}}, {"volumes_problem": "the-cause"}],
+    ids=["known", "unknown"],
 )
 @pytest.mark.parametrize(
     ("wanted", "names", "asks"),
@@ -152,4 +185,8 @@ def test_node_has_another_name_than_its_host() -> None:
 def test_volumes(known, wanted, names, asks):
     state = ClusterState(leaving={}, inventory=[], dead=[], etcd=[], nodes=[{"name": "web-1", "ready": True}], **known)
     removal = plan(Request(**wanted), state)
-    assert ("the-cause" in str(removal.sentences), "the-cause" in str(removal.problems), bool(removal.problems)) == (names, asks, asks)
+    assert ("the-cause" in str(removal.sentences), "the-cause" in str(removal.problems), bool(removal.problems)) == (
+        names,
+        asks,
+        asks,
+    )

@@ -25,7 +25,11 @@ def test_leaders_come_last() -> None:
     cluster = Cluster(masters=MASTERS, leader="m1", leaders={"kube-controller-manager": "m1", "kube-scheduler": "m2"})
     assert order(HOSTS, cluster, "restart_etcd") == ["m2", "m3", "m1"]
     assert order(HOSTS, cluster, "restart_api_servers") == ["m1", "m2", "m3"]
-    steps = [(step.stage, step.host, list(step.actions)) for step in _rollout_plan.steps(HOSTS, cluster) if "controllers" in step.stage]
+    steps = [
+        (step.stage, step.host, list(step.actions))
+        for step in _rollout_plan.steps(HOSTS, cluster)
+        if "controllers" in step.stage
+    ]
     assert steps == [
         ("restart_controllers", "m1", ["kube-scheduler"]),
         ("restart_controllers", "m2", ["kube-controller-manager"]),
@@ -56,7 +60,11 @@ def test_order_of_the_stages() -> None:
     ("plan", "steps"),
     [
         pytest.param(HostPlan(), [], id="no change"),
-        pytest.param(HostPlan(etcd="start", control_plane={"kube-apiserver": "start"}, node={"kubelet": "start"}), [], id="first start"),
+        pytest.param(
+            HostPlan(etcd="start", control_plane={"kube-apiserver": "start"}, node={"kubelet": "start"}),
+            [],
+            id="first start",
+        ),
         pytest.param(
             HostPlan(control_plane={"kube-scheduler": "restart"}),
             [("restart_controllers", {"kube-scheduler": "restart"})],
@@ -64,7 +72,10 @@ def test_order_of_the_stages() -> None:
         ),
         pytest.param(
             HostPlan(control_plane={"kube-apiserver": "update", "kube-scheduler": "restart"}),
-            [("restart_api_servers", {"kube-apiserver": "update"}), ("restart_controllers", {"kube-scheduler": "restart"})],
+            [
+                ("restart_api_servers", {"kube-apiserver": "update"}),
+                ("restart_controllers", {"kube-scheduler": "restart"}),
+            ],
             id="files of an API server, and a restart",
         ),
         pytest.param(HostPlan(control_plane={"kube-apiserver": "update"}), [], id="only files of an API server"),
@@ -130,7 +141,10 @@ def test_text_of_a_step() -> None:
     after = "after, kubelet reports the wanted version and the node is ready"
     assert _rollout_plan.text(step) == f"w1: restart kubelet, kube-proxy and start flanneld; {after}"
     drained = dataclasses.replace(step, drained=True)
-    assert _rollout_plan.text(drained) == f"w1: restart kubelet, kube-proxy and start flanneld; before, its pods have moved; {after}"
+    assert (
+        _rollout_plan.text(drained)
+        == f"w1: restart kubelet, kube-proxy and start flanneld; before, its pods have moved; {after}"
+    )
 
 
 @pytest.mark.parametrize(
@@ -150,7 +164,9 @@ def test_drained_nodes(plan: HostPlan, drained: bool, replaces_runtime: bool) ->
 
 def test_only_steps_of_nodes_drain() -> None:
     plan = dataclasses.replace(MASTER, drain=True)
-    assert {step.stage for step in _rollout_plan.steps({"m1": plan}, Cluster(masters=["m1"])) if step.drained} == {"restart_nodes"}
+    assert {step.stage for step in _rollout_plan.steps({"m1": plan}, Cluster(masters=["m1"])) if step.drained} == {
+        "restart_nodes"
+    }
 
 
 REBOOT = HostPlan(reboot="a new kernel")
@@ -160,7 +176,9 @@ def test_masters_and_hosts_of_etcd_reboot_alone_before_the_workers() -> None:
     hosts = ("e1", "m1", "m2", "w1", "w2", "w3", "w4")
     cluster = Cluster(masters=("m1", "m2"), members=("e1", "w1"), batch="2")
     steps = _rollout_plan.steps({**dict.fromkeys(hosts, REBOOT), "w5": HostPlan()}, cluster)
-    assert [(step.stage, step.actions, step.reason) for step in steps] == [("reboot_hosts", {"host": "reboot"}, "a new kernel")] * 7
+    assert [(step.stage, step.actions, step.reason) for step in steps] == [
+        ("reboot_hosts", {"host": "reboot"}, "a new kernel")
+    ] * 7
     assert [step.host for step in steps] == ["e1", "m1", "m2", "w1", "w2", "w3", "w4"]
     assert _rollout_plan.batch_sizes(steps, "reboot_hosts") == [1, 1, 1, 1, 1, 2]
 

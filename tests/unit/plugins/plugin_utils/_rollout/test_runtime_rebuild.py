@@ -24,9 +24,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._runti
     ],
 )
 def test_only_damaged_data_gets_the_advice(component, journal, is_damaged):
-    assert (f"{VARIABLE}=w1" in _runtime_rebuild.advise(component, host="w1", journal=journal, inventory="-i hosts.yml")) == is_damaged
+    assert (
+        f"{VARIABLE}=w1" in _runtime_rebuild.advise(component, host="w1", journal=journal, inventory="-i hosts.yml")
+    ) == is_damaged
 
 
-@pytest.mark.parametrize(("value", "extra", "problems"), [("w1,m1", [VARIABLE], 0), ([], [], 0), ("w1", [], 1), ("true", [VARIABLE], 1)])
+@pytest.mark.parametrize(
+    ("value", "extra", "problems"), [("w1,m1", [VARIABLE], 0), ([], [], 0), ("w1", [], 1), ("true", [VARIABLE], 1)]
+)
 def test_it_takes_nodes_for_one_run(value, extra, problems):
     assert len(list(_runtime_rebuild.check([{}, {VARIABLE: value}], nodes=["m1", "w1"], extra=extra))) == problems

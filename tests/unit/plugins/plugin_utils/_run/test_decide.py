@@ -35,9 +35,15 @@ def filled(part):
 
 def test_reset_also_finds_hosts_that_are_not_in_use():
     cluster = _decide.group_hosts(
-        TOPOLOGY, {"masters": ["m2", "m1"], "etcd": ["m1", "replaced"], "etcd_spares": ["s1"], "web": ["web1"]}, _model.Playbook()
+        TOPOLOGY,
+        {"masters": ["m2", "m1"], "etcd": ["m1", "replaced"], "etcd_spares": ["s1"], "web": ["web1"]},
+        _model.Playbook(),
     )
-    assert (cluster.inventory, cluster.hosts, cluster.hooks) == (["m2", "m1", "replaced", "s1"], list(KINDS), ["before_run"])
+    assert (cluster.inventory, cluster.hosts, cluster.hooks) == (
+        ["m2", "m1", "replaced", "s1"],
+        list(KINDS),
+        ["before_run"],
+    )
 
 
 def test_survey():
@@ -46,9 +52,16 @@ def test_survey():
         "e1": {"components": {"etcd": {}, "node-exporter": {}}, "commands": {"openssl": None}},
         "m2": {"components": old, "etcd": {"quorum": True}},
         # A worker that claims to be a member.
-        "w1": {"components": {}, "etcd": {"quorum": True}, "reboot": {"planned": True}, "unmanaged_services": ["firewalld"]},
+        "w1": {
+            "components": {},
+            "etcd": {"quorum": True},
+            "reboot": {"planned": True},
+            "unmanaged_services": ["firewalld"],
+        },
     }
-    assert filled(_decide.survey_hosts(TOPOLOGY, {name: {**observations.ordinary(), **one} for name, one in observed.items()})) == {
+    assert filled(
+        _decide.survey_hosts(TOPOLOGY, {name: {**observations.ordinary(), **one} for name, one in observed.items()})
+    ) == {
         "has_network": True,
         "to_compare": ["e1", "m2", "w1"],
         "nodes": ["m2", "w1"],
@@ -74,13 +87,40 @@ def test_survey():
         pytest.param("m1", HostPlan(etcd="start"), ["start_etcd"], id="stopped member"),
         pytest.param("m1", HostPlan(etcd="join"), ["need_order"], id="new member"),
         pytest.param("m1", HostPlan(etcd="restart"), ["interrupt_etcd", "need_order"], id="changed member"),
-        pytest.param("e1", HostPlan(snapshot_timer=True, options=START), ["change_snapshot_timer", "change_options"], id="options"),
-        pytest.param("m1", HostPlan(control_plane={"kube-scheduler": "update"}), ["start_control_plane"], id="only files"),
-        pytest.param("m1", HostPlan(control_plane={"kube-scheduler": "restart"}), ["interrupt_control_plane", "need_order"], id="master"),
-        pytest.param("w1", HostPlan(node=START, cordoned=True), ["change_nodes", "start_nodes", "uncordon_nodes"], id="stopped node"),
-        pytest.param("w1", HostPlan(node=RESTART, cordoned=True), ["change_nodes", "need_order"], id="uncordoned after its restart"),
+        pytest.param(
+            "e1",
+            HostPlan(snapshot_timer=True, options=START),
+            ["change_snapshot_timer", "change_options"],
+            id="options",
+        ),
+        pytest.param(
+            "m1", HostPlan(control_plane={"kube-scheduler": "update"}), ["start_control_plane"], id="only files"
+        ),
+        pytest.param(
+            "m1",
+            HostPlan(control_plane={"kube-scheduler": "restart"}),
+            ["interrupt_control_plane", "need_order"],
+            id="master",
+        ),
+        pytest.param(
+            "w1",
+            HostPlan(node=START, cordoned=True),
+            ["change_nodes", "start_nodes", "uncordon_nodes"],
+            id="stopped node",
+        ),
+        pytest.param(
+            "w1",
+            HostPlan(node=RESTART, cordoned=True),
+            ["change_nodes", "need_order"],
+            id="uncordoned after its restart",
+        ),
         pytest.param("w1", HostPlan(reboot="kernel", rebooted=True), ["need_order"], id="worker reboots again"),
-        pytest.param("m1", HostPlan(reboot="kernel"), ["interrupt_etcd", "interrupt_control_plane", "need_order"], id="master reboots"),
+        pytest.param(
+            "m1",
+            HostPlan(reboot="kernel"),
+            ["interrupt_etcd", "interrupt_control_plane", "need_order"],
+            id="master reboots",
+        ),
         pytest.param("w1", HostPlan(rebooted=True), ["resume_reboot"], id="interrupted after the reboot"),
     ],
 )
@@ -94,7 +134,9 @@ def test_changes(host, plan, plays):
 def test_order_has_the_hosts_and_batches_of_each_play(starts_masters, add_masters):
     plans = {name: HostPlan(node=RESTART, drain=True) for name in ("w1", "w2", "w3", "w4")}
     plans["m1"] = HostPlan(control_plane={"kube-apiserver": "restart", "kube-scheduler": "restart"}, node=RESTART)
-    steps = _rollout_plan.steps(plans, _rollout_plan.Cluster(masters=["m1"], leaders={"kube-scheduler": "m1"}, batch="2"))
+    steps = _rollout_plan.steps(
+        plans, _rollout_plan.Cluster(masters=["m1"], leaders={"kube-scheduler": "m1"}, batch="2")
+    )
     order = _decide.plan_order(steps, nodes=["m1", "w1"], starts_masters=starts_masters)
     assert (order.restart_nodes.hosts, order.restart_nodes.batches) == (["m1", "w1", "w2", "w3", "w4"], [1, 1, 2, 1])
     assert (order.restart_etcd.hosts, order.leading, order.add_masters) == ([], {"m1": ["kube-scheduler"]}, add_masters)
@@ -102,7 +144,8 @@ def test_order_has_the_hosts_and_batches_of_each_play(starts_masters, add_master
 
 
 @pytest.mark.parametrize(
-    ("action", "hosts"), [("heal", {"take_part": ["m1", "m2", "s1"]}), ("cancel", {"ask_again": ["m1", "m2"]}), ("wait", {})]
+    ("action", "hosts"),
+    [("heal", {"take_part": ["m1", "m2", "s1"]}), ("cancel", {"ask_again": ["m1", "m2"]}), ("wait", {})],
 )
 def test_healing(action, hosts):
     assert filled(_decide.plan_healing(TOPOLOGY, action=action, unreachable=["e1"])) == hosts
@@ -114,7 +157,9 @@ def test_healing(action, hosts):
         pytest.param({"m1": {}, "m2": {}}, False, ["m1", "m2"], id="all match"),
         pytest.param({"m1": {}}, False, [], id="a master is unreachable"),
         pytest.param({"m1": {}, "m2": {"kube-apiserver": "restart"}}, False, ["m1"], id="a master has other changes"),
-        pytest.param({"m1": {"kube-scheduler": "restart"}, "m2": {"kube-apiserver": "restart"}}, True, ["m2"], id="interrupted"),
+        pytest.param(
+            {"m1": {"kube-scheduler": "restart"}, "m2": {"kube-apiserver": "restart"}}, True, ["m2"], id="interrupted"
+        ),
     ],
 )
 def test_replacement(control_planes, resumes, restarted):

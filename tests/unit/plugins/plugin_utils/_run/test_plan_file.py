@@ -17,7 +17,9 @@ WORDS = '"component kubelet: restart"'
 
 
 def plan(*changes, **given):
-    return _plan_file.build_document(changes, **{"key": KEY, "cluster": "one", "playbook": "site", "hooks": {}, **given})
+    return _plan_file.build_document(
+        changes, **{"key": KEY, "cluster": "one", "playbook": "site", "hooks": {}, **given}
+    )
 
 
 def other(**fields):
@@ -27,11 +29,21 @@ def other(**fields):
 @pytest.mark.parametrize(
     ("current", "expected"),
     [
-        pytest.param(plan(other(details=["other words"]), order=["1. w1"], not_compared=["w2"]), [], id="text and order"),
+        pytest.param(
+            plan(other(details=["other words"]), order=["1. w1"], not_compared=["w2"]), [], id="text and order"
+        ),
         pytest.param(plan(other(content="1")), [f"w1: {WORDS} has other content"], id="content"),
         pytest.param(plan(), [f"w1: {WORDS} is approved, but this run would not do it"], id="fewer"),
-        pytest.param(plan(KUBELET, other(host="w2"), other(host="w3")), [f"w2, w3: {WORDS} is not in the approved plan"], id="more"),
-        pytest.param(plan(KUBELET, hooks={"after_run": "1"}), ['cluster: "hook after_run" is not in the approved plan'], id="hook"),
+        pytest.param(
+            plan(KUBELET, other(host="w2"), other(host="w3")),
+            [f"w2, w3: {WORDS} is not in the approved plan"],
+            id="more",
+        ),
+        pytest.param(
+            plan(KUBELET, hooks={"after_run": "1"}),
+            ['cluster: "hook after_run" is not in the approved plan'],
+            id="hook",
+        ),
     ],
 )
 def test_differences(current, expected):
@@ -54,7 +66,9 @@ def test_differences(current, expected):
 )
 def test_unusable_file(content, message):
     with pytest.raises(_plan_file.PlanFileError, match=message):
-        _plan_file.parse(json.dumps(content).encode() if isinstance(content, (dict, list)) else content, key=KEY, playbook="site")
+        _plan_file.parse(
+            json.dumps(content).encode() if isinstance(content, (dict, list)) else content, key=KEY, playbook="site"
+        )
 
 
 def test_digests_need_the_key():

@@ -13,7 +13,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _ho
 ROLES = Path(__file__).resolve().parents[5] / "roles"
 STEPS = [step for steps in _steps.load_table().values() for step in steps]
 MASTERS = ["m1", "m2", "m3"]
-CLUSTER, SURVEY = _model.ClusterHosts(masters=MASTERS), _model.Survey(hosts=["m2", "m3", "w1"], nodes=["m2", "m3", "w1"])
+CLUSTER, SURVEY = (
+    _model.ClusterHosts(masters=MASTERS),
+    _model.Survey(hosts=["m2", "m3", "w1"], nodes=["m2", "m3", "w1"]),
+)
 
 
 def view(*, failed=(), **parts):
@@ -59,8 +62,14 @@ def test_hosts_of_a_restart_take_turns():
 def test_preview_has_the_steps_that_compare_and_only_with_plan_files():
     survey = dataclasses.replace(SURVEY, to_compare=["w1"], nodes_to_compare=["w1"], pool_master=["m2"])
     plan = view(survey=survey, preview=_model.Preview(CLUSTER, survey))
-    assert taken(_steps.PREVIEW_HOSTS, plan) == [("artifacts/fetch", "w1"), ("pki/certificates", "w1"), ("workers/plan", "w1")]
-    assert {("addons/access", "m2"), ("pools/preview", "m2"), ("addons/nodes", "m2")} < set(taken(_steps.PREVIEW_CLUSTER, plan))
+    assert taken(_steps.PREVIEW_HOSTS, plan) == [
+        ("artifacts/fetch", "w1"),
+        ("pki/certificates", "w1"),
+        ("workers/plan", "w1"),
+    ]
+    assert {("addons/access", "m2"), ("pools/preview", "m2"), ("addons/nodes", "m2")} < set(
+        taken(_steps.PREVIEW_CLUSTER, plan)
+    )
     assert taken(_steps.PREVIEW_HOSTS, view(survey=survey)) + taken(_steps.PREVIEW_CLUSTER, view(survey=survey)) == []
 
 
@@ -68,13 +77,19 @@ def test_last_check_repeats_the_steps_that_have_found_a_change():
     hosts = {"m2": HostPlan(certificates=True), "w1": HostPlan(cordoned=True)}
     plan = view(changes=_model.Changes(hosts=hosts, verify=list(hosts)))
     assert taken(_steps.VERIFY, plan) == [("cluster/observe", "m2", "w1"), ("cluster/compare", "m2")]
-    assert taken(_steps.VERIFY_STEPS, plan, changed={("Label the nodes", "m3")}) == [("pki/certificates", "m2"), ("addons/nodes", "m3")]
+    assert taken(_steps.VERIFY_STEPS, plan, changed={("Label the nodes", "m3")}) == [
+        ("pki/certificates", "m2"),
+        ("addons/nodes", "m3"),
+    ]
 
 
 @pytest.mark.parametrize(("has_planned", "hosts"), [(True, []), (False, ["m2"])])
 def test_last_check_has_a_host_to_report_a_run_without_a_plan(has_planned, hosts):
     plan = view()
-    assert _steps.select_play_hosts([_steps.VERIFY], {**plan, "run": {**plan["run"], "has_planned": has_planned}}, []) == hosts
+    assert (
+        _steps.select_play_hosts([_steps.VERIFY], {**plan, "run": {**plan["run"], "has_planned": has_planned}}, [])
+        == hosts
+    )
 
 
 def test_wrong_names_are_errors():

@@ -16,7 +16,12 @@ REBOOT = HostPlan(reboot="a new kernel", boot="1")
     [
         pytest.param(HostPlan(etcd="join", node=KUBELET), HostPlan(), [], id="done"),
         pytest.param(HostPlan(etcd="join"), HostPlan(etcd="start"), ["join etcd"], id="member does not run"),
-        pytest.param(HostPlan(node={**KUBELET, "flanneld": "start"}), HostPlan(node=KUBELET), ["restart kubelet"], id="one of two"),
+        pytest.param(
+            HostPlan(node={**KUBELET, "flanneld": "start"}),
+            HostPlan(node=KUBELET),
+            ["restart kubelet"],
+            id="one of two",
+        ),
         pytest.param(HostPlan(node=KUBELET), HostPlan(etcd="start", node={"flanneld": "start"}), [], id="not planned"),
         pytest.param(
             HostPlan(control_plane={"kube-apiserver": "restart"}),
@@ -25,10 +30,17 @@ REBOOT = HostPlan(reboot="a new kernel", boot="1")
             id="down after its restart",
         ),
         pytest.param(
-            HostPlan(options={"node-exporter": "stop"}), HostPlan(options={"node-exporter": "stop"}), ["stop node-exporter"], id="option"
+            HostPlan(options={"node-exporter": "stop"}),
+            HostPlan(options={"node-exporter": "stop"}),
+            ["stop node-exporter"],
+            id="option",
         ),
-        pytest.param(HostPlan(snapshot_timer=True), HostPlan(snapshot_timer=True), ["change the snapshot timer"], id="timer"),
-        pytest.param(HostPlan(node=KUBELET, drain=True), HostPlan(cordoned=True), ["uncordon the node"], id="left cordoned"),
+        pytest.param(
+            HostPlan(snapshot_timer=True), HostPlan(snapshot_timer=True), ["change the snapshot timer"], id="timer"
+        ),
+        pytest.param(
+            HostPlan(node=KUBELET, drain=True), HostPlan(cordoned=True), ["uncordon the node"], id="left cordoned"
+        ),
         pytest.param(HostPlan(node=KUBELET), HostPlan(cordoned=True), [], id="cordoned by another run"),
         pytest.param(REBOOT, HostPlan(boot="2"), [], id="rebooted"),
         pytest.param(REBOOT, HostPlan(boot="1"), ["reboot"], id="same boot"),

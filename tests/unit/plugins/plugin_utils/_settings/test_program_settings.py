@@ -19,7 +19,11 @@ API_SERVER, KUBELET = "masters_api_server_flags", "workers_kubelet_config"
         ("masters_controller_manager_flags", {"leader-elect-lease-duration": "60"}, "such as 60s"),
         ("etcd_flags", {"grpc-keepalive-min-time": 5}, "such as 5s"),
         (KUBELET, {"shutdownGracePeriod": 0}, "such as 0s"),
-        (KUBELET, {"evictionSoftGracePeriod": {"memory.available": 90}}, "evictionSoftGracePeriod.memory.available is 90"),
+        (
+            KUBELET,
+            {"evictionSoftGracePeriod": {"memory.available": 90}},
+            "evictionSoftGracePeriod.memory.available is 90",
+        ),
         ("workers_kube_proxy_config", {"conntrack": {"udpTimeout": 30}}, "conntrack.udpTimeout"),
         ("masters_scheduler_config", {"extenders": [{"httpTimeout": 5}]}, "extenders[0].httpTimeout"),
         (API_SERVER, {"authorization-config": ""}, "write null"),
@@ -40,12 +44,26 @@ def test_refused(variable, value, words):
 @pytest.mark.parametrize(
     ("variable", "value"),
     [
-        (API_SERVER, {"event-ttl": "1h30m", "request-timeout": 0, "min-request-timeout": 1800, "audit-log-maxage": None, "v": ""}),
+        (
+            API_SERVER,
+            {
+                "event-ttl": "1h30m",
+                "request-timeout": 0,
+                "min-request-timeout": 1800,
+                "audit-log-maxage": None,
+                "v": "",
+            },
+        ),
         ("etcd_flags", {"election-timeout": 2500, "heartbeat-interval": 250, "auto-compaction-retention": 1}),
         ("workers_kubelet_flags", {"cloud-provider": "", "eviction-soft-grace-period": {"memory.available": "1m"}}),
         (
             KUBELET,
-            {"evictionMaxPodGracePeriod": 30, "syncFrequency": "1m", "shutdownGracePeriod": None, "featureGates": {"ATimeout": True}},
+            {
+                "evictionMaxPodGracePeriod": 30,
+                "syncFrequency": "1m",
+                "shutdownGracePeriod": None,
+                "featureGates": {"ATimeout": True},
+            },
         ),
         ("artifacts_extra", {"runc": {"official": False}}),
     ],
@@ -56,7 +74,8 @@ def test_accepted(variable, value):
 
 
 @pytest.mark.parametrize(
-    ("value", "text"), [(1600 / 2, "800"), ("800.0", "800"), (0.5, "0.5"), ("1.30.0", "1.30.0"), ({"v": "1.0"}, "v=1.0")]
+    ("value", "text"),
+    [(1600 / 2, "800"), ("800.0", "800"), (0.5, "0.5"), ("1.30.0", "1.30.0"), ({"v": "1.0"}, "v=1.0")],
 )
 def test_flag_has_a_whole_number_without_a_point(value, text):
     assert unit_arguments({"a": value}) == f"  --a={text}"

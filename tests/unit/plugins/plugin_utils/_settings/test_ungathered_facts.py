@@ -6,7 +6,11 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _ungathered_facts
 
-VARIABLES = {"private": "{{ ansible_ens4.ipv4.address | default(private) }}", "ansible_facts": {"fqdn": "a"}, "ansible_fqdn": "a"}
+VARIABLES = {
+    "private": "{{ ansible_ens4.ipv4.address | default(private) }}",
+    "ansible_facts": {"fqdn": "a"},
+    "ansible_fqdn": "a",
+}
 
 
 @pytest.mark.parametrize(
@@ -17,7 +21,10 @@ VARIABLES = {"private": "{{ ansible_ens4.ipv4.address | default(private) }}", "a
         ("{{ 1 if ansible_memtotal_mb is defined else 2 }}", ["ansible_memtotal_mb"]),
         ("{{ private }}", ["ansible_ens4"]),
         ("{{ ansible_facts.fqdn }} {{ ansible_fqdn }} ansible_hostname", []),
-        ("{{ ansible_user | default('root') }} {{ ansible_host|ipv4 }} {{ ansible_facts.host_observation | default({}) }}", []),
+        (
+            "{{ ansible_user | default('root') }} {{ ansible_host|ipv4 }} {{ ansible_facts.host_observation | default({}) }}",
+            [],
+        ),
     ],
 )
 def test_missing(value, facts):

@@ -8,7 +8,12 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _unread_files
 
-GROUPS = {"all": ["w1.example.com", "db"], "masters": ["w1.example.com"], "on_site": ["w1.example.com"], "worker": ["db"]}
+GROUPS = {
+    "all": ["w1.example.com", "db"],
+    "masters": ["w1.example.com"],
+    "on_site": ["w1.example.com"],
+    "worker": ["db"],
+}
 
 
 @pytest.mark.parametrize(
@@ -54,12 +59,16 @@ def test_unread_file(name: str, tmp_path: Path, *, refused: bool) -> None:
 def test_only_our_variables_that_no_host_has_are_lost() -> None:
     content = {"cluster_name": "a", "node_zone": "b", "other": 1}
     variables = [{"cluster_name": "a", "node_zone": "c"}]
-    assert _unread_files.lost_variables(content, declared=("cluster_name", "node_zone"), variables=variables) == ["node_zone"]
+    assert _unread_files.lost_variables(content, declared=("cluster_name", "node_zone"), variables=variables) == [
+        "node_zone"
+    ]
 
 
 def test_a_file_beside_a_folder_matters_only_for_groups_of_the_cluster(tmp_path: Path) -> None:
     for group in ("masters", "worker"):
         (tmp_path / "group_vars" / group).mkdir(parents=True)
         (tmp_path / "group_vars" / f"{group}.yml").touch()
-    found = _unread_files.unread_problems(read=[str(tmp_path)], others=[], groups=GROUPS, hosts=["w1.example.com"], lost=lambda _path: [])
+    found = _unread_files.unread_problems(
+        read=[str(tmp_path)], others=[], groups=GROUPS, hosts=["w1.example.com"], lost=lambda _path: []
+    )
     assert [problem.place for problem in found] == ["group_vars/masters.yml"]

@@ -57,7 +57,9 @@ def test_unparsed_file(name: str, content: bytes, tmp_path: Path, *, refused: bo
     ],
 )
 def test_parts_of_yaml_that_ansible_skips(content: str, expected: str, tmp_path: Path) -> None:
-    assert [expected in what for what in problems(tmp_path, "hosts.yml", content.encode(), parsed=True)] == ([True] if expected else [])
+    assert [expected in what for what in problems(tmp_path, "hosts.yml", content.encode(), parsed=True)] == (
+        [True] if expected else []
+    )
 
 
 def test_missing_source(tmp_path: Path) -> None:

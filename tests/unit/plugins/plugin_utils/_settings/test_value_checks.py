@@ -75,7 +75,10 @@ def problems(hosts: dict[str, dict[str, Any]], *, later: str = "", installs: boo
         ),
         pytest.param(
             {"etcd_unit_template": "your.j2", "node_sysctl_template": "/srv/your.j2"},
-            ['etcd_unit_template is "your.j2", but there is no such', 'node_sysctl_template is "/srv/your.j2", but there is no such'],
+            [
+                'etcd_unit_template is "your.j2", but there is no such',
+                'node_sysctl_template is "/srv/your.j2", but there is no such',
+            ],
             id="missing template",
         ),
         pytest.param({"cluster_hooks": {"before_run": "/srv/tasks.yml", "after_run": None}}, [], id="hook"),
@@ -86,12 +89,20 @@ def problems(hosts: dict[str, dict[str, Any]], *, later: str = "", installs: boo
         ),
         pytest.param({"flannel_backend": {"Type": "host-gw"}}, [], id="backend"),
         pytest.param(
-            {"flannel_backend": {"VNI": 1}}, ["with flannel_backend, the Type of flannel's Backend is null"], id="backend without a type"
+            {"flannel_backend": {"VNI": 1}},
+            ["with flannel_backend, the Type of flannel's Backend is null"],
+            id="backend without a type",
         ),
-        pytest.param({"flannel_backend": {"VNI": 1}, "flannel_network": {"Backend": {"Type": "vxlan"}}}, [], id="type in flannel_network"),
+        pytest.param(
+            {"flannel_backend": {"VNI": 1}, "flannel_network": {"Backend": {"Type": "vxlan"}}},
+            [],
+            id="type in flannel_network",
+        ),
         pytest.param({"flannel_network": {"SubnetLen": 31}}, [], id="subnets of Kubernetes"),
         pytest.param(
-            {"flannel_network": {"SubnetLen": 31}, "flannel_store": "etcd"}, ["the subnets of nodes would be /31"], id="subnets of flannel"
+            {"flannel_network": {"SubnetLen": 31}, "flannel_store": "etcd"},
+            ["the subnets of nodes would be /31"],
+            id="subnets of flannel",
         ),
         pytest.param({"flannel_flags": {"etcd-keyfile": None}}, [], id="etcd flag without etcd as the store"),
         pytest.param(
@@ -99,8 +110,12 @@ def problems(hosts: dict[str, dict[str, Any]], *, later: str = "", installs: boo
             ["flannel_flags takes etcd-keyfile away"],
             id="etcd flag removed",
         ),
-        pytest.param({"masters_encrypted_resources": ["secrets", "bears.example.com", "*.apps"]}, [], id="encrypted resources"),
-        pytest.param({"masters_encrypted_resources": ["*.", "bears.example.com"]}, [], id="encrypted group without a name"),
+        pytest.param(
+            {"masters_encrypted_resources": ["secrets", "bears.example.com", "*.apps"]}, [], id="encrypted resources"
+        ),
+        pytest.param(
+            {"masters_encrypted_resources": ["*.", "bears.example.com"]}, [], id="encrypted group without a name"
+        ),
         pytest.param({"masters_encrypted_resources": ["*.*"]}, [], id="all resources encrypted"),
         pytest.param(
             {"masters_encrypted_resources": ["secrets", "*.", "bears.example.com"]},
@@ -112,28 +127,45 @@ def problems(hosts: dict[str, dict[str, Any]], *, later: str = "", installs: boo
             ['masters_encrypted_resources includes "*.apps" more than once'],
             id="group and all resources encrypted",
         ),
-        pytest.param({"masters_api_server_flags": {"encryption-provider-config": "/srv/kms.yaml"}}, [], id="own encryption configuration"),
+        pytest.param(
+            {"masters_api_server_flags": {"encryption-provider-config": "/srv/kms.yaml"}},
+            [],
+            id="own encryption configuration",
+        ),
         pytest.param(
             {"masters_api_server_flags": {"encryption-provider-config": None}},
             ["masters_api_server_flags removes encryption-provider-config"],
             id="encryption configuration removed",
         ),
-        pytest.param({"masters_encrypted_resources": []}, ["masters_encrypted_resources is empty"], id="nothing encrypted"),
+        pytest.param(
+            {"masters_encrypted_resources": []}, ["masters_encrypted_resources is empty"], id="nothing encrypted"
+        ),
         pytest.param(
             {"masters_encrypted_resources": ["secrets", "*", "Secret"]},
             ['masters_encrypted_resources names "*", "Secret", which is no resource'],
             id="invalid resource names",
         ),
         pytest.param({"artifacts_mirror": "", "artifacts_delivery": "push"}, [], id="defaults"),
-        pytest.param({"artifacts_source": "mirror", "artifacts_mirror": "https://a", "artifacts_delivery": "pull"}, [], id="mirror"),
+        pytest.param(
+            {"artifacts_source": "mirror", "artifacts_mirror": "https://a", "artifacts_delivery": "pull"},
+            [],
+            id="mirror",
+        ),
         pytest.param({"artifacts_source": "mirror"}, ["artifacts_mirror (not set) is no URL"], id="no mirror"),
         pytest.param(
-            {"artifacts_delivery": "pull"}, ["artifacts_delivery pull needs artifacts_source mirror"], id="pull from the official source"
+            {"artifacts_delivery": "pull"},
+            ["artifacts_delivery pull needs artifacts_source mirror"],
+            id="pull from the official source",
         ),
-        pytest.param({"artifacts_source": "directory"}, ["artifacts_directory (not set) is no folder"], id="missing directory"),
+        pytest.param(
+            {"artifacts_source": "directory"}, ["artifacts_directory (not set) is no folder"], id="missing directory"
+        ),
         pytest.param(
             {"artifacts_source": "directory", "artifacts_directory": "/nonexistent", "artifacts_delivery": "pull"},
-            ['artifacts_directory "/nonexistent" is no folder', "artifacts_delivery pull needs artifacts_source mirror"],
+            [
+                'artifacts_directory "/nonexistent" is no folder',
+                "artifacts_delivery pull needs artifacts_source mirror",
+            ],
             id="missing directory, and pull",
         ),
     ],
@@ -164,7 +196,8 @@ def test_existing_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> 
 
 
 @pytest.mark.parametrize(
-    ("directory", "count"), [pytest.param("/nonexistent", 0, id="path that does not exist"), pytest.param("", 1, id="empty path")]
+    ("directory", "count"),
+    [pytest.param("/nonexistent", 0, id="path that does not exist"), pytest.param("", 1, id="empty path")],
 )
 def test_directory_may_be_missing_if_nothing_is_installed(directory: str, count: int) -> None:
     """A backup or a restore does not need the directory with artifacts."""
@@ -180,11 +213,16 @@ NEXT, NEWEST = _version.NEXT["kubernetes"], _version.NEWEST.packages
     [
         pytest.param("docker", {"kubernetes": "1.37.9"}, "", id="Docker with the feature gate"),
         pytest.param(
-            "docker", {"kubernetes": "1.38.0-rc.0"}, "with Kubernetes 1.38 cri-dockerd breaks kubectl exec", id="Docker without it"
+            "docker",
+            {"kubernetes": "1.38.0-rc.0"},
+            "with Kubernetes 1.38 cri-dockerd breaks kubectl exec",
+            id="Docker without it",
         ),
         pytest.param("docker", {}, "", id="invalid version of Kubernetes"),
         pytest.param("containerd", {**NEWEST, "kubernetes": f"{NEXT}.0"}, "", id="containerd"),
-        pytest.param("crio", {**NEWEST, "kubernetes": f"{NEXT}.0"}, f"is not made for Kubernetes {NEXT}", id="default CRI-O"),
+        pytest.param(
+            "crio", {**NEWEST, "kubernetes": f"{NEXT}.0"}, f"is not made for Kubernetes {NEXT}", id="default CRI-O"
+        ),
         pytest.param("crio", {"kubernetes": f"{NEXT}.0", "crio": f"{NEXT}.1"}, "", id="matching CRI-O"),
         pytest.param("crio", {"kubernetes": f"{NEXT}.0"}, "", id="invalid version of CRI-O"),
         pytest.param("crio", {**NEWEST, "crio": "1.35.1"}, "", id="pin of CRI-O for a supported version"),

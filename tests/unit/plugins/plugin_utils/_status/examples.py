@@ -113,14 +113,21 @@ def facts(
         changes: changes of the facts themselves.
     """
     wants = topology(workers, external=external, **(wanted or {}))
-    entries = {name: Member(name, leader=name == wants["etcd"][0], version="3.7.3", size=50 << 20, quota=2 << 30) for name in wants["etcd"]}
+    entries = {
+        name: Member(name, leader=name == wants["etcd"][0], version="3.7.3", size=50 << 20, quota=2 << 30)
+        for name in wants["etcd"]
+    }
     entries = {name: dataclasses.replace(one, **(members or {}).get(name, {})) for name, one in entries.items()}
     spare = sum(one.healthy for one in entries.values()) - 2
     found = {
         "servers": {
-            name: Server("" if (servers or {}).get(name) else "1.37.1", (servers or {}).get(name, "")) for name in wants["masters"]
+            name: Server("" if (servers or {}).get(name) else "1.37.1", (servers or {}).get(name, ""))
+            for name in wants["masters"]
         },
-        "nodes": {name: Node(**{"version": "1.37.1", "since": NOW - 9 * DAY, **(nodes or {}).get(name, {})}) for name in wants["nodes"]},
+        "nodes": {
+            name: Node(**{"version": "1.37.1", "since": NOW - 9 * DAY, **(nodes or {}).get(name, {})})
+            for name in wants["nodes"]
+        },
         "addons": (Addon("Deployment", "coredns"),),
         **(api or {}),
     }
@@ -128,7 +135,9 @@ def facts(
         **{
             "now": NOW,
             "topology": wants,
-            "hosts": {name: host(name, one["kinds"], **(hosts or {}).get(name, {})) for name, one in wants["hosts"].items()},
+            "hosts": {
+                name: host(name, one["kinds"], **(hosts or {}).get(name, {})) for name, one in wants["hosts"].items()
+            },
             "api": Api(**found),
             "etcd": Etcd(**{"members": tuple(entries.values()), "spare": spare, **(etcd or {})}),
             "authorities": dict.fromkeys(("kubernetes", "etcd", "front_proxy"), NOW + 3000 * DAY),
@@ -138,4 +147,11 @@ def facts(
     )
 
 
-UNREACHABLE = {"problem": "No route to host", "unreachable": True, "units": {}, "versions": {}, "certificates": (), "keys": {}}
+UNREACHABLE = {
+    "problem": "No route to host",
+    "unreachable": True,
+    "units": {},
+    "versions": {},
+    "certificates": (),
+    "keys": {},
+}

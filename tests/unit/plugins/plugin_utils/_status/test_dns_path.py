@@ -43,7 +43,9 @@ def judge(dns, *, policies=(), **changes):
         pytest.param(DOWN, {"settings": Settings(coredns=False)}, id="CoreDNS is off"),
         pytest.param(DOWN, {"nodes": {"w1": {"ready": False}}}, id="the node is the cause"),
         pytest.param(CACHE, {"api": MOVED}, id="nobody asks the usual address"),
-        pytest.param({**CACHE, "host": LOST, "pods": None}, {"nodes": {"w1": {"taints": ("gpu",)}}}, id="no cache without pods"),
+        pytest.param(
+            {**CACHE, "host": LOST, "pods": None}, {"nodes": {"w1": {"taints": ("gpu",)}}}, id="no cache without pods"
+        ),
     ],
 )
 def test_no_false_alarm(dns, cluster):

@@ -20,7 +20,9 @@ def test_damaged_member_is_one_finding() -> None:
 
 @pytest.mark.parametrize(("names", "playbook"), [(["m3"], "site"), (["m2", "m3"], "restore")])
 def test_without_quorum_restore_is_named(names: list[str], playbook: str) -> None:
-    down = facts(hosts=dict.fromkeys(names, DAMAGED), etcd={"problem": "no quorum"}, servers=dict.fromkeys(MASTERS, "no answer"))
+    down = facts(
+        hosts=dict.fromkeys(names, DAMAGED), etcd={"problem": "no quorum"}, servers=dict.fromkeys(MASTERS, "no answer")
+    )
     finding = next(one for one in _findings.findings(down) if one.check == "etcd_data")
     assert f"quorate.kubernetes.{playbook}" in finding.command
     assert "playbook restore" in finding.what

@@ -79,7 +79,10 @@ def test_healthy_cluster_has_no_findings() -> None:
             id="only ssh fails",
         ),
         pytest.param(
-            {"hosts": {"w1": {**UNREACHABLE, "unreachable": False, "problem": "no python"}}, "nodes": {"w1": NOT_READY}},
+            {
+                "hosts": {"w1": {**UNREACHABLE, "unreachable": False, "problem": "no python"}},
+                "nodes": {"w1": NOT_READY},
+            },
             ["b nodes: w1 cannot be observed: no python"],
             id="host that cannot be observed",
         ),
@@ -89,7 +92,10 @@ def test_healthy_cluster_has_no_findings() -> None:
                 "etcd": {"members": (), "problem": "nobody answers"},
                 "api": {"servers": NO_ANSWER, "nodes": {}, "addons": ()},
             },
-            ["b etcd: etcd has failed on m1, m2", "b etcd: there is no quorum, so the API does not work. nobody answers"],
+            [
+                "b etcd: etcd has failed on m1, m2",
+                "b etcd: there is no quorum, so the API does not work. nobody answers",
+            ],
             id="lost quorum",
         ),
         pytest.param(
@@ -97,7 +103,9 @@ def test_healthy_cluster_has_no_findings() -> None:
             ["w etcd: the members could not be queried: no etcd node is reachable"],
             id="etcd works, but could not be queried",
         ),
-        pytest.param({"members": {"m2": {"learner": True}}}, ["w etcd: m2 is still a learner and has no vote"], id="learner"),
+        pytest.param(
+            {"members": {"m2": {"learner": True}}}, ["w etcd: m2 is still a learner and has no vote"], id="learner"
+        ),
         pytest.param({"etcd": {"alarms": ("NOSPACE",)}}, ["b etcd: there is the alarm NOSPACE"], id="alarm"),
         pytest.param({"members": {"m1": {"leader": False}}}, ["b etcd: there is no leader"], id="no leader"),
         pytest.param(
@@ -105,7 +113,11 @@ def test_healthy_cluster_has_no_findings() -> None:
             ["w etcd: the database of m2 has 90 % of its maximum size"],
             id="full database",
         ),
-        pytest.param({"servers": {"m2": "etcd failed"}}, ["b api: the API server of m2 is not ready: etcd failed"], id="API server"),
+        pytest.param(
+            {"servers": {"m2": "etcd failed"}},
+            ["b api: the API server of m2 is not ready: etcd failed"],
+            id="API server",
+        ),
         pytest.param(
             {
                 "hosts": {"m2": units(["etcd", "master", "node", "containerd"], **{"kube-apiserver": "failed"})},
@@ -120,24 +132,37 @@ def test_healthy_cluster_has_no_findings() -> None:
             id="missing permission",
         ),
         pytest.param(
-            {"nodes": {"w1": NOT_READY, "w3": NOT_READY}}, ["b nodes: w1, w3 are not ready: NodeStatusUnknown"], id="nodes with one reason"
+            {"nodes": {"w1": NOT_READY, "w3": NOT_READY}},
+            ["b nodes: w1, w3 are not ready: NodeStatusUnknown"],
+            id="nodes with one reason",
         ),
         pytest.param(
-            {"hosts": {"w1": units(["node", "containerd"], **{"api-load-balancer": "activating"})}, "nodes": {"w1": NOT_READY}},
+            {
+                "hosts": {"w1": units(["node", "containerd"], **{"api-load-balancer": "activating"})},
+                "nodes": {"w1": NOT_READY},
+            },
             ["b load_balancers: api-load-balancer does not run (activating) on w1"],
             id="node without its load balancer",
         ),
         pytest.param(
-            {"hosts": {"w1": units(["node", "containerd"], flanneld="failed")}}, ["b network: flanneld has failed on w1"], id="flannel"
+            {"hosts": {"w1": units(["node", "containerd"], flanneld="failed")}},
+            ["b network: flanneld has failed on w1"],
+            id="flannel",
         ),
         pytest.param({"nodes": {"w2": {"cordoned": True}}}, ["w nodes: w2 is cordoned"], id="cordoned node"),
         pytest.param(
             {
                 "api": {
-                    "addons": (Addon("Deployment", "coredns", "0 of 2 replicas available"), Addon("DaemonSet", "agent", "ImagePullBackOff"))
+                    "addons": (
+                        Addon("Deployment", "coredns", "0 of 2 replicas available"),
+                        Addon("DaemonSet", "agent", "ImagePullBackOff"),
+                    )
                 }
             },
-            ["b dns: coredns is not ready: 0 of 2 replicas available", "b addons: agent is not ready: ImagePullBackOff"],
+            [
+                "b dns: coredns is not ready: 0 of 2 replicas available",
+                "b addons: agent is not ready: ImagePullBackOff",
+            ],
             id="add-ons",
         ),
         pytest.param({"api": {"addons": ()}}, ["b dns: there is no Deployment coredns"], id="deleted CoreDNS"),
@@ -147,7 +172,11 @@ def test_healthy_cluster_has_no_findings() -> None:
             id="certificate that should have been renewed",
         ),
         pytest.param(
-            {"hosts": {"w2": {"certificates": (Certificate("kubelet", NOW - DAY), Certificate("flanneld", NOW - DAY + 1))}}},
+            {
+                "hosts": {
+                    "w2": {"certificates": (Certificate("kubelet", NOW - DAY), Certificate("flanneld", NOW - DAY + 1))}
+                }
+            },
             ["b certificates: w2: the certificate of kubelet expired 1 day ago, and 1 other cannot be used either"],
             id="expired certificates",
         ),
@@ -156,10 +185,15 @@ def test_healthy_cluster_has_no_findings() -> None:
             ["b certificates: w2: the certificate of kubelet cannot be read"],
             id="damaged certificate",
         ),
-        pytest.param({"authorities": {"etcd": NOW + 89.5 * DAY}}, ["w certificates: the CA etcd expires in 89 days"], id="CA"),
+        pytest.param(
+            {"authorities": {"etcd": NOW + 89.5 * DAY}}, ["w certificates: the CA etcd expires in 89 days"], id="CA"
+        ),
         pytest.param(
             {"rotations": ("kubernetes", "etcd", "encryption")},
-            ["w certificates: the rotation of kubernetes, etcd has not ended", "w keys: the rotation of encryption has not ended"],
+            [
+                "w certificates: the rotation of kubernetes, etcd has not ended",
+                "w keys: the rotation of encryption has not ended",
+            ],
             id="rotations under way",
         ),
         pytest.param(
@@ -221,7 +255,10 @@ def test_healthy_cluster_has_no_findings() -> None:
             id="new host",
         ),
         pytest.param(
-            {"hosts": {"w3": {"units": {"kubelet": "active"}}}, "wanted": {"api": {"balanced": False, "virtual_address": ""}}},
+            {
+                "hosts": {"w3": {"units": {"kubelet": "active"}}},
+                "wanted": {"api": {"balanced": False, "virtual_address": ""}},
+            },
             [f"w inventory: {name} is not installed yet on w3" for name in ("kube-proxy", "containerd", "flanneld")],
             id="missing components",
         ),
@@ -252,14 +289,19 @@ def test_nodes_and_inventory_are_compared() -> None:
 
 def test_thousands_of_hosts_with_one_cause_are_one_finding() -> None:
     lost = [f"w{number}" for number in range(1, 2001)]
-    [one] = _findings.findings(facts(workers=3000, hosts=dict.fromkeys(lost, UNREACHABLE), nodes=dict.fromkeys(lost, NOT_READY)))
+    [one] = _findings.findings(
+        facts(workers=3000, hosts=dict.fromkeys(lost, UNREACHABLE), nodes=dict.fromkeys(lost, NOT_READY))
+    )
     assert one.what == "w1, w10, w100, w1000 and 1996 more are unreachable"
     assert (len(one.hosts), one.since) == (2000, NOW - 600)
 
 
 def test_fresh_hosts_are_one_finding() -> None:
     fresh: dict[str, Any] = {"units": {}, "versions": {}, "certificates": (), "keys": {}}
-    changes = {"hosts": dict.fromkeys((*MASTERS, "w1", "w2", "w3"), fresh), "etcd": {"members": (), "problem": "no certificate"}}
+    changes = {
+        "hosts": dict.fromkeys((*MASTERS, "w1", "w2", "w3"), fresh),
+        "etcd": {"members": (), "problem": "no certificate"},
+    }
     assert shown(changes) == ["b inventory: the cluster is not built yet"]
 
 
@@ -292,7 +334,9 @@ def test_each_finding_has_a_command(changes: dict[str, Any], command: str) -> No
 
 
 def test_no_command_connects_to_a_host_that_is_not_in_the_inventory() -> None:
-    members = tuple(Member(name, healthy=name != "evil.example", leader=name == "m1") for name in (*MASTERS, "evil.example"))
+    members = tuple(
+        Member(name, healthy=name != "evil.example", leader=name == "m1") for name in (*MASTERS, "evil.example")
+    )
     servers = {**dict.fromkeys(MASTERS, Server("1.37.1")), "evil.example": Server("", "no answer")}
     commands = [one.command for one in _findings.findings(facts(etcd={"members": members}, api={"servers": servers}))]
     assert "ssh root@m1 journalctl --unit=etcd --lines=50" in commands
@@ -302,7 +346,13 @@ def test_no_command_connects_to_a_host_that_is_not_in_the_inventory() -> None:
 def test_what_could_not_be_checked_is_not_healthy() -> None:
     unreachable = facts(api={"servers": NO_ANSWER, "nodes": {}, "addons": ()})
     states = _findings.categories(unreachable, _findings.findings(unreachable))
-    assert {name for name, state in states.items() if state == "unknown"} == {"nodes", "dns", "addons", "admission", "workloads"}
+    assert {name for name, state in states.items() if state == "unknown"} == {
+        "nodes",
+        "dns",
+        "addons",
+        "admission",
+        "workloads",
+    }
     assert states["api"] == "broken"
     lost = facts(hosts={"m3": UNREACHABLE}, members={"m3": {"healthy": False}}, nodes={"m3": NOT_READY})
     states = _findings.categories(lost, _findings.findings(lost))
@@ -322,7 +372,9 @@ def tunnels(**of_first: Any) -> dict[str, Any]:
     """w2 gets no answer from w1, whose tunnel has these changes."""
     first, second = (Tunnel(1, 4789, f"mac{number}", f"host{number}", routes=1) for number in (1, 2))
     first = dataclasses.replace(first, **of_first)
-    return {"hosts": {"w1": {"subnet": "1", "tunnel": first}, "w2": {"subnet": "2", "silent": ("1",), "tunnel": second}}}
+    return {
+        "hosts": {"w1": {"subnet": "1", "tunnel": first}, "w2": {"subnet": "2", "silent": ("1",), "tunnel": second}}
+    }
 
 
 def subnets(**silent: str) -> dict[str, Any]:
@@ -345,7 +397,9 @@ def subnets(**silent: str) -> dict[str, Any]:
         ),
         pytest.param(
             {"hosts": {"w1": {"subnet": "1", "confined": True}}},
-            ["w network: pods on w1 do not reach other nodes: a firewall may drop forwarded packets, or a network policy forbids it"],
+            [
+                "w network: pods on w1 do not reach other nodes: a firewall may drop forwarded packets, or a network policy forbids it"
+            ],
             id="only pods get no answer",
         ),
         pytest.param(
@@ -355,7 +409,10 @@ def subnets(**silent: str) -> dict[str, Any]:
         ),
         pytest.param(
             {"wanted": {"pools": {"web": {"maximum": 1}}}, "nodes": {"w1": {"pool": "web", "problem": "no space"}}},
-            ["w nodes: the agent of w1 reports: no space", "w nodes: the pool web has its maximum of 1 nodes, so no machine can join"],
+            [
+                "w nodes: the agent of w1 reports: no space",
+                "w nodes: the pool web has its maximum of 1 nodes, so no machine can join",
+            ],
             id="pools",
         ),
         pytest.param(
@@ -377,7 +434,12 @@ def subnets(**silent: str) -> dict[str, Any]:
             id="files",
         ),
         pytest.param(
-            {"hosts": {"w1": {"repairs": ("2 leaked addresses",)}, "w2": {"repairs": ("253 leaked addresses, and no address is free",)}}},
+            {
+                "hosts": {
+                    "w1": {"repairs": ("2 leaked addresses",)},
+                    "w2": {"repairs": ("253 leaked addresses, and no address is free",)},
+                }
+            },
             [
                 "b network: no pod can start on w2: 253 leaked addresses, and no address is free",
                 "w network: fewer pods can start on w1: 2 leaked addresses",
@@ -404,7 +466,10 @@ def subnets(**silent: str) -> dict[str, Any]:
             for changes, cause in (
                 ({}, "a firewall may block UDP port 4789 between them"),
                 ({"vni": 2}, "its tunnel has VNI 2 and UDP port 4789, and theirs 1 and 4789"),
-                ({"sends_to": {"2": ("old", "host2")}}, "w1 sends to the MAC address old, but the tunnel of w2 has mac2"),
+                (
+                    {"sends_to": {"2": ("old", "host2")}},
+                    "w1 sends to the MAC address old, but the tunnel of w2 has mac2",
+                ),
                 ({"sends_to": {"2": ("mac2", "host1")}}, "w1 sends the packets for w2 to host1, which is another node"),
                 ({"routes": 0}, "w1 has routes to only 0 of 1 other nodes"),
             )
@@ -425,7 +490,10 @@ def test_drift_and_the_network_of_pods(changes: dict[str, Any], expected: list[s
 @pytest.mark.parametrize(("room", "warns"), [(8, False), (7, True), (0, False)])
 def test_pod_network_that_fills_up(room: int, warns: bool) -> None:
     found = shown({"wanted": {"room_for_nodes": room, "networks": {"pods": "10.244.0.0/21"}}})
-    assert found == [f"w network: 6 nodes use the pod network 10.244.0.0/21, which has room for {room} and cannot grow"] * warns
+    assert (
+        found
+        == [f"w network: 6 nodes use the pod network 10.244.0.0/21, which has room for {room} and cannot grow"] * warns
+    )
 
 
 MEMBER = units(["etcd", "etcd_events", "master", "node", "containerd"])
@@ -445,7 +513,12 @@ HEALTHY_EVENTS = {**MEMBER, "events_quorum": True}
         ),
         (HEALTHY_EVENTS, {}, {}, ["w inventory: etcd-events is not installed yet on m3"]),
         (HEALTHY_EVENTS, MEMBER, {}, ["b etcd: etcd-events is not healthy on m3: it does not answer"]),
-        (HEALTHY_EVENTS, {"units": {**MEMBER["units"], "etcd-events": "failed"}}, {}, ["b etcd: etcd-events has failed on m3"]),
+        (
+            HEALTHY_EVENTS,
+            {"units": {**MEMBER["units"], "etcd-events": "failed"}},
+            {},
+            ["b etcd: etcd-events has failed on m3"],
+        ),
         (
             HEALTHY_EVENTS,
             {**HEALTHY_EVENTS, "events_trouble": "ALARM NOSPACE", "events_percent": 100},
@@ -463,19 +536,23 @@ HEALTHY_EVENTS = {**MEMBER, "events_quorum": True}
 def test_etcd_for_events(others, m3, servers, expected):
     found = facts(hosts={"m1": others, "m2": others, "m3": m3}, servers=servers)
     hosts = {
-        name: {**one, "kinds": [*one["kinds"], "etcd_events"]} if name in MASTERS else one for name, one in found.topology["hosts"].items()
+        name: {**one, "kinds": [*one["kinds"], "etcd_events"]} if name in MASTERS else one
+        for name, one in found.topology["hosts"].items()
     }
     found = _findings.findings(dataclasses.replace(found, topology={**found.topology, "hosts": hosts}))
     assert [f"{one.state[0]} {one.category}: {one.what}".partition(". ")[0] for one in found] == expected
 
 
 @pytest.mark.parametrize(
-    ("days", "expected"), [(None, ["there is no backup in b/c"]), (9, ["the last backup in b/c is 9 days old"]), (1, [])]
+    ("days", "expected"),
+    [(None, ["there is no backup in b/c"]), (9, ["the last backup in b/c is 9 days old"]), (1, [])],
 )
 def test_backup_on_the_remote_counts_also_beside_a_newer_local_one(days, expected):
     name = time.strftime("%Y%m%dT%H%M%SZ.db", time.gmtime(NOW - days * DAY)) if days else ""
     found = facts()
-    found = dataclasses.replace(found, topology={**found.topology, "remote": {"path": "b/c", "snapshot": name, "problem": ""}})
+    found = dataclasses.replace(
+        found, topology={**found.topology, "remote": {"path": "b/c", "snapshot": name, "problem": ""}}
+    )
     assert [one.what for one in _findings.findings(found)] == expected
 
 
@@ -491,7 +568,9 @@ def test_backup_on_the_remote_counts_also_beside_a_newer_local_one(days, expecte
 def test_snapshots_on_members_are_no_backup(days, keys, expected):
     found = facts()
     hosts = {name: dataclasses.replace(host, snapshot=NOW - 60) for name, host in found.hosts.items()}
-    found = dataclasses.replace(found, hosts=hosts, snapshot=0, backup=NOW - days * DAY if days else 0, backup_has_keys=keys)
+    found = dataclasses.replace(
+        found, hosts=hosts, snapshot=0, backup=NOW - days * DAY if days else 0, backup_has_keys=keys
+    )
     assert [one.what.replace(",", ";").partition(";")[0] for one in _findings.findings(found)] == expected
 
 
@@ -504,7 +583,9 @@ def test_virtual_address_is_on_one_master(holders, where):
 
 
 def test_policies_without_an_engine():
-    assert shown({"hosts": {"m1": {"policies": ("shop/deny",)}}}) == ["w network: nothing enforces the NetworkPolicies shop/deny"]
+    assert shown({"hosts": {"m1": {"policies": ("shop/deny",)}}}) == [
+        "w network: nothing enforces the NetworkPolicies shop/deny"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -517,14 +598,29 @@ def test_policies_without_an_engine():
             "inventory",
             id="member",
         ),
-        pytest.param(Kind.OLDER_KEYS, {"rotations": ("encryption", "etcd"), "authorities": {"etcd": NOW - DAY}}, "keys", id="old pki"),
-        pytest.param(Kind.OTHER_AUTHORITIES, {"api": {"servers": NO_ANSWER, "nodes": {}, "addons": ()}}, "keys", id="refused by the API"),
+        pytest.param(
+            Kind.OLDER_KEYS,
+            {"rotations": ("encryption", "etcd"), "authorities": {"etcd": NOW - DAY}},
+            "keys",
+            id="old pki",
+        ),
+        pytest.param(
+            Kind.OTHER_AUTHORITIES,
+            {"api": {"servers": NO_ANSWER, "nodes": {}, "addons": ()}},
+            "keys",
+            id="refused by the API",
+        ),
     ],
 )
 def test_outdated_checkout_is_one_warning(kind, changes, category):
     outdated = facts(**changes, outdated=(Finding(kind, "It is old", "Update it"),))
     [found] = _findings.findings(outdated)
-    assert (found.state, found.category, found.what.endswith("It is old"), found.command) == ("warning", category, True, "Update it")
+    assert (found.state, found.category, found.what.endswith("It is old"), found.command) == (
+        "warning",
+        category,
+        True,
+        "Update it",
+    )
     assert _findings.categories(outdated, [found])["api"] == ("unknown" if "api" in changes else "healthy")
 
 
@@ -534,7 +630,10 @@ def test_outdated_checkout_hides_nothing_that_is_broken():
         (Kind.OLDER_KEYS, {"servers": {"m2": "no answer"}}),
         (Kind.OTHER_AUTHORITIES, {"hosts": stopped, "api": {"servers": NO_ANSWER}}),
     ):
-        assert [one[:5] for one in shown({**changes, "outdated": (Finding(kind, "It is old", "Update it"),)})] == ["b api", "w key"]
+        assert [one[:5] for one in shown({**changes, "outdated": (Finding(kind, "It is old", "Update it"),)})] == [
+            "b api",
+            "w key",
+        ]
 
 
 def test_command_for_a_shared_subnet_deletes_one_lease() -> None:
@@ -548,6 +647,8 @@ def test_command_for_a_shared_subnet_deletes_one_lease() -> None:
 def test_unsupported_version_is_a_warning() -> None:
     version = f"{_version.NEXT['etcd']}.0"
     tried = facts(hosts={name: {"versions": {"etcd": version}} for name in MASTERS})
-    tried = dataclasses.replace(tried, topology={**tried.topology, "versions": {**tried.topology["versions"], "etcd": version}})
+    tried = dataclasses.replace(
+        tried, topology={**tried.topology, "versions": {**tried.topology["versions"], "etcd": version}}
+    )
     found = [(one.state, one.what) for one in _findings.findings(tried)]
     assert found == [("warning", f"etcd {version} is not supported by this collection (on m1, m2, m3)")]

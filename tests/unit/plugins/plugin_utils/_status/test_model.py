@@ -55,10 +55,20 @@ def test_any_result_is_accepted(value: Any) -> None:
         assert isinstance(_model.etcd(result), _model.Etcd)
         assert _model.host(result, login="w1", plugin="flannel", wanted={}).problem
     entry = dict.fromkeys(
-        ("name", "ready", "reason", "since", "version", "kind", "healthy", "database_size", "database_quota", "alarm"), value
+        ("name", "ready", "reason", "since", "version", "kind", "healthy", "database_size", "database_quota", "alarm"),
+        value,
     )
-    result = {"servers": {"m1": entry}, "nodes": [entry], "addons": [entry], "reachable": True, "members": [entry], "alarms": [entry]}
-    json.dumps([_model.api(result, hosts={}).servers["m1"].version, _model.etcd(result).members[0].size], allow_nan=False)
+    result = {
+        "servers": {"m1": entry},
+        "nodes": [entry],
+        "addons": [entry],
+        "reachable": True,
+        "members": [entry],
+        "alarms": [entry],
+    }
+    json.dumps(
+        [_model.api(result, hosts={}).servers["m1"].version, _model.etcd(result).members[0].size], allow_nan=False
+    )
 
 
 def test_results_of_modules() -> None:
@@ -66,7 +76,14 @@ def test_results_of_modules() -> None:
         {
             "servers": {"m1": {"version": "1.37.1", "cause": ""}, "m2": {"version": "", "cause": "no answer"}},
             "nodes": [
-                {"name": "w1", "ready": False, "reason": "x", "since": "2027-01-15T08:00:00Z", "version": "v1.37.1", "cordoned": True}
+                {
+                    "name": "w1",
+                    "ready": False,
+                    "reason": "x",
+                    "since": "2027-01-15T08:00:00Z",
+                    "version": "v1.37.1",
+                    "cordoned": True,
+                }
             ],
             "addons": [{"kind": "DaemonSet", "name": "agent", "reason": ""}],
             "unread": ["pods: forbidden"],
@@ -75,10 +92,21 @@ def test_results_of_modules() -> None:
     )
     assert api.answers
     assert api.servers["m2"] == _model.Server("", "no answer")
-    assert api.nodes == {"w1": _model.Node(ready=False, reason="x", since=1_800_000_000.0, version="1.37.1", cordoned=True)}
+    assert api.nodes == {
+        "w1": _model.Node(ready=False, reason="x", since=1_800_000_000.0, version="1.37.1", cordoned=True)
+    }
     assert (api.addons, api.unread) == ((_model.Addon("DaemonSet", "agent"),), ("pods: forbidden",))
-    member = {"name": "m1", "healthy": True, "leader": True, "version": "3.7.3", "database_size": 5, "database_quota": 10}
-    etcd = _model.etcd({"reachable": True, "members": [member], "alarms": [{"alarm": "NOSPACE"}], "quorum": {"spare": 1}})
+    member = {
+        "name": "m1",
+        "healthy": True,
+        "leader": True,
+        "version": "3.7.3",
+        "database_size": 5,
+        "database_quota": 10,
+    }
+    etcd = _model.etcd(
+        {"reachable": True, "members": [member], "alarms": [{"alarm": "NOSPACE"}], "quorum": {"spare": 1}}
+    )
     assert etcd.members == (_model.Member("m1", leader=True, version="3.7.3", size=5.0, quota=10.0),)
     assert (etcd.leader, etcd.alarms, etcd.spare) == ("m1", ("NOSPACE",), 1)
 
@@ -99,7 +127,10 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
             "kubelet": {"unit": {"active": "active", "static": False, "enabled": True, "program": program}},
             "etcd-snapshot": {"unit": {"active": timer, "static": True, "program": ""}},
         },
-        "certificates": {"/etc/kubernetes/kubelet/client.crt": {"pem": "damaged"}, "/etc/etcd/pki/peer.crt": {"pem": None}},
+        "certificates": {
+            "/etc/kubernetes/kubelet/client.crt": {"pem": "damaged"},
+            "/etc/etcd/pki/peer.crt": {"pem": None},
+        },
         "files": {
             "/etc/kubernetes/kube-apiserver/encryption.yaml": {"digest": "1"},
             "/etc/kubernetes/kube-apiserver/service-account.key": None,
@@ -142,7 +173,9 @@ def test_what_was_taken_from_a_host() -> None:
     unit = {"active": "active", "static": False, "enabled": False, "program": ""}
     observed = {
         **observations.ordinary("192.0.2.1", cni={"path": "/etc/cni/net.d/05-other.conf", "types": ["bridge"]}),
-        "components": {"flanneld": {"unit": unit, "altered": ["/etc/a", "/etc/b"], "drift": ["the interface\x1b is down"]}},
+        "components": {
+            "flanneld": {"unit": unit, "altered": ["/etc/a", "/etc/b"], "drift": ["the interface\x1b is down"]}
+        },
         "files": {"/etc/a": None, "/etc/b": {"digest": "1"}},
         "missing_artifacts": ["/opt/c", "/opt/former/c"],
         "pod_network": {"subnet": "10.244.1.0/24", "stale": "", "silent": ["10.244.2.0/24"], "confined": False},
@@ -157,7 +190,11 @@ def test_what_was_taken_from_a_host() -> None:
         wanted={"address": "192.0.2.1", "kinds": ["node"]},
         programs=["/opt"],
     )
-    assert (host.drift, host.subnet, host.silent) == ((("flanneld", "the interface is down"),), "10.244.1.0/24", ("10.244.2.0/24",))
+    assert (host.drift, host.subnet, host.silent) == (
+        (("flanneld", "the interface is down"),),
+        "10.244.1.0/24",
+        ("10.244.2.0/24",),
+    )
     assert [one.split()[:3] for one in host.damage] == [
         ["/etc/a", "is", "missing"],
         ["/etc/b", "was", "changed"],

@@ -26,7 +26,11 @@ SETTINGS = {
             f"pods on w1, w2 still {RUNC}: a/b, a/b, a/c and 1 more",
             "site -e workers_drain=true",
         ),
-        ({"overrides": {"kubelet": {"blocking": ["/a replaces it"], "settings": {}}}}, "w1, w2: /a replaces it", "status kubelet"),
+        (
+            {"overrides": {"kubelet": {"blocking": ["/a replaces it"], "settings": {}}}},
+            "w1, w2: /a replaces it",
+            "status kubelet",
+        ),
         (
             {"overrides": {"kubelet": {"blocking": [], "settings": SETTINGS}}},
             "w1, w2: /a.conf overrides maxPods of kubelet",
@@ -45,7 +49,15 @@ SETTINGS = {
     ],
 )
 def test_hosts_with_one_cause_share_a_warning(sections, what, command):
-    observed = {**observations.ordinary(), "components": {}, "files": {}, "certificates": {}, "reboot": None, "space": {}, **sections}
+    observed = {
+        **observations.ordinary(),
+        "components": {},
+        "files": {},
+        "certificates": {},
+        "reboot": None,
+        "space": {},
+        **sections,
+    }
     host = _model.host({"ansible_facts": {"host_observation": observed}}, login="w1", plugin="flannel", wanted={})
     changes = {name: getattr(host, name) for name in ("outdated_pods", "overrides", "deviations", "denies_signals")}
     [finding] = _findings.findings(facts(hosts={"w1": changes, "w2": changes}))
@@ -54,7 +66,9 @@ def test_hosts_with_one_cause_share_a_warning(sections, what, command):
 
 def test_machine_of_a_pool_with_outdated_pods():
     found = _findings.findings(facts(nodes={"w1": {"pool": "web", "outdated_pods": RUNC}}))
-    assert [one.command.split()[:3] for one in found if f"pods on w1 still {RUNC}" in one.what] == [["kubectl", "drain", "w1"]]
+    assert [one.command.split()[:3] for one in found if f"pods on w1 still {RUNC}" in one.what] == [
+        ["kubectl", "drain", "w1"]
+    ]
 
 
 def test_damaged_runtime_is_one_finding_with_the_command_that_rebuilds_it():

@@ -8,7 +8,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Addon, Certificate, Drill, Settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import (
+    Addon,
+    Certificate,
+    Drill,
+    Settings,
+)
 
 from .examples import DAY, NOW, UNREACHABLE, facts
 
@@ -40,8 +45,15 @@ def test_healthy_cluster_needs_three_lines() -> None:
         pytest.param(Drill(NOW - 29 * DAY, "a.db", NOW - 29 * DAY), 30, [], id="passed"),
         pytest.param(Drill(NOW - 31 * DAY, "a.db", NOW - 31 * DAY), 30, ["no drill has passed for 31 days"], id="old"),
         pytest.param(Drill(NOW - 31 * DAY, "a.db", NOW - 31 * DAY), 0, [], id="old, without a limit"),
-        pytest.param(Drill(NOW - DAY, "a.db", NOW - 60), 0, ["the last drill has failed, or has not ended"], id="failed after a pass"),
-        pytest.param(Drill(begun=NOW - 60), 30, ["the last drill has failed, or has not ended"], id="the first has failed"),
+        pytest.param(
+            Drill(NOW - DAY, "a.db", NOW - 60),
+            0,
+            ["the last drill has failed, or has not ended"],
+            id="failed after a pass",
+        ),
+        pytest.param(
+            Drill(begun=NOW - 60), 30, ["the last drill has failed, or has not ended"], id="the first has failed"
+        ),
     ],
 )
 def test_drill_warns_only_if_it_has_failed_or_is_old(drill: Drill, days: int, expected: list[str]) -> None:
@@ -112,6 +124,10 @@ def test_add_on_of_the_inventory_that_is_not_installed():
     wanted = {"addons": ["headlamp", "storage", "shop"]}
     api = {"addon_records": ("storage",), "addons": (Addon("Deployment", "coredns"), Addon("Deployment", "headlamp"))}
     [found] = _report.data(facts(wanted=wanted, api=api))["findings"]
-    assert (found["state"], found["category"], found["what"]) == ("warning", "addons", "in the inventory, but not installed: shop")
+    assert (found["state"], found["category"], found["what"]) == (
+        "warning",
+        "addons",
+        "in the inventory, but not installed: shop",
+    )
     assert found["command"].endswith("quorate.kubernetes.site")
     assert "not installed" not in str(_report.data(facts(wanted=wanted, api={**api, "unread": ("the records",)})))

@@ -10,7 +10,14 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.action import status
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import QUESTIONS, Answer, Symptom
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _checks, _findings, _model, _page, _report, _symptoms
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
+    _checks,
+    _findings,
+    _model,
+    _page,
+    _report,
+    _symptoms,
+)
 from tests.observations import NETWORK
 
 from .examples import MASTERS, facts, host
@@ -20,11 +27,15 @@ SANDBOX = Symptom("shop/web", "no address", True, "pod", "shop", "web", "w1")
 SCHEDULER = Symptom("kube-scheduler", "nobody takes its Lease", True)
 SILENT = Symptom("coredns-1", "does not answer", True, "pod", "kube-system", "coredns-1", "w1")
 REFUSAL = Symptom("m2", "timeout", True)
-WITHOUT_SCHEDULER = {"units": {**host("m1", ["etcd", "master", "node", "containerd"]).units, "kube-scheduler": "failed"}}
+WITHOUT_SCHEDULER = {
+    "units": {**host("m1", ["etcd", "master", "node", "containerd"]).units, "kube-scheduler": "failed"}
+}
 
 
 def checks(symptoms, **changes):
-    found = _findings.findings(facts(api={"symptoms": {key: Answer(tuple(value)) for key, value in symptoms.items()}}, **changes))
+    found = _findings.findings(
+        facts(api={"symptoms": {key: Answer(tuple(value)) for key, value in symptoms.items()}}, **changes)
+    )
     return [f"{one.state[0]} {one.check}" for one in found]
 
 
@@ -37,15 +48,39 @@ def test_each_question_is_asked_and_has_a_category():
     ("symptoms", "changes", "expected"),
     [
         pytest.param({"sandboxes": [SANDBOX]}, {}, ["b sandboxes"], id="sandbox"),
-        pytest.param({"sandboxes": [SANDBOX]}, {"nodes": {"w1": {"ready": False}}}, ["b nodes_ready"], id="sandbox on a broken node"),
+        pytest.param(
+            {"sandboxes": [SANDBOX]},
+            {"nodes": {"w1": {"ready": False}}},
+            ["b nodes_ready"],
+            id="sandbox on a broken node",
+        ),
         pytest.param({"leaders": [SCHEDULER], "scheduling": [SANDBOX]}, {}, ["b leaders"], id="pods wait for a leader"),
-        pytest.param({"leaders": [SCHEDULER]}, {"hosts": dict.fromkeys(MASTERS, WITHOUT_SCHEDULER)}, ["b components"], id="none runs"),
-        pytest.param({"leaders": [SCHEDULER]}, {"hosts": {"m1": WITHOUT_SCHEDULER}}, ["b components", "b leaders"], id="others run"),
-        pytest.param({"leaders": [SCHEDULER]}, {"settings": _model.Settings(without_election=("kube-scheduler",))}, [], id="no election"),
-        pytest.param({"leaders": [Symptom("cloud-controller-manager", "", True)]}, {}, [], id="Lease of a former cloud"),
+        pytest.param(
+            {"leaders": [SCHEDULER]},
+            {"hosts": dict.fromkeys(MASTERS, WITHOUT_SCHEDULER)},
+            ["b components"],
+            id="none runs",
+        ),
+        pytest.param(
+            {"leaders": [SCHEDULER]},
+            {"hosts": {"m1": WITHOUT_SCHEDULER}},
+            ["b components", "b leaders"],
+            id="others run",
+        ),
+        pytest.param(
+            {"leaders": [SCHEDULER]},
+            {"settings": _model.Settings(without_election=("kube-scheduler",))},
+            [],
+            id="no election",
+        ),
+        pytest.param(
+            {"leaders": [Symptom("cloud-controller-manager", "", True)]}, {}, [], id="Lease of a former cloud"
+        ),
         pytest.param({"dns": [SILENT]}, {}, ["b dns"], id="silent DNS"),
         pytest.param({"dns": [SILENT]}, {"settings": _model.Settings(coredns=False)}, [], id="DNS of the user"),
-        pytest.param({"dns": [SILENT]}, {"wanted": {"network": {**NETWORK, "is_own": True}}}, ["w dns"], id="CNI of the user"),
+        pytest.param(
+            {"dns": [SILENT]}, {"wanted": {"network": {**NETWORK, "is_own": True}}}, ["w dns"], id="CNI of the user"
+        ),
         pytest.param({}, {"workers": 0, "nodes": dict.fromkeys(MASTERS, CONTROL_PLANE)}, [], id="no workers by design"),
         pytest.param(
             {},
@@ -57,8 +92,15 @@ def test_each_question_is_asked_and_has_a_category():
             {},
             {
                 "workers": 1,
-                "wanted": {"pools": {"gpu": {"maximum": 0, "taints": ["gpu=yes:NoSchedule"]}}, "nodes": [*MASTERS, "w1", "gpu-1"]},
-                "nodes": {**dict.fromkeys(MASTERS, CONTROL_PLANE), "w1": {"cordoned": True}, "gpu-1": {"pool": "gpu", "taints": ("gpu",)}},
+                "wanted": {
+                    "pools": {"gpu": {"maximum": 0, "taints": ["gpu=yes:NoSchedule"]}},
+                    "nodes": [*MASTERS, "w1", "gpu-1"],
+                },
+                "nodes": {
+                    **dict.fromkeys(MASTERS, CONTROL_PLANE),
+                    "w1": {"cordoned": True},
+                    "gpu-1": {"pool": "gpu", "taints": ("gpu",)},
+                },
             },
             ["w nodes_schedulable"],
             id="taint of the inventory",
@@ -75,7 +117,10 @@ def test_api_server_that_alone_refuses_pods_is_named():
 
 
 def test_thousands_of_symptoms_are_few_findings():
-    alike = [dataclasses.replace(SANDBOX, node=f"w{number}", cause=f"no address in 10.0.{number}.0") for number in range(2000)]
+    alike = [
+        dataclasses.replace(SANDBOX, node=f"w{number}", cause=f"no address in 10.0.{number}.0")
+        for number in range(2000)
+    ]
     assert checks({"sandboxes": alike}) == ["b sandboxes"]
     different = [dataclasses.replace(SANDBOX, cause="x" * number) for number in range(200)]
     assert len(checks({"sandboxes": different})) == _symptoms.MOST_GROUPS + 1
@@ -84,11 +129,16 @@ def test_thousands_of_symptoms_are_few_findings():
 @pytest.mark.parametrize("value", ["--token=$(id); <script>\x1b[2J\n{0}", 1e18, ["x"], None])
 def test_symptoms_are_not_trusted(value):
     symptom = {one.name: value for one in dataclasses.fields(Symptom)}
-    answers = {question: {"symptoms": [symptom, {**symptom, "kind": "pod"}, value], "limits": [value]} for question in QUESTIONS}
+    answers = {
+        question: {"symptoms": [symptom, {**symptom, "kind": "pod"}, value], "limits": [value]}
+        for question in QUESTIONS
+    }
     nodes = [{"name": "w1", "ready": True, "taints": [{"key": value}]}]
     api = _model.api({"servers": {"m1": {"version": "1.37.1"}}, "nodes": nodes, "symptoms": answers}, hosts={})
     report = _report.data(dataclasses.replace(facts(), api=api))
-    assert all(re.fullmatch(r"[\w ./:=@-]+", one["command"]) and " --token" not in one["command"] for one in report["findings"])
+    assert all(
+        re.fullmatch(r"[\w ./:=@-]+", one["command"]) and " --token" not in one["command"] for one in report["findings"]
+    )
     assert all(line.isprintable() for _state, line in _report.lines(report))
     assert "<script>" not in _page.page(report)
 
@@ -100,6 +150,11 @@ def test_missing_answer_is_not_healthy():
 
 
 def test_election_that_is_turned_off():
-    variables = {"masters_controller_manager_flags": {"leader-elect": "false"}, "masters_scheduler_config": "{{ other }}"}
+    variables = {
+        "masters_controller_manager_flags": {"leader-elect": "false"},
+        "masters_scheduler_config": "{{ other }}",
+    }
     assert status.without_election(variables) == ("kube-controller-manager",)
-    assert status.without_election({"masters_scheduler_config": {"leaderElection": {"leaderElect": False}}}) == ("kube-scheduler",)
+    assert status.without_election({"masters_scheduler_config": {"leaderElection": {"leaderElect": False}}}) == (
+        "kube-scheduler",
+    )

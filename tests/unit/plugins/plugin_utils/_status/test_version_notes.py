@@ -32,10 +32,20 @@ def cluster(recorded, *, named=(), **changes):
     [
         pytest.param(cluster({}), [], id="current"),
         pytest.param(cluster({"runc": "1.0.0"}), [f"would install runc 1.0.0 -> {RUNC}"], id="newer default"),
-        pytest.param(cluster({"runc": f"{LINE}.0"}, named=["runc"]), [f"known: runc {LINE}.0 -> {RUNC}"], id="a pin holds it back"),
+        pytest.param(
+            cluster({"runc": f"{LINE}.0"}, named=["runc"]),
+            [f"known: runc {LINE}.0 -> {RUNC}"],
+            id="a pin holds it back",
+        ),
         pytest.param(cluster({"runc": "1.0.0"}, named=["runc"]), [], id="pinned to another minor version"),
-        pytest.param(cluster({}, pinned={("runc", f"{LINE}.99"), ("runc", "9.0.0")}), [f"{RUNC} -> {LINE}.99"], id="checksum file"),
-        pytest.param(cluster({}, pinned={("runc", f"{LINE}.0"), ("runc", f"{LINE}.99 x")}), [], id="older or no version"),
+        pytest.param(
+            cluster({}, pinned={("runc", f"{LINE}.99"), ("runc", "9.0.0")}),
+            [f"{RUNC} -> {LINE}.99"],
+            id="checksum file",
+        ),
+        pytest.param(
+            cluster({}, pinned={("runc", f"{LINE}.0"), ("runc", f"{LINE}.99 x")}), [], id="older or no version"
+        ),
         pytest.param(cluster({"coredns": "1.13.1"}, named=["coredns"]), ["CVE-2026-26018"], id="vulnerable"),
         pytest.param(cluster({"docker": "29.8.1"}), [], id="not in use"),
     ],

@@ -5,7 +5,12 @@ from __future__ import annotations
 import datetime
 import hashlib
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _pool_secrets, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _pool_secrets,
+    _x509,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _pki_summary
 
 SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
@@ -27,14 +32,21 @@ def keys(folder):
 def answer(folder, **changes):
     """The result of the module on a healthy master."""
     store = _authority.AuthorityStore(str(folder))
-    bundles = {name: store.trusted(name) for name in _host_report.CERTIFICATES} | {"service_account": store.service_account_trusted()}
+    bundles = {name: store.trusted(name) for name in _host_report.CERTIFICATES} | {
+        "service_account": store.service_account_trusted()
+    }
     contents = {_host_report.BUNDLES[name]: bundle for name, bundle in bundles.items()}
     for name, path in _host_report.CERTIFICATES.items():
         contents[path] = store.sign(name, _x509.Subject("master"), public_key=KEY, life=datetime.timedelta(days=1))
     return {
         "components": ["etcd", "kube-apiserver"],
-        "contents": {**contents, _pool_secrets.RECORD: _pool_secrets.record(store, POOLS) if store.exists("pools") else ""},
-        "digests": dict.fromkeys(_host_report.SIGNING_KEYS, hashlib.sha256(store.service_account_key().encode()).hexdigest()),
+        "contents": {
+            **contents,
+            _pool_secrets.RECORD: _pool_secrets.record(store, POOLS) if store.exists("pools") else "",
+        },
+        "digests": dict.fromkeys(
+            _host_report.SIGNING_KEYS, hashlib.sha256(store.service_account_key().encode()).hexdigest()
+        ),
         "encryption_keys": [key["name"] for key in store.encryption_keys()],
         "members": AS_EXPECTED,
         "masters": AS_EXPECTED,

@@ -103,7 +103,10 @@ def test_damaged_files_of_the_only_master_are_left_to_the_run(pki):
     said = answer(pki)
     one, _other = said["digests"]
     damaged = masters(
-        pki, ["m1"], digests={**said["digests"], one: "other"}, contents={path: text[:90] for path, text in said["contents"].items()}
+        pki,
+        ["m1"],
+        digests={**said["digests"], one: "other"},
+        contents={path: text[:90] for path, text in said["contents"].items()},
     )
     assert kinds(pki, damaged) == []
 
@@ -151,7 +154,9 @@ def test_stage_that_only_the_records_show_is_found(pki, tmp_path, name):
 @pytest.mark.parametrize(("version", "refused"), [(1, True), (2, False), (3, False)])
 def test_one_master_with_a_later_token_is_enough(pki, version, refused):
     first, second = masters(pki, ["m1", "m2"])
-    found = _key_findings.check_token_versions({"web": {"token_version": version}}, [dataclasses.replace(first, pools={}), second], recorded={})
+    found = _key_findings.check_token_versions(
+        {"web": {"token_version": version}}, [dataclasses.replace(first, pools={}), second], recorded={}
+    )
     assert ["Set token_version to 2" in one.remedy for one in found] == [True] * refused
 
 
@@ -159,4 +164,7 @@ def test_one_master_with_a_later_token_is_enough(pki, version, refused):
 def test_record_of_tokens_needs_no_master(version, refused):
     record = _tokens.raised(_tokens.raised("", {"web": 3, "db": 1}), {"web": 2})
     assert _tokens.parse(record) == {"web": 3}
-    assert any(_key_findings.check_token_versions({"web": {"token_version": version}}, [], recorded=_tokens.parse(record))) == refused
+    assert (
+        any(_key_findings.check_token_versions({"web": {"token_version": version}}, [], recorded=_tokens.parse(record)))
+        == refused
+    )

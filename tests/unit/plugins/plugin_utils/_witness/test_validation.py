@@ -13,14 +13,19 @@ from tests import observations
 
 from .masters import SETTINGS, answer, keys, make
 
-ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(["m1", "m2", "m3", "e1", "e2", "e3", "w1", "w2", "s1"], 1)}
+ADDRESSES = {
+    name: f"192.0.2.{number}" for number, name in enumerate(["m1", "m2", "m3", "e1", "e2", "e3", "w1", "w2", "s1"], 1)
+}
 MASTERS, MEMBERS = ["m1", "m2", "m3"], ["e1", "e2", "e3"]
 EMPTY = observations.testimony()
 DEAD = None
 
 
 def peers(*names, runs=True, is_current=True, address=""):
-    return {"is_current": is_current, "others": [{"name": one, "address": address or ADDRESSES[one], "runs": runs} for one in names]}
+    return {
+        "is_current": is_current,
+        "others": [{"name": one, "address": address or ADDRESSES[one], "runs": runs} for one in names],
+    }
 
 
 @pytest.fixture(scope="module")
@@ -35,7 +40,18 @@ def world(tmp_path_factory):
     return {**old, "keys": keys(folder), "master": answer(folder)}
 
 
-def validate(answers, own_keys, *, masters=tuple(MASTERS), etcd=None, workers=("w1",), spares=(), expelled=(), replaced=None, **options):
+def validate(
+    answers,
+    own_keys,
+    *,
+    masters=tuple(MASTERS),
+    etcd=None,
+    workers=("w1",),
+    spares=(),
+    expelled=(),
+    replaced=None,
+    **options,
+):
     """Ask as the action does."""
     names = list(dict.fromkeys([*masters, *(etcd or masters), *workers]))
     topology = {
@@ -54,7 +70,9 @@ def validate(answers, own_keys, *, masters=tuple(MASTERS), etcd=None, workers=("
         if validation.needs_report(name):
             said = answers.get(name, EMPTY)
             one = _host_report.HostReport(name, error="it is down") if said is DEAD else _host_report.parse(name, said)
-            validation = dataclasses.replace(validation, reports=[*validation.reports, _host_report.from_dict(dataclasses.asdict(one))])
+            validation = dataclasses.replace(
+                validation, reports=[*validation.reports, _host_report.from_dict(dataclasses.asdict(one))]
+            )
     return validation
 
 
@@ -69,7 +87,11 @@ def refused(validation, purpose="change", **options):
 def stopped(validation):
     """Without an adoption, adopt and upkeep have to be stopped by the same as change."""
     assert refused(validation, "adopt") == refused(validation, "upkeep") == refused(validation, "change")
-    return [purpose for purpose in sorted(_validation.ACCEPTED_BY_PURPOSE.keys() - {"adopt", "upkeep"}) if refused(validation, purpose)]
+    return [
+        purpose
+        for purpose in sorted(_validation.ACCEPTED_BY_PURPOSE.keys() - {"adopt", "upkeep"})
+        if refused(validation, purpose)
+    ]
 
 
 def test_healthy_cluster_has_one_witness(world):
@@ -84,7 +106,9 @@ def test_external_etcd_adds_one_member(world):
     answers = {**dict.fromkeys(MASTERS, master), **dict.fromkeys(MEMBERS, member)}
     assert asked(validate(answers, world["keys"], etcd=MEMBERS)) == ["m1", "e1"]
     lacking = {**member, "members": peers("e3")}
-    assert refused(validate({**answers, "e1": lacking, "e2": lacking}, world["keys"], etcd=["e1", "e2"])) == [Kind.RUNNING_HOST]
+    assert refused(validate({**answers, "e1": lacking, "e2": lacking}, world["keys"], etcd=["e1", "e2"])) == [
+        Kind.RUNNING_HOST
+    ]
 
 
 @pytest.mark.parametrize(
@@ -99,8 +123,13 @@ def test_external_etcd_adds_one_member(world):
     ids=["members", "masters and nodes", "a huge number", "deep nesting", "a long answer"],
 )
 def test_one_host_of_etcd_stops_no_run(world, said):
-    master, member = {**world["master"], "members": None, "masters": peers(is_current=False)}, {**EMPTY, "members": peers()}
-    validation = validate({**dict.fromkeys(MASTERS, master), "e1": {**member, **said}, "e2": member}, world["keys"], etcd=MEMBERS)
+    master, member = (
+        {**world["master"], "members": None, "masters": peers(is_current=False)},
+        {**EMPTY, "members": peers()},
+    )
+    validation = validate(
+        {**dict.fromkeys(MASTERS, master), "e1": {**member, **said}, "e2": member}, world["keys"], etcd=MEMBERS
+    )
     assert stopped(validation) == []
     assert len(str(validation.reports)) < _host_report.LARGEST
 
@@ -151,7 +180,9 @@ def test_older_keys_stop_all_but_reports_and_a_restore_that_wants_them(world):
     ("runs", "options", "purposes"),
     [
         pytest.param(True, {}, ["change", "reset", "restore", "use"], id="running"),
-        pytest.param(True, {"lost": ["m2", "m3"]}, ["change", "reset", "restore", "use"], id="running, but said to be lost"),
+        pytest.param(
+            True, {"lost": ["m2", "m3"]}, ["change", "reset", "restore", "use"], id="running, but said to be lost"
+        ),
         pytest.param(True, {"leaving": ["m2", "m3"]}, [], id="removed by this run"),
         pytest.param(True, {"leaving": ["m2"]}, ["change", "reset", "restore", "use"], id="one of them removed"),
         pytest.param(False, {}, ["change", "use"], id="dead"),
@@ -160,7 +191,9 @@ def test_older_keys_stop_all_but_reports_and_a_restore_that_wants_them(world):
     ],
 )
 def test_inventory_that_lacks_hosts(world, source, runs, options, purposes):
-    validation = validate({"m1": {**world["master"], source: peers("m2", "m3", runs=runs)}}, world["keys"], masters=["m1"], **options)
+    validation = validate(
+        {"m1": {**world["master"], source: peers("m2", "m3", runs=runs)}}, world["keys"], masters=["m1"], **options
+    )
     assert stopped(validation) == purposes
     assert all("m3 (192.0.2.3)" in one.what for one in validation.decide("change").refusals)
 
@@ -172,10 +205,19 @@ def test_inventory_that_lacks_hosts(world, source, runs, options, purposes):
         pytest.param({"masters": peers("w1")}, {}, [Kind.OTHER_KIND], id="a worker runs an API server"),
         pytest.param({"masters": peers("w1", runs=False)}, {}, [], id="a worker has only the label"),
         pytest.param({"masters": peers("e1")}, {"expelled": ["e1"]}, [], id="an expelled master still runs"),
-        pytest.param({"members": peers("e1", runs=False)}, {"replaced": {"e1": "m3"}}, [], id="a replacement is unfinished"),
-        pytest.param({"members": peers("e1", runs=False, address=ADDRESSES["m3"])}, {}, [], id="a new host has its address"),
+        pytest.param(
+            {"members": peers("e1", runs=False)}, {"replaced": {"e1": "m3"}}, [], id="a replacement is unfinished"
+        ),
+        pytest.param(
+            {"members": peers("e1", runs=False, address=ADDRESSES["m3"])}, {}, [], id="a new host has its address"
+        ),
         pytest.param({"members": peers("m3", address="192.0.2.99")}, {}, [], id="a master is to move"),
-        pytest.param({"members": peers("m3", address="192.0.2.99")}, {"silent": ["m3"]}, [Kind.RUNNING_HOST], id="a master has moved"),
+        pytest.param(
+            {"members": peers("m3", address="192.0.2.99")},
+            {"silent": ["m3"]},
+            [Kind.RUNNING_HOST],
+            id="a master has moved",
+        ),
         pytest.param({"nodes": ["m1", "w1", "w2"]}, {}, [Kind.RUNNING_HOST], id="a worker would be cut off"),
         pytest.param({"nodes": ["m1", "w1", "w2"]}, {"lost": ["w2"]}, [], id="that worker is lost"),
     ],
@@ -214,7 +256,11 @@ def test_lost_masters_need_the_confirmation_that_the_message_names(world, answer
 @pytest.mark.parametrize("has_keys", [False, True])
 def test_new_cluster_needs_no_witness(world, has_keys):
     validation = validate({"w1": DEAD}, world["keys"] if has_keys else _pki_summary.PkiSummary())
-    assert (stopped(validation), validation.decide("change").is_new, validation.decide("restore").is_new) == ([], True, False)
+    assert (stopped(validation), validation.decide("change").is_new, validation.decide("restore").is_new) == (
+        [],
+        True,
+        False,
+    )
     assert ("w1" in asked(validation)) == has_keys
     assert refused(dataclasses.replace(validation, is_slice=True)) == [Kind.SLICE]
 
@@ -230,12 +276,17 @@ def test_new_cluster_needs_no_witness(world, has_keys):
     ],
 )
 def test_awx_job_that_lacks_a_worker(world, options, stops, accepted):
-    validation = validate({"m1": {**world["master"], "nodes": [*MASTERS, "w1", "w2"]}}, world["keys"], needs_nodes=False, **options)
+    validation = validate(
+        {"m1": {**world["master"], "nodes": [*MASTERS, "w1", "w2"]}}, world["keys"], needs_nodes=False, **options
+    )
     assert (stopped(validation), [one.kind for one in validation.decide("change").accepted]) == (stops, accepted)
 
 
 def test_run_without_keys_meets_a_cluster(world):
-    assert refused(validate({"m3": world["master"]}, _pki_summary.PkiSummary())) == [Kind.OTHER_AUTHORITIES, Kind.MISSING_KEYS]
+    assert refused(validate({"m3": world["master"]}, _pki_summary.PkiSummary())) == [
+        Kind.OTHER_AUTHORITIES,
+        Kind.MISSING_KEYS,
+    ]
 
 
 def test_masters_without_an_api_server_tell_by_their_certificates_and_records(world):
@@ -250,7 +301,9 @@ def test_masters_without_an_api_server_tell_by_their_certificates_and_records(wo
 
 def test_older_keys_than_those_of_the_remote_need_a_master_that_runs_with_them(world):
     def with_remote(validation):
-        return dataclasses.replace(validation, topology={**validation.topology, "remote": {"path": "/backups", "has_newer_keys": True}})
+        return dataclasses.replace(
+            validation, topology={**validation.topology, "remote": {"path": "/backups", "has_newer_keys": True}}
+        )
 
     assert refused(with_remote(validate({}, world["old_keys"])), "restore") == [Kind.OLDER_KEYS]
     assert refused(with_remote(validate({}, world["old_keys"])), "restore", older_keys=True) == []

@@ -3,14 +3,20 @@
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _admission, _dns, _fixed, _inventory_check
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
+    _admission,
+    _dns,
+    _fixed,
+    _inventory_check,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
 from tests.kubeadm_answers import API, change, static_pod, survey, worker
 
 
 def inventory(proposal, changes):
     variables = {
-        host: {**own, **_settings.merge({name: own.get(name) for name in changes}, changes)} for host, own in proposal.variables.items()
+        host: {**own, **_settings.merge({name: own.get(name) for name in changes}, changes)}
+        for host, own in proposal.variables.items()
     }
     return _topology.topology(_inventory_check.build_inventory(proposal.cluster, variables)[0]), variables
 
@@ -21,7 +27,10 @@ def problems(changes, *edits):
     topology, variables = inventory(first, changes)
     return " ".join(
         _admission.find_problems(
-            survey(*edits), topology=topology, hostvars=variables, read_template=lambda _: _dns.get_corefile(first.cluster)
+            survey(*edits),
+            topology=topology,
+            hostvars=variables,
+            read_template=lambda _: _dns.get_corefile(first.cluster),
         )
     )
 
@@ -41,7 +50,9 @@ def test_admitted(changes):
 
 
 def test_lost_setting_is_named():
-    assert 'w1: "podPidsLimit" in workers_kubelet_config is not' in problems({"workers_kubelet_config": {"podPidsLimit": None}})
+    assert 'w1: "podPidsLimit" in workers_kubelet_config is not' in problems(
+        {"workers_kubelet_config": {"podPidsLimit": None}}
+    )
 
 
 @pytest.mark.parametrize(

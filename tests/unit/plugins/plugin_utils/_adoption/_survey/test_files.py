@@ -20,14 +20,20 @@ def test_only_a_node_that_differs_gets_a_file_and_an_alias_stays_reachable():
         proposal.cluster, proposal.variables, {name: {"ansible_user": "me"} for name in (*MASTERS, "alias")}
     )
     own = {name: yaml.safe_load(text) for name, text in files.items() if name.startswith("host_vars")}
-    assert own == {"host_vars/w1/cluster.yml": {"workers_kubelet_config": proposal.variables["w1"]["workers_kubelet_config"]}}
+    assert own == {
+        "host_vars/w1/cluster.yml": {"workers_kubelet_config": proposal.variables["w1"]["workers_kubelet_config"]}
+    }
     hosts = yaml.safe_load(files["hosts.yml"])
     assert hosts["all"] == {"vars": {"ansible_user": "me"}}
     assert hosts["workers"]["hosts"] == {"w1": {"ansible_host": "alias", "node_address": "192.168.77.21"}}
 
 
 def test_secrets_and_expressions_of_the_connection_are_left_out():
-    hidden = {"ansible_become_password": "a", "ansible_user": "{{ vaulted }}", "ansible_ssh_common_args": "-o ProxyCommand='sshpass -p a'"}
+    hidden = {
+        "ansible_become_password": "a",
+        "ansible_user": "{{ vaulted }}",
+        "ansible_ssh_common_args": "-o ProxyCommand='sshpass -p a'",
+    }
     assert _user_inventory.split_connection_variables({"ansible_port": 2222, "other": 1, **hidden}) == (
         {"ansible_port": 2222},
         list(hidden),
@@ -38,13 +44,18 @@ def test_replaced_and_removed_files_have_copies(tmp_path):
     assert _directory.write(str(tmp_path), {"a/edited": b"mine", "stale": b"old", "same": b"same"}) == ""
     wanted = {"a/edited": "new", "stale": None, "same": "same"}
     copies = Path(_directory.write(str(tmp_path), _directory.find_changes(str(tmp_path), wanted)))
-    assert {path.name: path.read_text() for path in copies.rglob("*") if path.is_file()} == {"edited": "mine", "stale": "old"}
+    assert {path.name: path.read_text() for path in copies.rglob("*") if path.is_file()} == {
+        "edited": "mine",
+        "stale": "old",
+    }
     assert _directory.find_changes(str(tmp_path), wanted) == {}
 
 
 def test_only_releases_without_a_checksum_are_pinned():
     variables = {"cluster_version": "1.2.3", "cluster_versions": {"etcd": "3.6.1"}}
-    assert _report.find_unpinned_releases(variables, ["kubernetes/1.2.3/amd64/kubelet", "etcd/3.6.10/amd64/etcd"]) == ["etcd=3.6.1"]
+    assert _report.find_unpinned_releases(variables, ["kubernetes/1.2.3/amd64/kubelet", "etcd/3.6.10/amd64/etcd"]) == [
+        "etcd=3.6.1"
+    ]
 
 
 def test_text_of_a_host_stays_text_in_the_report():

@@ -33,7 +33,9 @@ def write(directory, found, passphrase=""):
 def test_import_is_complete_encrypted_and_signs(tmp_path):
     found = keys(encrypting())
     store = write(tmp_path / "pki", found, PASSPHRASE)
-    assert _authority_apply.AuthorityMaker(store, _authority_apply.Settings(PASSPHRASE, 3650, "ecdsa-p256")).steps() == []
+    assert (
+        _authority_apply.AuthorityMaker(store, _authority_apply.Settings(PASSPHRASE, 3650, "ecdsa-p256")).steps() == []
+    )
     assert store.encryption_keys() == BOX_KEYS
     issued = store.issue(authority="kubernetes", common_name="me", organizations=[], minutes=1)
     _x509.read_bundle(issued.certificate)[0].verify_directly_issued_by(_x509.read_bundle(certificate("ca"))[0])

@@ -13,7 +13,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     _report,
     _values,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import Difference, ManualSetting, Refusal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
+    Difference,
+    ManualSetting,
+    Refusal,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 from tests.kubeadm_answers import (
     API,
@@ -35,7 +39,9 @@ from tests.kubeadm_answers import (
 
 PROXY, NET, COREFILE = "api proxy 0 files config.conf", "api flannel 0 files net-conf.json", "api dns 0 files Corefile"
 OIDC = ("--oidc-issuer-url=https://id.example", "--oidc-client-id=k8s")
-LOGIN = "[plugins.'io.containerd.cri.v1.images'.registry.configs.'r.example'.auth]\nusername = 'me'\npassword = 'hunter2'"
+LOGIN = (
+    "[plugins.'io.containerd.cri.v1.images'.registry.configs.'r.example'.auth]\nusername = 'me'\npassword = 'hunter2'"
+)
 
 
 def kubelet_flag(flag):
@@ -54,16 +60,29 @@ def test_cluster_of_the_lab_gets_the_settings_of_the_lab_and_no_hardening():
     assert proposal.cluster.groups == {"masters": list(MASTERS), "workers": ["w1"]}
     for name in ("node_modules", "node_keep_swap", "container_runtime_config"):
         assert found[name] == lab[name]
-    assert found["workers_kubelet_config"] == {**lab["workers_kubelet_config"], "podPidsLimit": -1, "seccompDefault": False}
-    assert found["workers_kube_proxy_config"] == {**lab["workers_kube_proxy_config"], "healthzBindAddress": "0.0.0.0:10256"}
+    assert found["workers_kubelet_config"] == {
+        **lab["workers_kubelet_config"],
+        "podPidsLimit": -1,
+        "seccompDefault": False,
+    }
+    assert found["workers_kube_proxy_config"] == {
+        **lab["workers_kube_proxy_config"],
+        "healthzBindAddress": "0.0.0.0:10256",
+    }
     assert {name: value for name, value in found.items() if name.startswith("masters_")} == {
-        "masters_api_server_flags": {"enable-admission-plugins": ["NodeRestriction"], "service-account-extend-token-expiration": True},
+        "masters_api_server_flags": {
+            "enable-admission-plugins": ["NodeRestriction"],
+            "service-account-extend-token-expiration": True,
+        },
         "masters_authentication_config": {"anonymous": {"conditions": None}},
         "masters_encryption": False,
         "masters_pod_security_level": "privileged",
     }
     assert found["addons_coredns"] is True
-    assert _admission.list_replaced_daemon_sets(proposal.cluster) == ["kube-system/kube-proxy", "kube-flannel/kube-flannel-ds"]
+    assert _admission.list_replaced_daemon_sets(proposal.cluster) == [
+        "kube-system/kube-proxy",
+        "kube-flannel/kube-flannel-ds",
+    ]
 
 
 POD_SECURITY = {"plugins": [{"name": "PodSecurity", "configuration": {"defaults": {"enforce": "restricted"}}}]}
@@ -75,22 +94,50 @@ CARRIED = {
         "m1 masters_api_server_flags runtime-config",
         "a/v1,b/v1",
     ),
-    "issuer": (static_pod(API, "--service-account-issuer=https://i", on=MASTERS), "m1 masters_api_server_flags api-audiences", "https://i"),
-    "audit": (static_pod(API, "--audit-log-path=/var/log/a", files={"audit-policy-file": POLICY}), "m1 masters_audit_policy", POLICY),
-    "pod security": (static_pod(API, files={"admission-control-config-file": POD_SECURITY}), "m1 masters_pod_security_level", "restricted"),
+    "issuer": (
+        static_pod(API, "--service-account-issuer=https://i", on=MASTERS),
+        "m1 masters_api_server_flags api-audiences",
+        "https://i",
+    ),
+    "audit": (
+        static_pod(API, "--audit-log-path=/var/log/a", files={"audit-policy-file": POLICY}),
+        "m1 masters_audit_policy",
+        POLICY,
+    ),
+    "pod security": (
+        static_pod(API, files={"admission-control-config-file": POD_SECURITY}),
+        "m1 masters_pod_security_level",
+        "restricted",
+    ),
     "no anonymous": (static_pod(API, "--anonymous-auth=false"), "m1 masters_authentication_config", None),
     "secretbox": (encrypting(), "m1 masters_encrypted_resources", ["secrets", "configmaps"]),
-    "metrics": (static_pod(CONTROLLERS, "--bind-address=::"), "m1 masters_controller_manager_flags", {"bind-address": "::"}),
-    "scheduler": (static_pod(SCHEDULER, "--kube-api-burst=7"), "m1 masters_scheduler_config", {"clientConnection": {"burst": 7}}),
+    "metrics": (
+        static_pod(CONTROLLERS, "--bind-address=::"),
+        "m1 masters_controller_manager_flags",
+        {"bind-address": "::"},
+    ),
+    "scheduler": (
+        static_pod(SCHEDULER, "--kube-api-burst=7"),
+        "m1 masters_scheduler_config",
+        {"clientConnection": {"burst": 7}},
+    ),
     "quota": (static_pod(ETCD, "--quota-backend-bytes=8589934592"), "m1 etcd_quota_bytes", 2**33),
-    "names": (change("public apiserver.crt", certificate("api", "192.0.2.7", issuer="ca")), "m2 cluster_api_names", ["192.0.2.7"]),
+    "names": (
+        change("public apiserver.crt", certificate("api", "192.0.2.7", issuer="ca")),
+        "m2 cluster_api_names",
+        ["192.0.2.7"],
+    ),
     "endpoint without port": (change("api endpoint", "api.example"), "w1 cluster_api_endpoint", "api.example:6443"),
     "kube-vip": (
         other_pod("kube-vip", "/etc/kubernetes/super-admin.conf"),
         "m1 workers_kubelet_config staticPodPath",
         _survey_model.MANIFESTS,
     ),
-    "kubelet flag": (kubelet_flag("--volume-plugin-dir=/srv/v"), "w1 workers_kubelet_flags", {"volume-plugin-dir": "/srv/v"}),
+    "kubelet flag": (
+        kubelet_flag("--volume-plugin-dir=/srv/v"),
+        "w1 workers_kubelet_flags",
+        {"volume-plugin-dir": "/srv/v"},
+    ),
     "empty resolvConf": (worker("kubelet config", {"resolvConf": ""}), "w1 workers_kubelet_config resolvConf", ""),
     "node-local DNS": (
         worker("kubelet config", {"clusterDNS": ["169.254.20.10"]}),
@@ -98,15 +145,27 @@ CARRIED = {
         ["169.254.20.10"],
     ),
     "containerd root": (containerd("/var/lib/containerd", "/srv/c"), "w1 container_runtime_config root", "/srv/c"),
-    "containerd proxy": (worker("containerd proxy", {"https_proxy": "http://p:3128"}), "w1 container_runtime_proxy https", "http://p:3128"),
+    "containerd proxy": (
+        worker("containerd proxy", {"https_proxy": "http://p:3128"}),
+        "w1 container_runtime_proxy https",
+        "http://p:3128",
+    ),
     "old glibc": (worker("system glibc", "2.34"), "w1 container_runtime_static", True),
     "ipvs": (change(PROXY, {"mode": "ipvs"}), "w1 workers_kube_proxy_config mode", "ipvs"),
     "nftables": (change(PROXY, {"mode": "nftables"}), "w1 workers_kube_proxy_mode", "nftables"),
     "host-gw": (change(NET, {"Backend": {"Type": "host-gw"}}), "w1 flannel_backend", {"Type": "host-gw"}),
     "calico": (change("api", {"flannel": [], "daemon_sets": ["calico-node"]}), "w1 cluster_network_policy", "external"),
     "canal": (change("system cni path", "/etc/cni/net.d/10-canal.conflist", on=MASTERS), "w1 cluster_network", "none"),
-    "labels": (change("api nodes w1 labels", {"disk": "ssd", "nvidia.com/gpu": "1"}), "w1 node_labels", {"disk": "ssd"}),
-    "taint": (change("api nodes w1 taints", [{"key": "a", "value": "b", "effect": "NoExecute"}]), "w1 node_taints", ["a=b:NoExecute"]),
+    "labels": (
+        change("api nodes w1 labels", {"disk": "ssd", "nvidia.com/gpu": "1"}),
+        "w1 node_labels",
+        {"disk": "ssd"},
+    ),
+    "taint": (
+        change("api nodes w1 taints", [{"key": "a", "value": "b", "effect": "NoExecute"}]),
+        "w1 node_taints",
+        ["a=b:NoExecute"],
+    ),
     "cordon": (
         change("api nodes w1 taints", [{"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}]),
         "w1 node_taints",
@@ -149,7 +208,9 @@ REFUSED = {
     "another client": change("etcd other_keys", ["/calico/a"]),
     "Set --name=m1": static_pod(ETCD, "--name=etcd1"),
     "--force-new-cluster": static_pod(ETCD, "--force-new-cluster"),
-    'volume "/var/lib/etcd"': change("manifests etcd.yaml", lambda text: text.replace("path: /var/lib/etcd", "path: /srv/etcd")),
+    'volume "/var/lib/etcd"': change(
+        "manifests etcd.yaml", lambda text: text.replace("path: /var/lib/etcd", "path: /srv/etcd")
+    ),
     "does not run with the flags": change("processes etcd arguments", []),
     "external CA": change("missing_keys", ["ca.key"], on=MASTERS),
     "differ in /etc/kubernetes/pki/etcd/ca.crt": change("public etcd/ca.crt", certificate("other")),
@@ -181,7 +242,9 @@ REFUSED = {
     "Restart containerd": worker("containerd", {"is_outdated": True}),
     '"TMPDIR"': worker("containerd lost_environment", ["TMPDIR"]),
     "(providerID) would have a text that Ansible evaluates": worker("kubelet config", {"providerID": "{{ 6 * 7 }}"}),
-    "(featureGates) would have a text that Ansible evaluates": worker("kubelet config", {"featureGates": {"{% if %}": True}}),
+    "(featureGates) would have a text that Ansible evaluates": worker(
+        "kubelet config", {"featureGates": {"{% if %}": True}}
+    ),
     "does not understand": worker("system limits", 7),
 }
 
@@ -201,7 +264,14 @@ def test_refused(reason):
     ],
 )
 def test_users_of_oidc_keep_their_names(flags, username):
-    edit = static_pod(API, *OIDC, *flags, "--oidc-groups-claim=g", "--oidc-required-claim=a=b", files={"oidc-ca-file": certificate("id")})
+    edit = static_pod(
+        API,
+        *OIDC,
+        *flags,
+        "--oidc-groups-claim=g",
+        "--oidc-required-claim=a=b",
+        files={"oidc-ca-file": certificate("id")},
+    )
     assert accepted(edit).variables["m1"]["masters_authentication_config"]["jwt"] == [
         {
             "issuer": {"url": "https://id.example", "audiences": ["k8s"], "certificateAuthority": certificate("id")},
@@ -214,10 +284,16 @@ def test_users_of_oidc_keep_their_names(flags, username):
 def test_cilium_without_kube_proxy_and_pod_subnet():
     found = accepted(
         change("api", {"flannel": [], "proxy": [], "daemon_sets": ["cilium"]}),
-        static_pod(CONTROLLERS, without=["--cluster-cidr", "--allocate-node-cidrs", "--service-cluster-ip-range"], on=MASTERS),
+        static_pod(
+            CONTROLLERS, without=["--cluster-cidr", "--allocate-node-cidrs", "--service-cluster-ip-range"], on=MASTERS
+        ),
         cluster_pod_network="10.0.0.0/16",
     ).variables["m1"]
-    assert (found["cluster_network"], found["cluster_kube_proxy"], found["cluster_pod_network"]) == ("none", False, "10.0.0.0/16")
+    assert (found["cluster_network"], found["cluster_kube_proxy"], found["cluster_pod_network"]) == (
+        "none",
+        False,
+        "10.0.0.0/16",
+    )
     assert found["masters_controller_manager_flags"] == {"allocate-node-cidrs": False, "cluster-cidr": None}
 
 
@@ -225,12 +301,16 @@ def test_serving_certificate_of_the_cluster_is_accepted():
     served = worker("kubelet serving", certificate("w1", "192.168.77.21", issuer="ca"))
     assert (
         "serverTLSBootstrap"
-        not in accepted(served, worker("kubelet config", {"serverTLSBootstrap": True})).variables["w1"]["workers_kubelet_config"]
+        not in accepted(served, worker("kubelet config", {"serverTLSBootstrap": True})).variables["w1"][
+            "workers_kubelet_config"
+        ]
     )
 
 
 def test_consent_turns_the_outage_into_a_difference():
-    assert "the API is down" in " ".join(_report.format_notes(accepted(change("api endpoint", ""), adopt_accept_downtime=True), Difference))
+    assert "the API is down" in " ".join(
+        _report.format_notes(accepted(change("api endpoint", ""), adopt_accept_downtime=True), Difference)
+    )
 
 
 def test_untainted_master_is_a_worker_and_a_load_balancer_is_left_out():
@@ -239,15 +319,24 @@ def test_untainted_master_is_a_worker_and_a_load_balancer_is_left_out():
 
 
 def test_name_of_a_node_cannot_become_a_path():
-    proposal = survey(change("api nodes", lambda nodes: {"../w1": nodes.pop("w1"), **nodes}), worker("system hostname", "../w1"))
+    proposal = survey(
+        change("api nodes", lambda nodes: {"../w1": nodes.pop("w1"), **nodes}), worker("system hostname", "../w1")
+    )
     assert proposal.cluster is None
     assert "another name" in _report.format_notes(proposal, Refusal)[0]
 
 
 def test_secrets_are_in_no_answer_and_the_user_adds_them():
     proxy = worker("containerd proxy", {"http_proxy": "http://me:hunter2@proxy"})
-    edits = (containerd("", LOGIN), proxy, encrypting(), change(COREFILE, lambda text: f"{text}\n  aws_access_key id hunter2"))
-    text = json.dumps(answers(*edits, static_pod(API, "--a-password=hunter2", container={"env": [{"name": "A", "value": "hunter2"}]})))
+    edits = (
+        containerd("", LOGIN),
+        proxy,
+        encrypting(),
+        change(COREFILE, lambda text: f"{text}\n  aws_access_key id hunter2"),
+    )
+    text = json.dumps(
+        answers(*edits, static_pod(API, "--a-password=hunter2", container={"env": [{"name": "A", "value": "hunter2"}]}))
+    )
     assert not [secret for secret in ("hunter2", *(one["secret"] for one in BOX_KEYS)) if secret in text]
     needs = {note.variable for note in accepted(*edits).notes if isinstance(note, ManualSetting)}
     assert needs == {"container_runtime_proxy", "container_runtime_registries"}
@@ -259,7 +348,10 @@ def test_error_of_a_damaged_file_does_not_quote_it():
 
 
 def test_limits_are_those_of_the_role():
-    assert _nodes.SYSCTL_LIMITS.items() <= yaml.safe_load((ROLES / "node/vars/main.yml").read_text())["__node_sysctls"].items()
+    assert (
+        _nodes.SYSCTL_LIMITS.items()
+        <= yaml.safe_load((ROLES / "node/vars/main.yml").read_text())["__node_sysctls"].items()
+    )
 
 
 def test_all_forms_of_flags():
