@@ -77,13 +77,14 @@ def test_service_with_another_address_is_named_and_replaced(api, kubectl, play, 
 
 
 @pytest.mark.usefixtures("pod")
-def test_nodes_whose_firewall_drops_queries_are_named(hosts, status):
+def test_nodes_whose_firewall_drops_queries_are_named(api, hosts, status):
+    rule = f"ip daddr {api.get(SERVICE)['spec']['clusterIP']} drop"
     # Queries of the host pass the first hook, and those of its pods the second.
     hooks = {"w1": ("output", "prerouting"), "m2": ("prerouting",)}
     try:
         for name in hooks:
             chains = "".join(
-                f"chain {hook} {{ type filter hook {hook} priority raw; udp dport 53 drop; }}; " for hook in hooks[name]
+                f"chain {hook} {{ type filter hook {hook} priority raw; {rule}; }}; " for hook in hooks[name]
             )
             run_command(hosts[name], f"nft 'table ip no_dns {{ {chains} }}'")
         found = [(finding["check"], finding["state"], finding["hosts"]) for finding in status()]
