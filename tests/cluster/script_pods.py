@@ -14,6 +14,8 @@ def create_script_pod(api, name, *, node, script, resources=None):
         "image": f"registry.k8s.io/pause:{DEFAULT['pause']}",
         "imagePullPolicy": "Never",
         "command": ["/usr/bin/sh", "-c", script],
+        "env": [{"name": "PATH", "value": "/usr/bin"}],
+        "securityContext": {"runAsUser": 0},
         "resources": resources or {},
         "volumeMounts": [{"name": directory, "mountPath": f"/{directory}"} for directory in HOST_DIRECTORIES],
     }

@@ -108,7 +108,7 @@ def test_pod_gets_time_to_stop_in_a_shutdown(api, hosts, inventory):
         run_command(host, "shutdown --reboot +0")
         wait_until("the reboot", lambda: went_off and not list_inactive_units(host), within=600, every=2)
     assert host.file("/srv/stopped").exists
-    assert api.get(f"{PODS}/slow-to-stop")["status"]["reason"] == "Terminated"
+    assert api.get(f"{PODS}/slow-to-stop")["status"]["phase"] == "Succeeded", "otherwise kubelet would start it again"
     delete_script_pod(api, "slow-to-stop")
     assert_not_broken(inventory)
 
