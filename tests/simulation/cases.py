@@ -58,6 +58,12 @@ CASES = {
         0,
         long=True,
     ),
+    "killed_rebuild_of_a_runtime": Case(
+        "masters=1; anna: set reserve=no; anna: site --limit=w1 container_runtime_rebuild=w1 killed=w1:1; "
+        "anna: site --limit=w1 container_runtime_rebuild=w1",
+        0,
+        long=True,
+    ),
     "disaster_after_a_rotation": Case(
         f"{ROTATED}; m1: empty; carl: clone anna; carl: restore restore_snapshot=latest", 0
     ),

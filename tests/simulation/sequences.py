@@ -94,7 +94,7 @@ class _Writer:
         return self._one(
             site,
             "backup",
-            site,
+            self._one(site, "site --limit=w1 container_runtime_rebuild=w1"),
             f"renew_certificates pki_renew=all{self._limit()}",
             self._one(*reading),
             self._one(*rotating),
@@ -103,6 +103,8 @@ class _Writer:
     def _setting(self) -> str:
         if self._one(False, False, False, True):
             return f"events={'shared' if self.setup.events else 'separate'}"
+        if self._one(False, False, False, True):
+            return f"reserve={self._one('no', 'yes')}"
         return f"{self._one('api_flag', 'etcd_flag', 'kubelet_flag', *['token_version'] * self.setup.pool)}={self._one(2, 3)}"
 
     def _restore(self) -> str:

@@ -24,6 +24,7 @@ SETTINGS: dict[str, Callable[[str], dict]] = {
     "events": lambda store: {"cluster_events_store": store},
     "kubelet_flag": lambda number: {"workers_kubelet_flags": {"v": int(number)}},
     "minor": lambda minor: {"cluster_version": _component_table.versions(minor)["kubernetes"]},
+    "reserve": lambda word: {"workers_reserve_resources": word},
     "token_version": lambda number: {"cluster_pools": {"web": {**POOL, "token_version": int(number)}}},
 }
 GROUPS = {"m": "masters", "w": "workers", "s": "etcd_spares"}

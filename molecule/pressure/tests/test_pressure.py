@@ -21,7 +21,8 @@ GREEDY_PODS = {
         {"requests": {"memory": "64Mi"}},
     ),
     "guaranteed": ("tail /dev/zero", GUARANTEED),
-    "memory": ("tail /dev/zero", {}),
+    # Without a request, the other pods would leave it too little CPU to fill the memory.
+    "memory": ("tail /dev/zero", {"requests": {"cpu": "400m"}}),
 }
 
 
