@@ -108,6 +108,12 @@ kubeconfig: ## print the path of the admin kubeconfig of INVENTORY (with make -s
 
 ##@ Tests
 
+.PHONY: fast
+fast: venv ## ruff and the quick unit tests, without root
+	@ruff check .
+	ruff format --check .
+	pytest tests/unit/plugins -m "fast and not long" --quiet $(BY_FILE) $(ARGS)
+
 .PHONY: test
 test: newest-ansible venv ## all checks and tests, except those that are marked as long
 	@QUORATE_TEST_SHORT=yes tests/gate/all.sh $(CORE)
@@ -135,6 +141,11 @@ lint: venv ## check style and types: ruff, mypy, yamllint, ansible-lint, changel
 .PHONY: unit
 unit: venv ## unit tests
 	@pytest tests/unit $(BY_FILE) $(ARGS)
+
+# `make test` begins with the target fast, and runs the rest in the background.
+.PHONY: slow-unit
+slow-unit: venv
+	@pytest tests/unit -m "long or not fast" $(BY_FILE)
 
 .PHONY: playbook-tests
 playbook-tests: ## the unit tests of playbooks with other versions of ansible-core: ANSIBLE=2.18 (default: all)

@@ -30,6 +30,7 @@ major_changes:
   - Air gap - ``bundle`` writes one archive for an installation without Internet access.
   - kubeadm - ``adopt`` takes over a running cluster in place, and ``adopt_rollback`` undoes that.
   - Components return by themselves after a late network or disk, and come before pods. New clusters reserve memory and CPU. See docs/resources.md.
+  - One command rebuilds a damaged container runtime and keeps its volumes. Nodes get crictl. See docs/runtime.md.
 breaking_changes:
   - >-
     site - it keeps the versions that the cluster runs, also if a pin is removed or the collection has newer defaults. ``upgrade`` installs these defaults,

@@ -7,7 +7,7 @@ set -euo pipefail
 # These scenarios tolerate a busy machine, so the checks run beside them. The smallest clusters come first: they leave most time.
 UNTIMED=(single restore members heal together default)
 # Those that use one processor come first. The unit tests use two, so none is idle at the end.
-CHECKS=(sanity lint untimed-integration importer interface-tests playbook-tests unit)
+CHECKS=(sanity lint untimed-integration importer interface-tests playbook-tests slow-unit)
 
 cd "$(dirname "$0")/../.."
 mkdir -p .cache
@@ -63,6 +63,7 @@ scenario() {
     if [ "$1" = journey ]; then step "molecule journey, installed from git" make molecule SCENARIO=journey INSTALL=git; fi
 }
 
+step "quick checks" make fast
 step packages make test-packages
 step "binaries for integration" make integrated-binaries
 # Builds in the foreground would starve the checks, so all others run in the background too.

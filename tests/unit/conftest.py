@@ -1,10 +1,29 @@
-"""Unit tests reach no host."""
+"""Unit tests reach no host. Those of decisions and modules are marked for `make fast`."""
 
 from __future__ import annotations
 
 import os
+from pathlib import Path
 
 import pytest
+
+PLUGINS = Path(__file__).parent / "plugins"
+# These start Ansible, derive keys from passphrases, or pack all code for hosts.
+SLOW = {
+    "action",
+    "callback",
+    "_deprecated",
+    "_pki",
+    "_witness",
+    "test_ansible.py",
+    "test_program.py",
+    "test_python_source.py",
+}
+
+
+def pytest_itemcollected(item):
+    if item.path.is_relative_to(PLUGINS) and SLOW.isdisjoint(item.path.relative_to(PLUGINS).parts):
+        item.add_marker(pytest.mark.fast)
 
 
 @pytest.fixture(scope="session", autouse=True)
