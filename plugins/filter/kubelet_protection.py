@@ -51,15 +51,12 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _node_protection
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import as_mapping
 
 
 def kubelet_protection(
-    _input: Mapping[str, str], *, graceful_shutdown: bool, config: Any, flags: Any
+    _input: Mapping[str, str], *, graceful_shutdown: bool, config: Mapping[str, Any], flags: Mapping[str, Any]
 ) -> dict[str, Any]:
-    return _node_protection.build_settings(
-        _input, graceful_shutdown=graceful_shutdown, config=as_mapping(config), flags=as_mapping(flags)
-    )
+    return _node_protection.build_settings(_input, graceful_shutdown=graceful_shutdown, config=config, flags=flags)
 
 
 class FilterModule:

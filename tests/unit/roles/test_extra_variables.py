@@ -7,7 +7,7 @@ import re
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._expressions import ROLES, known
 
 EXPRESSION = re.compile(r"\{\{.*?\}\}(?!\})|\{%.*?%\}", re.DOTALL)
-PARSED = re.compile(r"( \| default\(.*?\))? \| quorate\.kubernetes\.as_(list|mapping)| and | is not none")
+PARSED = re.compile(r"( \| default\(.*?\))? \| quorate\.kubernetes\.as_(list|mapping|declared)| and | is not none")
 MERGED = re.compile(r"merge_settings\([^()]*$")
 
 
