@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from testinfra.host import Host
 
 from lab.versions import DEFAULT
@@ -180,8 +181,11 @@ def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts
         pytest.skip("the only API server restarts")
     processes = read_main_pids(hosts)
     allocatable = built.api.get("/api/v1/nodes/m1")["status"]["allocatable"]
+    # The lab of today has other eviction thresholds, which would restart kubelet.
+    of_release = yaml.safe_load((built.release.inventory / "group_vars/all/lab.yml").read_text(encoding="utf-8"))
+    same_settings = json.dumps({"workers_kubelet_config": of_release["workers_kubelet_config"]})
     with assert_available(built.api, addresses, through="m1", servers=["m1"]):
-        assert_ok(built.run("site", inventory=inventory))
+        assert_ok(built.run("site", f"--extra-vars={same_settings}", inventory=inventory))
     assert read_main_pids(hosts) == processes
     for name, units in processes.items():
         limits = run_command(hosts[name], f"systemctl show --value --property=StartLimitIntervalUSec {' '.join(units)}")
