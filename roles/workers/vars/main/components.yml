@@ -26,8 +26,8 @@ __workers_parts:
 __workers_former_components: "{{ [] if cluster_topology.api.balanced else [{'name': 'api-load-balancer', 'state': 'absent'}] }}"
 
 __workers_kubelet_settings: >-
-  {{ __workers_kubelet_config | quorate.kubernetes.merge_settings(
-  __workers_kubelet_docker_config, __workers_kubelet_protection, __workers_kubelet_eviction_config, workers_kubelet_config) }}
+  {{ __workers_kubelet_config | quorate.kubernetes.merge_settings(__workers_kubelet_docker_config, __workers_kubelet_protection,
+  __workers_kubelet_eviction_config, workers_kubelet_config) }}
 __workers_kubelet_kubeconfig: >-
   {{ cluster_topology.api.local | quorate.kubernetes.kubeconfig(user='kubelet', directory='/etc/kubernetes/kubelet') }}
 __workers_kube_proxy_kubeconfig: >-

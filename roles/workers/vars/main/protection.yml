@@ -1,12 +1,12 @@
 ---
 # What the components and the operating system of this host need, as kubeReserved has it.
 __workers_reservation: >-
-  {{ __workers_self.kinds | quorate.kubernetes.reserved_resources(
-  memory_class=ansible_facts.host_observation.kernel.memory_class, cpus=ansible_facts.host_observation.kernel.cpus) }}
+  {{ __workers_self.kinds | quorate.kubernetes.reserved_resources(memory_class=ansible_facts.host_observation.kernel.memory_class,
+  cpus=ansible_facts.host_observation.kernel.cpus) }}
 
 __workers_kubelet_protection: >-
-  {{ (__workers_reservation if workers_reserve_resources | bool else {}) | quorate.kubernetes.kubelet_protection(
-  graceful_shutdown=workers_graceful_shutdown | bool,
+  {{ (__workers_reservation if workers_reserve_resources | bool else {})
+  | quorate.kubernetes.kubelet_protection(graceful_shutdown=workers_graceful_shutdown | bool,
   config=workers_kubelet_config | quorate.kubernetes.as_mapping, flags=workers_kubelet_flags | quorate.kubernetes.as_mapping) }}
 
 # Otherwise kubelet would write such a file itself, which no preview shows and no run repairs.
