@@ -168,6 +168,8 @@ import os
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _crash_loops
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
     _client,
     _damage,
@@ -261,8 +263,9 @@ class EtcdMember:
 
     def _host(self) -> _member_plan.Host:
         params, unit = self._params, self._params["unit"]
-        state = _units.unit_states([unit])[unit] if unit else None
+        state = _crash_loops.read_states([unit])[unit] if unit else None
         running = state is not None and not state.ended
+        crashes = state is not None and state.active == CRASH_LOOP
         in_use = _client.data_in_use(state.pid) if state and state.pid else _member_plan.Data()
         data = _client.data_of(params["data_directory"], log=params["log_directory"])
         damage = (
@@ -271,7 +274,13 @@ class EtcdMember:
             else ""
         )
         return _member_plan.Host(
-            params["name"], tuple(params["peer_urls"]), data=data, running=running, in_use=in_use, damage=damage
+            params["name"],
+            tuple(params["peer_urls"]),
+            data=data,
+            running=running,
+            in_use=in_use,
+            damage=damage,
+            crashes=crashes,
         )
 
     def apply_all(self) -> list[str]:

@@ -65,6 +65,7 @@ class Host:
         running: whether its unit runs.
         in_use: what the data directory of its running process holds.
         damage: what shows that its data is damaged; empty if nothing does.
+        crashes: whether its unit is in a crash loop. It has to be stopped, but cannot be the member that answers.
     """
 
     name: str
@@ -73,6 +74,7 @@ class Host:
     running: bool = False
     in_use: Data = Data()
     damage: str = ""
+    crashes: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -277,7 +279,7 @@ def initial_cluster(cluster: Cluster, steps: Sequence[MemberStep], *, name: str,
 def _is_own(cluster: Cluster, member: Member, host: Host) -> bool:
     if host.data.filled and host.data.logged and host.data.member is None:
         # The owner of the data is unknown. Accept it only if the member runs here and answers. Otherwise change nothing.
-        if host.running and cluster.of(member).live:
+        if host.running and not host.crashes and cluster.of(member).live:
             return True
         raise Refused(
             f"It is unknown which member the data on {host.name} belongs to: its write-ahead log is damaged, or in another directory. "
@@ -314,7 +316,7 @@ def _remove_lost(cluster: Cluster, host: Host, entry: Member) -> list[MemberStep
     """Remove an entry with the name or address of this host if the host does not have, or has lost, the data of that member."""
     steps: list[MemberStep] = []
     if cluster.of(entry).live:
-        if not host.running:
+        if not host.running or host.crashes:
             raise Refused(
                 f"The member {entry.label} ({entry.identity:x}) answers at {', '.join(entry.clients)}, but this host ({host.name}) does not hold its data. "
                 "Two hosts have the same name or address: correct the inventory, or stop the other one."

@@ -196,6 +196,12 @@ def test_learner_that_is_no_longer_wanted_is_removed(wanted: list[str], steps: s
             cluster(*THREE), host("m3"), "Two hosts have the same name", id="member of this name runs on another host"
         ),
         pytest.param(
+            cluster(*THREE),
+            dataclasses.replace(host("m3", running=True), crashes=True),
+            "Two hosts have the same name",
+            id="member runs on another host, and the unit here is in a crash loop",
+        ),
+        pytest.param(
             cluster(*THREE, dead="m2"),
             host("m3", running=True),
             "m3 may not be stopped",
