@@ -16,21 +16,23 @@ class ActionModule(_host_action.HostAction):
     """Run the module of the task."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        result, module = self._execute_module(task_vars=task_vars), self.notes.task.module
+        result = self._execute_module(task_vars=task_vars)
+        module = self.notes.task.module
         if result.get("changed") and not result.get("failed"):
             if module in ("etcd_access", "flannel_network"):
-                details = result.get("plan") or ()
-                self.notes.add(
-                    kind="etcd",
-                    name=module,
-                    action="set",
-                    content=self._task.args,
-                    details=details,
-                    host=_journal.CLUSTER,
-                )
+                self._note_etcd_change(module, result)
             elif module == "host_reset" and self._task.args.get("pods_only"):
-                self.notes.add(kind="node", name="pods", action="end_pods")
-                if self._task.args.get("rebuild_runtime"):
-                    self.notes.add(kind="node", name="container runtime", action="rebuild")
+                self._note_ended_pods()
                 result = _observation.with_updated_facts(result, task_vars)
         return _results.with_former_names(self._task.action, result)
+
+    def _note_etcd_change(self, module: str, result: dict[str, Any]) -> None:
+        details = result.get("plan") or ()
+        self.notes.add(
+            kind="etcd", name=module, action="set", content=self._task.args, details=details, host=_journal.CLUSTER
+        )
+
+    def _note_ended_pods(self) -> None:
+        self.notes.add(kind="node", name="pods", action="end_pods")
+        if self._task.args.get("rebuild_runtime"):
+            self.notes.add(kind="node", name="container runtime", action="rebuild")

@@ -37,9 +37,9 @@ options:
 
 import json
 import os
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable
-from typing import Any
+from typing import Any, TypedDict
 
 from ansible.plugins.callback import CallbackBase
 
@@ -54,36 +54,50 @@ ON_CONTROL_NODE = frozenset(
         "debug",
         "fail",
         "group_by",
+        "include_role",
+        "include_tasks",
+        "include_vars",
         "meta",
         "pause",
         "set_fact",
         "set_stats",
         "validate_argument_spec",
     }
-    | {"include_role", "include_tasks", "include_vars"}
 )
 """The actions of ansible.builtin that contact no host."""
 
 
-def summed(executions: Iterable[list[str]], *, hosts: Iterable[str]) -> dict[str, dict[str, Any]]:
-    """The counts of each host, including hosts without executions."""
-    entries = [tuple(entry) for entry in executions]
-    names = sorted({*hosts, *(host for host, _kind, _name in entries)})
-    return {
-        name: {
-            "modules": sum(1 for host, kind, _module in entries if (host, kind) == (name, MODULE)),
-            "commands": sum(1 for host, kind, _module in entries if (host, kind) == (name, COMMAND)),
-            "repeats": sum(1 for host, kind, _module in entries if (host, kind) == (name, REPEAT)),
-            "by_module": dict(
-                sorted(Counter(module for host, kind, module in entries if (host, kind) == (name, MODULE)).items())
-            ),
-        }
-        for name in names
-    }
+class HostCounts(TypedDict):
+    """The executions on one host. The option output_path describes the fields."""
+
+    modules: int
+    commands: int
+    repeats: int
+    by_module: dict[str, int]
 
 
-def line(name: str, counts: dict[str, Any], *, width: int) -> str:
-    """One line of the printed summary."""
+def count_by_host(executions: Iterable[list[str]], *, hosts: Iterable[str]) -> dict[str, HostCounts]:
+    """Count the executions of each host. Hosts without executions get zeros."""
+    names = set(hosts)
+    counters: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
+    for host, kind, module in executions:
+        names.add(host)
+        counters[host, kind][module] += 1
+
+    counts = {}
+    for host in sorted(names):
+        modules = counters[host, MODULE]
+        counts[host] = HostCounts(
+            modules=modules.total(),
+            commands=counters[host, COMMAND].total(),
+            repeats=counters[host, REPEAT].total(),
+            by_module=dict(sorted(modules.items())),
+        )
+    return counts
+
+
+def format_counts(name: str, counts: HostCounts, *, width: int) -> str:
+    """Format the line of a host in the summary."""
     modules = ", ".join(f"{module} {number}" for module, number in counts["by_module"].items())
     return f"{name:<{width}} : modules={counts['modules']:<4} commands={counts['commands']:<4} {modules}".rstrip()
 
@@ -122,11 +136,11 @@ class CallbackModule(CallbackBase):
     v2_runner_item_on_ok = v2_runner_item_on_failed = v2_runner_retry = _count
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        hosts = summed(_executions.end(), hosts=stats.processed)
+        hosts = count_by_host(_executions.end(), hosts=stats.processed)
         self._display.banner("REMOTE EXECUTIONS")
         width = max((len(name) for name in hosts), default=0)
         for name, counts in hosts.items():
-            self._display.display(line(name, counts, width=width))
+            self._display.display(format_counts(name, counts, width=width))
         if path := self.get_option("output_path"):
             run = {"playbook": self._playbook, "check_mode": bool(_ansible.command_line().get("check")), "hosts": hosts}
             with open(path, "a", encoding="utf-8") as file:

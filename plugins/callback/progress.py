@@ -58,7 +58,7 @@ class CallbackModule(CallbackBase):
     def __init__(self, *arguments: object, **options: object) -> None:
         super().__init__(*arguments, **options)
         self._running: dict[tuple[str, str], _run_report.Started] = {}
-        self._known = threading.Lock()
+        self._running_lock = threading.Lock()
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
         # Otherwise Python keeps lines for a pipe until Ansible starts the next task.
@@ -68,30 +68,36 @@ class CallbackModule(CallbackBase):
         stages = _run_report.number_stages([play.get_path().rpartition(":")[0] for play in plays])
         self._stages = {_ansible.identity(play): stage for play, stage in zip(plays, stages)}
         self._stage = _run_report.Stage(0, len(stages))
-        self._began = time.monotonic()
-        self._play, self._step = "", ""
+        self._started_at = time.monotonic()
+        self._play = ""
+        self._step = ""
         self._hosts_done = 0
         self._has_summary = False
         self._failures: dict[str, _run_report.Failure] = {}
         self._left_out: set[str] = set()
         self._next_step = ""
-        self._over = threading.Event()
-        # The thread shares only the lock of the display with Ansible. Ansible holds that lock when it forks, so no worker inherits it from the thread.
-        threading.Thread(target=self._watch, args=(self._over,), daemon=True).start()
+        self._finished = threading.Event()
+        # The thread shares only the lock of the display with Ansible. Ansible holds that lock when it forks,
+        # so no worker inherits it from the thread.
+        threading.Thread(target=self._report_long_tasks, args=(self._finished,), daemon=True).start()
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         hosts = _ansible.hosts_of(play)
         if not hosts:
             return
-        if _ansible.identity(play) != self._play:
-            self._play, self._hosts_done = _ansible.identity(play), 0
-        self._stage, self._step = self._stages[_ansible.identity(play)], ""
+        play_id = _ansible.identity(play)
+        # A play with batches starts once for each batch.
+        if play_id != self._play:
+            self._play = play_id
+            self._hosts_done = 0
+        self._stage = self._stages[play_id]
+        self._step = ""
         line = _run_report.describe_start(
             play.get_name().strip(),
             hosts=hosts,
             done=self._hosts_done,
             total=len(_ansible.hosts_of(play, all_batches=True)),
-            seconds=time.monotonic() - self._began,
+            seconds=time.monotonic() - self._started_at,
         )
         self._hosts_done += len(hosts)
         self._display.display(f"{self._stage} {line}", color=_ansible.setting("COLOR_HIGHLIGHT"))
@@ -100,28 +106,29 @@ class CallbackModule(CallbackBase):
         step = _ansible.task_variable(task, "__cluster_step")
         if isinstance(step, Mapping) and step["title"] != self._step:
             self._step = str(step["title"])
-            line = _run_report.describe_step(self._step, seconds=time.monotonic() - self._began)
+            line = _run_report.describe_step(self._step, seconds=time.monotonic() - self._started_at)
             self._display.display(self._with_stage(line), color=_ansible.setting("COLOR_HIGHLIGHT"))
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         started = _run_report.Started(task=task.name or task.get_name(), host=host.get_name(), at=time.monotonic())
-        with self._known:
+        with self._running_lock:
             self._running[started.host, _ansible.identity(task)] = started
 
     def v2_runner_on_ok(self, result: Any) -> None:
-        self._end(result)
+        self._forget_task(result)
         # Ansible converts the values when they are read, which takes long for an observation.
         action = _ansible.task_of(result).action
         if action == "quorate.kubernetes.summary" and "absent" in _ansible.values_of(result):
-            self._has_summary, self._left_out = True, set(_ansible.values_of(result)["absent"])
+            self._has_summary = True
+            self._left_out = set(_ansible.values_of(result)["absent"])
         if action != "quorate.kubernetes.host_facts":
             self._next_step = _run_report.suggest_next_step(action, _ansible.values_of(result)) or self._next_step
 
     def v2_runner_on_skipped(self, result: Any) -> None:
-        self._end(result)
+        self._forget_task(result)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        self._end(result)
+        self._forget_task(result)
         if not ignore_errors:
             host = _ansible.host_of(result)
             # The failure that counts is the last one, because a rescue section may have handled the earlier ones.
@@ -133,17 +140,17 @@ class CallbackModule(CallbackBase):
     v2_runner_on_unreachable = v2_runner_on_failed
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        self._over.set()
+        self._finished.set()
         failures = [failure for host, failure in self._failures.items() if host in stats.failures or host in stats.dark]
-        seconds = time.monotonic() - self._began
+        seconds = time.monotonic() - self._started_at
         if not failures:
             self._display.display(f"The run took {_run_report.format_duration(seconds)}.")
             return
         changes = [] if self._has_summary else _journal.read_changes(phase=_journal.APPLY)
+        changed_hosts = {change.host for change in changes}
+        new_hosts = {host for host in changed_hosts if _new_hosts.is_new(host)}
         lines = _run_report.summarize(
-            _summary.format_changes(
-                _summary.Run(changes, new=set(filter(_new_hosts.is_new, {change.host for change in changes})))
-            ),
+            _summary.format_changes(_summary.Run(changes, new=new_hosts)),
             failures,
             seconds=seconds,
             check=bool(_ansible.command_line().get("check")),
@@ -157,17 +164,18 @@ class CallbackModule(CallbackBase):
     def _with_stage(self, line: str) -> str:
         return f"{self._stage} {line}"
 
-    def _end(self, result: Any) -> None:
-        with self._known:
+    def _forget_task(self, result: Any) -> None:
+        with self._running_lock:
             self._running.pop((_ansible.host_of(result), _ansible.identity(_ansible.task_of(result))), None)
 
-    def _watch(self, over: threading.Event) -> None:
+    def _report_long_tasks(self, finished: threading.Event) -> None:
+        """Print the tasks that still run at each interval, until the playbook has finished."""
         interval = self.get_option("interval")
         since = time.monotonic()
         # A line is late by at most a tenth of the interval.
-        while not over.wait(interval / 10):
+        while not finished.wait(interval / 10):
             now = time.monotonic()
-            with self._known:
+            with self._running_lock:
                 running = list(self._running.values())
             for line in _run_report.describe_long_tasks(running, since=since, now=now, interval=interval):
                 self._display.display(self._with_stage(line), color=_ansible.setting("COLOR_VERBOSE"))

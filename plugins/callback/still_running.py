@@ -45,7 +45,7 @@ class CallbackModule(progress.CallbackModule):
         """Print nothing."""
 
     def v2_playbook_on_stats(self, stats: Any) -> None:  # noqa: ARG002 - the signature of Ansible
-        self._over.set()
+        self._finished.set()
 
     def _with_stage(self, line: str) -> str:
         return line

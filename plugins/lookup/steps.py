@@ -57,46 +57,50 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _run_plan, _steps
 
-FOR_SOME = {"role": "quorate.kubernetes.cluster", "tasks": "step"}
-"""The tasks that let only the hosts of a step take it."""
+HOST_FILTER_TASKS = {"role": "quorate.kubernetes.cluster", "tasks": "step"}
+"""The task file that includes a step for its hosts, and skips it for the other hosts of the play."""
 
 
-def _item(turn: _steps.Turn, *, is_for_all: bool) -> dict[str, Any]:
-    """It is the same for all hosts, or Ansible would include the tasks for each. A long list of hosts would cost memory for each."""
-    own = {"role": f"quorate.kubernetes.{turn.step.role}", "tasks": turn.step.tasks}
+def _build_loop_item(turn: _steps.Turn, *, is_for_all: bool) -> dict[str, Any]:
+    """Describe a step for the loop that includes its tasks.
+
+    The item must be the same for all hosts, or Ansible would include the tasks once for each host.
+    It has no long list of hosts, because each host would keep a copy in memory.
+    """
+    step_tasks = {"role": f"quorate.kubernetes.{turn.step.role}", "tasks": turn.step.tasks}
     return {
-        **own,
+        **step_tasks,
         "name": turn.step.name,
         "title": turn.title,
         "instance": turn.step.instance,
         "earlier": list(turn.earlier),
-        "includes": own if is_for_all else FOR_SOME,
+        "includes": step_tasks if is_for_all else HOST_FILTER_TASKS,
         "field": turn.step.field,
         "only": [] if is_for_all or turn.step.hosts else list(turn.hosts),
     }
 
 
-def _turns(stage: str, variables: Mapping[str, Any], *, plan: _steps.Plan, want: str) -> list[_steps.Turn]:
+def _plan_stage(stage: str, variables: Mapping[str, Any], *, plan: _steps.Plan, want: str) -> list[_steps.Turn]:
+    """List the steps of a stage with their hosts. For the verification, they depend on what the run has changed."""
     if stage != _steps.VERIFY_STEPS:
         return _steps.plan_turns(stage, plan)
     host = str(variables["inventory_hostname"]) if want == "own" else None
-    turns = _steps.plan_turns(stage, plan, changed=() if plan["run"]["is_check"] else _journal.read_changed_steps(host))
+    changed_steps = () if plan["run"]["is_check"] else _journal.read_changed_steps(host)
+    turns = _steps.plan_turns(stage, plan, changed=changed_steps)
     if host and _host_plans.is_unchanged(variables, survey=plan["survey"]["number"], phase=_journal.VERIFY):
         return [turn for turn in turns if not turn.step.plans]
     return turns
 
 
-def _items(turns: Sequence[_steps.Turn], variables: Mapping[str, Any], *, want: str) -> list[dict[str, Any]]:
+def _build_loop(turns: Sequence[_steps.Turn], variables: Mapping[str, Any], *, want: str) -> list[dict[str, Any]]:
+    """Build the loop of the current host. The option C(want) describes the choices."""
     if want == "in_order":
         batch = {str(name) for name in variables["ansible_play_batch"]}
-        return [
-            _item(turn, is_for_all=batch.issubset(turn.hosts)) for turn in turns if not batch.isdisjoint(turn.hosts)
-        ]
-    return [
-        _item(turn, is_for_all=True)
-        for turn in turns
-        if want == "once" or variables["inventory_hostname"] in turn.hosts
-    ]
+        batch_turns = [turn for turn in turns if not batch.isdisjoint(turn.hosts)]
+        return [_build_loop_item(turn, is_for_all=batch.issubset(turn.hosts)) for turn in batch_turns]
+    if want == "own":
+        turns = [turn for turn in turns if variables["inventory_hostname"] in turn.hosts]
+    return [_build_loop_item(turn, is_for_all=True) for turn in turns]
 
 
 class LookupModule(LookupBase):
@@ -104,13 +108,16 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(direct=kwargs)
-        stages, want, plan = [*map(str, terms)], self.get_option("want"), _run_plan.build_view(variables or {})
+        variables = variables or {}
+        stages = [str(term) for term in terms]
+        want = self.get_option("want")
+        plan = _run_plan.build_view(variables)
+        turns = []
         try:
-            turns = [turn for stage in stages for turn in _turns(stage, variables or {}, plan=plan, want=want)]
+            for stage in stages:
+                turns.extend(_plan_stage(stage, variables, plan=plan, want=want))
         except _steps.PlanError as error:
             raise AnsibleLookupError(str(error)) from None
-        return [
-            _steps.select_play_hosts(stages, plan, turns)
-            if want == "hosts"
-            else _items(turns, variables or {}, want=want)
-        ]
+        if want == "hosts":
+            return [_steps.select_play_hosts(stages, plan, turns)]
+        return [_build_loop(turns, variables, want=want)]

@@ -106,4 +106,4 @@ def test_summary_is_printed(playbook_run: tuple[dict[str, Any], str]) -> None:
     ],
 )
 def test_sum_by_host(executions: list[list[str]], hosts: list[str], expected: dict[str, Any]) -> None:
-    assert count_executions.summed(executions, hosts=hosts) == expected
+    assert count_executions.count_by_host(executions, hosts=hosts) == expected
