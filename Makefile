@@ -70,14 +70,18 @@ SHORT_PACKAGES := agnhost otelcol_contrib $(if $(filter default,$(CORE)),metrics
 ##@ A cluster on this machine
 
 .PHONY: cluster
-cluster: setup binaries ## build the cluster of INVENTORY in containers (default: inventories/lab)
+cluster: check-machine setup binaries ## build the cluster of INVENTORY in containers (default: inventories/lab)
 	@ansible-playbook --version | sed -n 1p
 	$(LAB) hosts --inventory "$(INVENTORY)"
 	ANSIBLE_STDOUT_CALLBACK=quorate.kubernetes.quiet ansible-playbook -i "$(INVENTORY)" site.yml $(ARGS)
 	lab/welcome.sh "$(INVENTORY)"
 
+.PHONY: check-machine
+check-machine: ## say whether this machine can run a cluster; it installs nothing
+	@$(or $(PYTHON),python3) -m lab check
+
 .PHONY: demo
-demo: setup ## run an application on inventories/lab: a Helm chart with a volume, HTTPS and autoscaling
+demo: check-machine setup ## run an application on inventories/lab: a Helm chart with a volume, HTTPS and autoscaling
 	@$(LAB) binaries --addons
 	helm=$$(python -m lab.helm)
 	{ cat lab/group_vars/demo.yml; echo "addons_helm: $$helm"; } >inventories/lab/group_vars/all/demo.yml

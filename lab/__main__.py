@@ -11,7 +11,7 @@ import sys
 import time
 from pathlib import Path
 
-from . import image, inventory, paths, platform, runtimes, setup
+from . import image, inventory, paths, platform, requirements, runtimes, setup
 from .binaries import Builder
 from .conformance import command as conformance
 from .podman import Lab, parallel
@@ -24,6 +24,7 @@ def parser() -> argparse.ArgumentParser:
         prog="python3 -m lab", description="Create hosts and build programs to test a cluster on one machine."
     )
     commands = top.add_subparsers(dest="command", required=True)
+    commands.add_parser("check", help="say whether this machine can run a cluster")
     install = commands.add_parser(
         "setup", help="install the Debian packages that the lab needs, and load kernel modules"
     )
@@ -117,7 +118,9 @@ def run_command(options: argparse.Namespace) -> None:
     cache = paths.cache()
     lab = Lab(cache=cache, architecture=platform.architecture())
     started = time.monotonic()
-    if options.command == "setup":
+    if options.command == "check":
+        requirements.check(cache)
+    elif options.command == "setup":
         setup.setup(cache, tests=options.tests)
     elif options.command in ("binaries", "lock"):
         run_builder(options, cache)
