@@ -40,7 +40,10 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._observe import RECORDS
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import STATE_DIRECTORY
+
+# Not imported from _components/_observe.py, because every run would then load the code that observes a host.
+RECORDS = f"{STATE_DIRECTORY}/components"
 
 # The records name exactly the units that the collection runs on this host. A Docker of the user is not among them.
 NEEDRESTART = rf"""# quorate.kubernetes restarts its units one host at a time. Its playbook status names outdated ones.
@@ -49,7 +52,8 @@ for my $name ('pool-agent', map {{ m{{([^/]+)\.json$}} }} glob '{RECORDS}/*.json
 }}
 """
 
-# The profiles that containerd, CRI-O and Docker generate include abstractions/base, and have no other way to add a rule.
+# The profiles that containerd, CRI-O and Docker generate include abstractions/base, and have no other way to add a
+# rule.
 # See https://github.com/containerd/containerd/issues/12886.
 APPARMOR = """# With kernel.apparmor_restrict_unprivileged_unconfined, processes of containers get a stacked label.
 # These rules allow for that label what abstractions/base allows for the plain one.

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.filter.distribution_files import distribution_files
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
 
 SOFTWARE = ("needrestart", "apparmor", "nftables", "networkd")
 
@@ -28,3 +29,8 @@ def test_nftables_restarts_only_components_that_the_host_runs():
     [drop_in] = [file["content"] for file in files if "nftables" in file["path"]]
     units = {word for word in drop_in.split() if word.endswith(".service")}
     assert units == {"flanneld.service", "kube-network-policies.service"}
+
+
+def test_needrestart_reads_the_records_of_components():
+    [file] = distribution_files(["etcd"])
+    assert f"glob '{_observe.RECORDS}/*.json'" in file["content"]
