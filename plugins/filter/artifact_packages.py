@@ -44,33 +44,40 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 def artifact_packages(
     _input: Mapping[str, Any], *, images: Mapping[str, Mapping[str, str]] | None = None
 ) -> dict[str, Any]:
-    further = {
+    image_packages = {
         name: {"image": True, "version": image["version"], "files": {f"{name}.tar": {"kinds": ["node"]}}}
         for name, image in (images or {}).items()
     }
-    own = {name: {OF_USER: True} for name in _component_table.namesakes(_input)}
-    packages = {**_component_table.artifacts(), **further, **own}
+    user_packages = {name: {OF_USER: True} for name in _component_table.namesakes(_input)}
+    packages = {**_component_table.artifacts(), **image_packages, **user_packages}
     for name, package in packages.items():
         if package.get("optional") and _is_unwanted(name, package, extra=_input):
             packages[name] = {OF_USER: True}
-    return _merged(packages, _input)
+    return _merge(packages, _input)
 
 
 def _is_unwanted(name: str, package: Mapping[str, Any], *, extra: Mapping[str, Any]) -> bool:
-    """Whether the user installs the files of an optional package already, or has replaced its server for other packages."""
+    """Whether the user already installs an optional package's files, or avoids its server for other packages."""
     entries = {key: entry for key, entry in extra.items() if isinstance(entry, Mapping)}
-    if any(
-        entry.get("version") and set(entry.get("files") or ()) & set(package["files"]) for entry in entries.values()
-    ):
-        return True
+    for entry in entries.values():
+        if not entry.get("version"):
+            continue
+        user_files = set(entry.get("files") or ())
+        if user_files.intersection(package["files"]):
+            return True
     # Every node needs these plugins from GitHub. With another address for them, a request to GitHub may only time out.
     return name not in entries and "url" in entries.get("cni_plugins", {})
 
 
-def _merged(base: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:
-    """Mappings are merged at every depth. Any other value replaces the one of the base."""
-    both = [key for key in given if isinstance(given[key], Mapping) and isinstance(base.get(key), Mapping)]
-    return {**base, **given, **{key: _merged(base[key], given[key]) for key in both}}
+def _merge(base: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
+    """Merge mappings at every depth. Any other value replaces the one of the base."""
+    merged = dict(base)
+    for key, value in overrides.items():
+        if isinstance(value, Mapping) and isinstance(base.get(key), Mapping):
+            merged[key] = _merge(base[key], value)
+        else:
+            merged[key] = value
+    return merged
 
 
 class FilterModule:

@@ -50,10 +50,13 @@ EVERYTHING = "*.*"
 
 
 def encryption_resources(_input: Sequence[str], *, providers: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """The first provider writes, and all of them read. The first entry that includes a resource counts.
+    """Return the list C(resources) of an EncryptionConfiguration.
 
-    Without the entry for everything, an API server could not read encrypted values of resources that it does not encrypt itself. While a change of the
-    list is rolled out, another API server writes them. After a resource was removed from the list, they stay in etcd until rotate_keys has decrypted them.
+    The first provider writes, and all of them read. The first entry that includes a resource counts.
+
+    Without the entry for everything, an API server could not read encrypted values of resources that it does not
+    encrypt itself. While a change of the list is rolled out, another API server writes them. After a resource was
+    removed from the list, they stay in etcd until rotate_keys has decrypted them.
     """
     entries = [{"resources": plain(_input), "providers": plain(providers)}] if _input else []
     if EVERYTHING not in _input:

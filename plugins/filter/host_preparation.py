@@ -73,33 +73,39 @@ def host_preparation(
     networks: Sequence[str] | None,
 ) -> dict[str, list[Any]]:
     kinds = _input["hosts"][host]["kinds"]
-    missing = _missing(_system_packages.needed(_input, kinds=kinds, of_node=packages), observation)
-    missing += [_system_packages.APPARMOR] * _fitness.needs_apparmor_parser(observation, kinds=kinds)
-    pods = list(_input["network"]["pods"]) if "node" in kinds else []
-    firewall = (
-        _firewall.FIREWALLD
-        if _firewall.FIREWALLD in observation["unmanaged_services"]
-        else observation["system"]["firewall"]
-    )
-    commands = (
-        _firewall.missing_rules(firewall, hosts=networks, pods=pods, contents=observation["contents"])
-        if networks
-        else []
-    )
-    blocked = list(dict.fromkeys(network for network, _command in commands))
-    steps = {"Packages to install": missing, f"Networks for {firewall} to accept": blocked}
+    needed = _system_packages.needed(_input, kinds=kinds, of_node=packages)
+    missing_packages = _find_missing_packages(needed, observation)
+    if _fitness.needs_apparmor_parser(observation, kinds=kinds):
+        missing_packages.append(_system_packages.APPARMOR)
+
+    pod_networks = list(_input["network"]["pods"]) if "node" in kinds else []
+    runs_firewalld = _firewall.FIREWALLD in observation["unmanaged_services"]
+    firewall = _firewall.FIREWALLD if runs_firewalld else observation["system"]["firewall"]
+    rules = []
+    if networks:
+        rules = _firewall.missing_rules(firewall, hosts=networks, pods=pod_networks, contents=observation["contents"])
+    blocked_networks = list(dict.fromkeys(network for network, _command in rules))
+
+    plan = []
+    if missing_packages:
+        plan.append(f"Packages to install: {', '.join(missing_packages)}")
+    if blocked_networks:
+        plan.append(f"Networks for {firewall} to accept: {', '.join(blocked_networks)}")
     return {
-        "packages": missing,
-        "networks": blocked,
-        "commands": [command for _network, command in commands],
-        "plan": [f"{step}: {', '.join(names)}" for step, names in steps.items() if names],
+        "packages": missing_packages,
+        "networks": blocked_networks,
+        "commands": [command for _network, command in rules],
+        "plan": plan,
     }
 
 
-def _missing(needed: Mapping[str, str], observation: Observation) -> list[str]:
-    named = _system_packages.for_red_hat(needed) if observation["probes"]["/etc/redhat-release"] == "filled" else needed
-    absent = {command for command, path in observation["commands"].items() if not path}
-    return list(dict.fromkeys(package for command, package in named.items() if command in absent))
+def _find_missing_packages(needed: Mapping[str, str], observation: Observation) -> list[str]:
+    """Return the packages whose commands the host lacks. C(needed) maps each command to its Debian package."""
+    if observation["probes"]["/etc/redhat-release"] == "filled":
+        needed = _system_packages.for_red_hat(needed)
+    missing_commands = {command for command, path in observation["commands"].items() if not path}
+    packages = [package for command, package in needed.items() if command in missing_commands]
+    return list(dict.fromkeys(packages))
 
 
 class FilterModule:

@@ -53,12 +53,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 
 
 def image_archives(_input: Topology, *, host: str, further: bool = False) -> list[str]:
-    folder = _input["binaries"]["kubernetes"].rsplit("/", 2)[0]
-    used = _versions.used([["node", *_input["hosts"][host]["kinds"]]])
-    versions = {image: _input["versions"][image] for image in _version.IMAGES if image in used}
+    binaries_directory = _input["binaries"]["kubernetes"].rsplit("/", 2)[0]
+    kinds = ["node", *_input["hosts"][host]["kinds"]]
+    used_packages = _versions.used([kinds])
+    versions = {image: _input["versions"][image] for image in _version.IMAGES if image in used_packages}
     if further:
         versions |= {name: image["version"] for name, image in _input["further_images"].items()}
-    return [f"{folder}/{image}/{version}/{image}.tar" for image, version in versions.items()]
+    return [f"{binaries_directory}/{image}/{version}/{image}.tar" for image, version in versions.items()]
 
 
 class FilterModule:

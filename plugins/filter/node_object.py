@@ -40,13 +40,12 @@ ROLE_LABELS = {"master": "node-role.kubernetes.io/control-plane", "worker": "nod
 
 
 def node_object(_input: Host) -> dict[str, Any]:
-    roles = {label: "" for kind, label in ROLE_LABELS.items() if kind in _input["kinds"]}
-    places = {
-        f"topology.kubernetes.io/{place}": name
-        for place, name in (("zone", _input["zone"]), ("region", _input["region"]))
-        if name
-    }
-    return {"name": _input["name"], "labels": {**roles, **places, **_input["labels"]}, "taints": list(_input["taints"])}
+    labels = {label: "" for kind, label in ROLE_LABELS.items() if kind in _input["kinds"]}
+    if _input["zone"]:
+        labels["topology.kubernetes.io/zone"] = _input["zone"]
+    if _input["region"]:
+        labels["topology.kubernetes.io/region"] = _input["region"]
+    return {"name": _input["name"], "labels": {**labels, **_input["labels"]}, "taints": list(_input["taints"])}
 
 
 class FilterModule:

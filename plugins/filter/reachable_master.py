@@ -48,8 +48,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 
 def reachable_master(_input: Topology, groups: Mapping[str, Sequence[str]] | Sequence[str]) -> str:
     masters = [str(name) for name in _input["masters"]]
-    reachable = groups.get(_groups.MASTERS) or () if isinstance(groups, Mapping) else groups
-    return next((name for name in masters if name in reachable), masters[0])
+    reachable = groups
+    if isinstance(groups, Mapping):
+        reachable = groups.get(_groups.MASTERS) or ()
+    for name in masters:
+        if name in reachable:
+            return name
+    return masters[0]
 
 
 class FilterModule:
