@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module package_repository. It says what a connected machine downloads, and fetches the result."""
+"""Action plugin of the module package_repository.
+
+It says what a connected machine downloads, and fetches the result.
+"""
 
 from __future__ import annotations
 
@@ -29,8 +32,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 MODULE = "quorate.kubernetes.package_repository"
 
 REMEDY = (
-    "bundle_package_hosts names the machines that download the packages. Each needs the distribution of the hosts, and sources that have their "
-    "architectures. If the hosts have a mirror of their distribution, set it to []."
+    "bundle_package_hosts names the machines that download the packages. "
+    "Each needs the distribution of the hosts, and sources that have their architectures. "
+    "If the hosts have a mirror of their distribution, set it to []."
 )
 
 
@@ -40,38 +44,40 @@ class ActionModule(_host_action.HostAction):
     PLACE = _journal.CONTROL_NODE
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        given = _arguments.validate(self, ARGUMENT_SPEC)
+        arguments = _arguments.validate(self, ARGUMENT_SPEC)
         machine = str(self._task.delegate_to or task_vars["inventory_hostname"])
-        names = given["names"] or _bundle_needs.collect_system_packages(self._templar, task_vars)
+        names = arguments["names"] or _bundle_needs.collect_system_packages(self._templar, task_vars)
         if not names:
             return {"changed": False, "machine": machine, "distribution": "", "architecture": "", "plan": []}
         try:
-            if given["state"] == "observed":
+            if arguments["state"] == "observed":
                 return {"changed": False, **self._observe(machine, task_vars)}
-            found = next((one for one in given["machines"] if one["machine"] == machine), None) or self._observe(
-                machine, task_vars
-            )
-            architectures = _packages.share(machine, given["machines"] or [found], architectures=given["architectures"])
+            platform = next((entry for entry in arguments["machines"] if entry["machine"] == machine), None)
+            if platform is None:
+                platform = self._observe(machine, task_vars)
+            machines = arguments["machines"] or [platform]
+            architectures = _packages.share(machine, machines, architectures=arguments["architectures"])
             plan = [
-                self._download(Path(given["dest"], found["distribution"], one), names, task_vars)
-                for one in architectures
+                self._download(Path(arguments["dest"], platform["distribution"], architecture), names, task_vars)
+                for architecture in architectures
             ]
         except (AnsibleError, ArtifactError, OSError, tarfile.TarError) as error:
             raise _base.Refused(
                 f"{machine} cannot download the packages of the distribution. {error}\n{REMEDY}"
             ) from None
-        described = {key: found[key] for key in ("machine", "distribution", "architecture")}
-        return {**described, "changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan)}
+        result = {key: platform[key] for key in ("machine", "distribution", "architecture")}
+        return {**result, "changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan)}
 
     def _observe(self, machine: str, task_vars: dict[str, Any]) -> dict[str, str]:
-        answer = self._execute({"state": "observed"}, task_vars)
-        found = {key: str(answer.get(key)) for key in ("distribution", "architecture")}
+        module_result = self._execute({"state": "observed"}, task_vars)
+        platform = {key: str(module_result.get(key)) for key in ("distribution", "architecture")}
         # It becomes the name of a directory.
-        if not _packages.DISTRIBUTION.fullmatch(found["distribution"]):
-            raise ArtifactError(f"Its /etc/os-release names the distribution {found['distribution'][:80]!r}.")
-        return {"machine": machine, **found}
+        if not _packages.DISTRIBUTION.fullmatch(platform["distribution"]):
+            raise ArtifactError(f"Its /etc/os-release names the distribution {platform['distribution'][:80]!r}.")
+        return {"machine": machine, **platform}
 
     def _download(self, directory: Path, names: Mapping[str, Sequence[str]], task_vars: dict[str, Any]) -> str:
+        """Fetch one repository into a directory DISTRIBUTION/ARCHITECTURE, and return its line of the plan."""
         title = f"{directory.parent.name}/{directory.name}"
         # Also in check mode: it is in the temporary directory of the run, and tells the module bundle what would come.
         directory.mkdir(parents=True)
@@ -86,7 +92,8 @@ class ActionModule(_host_action.HostAction):
         return f"{title}: {len(sizes)} packages, {sum(sizes) / 1e6:.0f} MB"
 
     def _execute(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        answer = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
-        if answer.get("failed"):
-            raise ArtifactError(printable(" ".join(str(answer.get("msg") or answer).split())))
-        return answer
+        module_result = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
+        if module_result.get("failed"):
+            message = str(module_result.get("msg") or module_result)
+            raise ArtifactError(printable(" ".join(message.split())))
+        return module_result

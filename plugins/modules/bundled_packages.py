@@ -103,18 +103,21 @@ PRESET = "/run/systemd/system-preset/00-quorate.preset"
 UNUSED_SERVICES = ("haproxy.service", "keepalived.service")
 
 
-class Installation:
-    """Some packages, from a repository in a temporary directory."""
+class PackageInstallation:
+    """Installs packages from a repository in a temporary directory. The plan needs only the index."""
 
     def __init__(self, params: Mapping[str, Any], *, work: Path) -> None:
         self._params = params
         self._manager: Any = _dnf if params["manager"] == _model.DNF else _apt
-        self._places = {"repository": work / "repository", "work": work}
+        self._work = work
+        self._repository = work / "repository"
 
     def plan(self) -> list[_model.Change]:
         for name, content in self._params["index"].items():
-            self._path(name).write_bytes(base64.b64decode(content))
-        changes: list[_model.Change] = self._manager.plan(self._params["names"], **self._places)
+            self._prepare_path(name).write_bytes(base64.b64decode(content))
+        changes: list[_model.Change] = self._manager.plan(
+            self._params["names"], repository=self._repository, work=self._work
+        )
         if harmful := _model.harmful(changes):
             raise _host.HostError(f"{self._params['manager']} would have to {', '.join(map(str, harmful))}.")
         return changes
@@ -123,22 +126,25 @@ class Installation:
         with tarfile.open(self._params["archive"]) as tar:
             for member in tar:
                 if content := tar.extractfile(member):
-                    with self._path(member.name).open("wb") as file:
+                    with self._prepare_path(member.name).open("wb") as file:
                         shutil.copyfileobj(content, file)
-        with _without_unused_services():
-            self._manager.install(self._params["names"], **self._places)
+        with _disable_unused_services():
+            self._manager.install(self._params["names"], repository=self._repository, work=self._work)
 
-    def _path(self, name: str) -> Path:
+    def _prepare_path(self, name: str) -> Path:
         if not _model.FILE.fullmatch(name):
             raise _host.HostError(f"{name!r} is no file of a repository.")
-        path = self._places["repository"] / name
+        path = self._repository / name
         path.parent.mkdir(parents=True, exist_ok=True)
         return path
 
 
 @contextlib.contextmanager
-def _without_unused_services() -> Iterator[None]:
-    """Debian starts the service of a new package unless a preset forbids it. If the run is killed, the file is gone after a reboot."""
+def _disable_unused_services() -> Iterator[None]:
+    """Keep the services of new packages from starting while the block runs.
+
+    Debian starts them unless a preset forbids it. If the run is killed, the preset is gone after a reboot.
+    """
     _files.make_directory_of(PRESET)
     _files.write_file(PRESET, "".join(f"disable {unit}\n" for unit in UNUSED_SERVICES).encode(), mode="0644")
     try:
@@ -149,18 +155,18 @@ def _without_unused_services() -> Iterator[None]:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    installs = module.params["state"] == "present"
+    should_install = module.params["state"] == "present"
     with (
         module.failing_on(_host.HostError, OSError, tarfile.TarError),
         tempfile.TemporaryDirectory(prefix="quorate-packages-") as work,
     ):
-        installation = Installation(module.params, work=Path(work))
+        installation = PackageInstallation(module.params, work=Path(work))
         changes = installation.plan()
-        if changes and installs and not module.check_mode:
+        if changes and should_install and not module.check_mode:
             installation.apply()
     plan = [str(change) for change in changes]
     module.exit_json(
-        changed=installs and bool(plan),
+        changed=should_install and bool(plan),
         plan=plan,
         packages=[change.name for change in changes],
         diff=_diff.of_plan(plan),

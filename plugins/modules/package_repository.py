@@ -123,8 +123,8 @@ def download(names: Sequence[str], *, manager: str, architecture: str, archive: 
     with tempfile.TemporaryDirectory(dir=os.path.dirname(archive)) as work:
         repository = Path(work, "repository")
         repository.mkdir()
-        fill = _dnf.download if manager == _model.DNF else _apt.download
-        packages = fill(names, architecture=architecture, repository=repository, work=Path(work))
+        download_packages = _dnf.download if manager == _model.DNF else _apt.download
+        packages = download_packages(names, architecture=architecture, repository=repository, work=Path(work))
         files = sorted(str(path.relative_to(repository)) for path in repository.rglob("*") if path.is_file())
         index = [name for name in files if name not in packages.values()]
         description = {"manager": manager, "requested": sorted(names), "index": index, "packages": packages}
@@ -138,13 +138,15 @@ def main() -> None:
     module = _module.HostModule(
         argument_spec=ARGUMENT_SPEC, required_if=[("state", "downloaded", ["dest"])], supports_check_mode=True
     )
-    downloads = module.params["state"] == "downloaded"
+    should_download = module.params["state"] == "downloaded"
     with module.failing_on(_host.HostError, OSError):
-        manager, platform = find_manager(), _platform.describe()
+        manager = find_manager()
+        platform = _platform.describe()
         # Here dest is a directory of this machine, from which the action fetches the archives.
-        for architecture in module.params["architectures"] if downloads and not module.check_mode else ():
-            archive = os.path.join(module.params["dest"], f"{architecture}.tar")
-            download(module.params["names"][manager], manager=manager, architecture=architecture, archive=archive)
+        if should_download and not module.check_mode:
+            for architecture in module.params["architectures"]:
+                archive = os.path.join(module.params["dest"], f"{architecture}.tar")
+                download(module.params["names"][manager], manager=manager, architecture=architecture, archive=archive)
     distribution = _model.distribution(platform["system"], manager=manager)
     module.exit_json(changed=False, distribution=distribution, architecture=platform["architecture"])
 

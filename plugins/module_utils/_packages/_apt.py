@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: makes a repository with apt, and installs from one. The lists and sources of the machine stay as they are."""
+"""Private to quorate.kubernetes: makes a repository with apt, and installs from one.
+
+The lists and sources of the machine stay as they are.
+"""
 
 from __future__ import annotations
 
@@ -64,23 +67,31 @@ def download(names: Sequence[str], *, architecture: str, repository: Path, work:
     """Fill a repository from the sources of this machine. Returns the file of each package."""
     (work / "status").touch()
     _prepare(work, TO_DOWNLOAD, architecture=architecture)
-    wanted = [f"{change.name}={change.version}" for change in _simulate(work, names)]
-    _host.run(["env", f"--chdir={repository}", *_command(work), "download", *wanted], timeout=SECONDS)
-    files, entries = {}, []
-    for found in sorted(repository.glob("*.deb")):
+    packages = [f"{change.name}={change.version}" for change in _simulate(work, names)]
+    _host.run(["env", f"--chdir={repository}", *_build_command(work), "download", *packages], timeout=SECONDS)
+
+    files = {}
+    index_entries = []
+    for downloaded in sorted(repository.glob("*.deb")):
         # apt writes the colon of an epoch like this, and would take it for an escape in a URL.
-        path = found.rename(found.with_name(found.name.replace("%3a", "_")))
-        files[path.name.partition("_")[0]] = path.name
-        control = _host.run(["dpkg-deb", "--field", str(path)]).out.rstrip("\n")
-        entries.append(
-            f"{control}\nFilename: ./{path.name}\nSize: {path.stat().st_size}\nSHA256: {_files.sha256_of(str(path))}\n"
-        )
-    (repository / INDEX).write_text("\n".join(entries), encoding="utf-8")
+        file_name = downloaded.name.replace("%3a", "_")
+        path = downloaded.rename(downloaded.with_name(file_name))
+        package = file_name.partition("_")[0]
+        files[package] = file_name
+        index_entries.append(_build_index_entry(path))
+    (repository / INDEX).write_text("\n".join(index_entries), encoding="utf-8")
     return files
 
 
+def _build_index_entry(path: Path) -> str:
+    control = _host.run(["dpkg-deb", "--field", str(path)]).out.rstrip("\n")
+    size = path.stat().st_size
+    digest = _files.sha256_of(str(path))
+    return f"{control}\nFilename: ./{path.name}\nSize: {size}\nSHA256: {digest}\n"
+
+
 def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.Change]:
-    """What an installation would change. It needs only the index."""
+    """Return what an installation would change. It needs only the index."""
     # The signatures were checked when the repository was made. Since then checksums protect it.
     (work / "sources.list").write_text(f"deb [trusted=yes] file:{repository} ./\n", encoding="utf-8")
     _prepare(work, TO_INSTALL)
@@ -89,24 +100,28 @@ def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.C
 
 def install(names: Sequence[str], *, repository: Path, work: Path) -> None:  # noqa: ARG001 - the same interface as for dnf
     """Apply the plan that was made in this directory."""
-    _host.run([*_command(work), "install", *names], stdin=b"", timeout=SECONDS, environment=_locks.APT_ENVIRONMENT)
+    _host.run(
+        [*_build_command(work), "install", *names], stdin=b"", timeout=SECONDS, environment=_locks.APT_ENVIRONMENT
+    )
 
 
 def _prepare(work: Path, settings: str, **values: str) -> None:
+    """Give apt a private configuration in the working directory, and fetch the package lists."""
     for directory in ("lists/partial", "cache/archives/partial"):
         os.makedirs(work / directory)
     (work / "apt.conf").write_text((SETTINGS + settings).format(work=work, **values), encoding="utf-8")
-    _host.run([*_command(work), "update"], timeout=SECONDS)
+    _host.run([*_build_command(work), "update"], timeout=SECONDS)
 
 
 def _simulate(work: Path, names: Sequence[str]) -> list[_model.Change]:
-    done = _host.run([*_command(work), "--simulate", "install", *names], timeout=SECONDS, check=False)
-    if done.code:
+    result = _host.run([*_build_command(work), "--simulate", "install", *names], timeout=SECONDS, check=False)
+    if result.code:
         # The reason is in the output, and the verdict in the errors.
-        _before, heading, reasons = done.out.partition("The following packages have unmet dependencies:")
-        raise _host.HostError(f"apt says: {' '.join(f'{heading} {reasons} {done.err}'.split())[:2000]}")
-    return _model.changes_of_apt(done.out)
+        _before, heading, reasons = result.out.partition("The following packages have unmet dependencies:")
+        message = " ".join(f"{heading} {reasons} {result.err}".split())
+        raise _host.HostError(f"apt says: {message[:2000]}")
+    return _model.changes_of_apt(result.out)
 
 
-def _command(work: Path) -> list[str]:
+def _build_command(work: Path) -> list[str]:
     return ["apt-get", "--quiet", f"--config-file={work / 'apt.conf'}"]

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: makes a repository with dnf, and installs from one. The cache and sources of the machine stay as they are."""
+"""Private to quorate.kubernetes: makes a repository with dnf, and installs from one.
+
+The cache and sources of the machine stay as they are.
+"""
 
 from __future__ import annotations
 
@@ -25,24 +28,26 @@ def download(names: Sequence[str], *, architecture: str, repository: Path, work:
     """Fill a repository from the sources of this machine. Returns the file of each package."""
     if not shutil.which("createrepo_c", path=f"{os.environ.get('PATH', '')}:{_host.SEARCH_PATH}"):
         raise _host.HostError("It lacks createrepo_c, which writes the index. Run 'dnf install createrepo_c' there.")
-    # In an empty root each dependency counts as missing. dnf takes the sources from the machine, but not the variables in their URLs.
+    # In an empty root each dependency counts as missing.
+    # dnf takes the sources from the machine, but not the variables in their URLs.
     root = work / "root"
     root.mkdir()
     if os.path.isdir(VARIABLES):
         shutil.copytree(VARIABLES, f"{root}{VARIABLES}")
-    release, pinned = _platform.os_release(), Path(VARIABLES, "releasever")
-    version = (
-        pinned.read_text(encoding="utf-8").strip()
-        if pinned.exists()
-        else release.get("VERSION_ID", "").partition(".")[0]
-    )
+
+    release = _platform.os_release()
+    version = release.get("VERSION_ID", "").partition(".")[0]
+    version_file = Path(VARIABLES, "releasever")
+    if version_file.exists():
+        version = version_file.read_text(encoding="utf-8").strip()
     options = [
         f"--installroot={root}",
         f"--releasever={version}",
         f"--forcearch={ARCHITECTURES[architecture]}",
         *STRICT,
     ]
-    options += [f"--setopt=module_platform_id={release['PLATFORM_ID']}"] if "PLATFORM_ID" in release else []
+    if "PLATFORM_ID" in release:
+        options.append(f"--setopt=module_platform_id={release['PLATFORM_ID']}")
     # dnf insists on root, although it writes only into these directories.
     as_root = ["unshare", "--map-root-user"] if os.geteuid() else []
     _host.run(
@@ -50,30 +55,33 @@ def download(names: Sequence[str], *, architecture: str, repository: Path, work:
         timeout=SECONDS,
     )
     _host.run(["createrepo_c", "--no-database", "--simple-md-filenames", str(repository)], timeout=SECONDS)
-    # Without the architecture, version and release.
+    # The name of a file is PACKAGE-VERSION-RELEASE.ARCHITECTURE.rpm.
     return {path.name.rsplit("-", 2)[0]: path.name for path in sorted(repository.glob("*.rpm"))}
 
 
 def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.Change]:
-    """What an installation would change. It needs only the index."""
-    done = _host.run(
-        [*_command(repository, work), f"--setopt=logdir={work}", "--assumeno", "install", *names],
+    """Return what an installation would change. It needs only the index."""
+    result = _host.run(
+        [*_build_command(repository, work), f"--setopt=logdir={work}", "--assumeno", "install", *names],
         timeout=SECONDS,
         check=False,
     )
-    changes = _model.changes_of_dnf(done.out)
-    # The answer no makes it fail too.
-    if done.code and not changes:
-        raise _host.HostError(f"dnf says: {' '.join((done.err or done.out).split('Error:', 1)[-1].split())[:2000]}")
+    changes = _model.changes_of_dnf(result.out)
+    # With --assumeno, dnf also fails if the installation is possible.
+    if result.code and not changes:
+        output = result.err or result.out
+        reason = output.split("Error:", 1)[-1]
+        message = " ".join(reason.split())
+        raise _host.HostError(f"dnf says: {message[:2000]}")
     return changes
 
 
 def install(names: Sequence[str], *, repository: Path, work: Path) -> None:
     """Apply the plan that was made in this directory."""
-    _host.run([*_command(repository, work), "--assumeyes", "install", *names], stdin=b"", timeout=SECONDS)
+    _host.run([*_build_command(repository, work), "--assumeyes", "install", *names], stdin=b"", timeout=SECONDS)
 
 
-def _command(repository: Path, work: Path) -> list[str]:
+def _build_command(repository: Path, work: Path) -> list[str]:
     return [
         "dnf",
         # It would ask the servers of Red Hat, and rewrite the sources.
@@ -82,7 +90,8 @@ def _command(repository: Path, work: Path) -> list[str]:
         f"--setopt=cachedir={work / 'cache'}",
         f"--repofrompath={_model.SOURCE},{repository}",
         f"--repo={_model.SOURCE}",
-        # The signatures were checked when the repository was made. Since then checksums protect it. A new host has imported no key yet.
+        # The signatures were checked when the repository was made.
+        # Since then checksums protect it. A new host has imported no key yet.
         "--nogpgcheck",
         *STRICT,
     ]

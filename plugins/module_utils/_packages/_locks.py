@@ -48,7 +48,7 @@ FLOCK = struct.Struct("hhqqi4x")
 
 
 def find_holders(root: str = "") -> list[str]:
-    """A phrase for each process that holds a lock. The paths are below C(root)."""
+    """Describe each process that holds a lock. The paths are below C(root)."""
     pids = {path: _query_lock(root + path) for path in FCNTL_LOCKS}
     pids.update({path: _read_pid_file(root + path) for path in PID_FILES})
     paths_by_pid: dict[int, list[str]] = {}
@@ -59,7 +59,7 @@ def find_holders(root: str = "") -> list[str]:
 
 
 def _query_lock(path: str) -> int | None:
-    """Ask without taking the lock, which could make an update fail."""
+    """Return the PID that holds a lock. It does not take the lock, which could make an update fail."""
     try:
         with open(path, "rb") as file:
             answer = fcntl.fcntl(file, fcntl.F_GETLK, FLOCK.pack(fcntl.F_WRLCK, 0, 0, 0, 0))
@@ -77,7 +77,7 @@ def _read_pid_file(path: str) -> int | None:
 
 
 def _describe_process(pid: int) -> str:
-    """Without its arguments, which may have the password of a proxy."""
+    """Name a process without its arguments, which may have the password of a proxy."""
     name = _processes.name(pid)
     if not name:
         return "another process"
@@ -87,7 +87,7 @@ def _describe_process(pid: int) -> str:
 
 
 def watch_holders(seconds: float) -> list[str]:
-    """The holders that are left after this time. Returns as soon as there are none."""
+    """Wait at most this long for the locks to become free, and return the remaining holders."""
     is_free = _host.wait_until(lambda: not find_holders(), timeout=seconds, poll=1)
     return [] if is_free else find_holders()
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: a small repository of packages for one distribution, and what apt and dnf say that they would do with it."""
+"""Private to quorate.kubernetes: the layout of a package repository in a bundle, and parsers for apt and dnf."""
 
 from __future__ import annotations
 
@@ -9,10 +9,14 @@ import dataclasses
 import re
 from collections.abc import Sequence
 
-APT, DNF = "apt", "dnf"
+APT = "apt"
+DNF = "dnf"
 
 DESCRIPTION = "repository.json"
-"""In each repository: its C(manager), the names that were C(requested), the files of its C(index), and the file of each of its C(packages)."""
+"""Describes a repository.
+
+It has the C(manager), the C(requested) names, the files of the C(index), and the file of each of the C(packages).
+"""
 
 FILE = re.compile(r"(repodata/)?[A-Za-z0-9][A-Za-z0-9._+~^-]*")
 """The path of a file in a repository."""
@@ -20,7 +24,10 @@ FILE = re.compile(r"(repodata/)?[A-Za-z0-9][A-Za-z0-9._+~^-]*")
 SOURCE = "quorate-bundle"
 """The name of the repository for dnf."""
 
-INSTALL, UPGRADE, DOWNGRADE, REMOVE = "install", "upgrade", "downgrade", "remove"
+INSTALL = "install"
+UPGRADE = "upgrade"
+DOWNGRADE = "downgrade"
+REMOVE = "remove"
 DNF_SECTIONS = {
     "Installing": INSTALL,
     "Reinstalling": INSTALL,
@@ -43,30 +50,36 @@ class Change:
 
 
 def distribution(system: str, *, manager: str) -> str:
-    """The directory for a system such as C(rocky 9.6). The minor releases of the RHEL family share their packages."""
+    """Return the name of the repository directory for a system, such as C(rocky-9) for C(rocky 9.6)."""
     name, _space, version = system.partition(" ")
-    return "-".join(part for part in (name, version.partition(".")[0] if manager == DNF else version) if part)
+    if manager == DNF:
+        # The minor releases of the RHEL family share their packages.
+        version = version.partition(".")[0]
+    return "-".join(part for part in (name, version) if part)
 
 
 def changes_of_apt(output: str) -> list[Change]:
     """Parse the output of apt-get --simulate. apt itself refuses to downgrade or remove."""
-    rows = re.findall(r"(?m)^Inst ([^\s:]+)\S* (\[\S+\] )?\((\S+)", output)
-    return [Change(UPGRADE if installed else INSTALL, name, version) for name, installed, version in rows]
+    changes = []
+    for name, installed_version, version in re.findall(r"(?m)^Inst ([^\s:]+)\S* (\[\S+\] )?\((\S+)", output):
+        action = UPGRADE if installed_version else INSTALL
+        changes.append(Change(action, name, version))
+    return changes
 
 
 def changes_of_dnf(output: str) -> list[Change]:
     """Parse the table of dnf --assumeno. It is read by words, because dnf wraps long rows."""
-    found = []
-    for heading, rows in re.findall(r"(?m)^(\w+)[\w ]*:\n((?: .*\n)+)", output.partition("Transaction Summary")[0]):
+    changes = []
+    table = output.partition("Transaction Summary")[0]
+    for heading, rows in re.findall(r"(?m)^(\w+)[\w ]*:\n((?: .*\n)+)", table):
         if heading not in DNF_SECTIONS:
             continue
-        # Name, architecture, version, repository and size.
+        # The columns are name, architecture, version, repository and size.
         packages = re.findall(r"(?m)^ (\S+)\s+\S+\s+(\S+)\s+\S+\s+[\d.]+ ", rows)
-        found += [Change(DNF_SECTIONS[heading], name, version) for name, version in packages]
-        found += [
-            Change(REMOVE, name, version) for name, version in re.findall(r"(?m)^ +replacing +(\S+)\.\w+\s+(\S+)", rows)
-        ]
-    return found
+        changes += [Change(DNF_SECTIONS[heading], name, version) for name, version in packages]
+        replaced = re.findall(r"(?m)^ +replacing +(\S+)\.\w+\s+(\S+)", rows)
+        changes += [Change(REMOVE, name, version) for name, version in replaced]
+    return changes
 
 
 def harmful(changes: Sequence[Change]) -> list[Change]:
