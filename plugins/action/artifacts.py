@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module artifacts. It finds, verifies and compresses the files, and sends those that a host lacks."""
+"""Action plugin of the module artifacts.
+
+It finds, verifies and compresses the files, and sends those that a host lacks.
+"""
 
 from __future__ import annotations
 
@@ -38,16 +41,21 @@ class ActionModule(_host_action.HostAction):
         result: dict[str, Any] = {"changed": False, "executions": 0, "plan": []}
         problems = _options.refusals(self._task.args, module="artifacts")
         settings = _arguments.validate(self, ARGUMENT_SPEC)
-        try:
+        if problems:
             # A refused task fetches nothing, and still reports its other problems.
-            self._run({**settings, "state": "observed"} if problems else settings, task_vars, result)
+            settings = {**settings, "state": "observed"}
+        try:
+            self._run(settings, task_vars, result)
         except ArtifactError as error:
             problems.append(str(error))
         if problems:
             return {**result, "failed": True, "msg": "\n".join(problems)}
-        return {**result, **_groups.add_to_groups(self, task_vars, [settings["group"] if result["plan"] else ""])}
+        group = settings["group"] if result["plan"] else ""
+        result.update(_groups.add_to_groups(self, task_vars, [group]))
+        return result
 
     def _run(self, settings: dict[str, Any], task_vars: dict[str, Any], result: dict[str, Any]) -> None:
+        """Plan, fetch and install as far as the state asks. It fills C(result), which a failed task returns too."""
         observation = _observation.current(task_vars)
         wanted, everything = _binaries.expand(settings, observation)
         check = self._task.check_mode or settings["state"] == "observed"
@@ -60,12 +68,13 @@ class ActionModule(_host_action.HostAction):
             pinned = resolver.resolve(wanted, everything=everything, observed=observed)
         except Unresolved as error:
             # Also report too little space for the other files.
-            problems, pinned = [str(error)], error.found
+            problems = [str(error)]
+            pinned = error.found
         links = _plan.links((entry.artifact for entry in pinned), settings["links"])
         files = _plan.missing(pinned, observed)
         new_links = _plan.missing_links(links, observed, settings["destination"])
         result["plan"] = _plan.sentences(files, new_links, observed)
-        problems += _space_problems(settings["destination"], observation.get("space") or {}, files)
+        problems += _find_space_problems(settings["destination"], observation.get("space") or {}, files)
         if problems:
             raise ArtifactError("\n".join(problems))
         if settings["state"] == "fetched" and settings["delivery"] == "push" and not check:
@@ -78,7 +87,7 @@ class ActionModule(_host_action.HostAction):
                     settings, resolver, pinned=pinned, files=files, links=links, task_vars=task_vars, result=result
                 )
         if result["changed"] or self.notes.only_compares:
-            _note(self.notes, files, new_links)
+            _record_changes(self.notes, files, new_links)
 
     def _observe(
         self,
@@ -90,10 +99,10 @@ class ActionModule(_host_action.HostAction):
     ) -> dict[str, Any]:
         """Read the state of the artifacts from the host, because the fact is missing."""
         files = [{"path": artifact.path, "sha256": "", "mode": artifact.mode} for artifact in wanted]
-        answer = self._execute(
-            settings, {"files": files, "symlinks": _plain(links), "state": "observed"}, task_vars, result
+        module_result = self._execute(
+            settings, {"files": files, "symlinks": _serialize_links(links), "state": "observed"}, task_vars, result
         )
-        return dict(answer["observation"]["artifacts"])
+        return dict(module_result["observation"]["artifacts"])
 
     def _install(
         self,
@@ -107,29 +116,31 @@ class ActionModule(_host_action.HostAction):
         result: dict[str, Any],
     ) -> None:
         # List all files that the host should have, so that its record is complete. Only the missing ones have content.
-        rows = {entry.artifact.path: _row(entry) for entry in pinned}
-        arguments: dict[str, Any] = {"files": list(rows.values()), "symlinks": _plain(links)}
+        files_by_path = {entry.artifact.path: _serialize_file(entry) for entry in pinned}
+        arguments: dict[str, Any] = {"files": list(files_by_path.values()), "symlinks": _serialize_links(links)}
         result["sent"] = 0
         if settings["delivery"] == "pull":
             for entry in files:
-                rows[entry.artifact.path]["url"] = resolver.url(entry.artifact)
+                files_by_path[entry.artifact.path]["url"] = resolver.url(entry.artifact)
         elif files:
-            with resolver.cache.bundle({entry.digest: entry.source for entry in files}) as (path, parts):
+            with resolver.cache.open_bundle({entry.digest: entry.source for entry in files}) as (path, parts):
                 by_digest = {part.digest: part for part in parts}
                 for entry in files:
                     part = by_digest[entry.digest]
-                    rows[entry.artifact.path].update(offset=part.offset, length=part.length)
+                    files_by_path[entry.artifact.path].update(offset=part.offset, length=part.length)
                 arguments["bundle"] = self._send_bundle(path)
                 result["sent"] = sum(part.length for part in parts)
-        answer = self._execute(settings, arguments, task_vars, result)
-        result["changed"] = answer["changed"]
-        result.update({key: answer[key] for key in ("observation", "warnings") if key in answer})
+        module_result = self._execute(settings, arguments, task_vars, result)
+        result["changed"] = module_result["changed"]
+        result.update({key: module_result[key] for key in ("observation", "warnings") if key in module_result})
         if "observation" in result:
             # Components can watch some of these files. Update their digests in the fact, because later plans use it.
-            renewed = _updated_files(
-                _observation.current(task_vars).get("files") or {}, _observation.returned(result).get("artifacts") or {}
-            )
-            result["observation"] = {**result["observation"], **({"files": renewed} if renewed else {})}
+            watched_files = _observation.current(task_vars).get("files") or {}
+            installed_digests = _observation.returned(result).get("artifacts") or {}
+            updated_files = _update_watched_files(watched_files, installed_digests)
+            result["observation"] = dict(result["observation"])
+            if updated_files:
+                result["observation"]["files"] = updated_files
         result.update(_observation.with_updated_facts(result, task_vars))
 
     def _send_bundle(self, path: str) -> str:
@@ -138,8 +149,8 @@ class ActionModule(_host_action.HostAction):
             self.send(path, to=remote)
         except AnsibleError as error:
             raise ArtifactError(
-                f"Sending {os.path.getsize(path) / 1e6:.0f} MB to {remote} failed: {error}. Nothing was installed. Check that the file system of "
-                "remote_tmp has enough space, and run again."
+                f"Sending {os.path.getsize(path) / 1e6:.0f} MB to {remote} failed: {error}. Nothing was installed. "
+                "Check that the file system of remote_tmp has enough space, and run again."
             ) from error
         return remote
 
@@ -148,18 +159,18 @@ class ActionModule(_host_action.HostAction):
     ) -> dict[str, Any]:
         result["executions"] += 1
         arguments = {"destination": settings["destination"], **arguments}
-        answer: dict[str, Any] = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
-        if answer.get("failed"):
-            raise ArtifactError(str(answer.get("msg") or answer))
-        return answer
+        module_result: dict[str, Any] = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
+        if module_result.get("failed"):
+            raise ArtifactError(str(module_result.get("msg") or module_result))
+        return module_result
 
 
-def _note(notes: _journal.Notes, files: Sequence[Pinned], links: Sequence[Link]) -> None:
+def _record_changes(notes: _journal.Notes, files: Sequence[Pinned], links: Sequence[Link]) -> None:
+    """Write the planned changes to the journal of the run: one entry for each package, and one for all links."""
     packages: dict[str, dict[str, str]] = {}
     for entry in files:
-        packages.setdefault(f"{entry.artifact.package} {entry.artifact.version}", {})[entry.artifact.path] = (
-            entry.digest
-        )
+        digests = packages.setdefault(f"{entry.artifact.package} {entry.artifact.version}", {})
+        digests[entry.artifact.path] = entry.digest
     for name, digests in packages.items():
         unknown = [
             f"the digest of {path} is not known before the download" for path, digest in digests.items() if not digest
@@ -168,29 +179,40 @@ def _note(notes: _journal.Notes, files: Sequence[Pinned], links: Sequence[Link])
         _preview.predict(notes.task, digests)
     if links:
         notes.add(
-            kind="program", name="links", action="set", content=_plain(links), details=[link.path for link in links]
+            kind="program",
+            name="links",
+            action="set",
+            content=_serialize_links(links),
+            details=[link.path for link in links],
         )
 
 
-def _space_problems(destination: str, space: Mapping[str, Any], files: Sequence[Pinned]) -> list[str]:
+def _find_space_problems(destination: str, space: Mapping[str, Any], files: Sequence[Pinned]) -> list[str]:
     """Report too little disk space before anything is sent. The host checks again before it unpacks the files."""
-    above = [path for path in space if os.path.commonpath([path, destination]) == path]
-    if not above or not files:
+    ancestors = [path for path in space if os.path.commonpath([path, destination]) == path]
+    if not ancestors or not files:
         return []
-    short = _plan.shortage(
-        path=destination, free=int(space[max(above, key=len)]), needed=sum(entry.size for entry in files)
-    )
-    return [short] if short else []
+    nearest = max(ancestors, key=len)
+    needed = sum(entry.size for entry in files)
+    problem = _plan.shortage(path=destination, free=int(space[nearest]), needed=needed)
+    return [problem] if problem else []
 
 
-def _updated_files(files: Mapping[str, ObservedFile | None], artifacts: Mapping[str, str]) -> dict[str, ObservedFile]:
-    """The entries of watched files in the fact, with the digests of the files that were just installed."""
-    return {path: {**file, "digest": digest} for path, digest in artifacts.items() if (file := files.get(path))}
+def _update_watched_files(
+    files: Mapping[str, ObservedFile | None], artifacts: Mapping[str, str]
+) -> dict[str, ObservedFile]:
+    """Return the entries of watched files in the fact, with the digests of the files that were just installed."""
+    updated: dict[str, ObservedFile] = {}
+    for path, digest in artifacts.items():
+        file = files.get(path)
+        if file:
+            updated[path] = {**file, "digest": digest}
+    return updated
 
 
-def _row(entry: Pinned) -> dict[str, Any]:
+def _serialize_file(entry: Pinned) -> dict[str, Any]:
     return {"path": entry.artifact.path, "sha256": entry.digest, "mode": entry.artifact.mode, "size": entry.size}
 
 
-def _plain(links: Sequence[Link]) -> list[dict[str, str]]:
+def _serialize_links(links: Sequence[Link]) -> list[dict[str, str]]:
     return [{"path": link.path, "target": link.target} for link in links]

@@ -40,7 +40,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
     "state": {"type": "str", "choices": ["prepared", "archive", "directory"], "default": "archive"},
 }
-UNKNOWN = File(b"", "")
+UNKNOWN_FILE = File(b"", "")
 """In check mode, a file whose digest only its download would show."""
 
 
@@ -62,70 +62,90 @@ class ActionModule(_base.LocalAction):
                 f"{path} was not written: {error}. Check the permissions and the free space, and run again."
             ) from error
 
-    def _progress(self, text: str) -> None:
+    def _report_progress(self, text: str) -> None:
         self._display.display(f"bundle: {text}")
 
-    def _needs(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], **replaced: Any) -> list[Need]:
-        found = _bundle_needs.collect_needs(
+    def _collect_needs(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], **replaced: Any) -> list[Need]:
+        """Find the binaries and images that the inventory needs. C(replaced) overrides variables of the inventory."""
+        needs = _bundle_needs.collect_needs(
             self._templar,
             task_vars,
             architectures=arguments["architectures"],
             versions=arguments["versions"],
             replaced=replaced,
         )
-        if any(need.archives or need.images for need in found):
+        if any(need.archives or need.images for need in needs):
             _skopeo.require()
-        return found
+        return needs
 
     def _write_archive(self, path: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        topology, staging = _cluster_topology.of(task_vars), _run_folder.path("bundle")
-        target = {
-            "python": arguments["python"] or _standalone.python_version(),
-            "architecture": arguments["control_architecture"] or _standalone.architecture(),
-        }
-        about = {"collection": _control.description()["version"], **target}
+        topology = _cluster_topology.of(task_vars)
+        staging = _run_folder.path("bundle")
+        python = arguments["python"] or _standalone.python_version()
+        architecture = arguments["control_architecture"] or _standalone.architecture()
+        about = {"collection": _control.description()["version"], "python": python, "architecture": architecture}
+
+        # Everything that can fail without a download comes first.
         _archive.check_place(path)
         _control.pip()
         files = _control.collection(private=[topology["directory"], topology["inventory_directory"]])
-        charts = _bundle_charts.Charts(self._templar, task_vars, progress=self._progress)
+        charts = _bundle_charts.Charts(self._templar, task_vars, progress=self._report_progress)
         files |= _control.programs(
             arguments["programs"],
             needs_rclone=_bundle_needs.needs_rclone(task_vars),
-            architecture=target["architecture"],
+            architecture=architecture,
             helm=charts.find_helm(),
         )
-        needs = self._needs(arguments, task_vars)
+        needs = self._collect_needs(arguments, task_vars)
         if arguments["state"] == "prepared":
             staging.mkdir(exist_ok=True)
             return {"staging": str(staging)}
-        files |= {_standalone.ARTIFACTS + key: file for key, file in self._artifacts(needs).items()}
-        images = {image.directory: image for need in needs for image in need.images}
+
+        files |= {_standalone.ARTIFACTS + key: file for key, file in self._fetch_artifacts(needs).items()}
+        images = _list_registry_images(needs)
         if self._task.check_mode:
             files |= {name: File(b"", digest) for name, digest in charts.read_pins().items()}
-            unknown = [*(f"{directory}/manifest.json" for directory in images), *_packages.announced(staging)]
-            return _prediction(path, files | dict.fromkeys(unknown, UNKNOWN), about)
+            files |= {f"{directory}/manifest.json": UNKNOWN_FILE for directory in images}
+            files |= dict.fromkeys(_packages.announced(staging), UNKNOWN_FILE)
+            return _predict_result(path, files, about)
+
         files |= charts.download()
-        for directory, image in images.items():
-            _skopeo.for_registry(image.pulled, directory=str(staging / directory), progress=self._progress)
-        self._progress(f"download the Python packages for Python {target['python']} on {target['architecture']}")
-        files |= _control.wheels(_run_folder.path("wheels"), ansible=metadata.version("ansible-core"), **target)
+        for directory, reference in images.items():
+            _skopeo.for_registry(reference, directory=str(staging / directory), progress=self._report_progress)
+        self._report_progress(f"download the Python packages for Python {python} on {architecture}")
+        files |= _control.wheels(
+            _run_folder.path("wheels"),
+            ansible=metadata.version("ansible-core"),
+            python=python,
+            architecture=architecture,
+        )
         files |= _archive.below(staging)
-        before, after = _archive.existing(path), _archive.manifest(files, about)
-        if before != after:
-            self._progress(f"write {path}")
-            _archive.write(path, files, about=about, progress=self._progress)
+
+        plan = self._write_if_changed(path, files, about)
+        outcome = "was written" if plan else "is up to date"
+        host_architectures = " and ".join(arguments["architectures"])
         report = [
-            f"{path} {'is up to date' if before == after else 'was written'}: {len(files)} files, {os.path.getsize(path) / 1e6:.0f} MB.",
-            f"SHA-256: {File.at(path).digest}",
-            f"It is for hosts with {' and '.join(arguments['architectures'])}, and a control node with Python {target['python']} on "
-            f"{target['architecture']}.",
+            f"{path} {outcome}: {len(files)} files, {os.path.getsize(path) / 1e6:.0f} MB.",
+            f"SHA-256: {File.from_path(path).digest}",
+            f"It is for hosts with {host_architectures}, and a control node with Python {python} on {architecture}.",
             _packages.summary(files),
             *charts.report(),
-            "Take it along with the inventory, whose checksum file now has its binaries. Check both with the playbook check_bundle.",
+            "Take it along with the inventory, whose checksum file now has its binaries. "
+            "Check both with the playbook check_bundle.",
         ]
-        return _result([] if before == after else _plan(path, before.get("files", {}), after["files"]), report=report)
+        return _build_result(plan, report=report)
 
-    def _artifacts(self, needs: Sequence[Need], *, digests: str | None = None) -> dict[str, File]:
+    def _write_if_changed(self, path: str, files: Mapping[str, File], about: Mapping[str, str]) -> list[str]:
+        """Write the archive unless it is up to date, and return the changes."""
+        old_manifest = _archive.existing(path)
+        new_manifest = _archive.manifest(files, about)
+        if old_manifest == new_manifest:
+            return []
+        self._report_progress(f"write {path}")
+        _archive.write(path, files, about=about, progress=self._report_progress)
+        return _describe_changes(path, old_manifest.get("files", {}), new_manifest["files"])
+
+    def _fetch_artifacts(self, needs: Sequence[Need], *, digests: str | None = None) -> dict[str, File]:
         """Fetch, verify and pin the binaries and the image archives. One error lists all that are wrong."""
         files: dict[str, File] = {}
         problems: list[str] = []
@@ -133,78 +153,116 @@ class ActionModule(_base.LocalAction):
             settings = {**need.settings, "digests": digests or need.settings["digests"]}
             resolver = _binaries.build_resolver(self, settings, host="bundle", check=self._task.check_mode)
             try:
-                found = resolver.resolve(need.files, everything=need.everything, observed={})
+                pinned = resolver.resolve(need.files, everything=need.everything, observed={})
             except ArtifactError as error:
                 problems += str(error).splitlines()
                 continue
-            files |= {
-                one.artifact.key: File(one.source, one.digest, is_program=one.artifact.mode == "0755") for one in found
-            }
+            for entry in pinned:
+                files[entry.artifact.key] = File(
+                    entry.source, entry.digest, is_executable=entry.artifact.mode == "0755"
+                )
         if problems:
             raise ArtifactError("\n".join(dict.fromkeys(problems)))
         for need in needs:
-            cache = _cache.Cache(need.settings["cache"])
-            lock_file = _cache.LockFile(need.settings["lock_file"] or "", cache)
-            for artifact, image in need.archives.items():
-                if self._task.check_mode:
-                    files[artifact.key] = File(b"", lock_file.read().get(artifact.key, ""))
-                    continue
-                made = _skopeo.archive(
-                    artifact, **vars(image), lock_file=lock_file, cache=cache, progress=self._progress
-                )
-                files[artifact.key] = File(made.source, made.digest)
+            files |= self._fetch_image_archives(need)
+        return files
+
+    def _fetch_image_archives(self, need: Need) -> dict[str, File]:
+        cache = _cache.Cache(need.settings["cache"])
+        lock_file = _cache.LockFile(need.settings["lock_file"] or "", cache)
+        files = {}
+        for artifact, image in need.archives.items():
+            if self._task.check_mode:
+                files[artifact.key] = File(b"", lock_file.read().get(artifact.key, ""))
+                continue
+            pinned = _skopeo.archive(
+                artifact,
+                pulled=image.pulled,
+                tagged=image.tagged,
+                lock_file=lock_file,
+                cache=cache,
+                progress=self._report_progress,
+            )
+            files[artifact.key] = File(pinned.source, pinned.digest)
         return files
 
     def _fill_directory(self, path: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Write the artifacts as plain files, for a mirror or C(artifacts_directory)."""
         _warning.deprecated("docs/examples/download.yml", instead="Use the playbook quorate.kubernetes.bundle")
-        needs = self._needs(arguments, task_vars, artifacts_source="official", artifacts_images="archives")
-        files = {Path(path, key): file for key, file in self._artifacts(needs, digests=arguments["digests"]).items()}
-        differing = {
-            target: file
-            for target, file in files.items()
-            if not target.is_file() or File.at(target).digest != file.digest
-        }
-        for target, file in {} if self._task.check_mode else differing.items():
-            # Other users read the files, such as a web server.
-            for folder in reversed([folder for folder in target.parents if not folder.exists()]):
-                folder.mkdir()
-                folder.chmod(0o755)
-            with _cache.temporary(str(target)) as copy, file.open() as content:
-                shutil.copyfileobj(content, copy)
-                os.fchmod(copy.fileno(), 0o755 if file.is_program else 0o644)
-        return _result(
-            [f"write {target}" for target in differing], report=[f"{path} has {len(files)} files for this inventory."]
-        )
+        needs = self._collect_needs(arguments, task_vars, artifacts_source="official", artifacts_images="archives")
+        files = self._fetch_artifacts(needs, digests=arguments["digests"])
+        outdated = {}
+        for key, file in files.items():
+            target = Path(path, key)
+            if not target.is_file() or File.from_path(target).digest != file.digest:
+                outdated[target] = file
+        if not self._task.check_mode:
+            for target, file in outdated.items():
+                _copy_world_readable(file, target)
+        plan = [f"write {target}" for target in outdated]
+        return _build_result(plan, report=[f"{path} has {len(files)} files for this inventory."])
 
 
-def _prediction(path: str, files: Mapping[str, File], about: Mapping[str, str]) -> dict[str, Any]:
-    """The result of check mode. What pip, package managers and registries would give counts as unchanged."""
-    before = _archive.existing(path)
-    had: dict[str, str] = before.get("files", {})
-    compared = (_standalone.ARTIFACTS, _standalone.COLLECTION, _standalone.PROGRAMS)
-    after = {
+def _list_registry_images(needs: Sequence[Need]) -> dict[str, str]:
+    """Return the reference of each image for the user's registry, by its directory in the bundle."""
+    references = {}
+    for need in needs:
+        for image in need.images:
+            references[image.directory] = image.pulled
+    return references
+
+
+def _copy_world_readable(file: File, target: Path) -> None:
+    """Copy a file so that other users, such as a web server, can read it whatever the umask is."""
+    missing_directories = [directory for directory in target.parents if not directory.exists()]
+    for directory in reversed(missing_directories):
+        directory.mkdir()
+        directory.chmod(0o755)
+    with _cache.temporary(str(target)) as copy, file.open() as content:
+        shutil.copyfileobj(content, copy)
+        os.fchmod(copy.fileno(), 0o755 if file.is_executable else 0o644)
+
+
+def _predict_result(path: str, files: Mapping[str, File], about: Mapping[str, str]) -> dict[str, Any]:
+    """Return the result of check mode. What pip, package managers and registries would give counts as unchanged."""
+    old_manifest = _archive.existing(path)
+    old_digests: dict[str, str] = old_manifest.get("files", {})
+    predictable_prefixes = (_standalone.ARTIFACTS, _standalone.COLLECTION, _standalone.PROGRAMS)
+    new_digests = {
         name: digest
-        for name, digest in had.items()
-        if not name.startswith(compared) and not _packages.is_dropped(name, files)
+        for name, digest in old_digests.items()
+        if not name.startswith(predictable_prefixes) and not _packages.is_dropped(name, files)
     }
-    after |= {name: after.get(name, "") if file is UNKNOWN else file.digest for name, file in files.items()}
-    if after == had and about.items() <= before.items():
-        return _result(
+    for name, file in files.items():
+        if file is UNKNOWN_FILE:
+            new_digests.setdefault(name, "")
+        else:
+            new_digests[name] = file.digest
+
+    has_same_metadata = about.items() <= old_manifest.items()
+    if new_digests == old_digests and has_same_metadata:
+        return _build_result(
             [], report=[f"{path} is up to date, unless there are newer packages of Python or of the distributions."]
         )
-    plan = _plan(path, had, after)
-    return _result(plan, report=[f"{path} would be written.", *plan[1:]])
+    plan = _describe_changes(path, old_digests, new_digests)
+    return _build_result(plan, report=[f"{path} would be written.", *plan[1:]])
 
 
-def _plan(path: str, before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
-    """One line for each directory that differs, and one for the whole collection."""
+def _describe_changes(path: str, before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
+    """Return one line for each directory that differs, and one for the whole collection."""
+    added_or_changed = sorted(name for name in after if before.get(name) != after[name])
+    removed = sorted(name for name in before if name not in after)
     lines = [f"write {path}"]
-    for sign, own, other in (("+", after, before), ("-", before, after)):
-        for name in sorted(name for name in own if name not in other or (sign == "+" and own[name] != other[name])):
-            is_code = name.startswith(_standalone.COLLECTION) or name == _standalone.SCRIPT
-            lines.append("+ the collection" if is_code else f"{sign} {os.path.dirname(name)}")
+    lines += [_describe_change("+", name) for name in added_or_changed]
+    lines += [_describe_change("-", name) for name in removed]
     return list(dict.fromkeys(lines))
 
 
-def _result(plan: list[str], *, report: list[str]) -> dict[str, Any]:
+def _describe_change(sign: str, name: str) -> str:
+    if name.startswith(_standalone.COLLECTION) or name == _standalone.SCRIPT:
+        return "+ the collection"
+    return f"{sign} {os.path.dirname(name)}"
+
+
+def _build_result(plan: list[str], *, report: list[str]) -> dict[str, Any]:
     return {"changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan), "report": report}

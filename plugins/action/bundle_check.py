@@ -40,17 +40,18 @@ class ActionModule(_base.LocalAction):
         path = os.path.abspath(arguments["path"])
         if not os.path.exists(path):
             raise _base.Refused(
-                f"{path} does not exist. Write it with the playbook bundle, or name another one with -e bundle_file=PATH."
+                f"{path} does not exist. Write it with the playbook bundle, "
+                "or name another one with -e bundle_file=PATH."
             )
         self._display.display(f"bundle: read {path}")
         manifest, contents = _standalone.verified(path)
-        repositories = _packages.repositories(manifest["files"], contents.documents.__getitem__)
+        repositories = _packages.repositories(manifest["files"], lambda name: contents.documents[name])
         charts = _bundle_charts.Charts(self._templar, task_vars, progress=self._display.display)
-        found = [
-            *self._problems(manifest, repositories, arguments, task_vars),
-            *_chart_problems(manifest["files"], charts),
+        all_problems = [
+            *self._find_problems(manifest, repositories, arguments, task_vars),
+            *_find_chart_problems(manifest["files"], charts),
         ]
-        if problems := list(dict.fromkeys(found)):
+        if problems := list(dict.fromkeys(all_problems)):
             raise _base.Refused(
                 f"The bundle {path} is intact, but does not fit this inventory:{_standalone.listed(problems)}"
                 "Write a new one with the playbook bundle, this inventory and this collection."
@@ -61,9 +62,11 @@ class ActionModule(_base.LocalAction):
             _packages.summary(manifest["files"]),
             *charts.report(),
         ]
-        return {"report": report + ([] if os.path.isdir(path) else [f"SHA-256: {_archive.File.at(path).digest}"])}
+        if not os.path.isdir(path):
+            report.append(f"SHA-256: {_archive.File.from_path(path).digest}")
+        return {"report": report}
 
-    def _problems(
+    def _find_problems(
         self,
         manifest: Mapping[str, Any],
         repositories: Sequence[_packages.Repository],
@@ -77,26 +80,26 @@ class ActionModule(_base.LocalAction):
             versions=arguments["versions"],
             replaced={},
         )
-        yield from _control_problems(manifest, arguments, needs_rclone=_bundle_needs.needs_rclone(task_vars))
-        yield from _artifact_problems(manifest["files"], needs)
+        yield from _find_control_node_problems(manifest, arguments, needs_rclone=_bundle_needs.needs_rclone(task_vars))
+        yield from _find_artifact_problems(manifest["files"], needs)
         # Hosts use the repositories of a bundle whatever bundle_package_hosts says now.
         if repositories or arguments["packages"]:
             names = _bundle_needs.collect_system_packages(self._templar, task_vars)
             yield from _packages.problems(repositories, names=names, architectures=arguments["architectures"])
 
 
-def _artifact_problems(files: Mapping[str, str], needs: Sequence[_bundle_needs.Need]) -> Iterator[str]:
+def _find_artifact_problems(files: Mapping[str, str], needs: Sequence[_bundle_needs.Need]) -> Iterator[str]:
     for need in needs:
         lock_file = _cache.LockFile(need.settings["lock_file"] or "", _cache.Cache(need.settings["cache"]))
         pins = {_standalone.ARTIFACTS + key: digest for key, digest in lock_file.read().items()}
         for name in need.names():
             if name not in files:
                 yield f"it lacks {name}"
-            elif pins.get(name, files[name]) != files[name]:
+            elif name in pins and pins[name] != files[name]:
                 yield f"{name} has another checksum than in {lock_file.path}"
 
 
-def _chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts) -> Iterator[str]:
+def _find_chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts) -> Iterator[str]:
     if charts and f"{_standalone.PROGRAMS}helm" not in files:
         yield "it lacks helm for the control node"
     for name, pin in charts.read_pins().items():
@@ -106,7 +109,7 @@ def _chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts) -> 
             yield f"{name} has another checksum than in the checksum file"
 
 
-def _control_problems(
+def _find_control_node_problems(
     manifest: Mapping[str, Any], arguments: Mapping[str, Any], *, needs_rclone: bool
 ) -> Iterator[str]:
     files = manifest["files"]
@@ -115,14 +118,14 @@ def _control_problems(
             yield f"its Python packages are for {manifest[key]}, but bundle_{option} is {arguments[option]}"
     if not any(name.startswith(f"{_standalone.WHEELS}ansible_core-") for name in files):
         yield "it lacks ansible-core"
-    programs = [*map(os.path.basename, arguments["programs"]), *(["rclone"] if needs_rclone else [])]
-    yield from (
-        f"it lacks {name} for the control node" for name in programs if _standalone.PROGRAMS + name not in files
-    )
+    binaries = [os.path.basename(path) for path in arguments["programs"]]
+    if needs_rclone:
+        binaries.append("rclone")
+    for name in binaries:
+        if _standalone.PROGRAMS + name not in files:
+            yield f"it lacks {name} for the control node"
     # Another collection may need other files.
-    if any(
-        files.get(name) != file.digest
-        for name, file in _control.collection(private=[]).items()
-        if name.startswith(_control.CODE)
-    ):
+    running_collection = _control.collection(private=[])
+    code_files = [name for name in running_collection if name.startswith(_control.CODE)]
+    if any(files.get(name) != running_collection[name].digest for name in code_files):
         yield f"its collection ({manifest['collection']}) differs from the one that runs this check"

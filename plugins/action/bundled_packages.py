@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module bundled_packages. It sends the index of a repository, and then the packages that the host asks for."""
+"""Action plugin of the module bundled_packages.
+
+It sends the index of a repository, and then the packages that the host asks for.
+"""
 
 from __future__ import annotations
 
@@ -27,25 +30,28 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 
 MODULE = "quorate.kubernetes.bundled_packages"
 
-OTHERWISE = (
+ALTERNATIVES = (
     "Or install them yourself, or set node_packages_from_bundle to false if this host has a mirror of its distribution."
 )
 
 
 def choose(
-    found: Sequence[_packages.Repository], observation: Observation, *, names: Sequence[str]
+    repositories: Sequence[_packages.Repository], observation: Observation, *, names: Sequence[str]
 ) -> _packages.Repository:
-    """The repository for a host."""
-    platform, manager = (
-        observation["platform"],
-        _model.DNF if observation["probes"]["/etc/redhat-release"] == "filled" else _model.APT,
-    )
-    own = f"{_model.distribution(platform['system'], manager=manager)}/{platform['architecture']}"
-    if repository := next((one for one in found if str(one) == own), None):
-        return repository
+    """Return the repository for the distribution and architecture of a host that lacks the packages C(names)."""
+    platform = observation["platform"]
+    is_red_hat = observation["probes"]["/etc/redhat-release"] == "filled"
+    manager = _model.DNF if is_red_hat else _model.APT
+    distribution = _model.distribution(platform["system"], manager=manager)
+    wanted = f"{distribution}/{platform['architecture']}"
+    for repository in repositories:
+        if str(repository) == wanted:
+            return repository
+    available = ", ".join(str(repository) for repository in repositories)
     raise _base.Refused(
-        f"This host lacks {', '.join(names)}, and the bundle has no packages for {printable(own)}, only for {', '.join(map(str, found))}. "
-        f"Make a new bundle with a machine of this distribution in bundle_package_hosts. {OTHERWISE}"
+        f"This host lacks {', '.join(names)}, and the bundle has no packages for {printable(wanted)}, "
+        f"only for {available}. Make a new bundle with a machine of this distribution in bundle_package_hosts. "
+        f"{ALTERNATIVES}"
     )
 
 
@@ -55,42 +61,49 @@ class ActionModule(_package_action.PackageAction):
     ERRORS = (ArtifactError,)
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        given = _arguments.validate(self, ARGUMENT_SPEC)
-        bundle, names = Bundle(given["bundle"]), given["names"]
+        settings = _arguments.validate(self, ARGUMENT_SPEC)
+        bundle = Bundle(settings["bundle"])
+        names = settings["names"]
 
         def read(name: str) -> bytes:
             return Path(bundle.verified(name)).read_bytes()
 
-        found = _packages.repositories(bundle.names(f"{_packages.DIRECTORY}/"), read)
-        if not found:
+        repositories = _packages.repositories(bundle.list_names(f"{_packages.DIRECTORY}/"), read)
+        if not repositories:
             return {"changed": False, "has_repositories": False, "plan": [], "packages": []}
-        repository = choose(found, _observation.current(task_vars), names=names)
-        index = {name: base64.b64encode(read(repository.in_bundle(name))).decode() for name in repository.index}
+        repository = choose(repositories, _observation.current(task_vars), names=names)
+        index = {name: base64.b64encode(read(repository.get_bundle_path(name))).decode() for name in repository.index}
         arguments = {"manager": repository.manager, "names": names, "index": index}
 
         def run_module(**options: str) -> dict[str, Any]:
             return self._execute_module(MODULE, module_args={**arguments, **options}, task_vars=task_vars)
 
         # The plan waits too, because dependencies look broken in the middle of an update.
-        answer = self.run_when_unlocked(lambda: run_module(state="checked"), task_vars)
-        if answer.get("failed"):
+        module_result = self.run_when_unlocked(lambda: run_module(state="checked"), task_vars)
+        if module_result.get("failed"):
             raise _base.Refused(
-                f"This host cannot install {', '.join(names)} from the packages for {repository} in the bundle. {_reason(answer)}\n"
-                f"No package was changed. A bundle fits if it is newer than the packages of the host, and was made for this inventory. "
-                f"Make a new one. {OTHERWISE}"
+                f"This host cannot install {', '.join(names)} from the packages for {repository} in the bundle. "
+                f"{_format_failure(module_result)}\nNo package was changed. "
+                "A bundle fits if it is newer than the packages of the host, and was made for this inventory. "
+                f"Make a new one. {ALTERNATIVES}"
             )
         # The host chooses only among the files of its repository.
-        chosen = {name: file for name, file in repository.packages.items() if name in (answer.get("packages") or ())}
-        files = {file: str(bundle.verified(repository.in_bundle(file))) for file in chosen.values()}
-        changed = bool(files) and given["state"] == "present"
+        requested = module_result.get("packages") or ()
+        chosen = {name: file for name, file in repository.packages.items() if name in requested}
+        files = {file: str(bundle.verified(repository.get_bundle_path(file))) for file in chosen.values()}
+        changed = bool(files) and settings["state"] == "present"
         if changed and not self._task.check_mode:
             archive = self._send_archive(files)
-            answer = self.run_when_unlocked(lambda: run_module(archive=archive), task_vars)
-            if answer.get("failed"):
-                raise _base.Refused(f"Installing {', '.join(names)} from the bundle failed. {_reason(answer)}")
-        plan = [printable(str(line)) for line in answer.get("plan") or ()]
+            module_result = self.run_when_unlocked(lambda: run_module(archive=archive), task_vars)
+            if module_result.get("failed"):
+                raise _base.Refused(
+                    f"Installing {', '.join(names)} from the bundle failed. {_format_failure(module_result)}"
+                )
+        plan = [printable(str(line)) for line in module_result.get("plan") or ()]
         result = {"changed": changed, "has_repositories": True, "plan": plan, "packages": list(chosen)}
-        return {**result, "diff": _diff.of_plan(plan)} if changed else result
+        if changed:
+            result["diff"] = _diff.of_plan(plan)
+        return result
 
     def _send_archive(self, files: Mapping[str, str]) -> str:
         remote = self.remote_path("packages.tar")
@@ -102,11 +115,12 @@ class ActionModule(_package_action.PackageAction):
                 self.send(archive.name, to=remote)
             except AnsibleError as error:
                 raise _base.Refused(
-                    f"Sending the packages to {remote} failed: {error}. No package was changed. Check that the file system of remote_tmp has "
-                    "enough space, and run again."
+                    f"Sending the packages to {remote} failed: {error}. No package was changed. "
+                    "Check that the file system of remote_tmp has enough space, and run again."
                 ) from error
         return remote
 
 
-def _reason(answer: Mapping[str, Any]) -> str:
-    return printable(" ".join(str(answer.get("msg") or answer).split()))
+def _format_failure(module_result: Mapping[str, Any]) -> str:
+    message = str(module_result.get("msg") or module_result)
+    return printable(" ".join(message.split()))

@@ -22,14 +22,15 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _de
 
 
 def groups(observation: Observation, *, versions: Mapping[str, str], kinds: Collection[str]) -> list[str]:
-    """Groups that a host joins because of its facts.
+    """Return the groups that a host joins because of its facts.
 
     Args:
         observation: the facts that the host returned.
         versions: the versions that the inventory asks for.
-        kinds: roles of the host in the inventory. They are needed because a compromised worker could claim to be an etcd member.
+        kinds: roles of the host in the inventory. They are needed because a compromised worker could claim to be an
+            etcd member.
     """
-    found = {
+    memberships = {
         "host_lacks_command": _decide.lacks_command(observation),
         "host_runs_firewalld": _decide.runs_firewalld(observation),
         _groups.OTHER_VERSION: _decide.runs_other_version(observation, versions),
@@ -37,7 +38,16 @@ def groups(observation: Observation, *, versions: Mapping[str, str], kinds: Coll
         _groups.MASTERS: "master" in kinds,
         _groups.REBOOT_INTERRUPTED: _decide.has_reboot_record(observation),
     }
-    return [name for name, joins in found.items() if joins]
+    return [name for name, is_member in memberships.items() if is_member]
+
+
+def _compute_clock_skew(host_clock: float, *, sent_at: float, received_at: float) -> float:
+    """Return the seconds that the host's clock is ahead for certain. It was read between the two other times."""
+    if host_clock < sent_at:
+        return round(host_clock - sent_at, 3)
+    if host_clock > received_at:
+        return round(host_clock - received_at, 3)
+    return 0.0
 
 
 class ActionModule(_host_action.HostAction):
@@ -48,7 +58,7 @@ class ActionModule(_host_action.HostAction):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = {**self._task.args}
         if purpose := arguments.pop("purpose", None):
-            arguments = {**self._options_for(purpose, task_vars), **arguments}
+            arguments = {**self._build_options(purpose, task_vars), **arguments}
         versions = arguments.pop("versions", None) or {}
         join_groups = boolean(arguments.pop("join_groups", True))
         sent_at = time.time()
@@ -58,32 +68,32 @@ class ActionModule(_host_action.HostAction):
         if report:
             host = _cluster_topology.hosts_of(task_vars).get(task_vars["inventory_hostname"])
             kinds = host.get("kinds", []) if host else []
-            # The host read its clock between these two times.
             clock = report.pop("clock")
             observation: Observation = report
             observation["run"] = _observation.run_of(task_vars)
             if purpose:
                 _new_hosts.record_observation(self.notes.task.host, is_empty=not observation.get("components"))
-            observation["clock_skew"] = round(min(0.0, clock - sent_at) or max(0.0, clock - received_at), 3)
+            observation["clock_skew"] = _compute_clock_skew(clock, sent_at=sent_at, received_at=received_at)
             result["warnings"] = [
                 f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.warnings(observation)
             ]
             if join_groups:
-                result.update(
-                    _groups.add_to_groups(self, task_vars, groups(observation, versions=versions, kinds=kinds))
-                )
+                group_names = groups(observation, versions=versions, kinds=kinds)
+                result.update(_groups.add_to_groups(self, task_vars, group_names))
         return _results.with_former_names("host_facts", result)
 
-    def _options_for(self, purpose: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        def setting(name: str) -> Any:
-            # Nothing can replace an extra variable, so it may be the text of a mapping.
-            expression = f"{{{{ {name}{' | quorate.kubernetes.as_mapping' * (name == 'node_packages')} }}}}"
-            return self._templar.template(_ansible.trusted(expression)) if name in task_vars else None
+    def _build_options(self, purpose: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the options of the module that a purpose, such as C(status), stands for."""
 
-        return dict(
-            plain(
-                _observation_options.PURPOSES[purpose](
-                    _cluster_topology.of(task_vars), task_vars["inventory_hostname"], setting
-                )
-            )
-        )
+        def read_setting(name: str) -> Any:
+            if name not in task_vars:
+                return None
+            expression = name
+            if name == "node_packages":
+                # Nothing can replace an extra variable, so it may be the text of a mapping.
+                expression += " | quorate.kubernetes.as_mapping"
+            return self._templar.template(_ansible.trusted("{{ " + expression + " }}"))
+
+        build_options = _observation_options.PURPOSES[purpose]
+        options = build_options(_cluster_topology.of(task_vars), task_vars["inventory_hostname"], read_setting)
+        return dict(plain(options))

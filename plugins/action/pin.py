@@ -45,7 +45,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "versions": {"type": "list", "elements": "str", "default": []},
 }
 
-NO_FILE = "artifacts_lock_file is none, so there is no checksum file to write. Remove this setting."
+NO_CHECKSUM_FILE = "artifacts_lock_file is none, so there is no checksum file to write. Remove this setting."
 
 
 class ActionModule(_base.LocalAction):
@@ -56,90 +56,91 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if not arguments["lock_file"]:
-            raise _base.Refused(NO_FILE)
+            raise _base.Refused(NO_CHECKSUM_FILE)
         try:
             return self._pin(arguments, _cluster_topology.copy_of(task_vars))
         except (ArtifactError, OSError) as error:
             raise _base.Refused(f"Nothing was pinned.\n{error}") from error
 
     def _pin(self, arguments: Mapping[str, Any], topology: Topology) -> dict[str, Any]:
-        file = _cache.LockFile(arguments["lock_file"], _cache.Cache(arguments["cache"]))
+        checksum_file = _cache.LockFile(arguments["lock_file"], _cache.Cache(arguments["cache"]))
         pins = _pins.Pins(
-            official=_sources.official_digests(arguments["digests"]), lock=file.read(), lock_file=file.path, accepted=()
+            official=_sources.official_digests(arguments["digests"]),
+            lock=checksum_file.read(),
+            lock_file=checksum_file.path,
+            accepted=(),
         )
-        releases, tools = _releases(arguments, topology, pins), _signatures.installed_tools()
-        if problems := list(_pin_plan.refusals(releases, policy=arguments["signatures"], tools=tools)):
+        releases = _select_releases(arguments, topology, pins)
+        tools = _signatures.installed_tools()
+        problems = list(_pin_plan.refusals(releases, policy=arguments["signatures"], tools=tools))
+        if problems:
             raise ArtifactError("\n".join(problems))
-        (scratch := _run_folder.path("pin")).mkdir(parents=True, exist_ok=True)
+
+        scratch = _run_folder.path("pin")
+        scratch.mkdir(parents=True, exist_ok=True)
         upstream = _upstream.Upstream(
             pins.official, keys=Path(arguments["keys"]), progress=self._display.display, scratch=scratch
         )
-        new: dict[str, str] = {}
-        report, lines, warnings = [], [], []
+        new_digests: dict[str, str] = {}
+        report = []
+        lines = []
+        warnings = []
         for release in releases:
             self._display.display(f"artifacts: examine {release}")
             signature = release.signature(arguments["signatures"], tools)
-            found = upstream.examine(release, verify=signature == _pin_plan.VERIFIED)
-            new.update(pins.additions(found.files, where="upstream"))
+            checksums = upstream.examine(release, verify=signature == _pin_plan.VERIFIED)
+            new_digests.update(pins.select_new_digests(checksums.files, where="upstream"))
             report.append(
                 {
                     "package": release.package,
                     "version": release.version,
-                    "checksum": found.checksum,
+                    "checksum": checksums.checksum,
                     "signature": signature,
                 }
             )
-            lines.append(f"{release}: {_pin_plan.CHECKSUMS[found.checksum]}; {release.about_signature(signature)}.")
+            lines.append(f"{release}: {_pin_plan.CHECKSUMS[checksums.checksum]}; {release.about_signature(signature)}.")
             if signature == _pin_plan.NO_TOOL:
                 warnings.append(
-                    f"{release}: {release.about_signature(signature)}. Install it, and pin {release.package}={release.version} again."
+                    f"{release}: {release.about_signature(signature)}. "
+                    f"Install it, and pin {release.package}={release.version} again."
                 )
         if not self._task.check_mode:
-            file.add(new)
-        if new:
-            self.notes.add(kind="file", name=file.path, action="write", content=new)
-        self._display.display("\n".join([*lines, self._outcome(releases, new, path=file.path)]))
-        diff = _diff.of_plan(f"+ {line}" for line in _pins.lock_text(new).splitlines())
-        return {
-            "changed": bool(new),
-            "diff": diff,
-            "pinned": new,
-            "releases": report,
-            **({"warnings": warnings} if warnings else {}),
-        }
-
-    def _outcome(self, releases: Sequence[Release], new: Mapping[str, str], *, path: str) -> str:
-        if not new:
-            return (
-                f"{path} has these checksums already."
-                if releases
-                else "All versions of the inventory have their checksums."
-            )
-        count = f"{len(new)} checksum{'s' if len(new) > 1 else ''}"
-        return (
-            f"A run would add {count} to {path}."
-            if self._task.check_mode
-            else f"Added {count} to {path}. Commit this file."
+            checksum_file.add(new_digests)
+        if new_digests:
+            self.notes.add(kind="file", name=checksum_file.path, action="write", content=new_digests)
+        self._display.display(
+            "\n".join([*lines, self._describe_outcome(releases, new_digests, path=checksum_file.path)])
         )
+        diff = _diff.of_plan(f"+ {line}" for line in _pins.lock_text(new_digests).splitlines())
+        result = {"changed": bool(new_digests), "diff": diff, "pinned": new_digests, "releases": report}
+        if warnings:
+            result["warnings"] = warnings
+        return result
+
+    def _describe_outcome(self, releases: Sequence[Release], new_digests: Mapping[str, str], *, path: str) -> str:
+        if not releases:
+            return "All versions of the inventory have their checksums."
+        if not new_digests:
+            return f"{path} has these checksums already."
+        count = "1 checksum" if len(new_digests) == 1 else f"{len(new_digests)} checksums"
+        if self._task.check_mode:
+            return f"A run would add {count} to {path}."
+        return f"Added {count} to {path}. Commit this file."
 
 
-def _releases(arguments: Mapping[str, Any], topology: Topology, pins: _pins.Pins) -> list[Release]:
-    catalogue, architectures = arguments["packages"], arguments["architectures"] or ARCHITECTURES
+def _select_releases(arguments: Mapping[str, Any], topology: Topology, pins: _pins.Pins) -> list[Release]:
+    """Return the releases that the user has named, or else all that the inventory needs and has not pinned."""
+    catalogue = arguments["packages"]
+    architectures = arguments["architectures"] or ARCHITECTURES
     if arguments["versions"]:
         return _pin_plan.named(
             arguments["versions"], catalogue=catalogue, versions=topology["versions"], architectures=architectures
         )
-    # Only a host can show whether its kernel supports NetworkPolicies.
-    kinds = {"network_policy", *(kind for host in topology["hosts"].values() for kind in host["kinds"])}
-    # These include the packages that only a pool needs.
-    kinds.update(
-        kind
-        for name in topology["packages"]
-        for file in _component_table.artifacts()[name]["files"].values()
-        for kind in file["kinds"]
-    )
-    found = (
-        _pin_plan.missing(
+
+    kinds = _collect_host_kinds(topology)
+    releases = []
+    for versions in (topology["versions"], topology["upgrade_versions"]):
+        releases += _pin_plan.missing(
             pins,
             catalogue=catalogue,
             versions=versions,
@@ -147,6 +148,17 @@ def _releases(arguments: Mapping[str, Any], topology: Topology, pins: _pins.Pins
             kinds=kinds,
             source=arguments["source"],
         )
-        for versions in (topology["versions"], topology["upgrade_versions"])
-    )
-    return list(dict.fromkeys(release for releases in found for release in releases))
+    return list(dict.fromkeys(releases))
+
+
+def _collect_host_kinds(topology: Topology) -> set[str]:
+    # Only a host can show whether its kernel supports NetworkPolicies.
+    kinds = {"network_policy"}
+    for host in topology["hosts"].values():
+        kinds.update(host["kinds"])
+    # These include the packages that only a pool needs.
+    for name in topology["packages"]:
+        package = _component_table.artifacts()[name]
+        for file in package["files"].values():
+            kinds.update(file["kinds"])
+    return kinds

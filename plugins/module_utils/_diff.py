@@ -9,5 +9,5 @@ from collections.abc import Iterable
 
 
 def of_plan(steps: Iterable[object]) -> dict[str, str]:
-    """A diff that shows each step of a plan on its own line."""
+    """Return a diff that shows each step of a plan on its own line."""
     return {"prepared": "".join(f"{step}\n" for step in steps)}

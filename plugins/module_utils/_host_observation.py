@@ -1,9 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the type of the fact C(host_observation). The control node validates what hosts return against it.
+"""Private to quorate.kubernetes: the type of the fact C(host_observation).
 
-Code for hosts imports it only for type checking. A key that may be absent is in a class with C(total=False), because Python 3.9 has no NotRequired.
+The control node validates what hosts return against it.
+Code for hosts imports it only for type checking. A key that may be absent is in a class with C(total=False), because
+Python 3.9 has no NotRequired.
 Times are seconds since the epoch, sizes are bytes, and digests are SHA-256 in hexadecimal.
 """
 
@@ -49,7 +51,10 @@ class Cni(TypedDict):
 
 
 class Folder(TypedDict):
-    """What could keep a user from using a directory, which need not exist yet. The last three are parts of its path, or empty."""
+    """What could keep a user from using a directory, which need not exist yet.
+
+    The last three are parts of its path, or empty.
+    """
 
     real: str  # its path without links
     options: list[str]  # noexec and ro of its file system
@@ -104,6 +109,8 @@ class _Component(TypedDict):
 
 
 class Component(_Component, total=False):
+    """A systemd unit that the collection has installed, with its files, directories and users."""
+
     named_keys: list[str]  # keys and CA bundles that its files name
     deviations: list[str]  # how its process differs from its files
     program_digest: str  # of the program that it runs; empty if the collection has not installed that
@@ -113,7 +120,7 @@ class Component(_Component, total=False):
 
 
 class OverriddenSetting(TypedDict):
-    """The values are short digests."""
+    """A setting of a component that another file overrides. The values are short digests."""
 
     path: str  # of the file that decides it
     name: str  # empty unless the collection has written this setting
@@ -153,11 +160,15 @@ class _Etcd(_Member):
 
 
 class Etcd(_Etcd, total=False):
+    """The state of the etcd member on this host."""
+
     snapshot: str | None  # the newest file of its timer, only for the playbook status
     elsewhere: list[str]  # former directories that still have its data
 
 
 class EtcdEvents(_Member):
+    """The state of this host's member of the separate etcd for Events."""
+
     data: bool
     percent: float  # size of the database, of the quota
 
@@ -174,11 +185,11 @@ class VirtualAddress(TypedDict):
 
 
 class _Network(TypedDict):
-    abilities: dict[str, str | None]  # why the kernel lacks each; empty if it has it, None if nothing tells
+    abilities: dict[str, str | None]  # why the kernel lacks each; empty if it has it, None if unknown
 
 
 class Network(_Network, total=False):
-    """It has only what the host was asked for."""
+    """What the host supports of the network settings. It has only the keys that were requested."""
 
     ipv6: Ipv6
     policies: list[str] | None  # NAMESPACE/NAME of each NetworkPolicy; None without an answer
@@ -209,6 +220,8 @@ class _PodNetwork(TypedDict):
 
 
 class PodNetwork(_PodNetwork, total=False):
+    """The subnet of this node's pods, and whether they reach other nodes."""
+
     subnet_ipv6: str
     tunnel: Tunnel  # only for the playbook status
 
@@ -249,12 +262,16 @@ class NodeStatus(TypedDict):
 
 
 class Node(TypedDict):
+    """The fields that the collection uses of this host's Node object."""
+
     metadata: NodeMetadata
     spec: NodeSpec
     status: NodeStatus
 
 
 class Reboot(TypedDict):
+    """Whether the host needs a reboot, and how far a run has got with it."""
+
     reasons: list[str]
     planned: bool  # a run was interrupted before the reboot
     rebooted: bool  # a run was interrupted after it
@@ -268,12 +285,15 @@ class Restart(TypedDict):
 
 class Addons(TypedDict):
     records: dict[str, str]  # the text of each, by add-on
-    unhealthy: dict[str, list[str]]  # what is wrong with the signs of health in a record
+    unhealthy: dict[str, list[str]]  # what is wrong with the health conditions in a record
     deployments: list[str]  # in kube-system, which the collection has applied
 
 
 class Sections(TypedDict, total=False):
-    """The module host_facts returns all up to C(reboot). A module that changes a host returns what it has changed, and its action merges that in."""
+    """The module host_facts returns all up to C(reboot).
+
+    A module that changes a host returns what it has changed, and its action merges that in.
+    """
 
     platform: Platform
     compressions: list[str]  # how data for the host may be compressed
@@ -292,22 +312,19 @@ class Sections(TypedDict, total=False):
     etcd: Etcd | None  # None if the host is no member
     node: Node | None  # None without an answer of the API
     pod_network: PodNetwork | None  # None if the host has no subnet
-    objects: (
-        dict[str, str | None] | None
-    )  # digests of what this master has applied, each None if the API has something else
+    # The digests of what this master has applied. Each is None if the API has something else.
+    objects: dict[str, str | None] | None
     reboot: Reboot | None  # None in most playbooks
     addons: Addons  # only on request, and if the API answers
     dns: Dns  # only on request
     etcd_events: EtcdEvents  # only on members of the etcd for Events
     network: Network  # only on request
-    outdated_pods: dict[
-        str, list[str]
-    ]  # only on nodes: what pods "still" do that only new pods end, each with the pods whose names are known
+    # Only on nodes. The key says what old pods still do until they are recreated. The value has their known names.
+    outdated_pods: dict[str, list[str]]
     apparmor_denies_signals: list[str]  # profiles of container runtimes; only if there are any
     overrides: dict[str, Overrides]  # by component; only if there are any
-    runtime_damage: dict[
-        str, str
-    ]  # the line of its journal, for each container runtime with damaged data; only if there is one
+    # The journal line that shows it, for each container runtime with damaged data. Only if there is one.
+    runtime_damage: dict[str, str]
     restarts: dict[str, Restart]  # what this run has restarted
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what to do about kernel modules that a host cannot load. Runs and the agents of pools say it."""
+"""Private to quorate.kubernetes: messages about kernel modules that cannot be loaded, for playbooks and pools."""
 
 from __future__ import annotations
 
@@ -21,6 +21,7 @@ REMEDIES = {
 
 
 def problems(unloadable: Mapping[str, str]) -> Iterator[str]:
-    """A sentence for each module. C(unloadable) has the reason of each."""
+    """Yield a message for each module. C(unloadable) maps its name to a key of C(REMEDIES)."""
     for name, reason in unloadable.items():
-        yield f"It cannot load the kernel module {name} (node_modules): {REMEDIES.get(reason, REMEDIES['absent'])}."
+        remedy = REMEDIES.get(reason, REMEDIES["absent"])
+        yield f"It cannot load the kernel module {name} (node_modules): {remedy}."

@@ -17,7 +17,8 @@ NO_ARGUMENTS: dict[str, Any] = {"module_args": {}}
 class HostModule(AnsibleModule):
     """A module that writes its arguments neither to the journal of the host nor to its result.
 
-    AnsibleModule writes them to both. It masks the values of options with C(no_log), but not a text of several lines inside a list or a dict.
+    AnsibleModule writes them to both. It masks the values of options with C(no_log), but not a text of several lines
+    inside a list or a dict.
     Private keys would get into the journal that way.
     """
 

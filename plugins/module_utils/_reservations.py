@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the memory and CPU that a node keeps from pods. Machines of pools compute their own."""
+"""Private to quorate.kubernetes: the memory and CPU that a node keeps from pods.
+
+Machines of pools compute their own.
+"""
 
 from __future__ import annotations
 
@@ -27,16 +30,21 @@ VISIBLE_SHARE = 0.8
 
 
 def classify_memory(visible_bytes: int) -> int:
-    """The installed memory in GiB, rounded down to a power of two. The exact amount changes with each kernel, which would restart kubelet."""
+    """Return the installed memory in GiB, rounded down to a power of two.
+
+    The exact amount changes with each kernel, which would restart kubelet.
+    """
     gibibytes = max(visible_bytes / VISIBLE_SHARE / 2**30, 1)
     return 2 ** int(math.log2(gibibytes))
 
 
 def reserve_mebibytes(kinds: Collection[str], *, memory_class: int) -> int:
-    row = max((size for size in MEBIBYTES if size <= memory_class), default=min(MEBIBYTES))
-    return sum(amount for kind, amount in MEBIBYTES[row].items() if kind in kinds)
+    """Return the memory to reserve on a host of these kinds, such as C(node) and C(master)."""
+    nearest_class = max((size for size in MEBIBYTES if size <= memory_class), default=min(MEBIBYTES))
+    return sum(amount for kind, amount in MEBIBYTES[nearest_class].items() if kind in kinds)
 
 
 def reserve_millicores(kinds: Collection[str], *, cpus: int) -> int:
+    """Return the CPU time to reserve on a host of these kinds."""
     per_cpu = sum(amount for kind, amount in MILLICORES_PER_CPU.items() if kind in kinds)
     return per_cpu * min(cpus, MAX_COUNTED_CPUS)

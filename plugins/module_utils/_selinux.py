@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: whether a host can be part of a cluster with its SELinux. Runs and the agents of pools decide by it."""
+"""Private to quorate.kubernetes: checks whether SELinux lets a host join a cluster, for playbooks and pools."""
 
 from __future__ import annotations
 
@@ -20,31 +20,39 @@ BINARY_TYPE = "bin_t"
 
 
 def problems(contents: Mapping[str, str | None], *, is_allowed: bool, runs_haproxy: bool = True) -> Iterator[str]:
-    """Reasons to refuse a host with these contents of C(FILES). C(is_allowed) is node_allow_selinux_enforcing."""
-    if not _enforces(contents):
+    """Yield the reasons to refuse a host with these contents of C(FILES).
+
+    C(is_allowed) is node_allow_selinux_enforcing.
+    """
+    if not _is_enforcing(contents):
         return
     if not is_allowed:
         yield (
-            "Its SELinux is enforcing, which has not been tested with Red Hat's policy. Set SELINUX=permissive in /etc/selinux/config, and run "
-            "setenforce 0. Or try it with node_allow_selinux_enforcing: true. See docs/hosts.md#selinux."
+            "Its SELinux is enforcing, which has not been tested with Red Hat's policy. "
+            "Set SELINUX=permissive in /etc/selinux/config, and run setenforce 0. "
+            "Or try it with node_allow_selinux_enforcing: true. See docs/hosts.md#selinux."
         )
-    elif runs_haproxy and (
-        off := [name for path, name in BOOLEANS.items() if (contents.get(path) or "").startswith("0")]
-    ):
-        yield f"Its SELinux would keep haproxy from the ports of the cluster. Run setsebool -P {' '.join(f'{name}=on' for name in off)}."
+        return
+    disabled = [name for path, name in BOOLEANS.items() if (contents.get(path) or "").startswith("0")]
+    if runs_haproxy and disabled:
+        assignments = " ".join(f"{name}=on" for name in disabled)
+        yield f"Its SELinux would keep haproxy from the ports of the cluster. Run setsebool -P {assignments}."
 
 
 def directory_problems(contents: Mapping[str, str | None], *, directory: str, label: str) -> Iterator[str]:
-    """Why the binaries in a directory with this label would not work.
+    """Yield why the binaries in a directory with this label would not work.
 
     With another type they stay in the domain of systemd, where kubelet cannot create cgroups.
     """
-    if _enforces(contents) and label.split(":")[2:3] not in ([], [BINARY_TYPE]):
+    if not _is_enforcing(contents):
+        return
+    fields = label.split(":")  # user, role, type and level
+    if len(fields) > 2 and fields[2] != BINARY_TYPE:
         yield (
-            f"Its SELinux would deny the components what they need, because {directory} does not have the type {BINARY_TYPE}. "
-            "Set cluster_binaries_directory: /usr/libexec/quorate. See docs/hosts.md#selinux."
+            f"Its SELinux would deny the components what they need, because {directory} does not have the type "
+            f"{BINARY_TYPE}. Set cluster_binaries_directory: /usr/libexec/quorate. See docs/hosts.md#selinux."
         )
 
 
-def _enforces(contents: Mapping[str, str | None]) -> bool:
+def _is_enforcing(contents: Mapping[str, str | None]) -> bool:
     return (contents.get(ENFORCES) or "").strip() == "1"

@@ -338,20 +338,20 @@ def _run(module: _module.HostModule) -> dict[str, Any]:
     with _files.locked("artifacts"):
         digests = _files.Digests(_observe.DIGESTS).load()
         remedy = "See that this host reaches the mirror, or set artifacts_delivery to push"
-        on_host = _apply.ArtifactsOnHost(params, digests, open_url=open_url, download_remedy=remedy)
+        installer = _apply.ArtifactsOnHost(params, digests, open_url=open_url, download_remedy=remedy)
         changed = False
         try:
             if params["state"] == "present" and not module.check_mode:
                 # Hundreds of megabytes are unpacked. Running services keep priority.
                 os.nice(LOW_PRIORITY)
-                changed = on_host.apply()
+                changed = installer.apply()
                 if params["bundle"]:
                     _observe.remove_leftovers(params["bundle"])
-                for retry in on_host.retries:
+                for retry in installer.retries:
                     module.warn(f"A download was retried: {retry}.")
-                for path in on_host.conflicting_links():
+                for path in installer.find_conflicting_links():
                     module.warn(f"{path} stays as it is, because it was not made by this collection.")
-            return {"changed": changed, "observation": {"artifacts": on_host.observe()}}
+            return {"changed": changed, "observation": {"artifacts": installer.observe()}}
         finally:
             digests.save()
             if params["bundle"]:

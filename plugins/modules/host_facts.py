@@ -365,6 +365,7 @@ import contextlib
 import os
 import shutil
 import time
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
@@ -442,9 +443,9 @@ def observe(params: dict[str, Any]) -> Report:
     installed = _installed.observe(records, services=params["services"], digests=digests)
     node, deleted = _kubernetes_observe.node(**params["node"])
     pod_network = _pod_network.observe(node, deleted=deleted, probe=params["probe_network"], components=records)
-    stale = pod_network["stale"] if pod_network else ""
+    stale_reason = pod_network["stale"] if pod_network else ""
     artifacts = _artifacts_observe.observe_artifacts()
-    used = records.get("etcd", {}).get("directories", [])
+    etcd_directories = records.get("etcd", {}).get("directories", [])
     observation: Report = {
         "platform": _platform.describe(),
         "compressions": [_compression.FORMAT],
@@ -452,27 +453,44 @@ def observe(params: dict[str, Any]) -> Report:
         "commands": {name: shutil.which(name, path=_host.SEARCH_PATH) for name in params["commands"]},
         "kernel": _platform.kernel(params["features"]),
         "probes": {path: _files.probe(path) for path in params["probes"]},
-        "contents": {path: _content(path) for path in params["contents"]},
-        "system": _system.observe(modules=params["modules"], folders=_folders(params), new=not records),
+        "contents": {path: _read_small_file(path) for path in params["contents"]},
+        "system": _system.observe(modules=params["modules"], folders=_list_directories(params), new=not records),
         "node": node,
         "pod_network": pod_network,
         "objects": _kubernetes_observe.objects(params["objects_server"]),
         "etcd": _etcd_observe.observe(
-            params["etcd_directory"], params["etcd_log_directory"], params["etcd_snapshot_directory"], used=used
+            params["etcd_directory"],
+            params["etcd_log_directory"],
+            params["etcd_snapshot_directory"],
+            used=etcd_directories,
         ),
         "reboot": _reboot_observe.observe(components=records) if params["reboot"] else None,
         "space": {path: _files.free_bytes(path) for path in ("/opt", "/var/lib", "/etc")},
         "certificates": _pki_observe.observe_certificates(digests),
         "artifacts": artifacts,
         "missing_artifacts": sorted(_artifacts_observe.record().keys() - artifacts.keys()),
-        "components": _installed.with_stale_network(installed.components, recorded=records, reason=stale),
+        "components": _installed.with_stale_network(installed.components, recorded=records, reason=stale_reason),
         "unmanaged_services": installed.unmanaged_services,
         "files": {**installed.files, **_pki_observe.observe_files(digests)},
     }
+    _add_optional_sections(observation, params, records=records, installed=installed)
+    digests.save()
+    return observation
+
+
+def _add_optional_sections(
+    observation: Report,
+    params: dict[str, Any],
+    *,
+    records: Mapping[str, Mapping[str, Any]],
+    installed: _installed.Installed,
+) -> None:
+    """Add the sections that exist only on request, or only if there is something to report."""
     if params["addons"] and "kube-apiserver" in records:
         # Without this section, the module addons reads them when the API answers.
         with contextlib.suppress(_host.HostError, _client.KubernetesError):
-            observation["addons"] = _addons_observe.observe(_kubernetes_observe.as_controller(params["objects_server"]))
+            client = _kubernetes_observe.as_controller(params["objects_server"])
+            observation["addons"] = _addons_observe.observe(client)
     if params["etcd_events_directory"]:
         observation["etcd_events"] = _etcd_observe.observe_events(params["etcd_events_directory"])
     if overrides := _overrides.observe(params["services"], records):
@@ -483,28 +501,30 @@ def observe(params: dict[str, Any]) -> Report:
             observation["apparmor_denies_signals"] = profiles
     if damage := _runtime_damage.observe(installed.components):
         observation["runtime_damage"] = damage
-    if params["probe_dns"] and "kubelet" in records and (dns := _pod_dns.observe(expected=params["probe_dns"])):
-        observation["dns"] = dns
+    if params["probe_dns"] and "kubelet" in records:
+        dns = _pod_dns.observe(expected=params["probe_dns"])
+        if dns:
+            observation["dns"] = dns
     if params["network"]:
         observation["network"] = _network_observe.observe(params["network"], components=records)
-    digests.save()
-    return observation
 
 
-def _folders(params: dict[str, Any]) -> dict[str, str]:
-    """The folders that components use, each with its user."""
+def _list_directories(params: dict[str, Any]) -> dict[str, str]:
+    """Return the directories that components use, each with its user. The user is empty if there are several."""
     if not params["programs_directory"]:
         return {}
-    of_etcd = (
-        [params["etcd_directory"], os.path.dirname(params["etcd_log_directory"] or "")]
-        if params["etcd_directory"]
-        else []
-    )
-    of_etcd.append(params["etcd_events_directory"])
-    return {params["programs_directory"]: "", "/etc/kubernetes": "", **dict.fromkeys(filter(None, of_etcd), "etcd")}
+    users = {params["programs_directory"]: "", "/etc/kubernetes": ""}
+    if params["etcd_directory"]:
+        users[params["etcd_directory"]] = "etcd"
+        log_parent = os.path.dirname(params["etcd_log_directory"] or "")
+        if log_parent:
+            users[log_parent] = "etcd"
+    if params["etcd_events_directory"]:
+        users[params["etcd_events_directory"]] = "etcd"
+    return users
 
 
-def _content(path: str) -> str | None:
+def _read_small_file(path: str) -> str | None:
     content = _files.read_file(path)
     return None if content is None else content[:65536].decode("utf-8", "replace")
 

@@ -84,7 +84,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "timer": {"type": "str"},
 }
 
-UNITS = "/etc/systemd/system"
+UNIT_DIRECTORY = "/etc/systemd/system"
 
 
 class Timer:
@@ -96,34 +96,37 @@ class Timer:
         self._record_path = _observe.record_path(params["name"])
 
     def plan(self) -> list[_timer_plan.TimerStep]:
-        wanted, state = self.wanted(), _units.unit_states([self._unit])[self._unit]
+        wanted = self._build_files()
+        state = _units.unit_states([self._unit])[self._unit]
         return _timer_plan.plan(
             wanted,
-            present={path: present(path) for path in wanted},
+            present={path: _read_file(path) for path in wanted},
             timer=self._unit,
             runs=state.active == "active",
             enabled=state.enabled,
-            recorded=_files.read_json(self._record_path) == self.record(),
+            recorded=_files.read_json(self._record_path) == self._build_record(),
             state=self._params["state"],
         )
 
-    def wanted(self) -> dict[str, _timer_plan.File]:
-        """All files. Units come last, so that a service never runs without its files."""
-        name, params = self._params["name"], self._params
+    def _build_files(self) -> dict[str, _timer_plan.File]:
+        """Return all files. Units come last, so that a service never runs without its files."""
+        params = self._params
+        name = params["name"]
         files = {path: _timer_plan.File(text, "0700") for path, text in params["files"].items()}
-        files[f"{UNITS}/{name}.service"] = _timer_plan.File(params["service"] or "", "0600")
-        files[f"{UNITS}/{name}.timer"] = _timer_plan.File(params["timer"] or "", "0600")
+        files[f"{UNIT_DIRECTORY}/{name}.service"] = _timer_plan.File(params["service"] or "", "0600")
+        files[f"{UNIT_DIRECTORY}/{name}.timer"] = _timer_plan.File(params["timer"] or "", "0600")
         return files
 
-    def record(self) -> Optional[dict[str, Any]]:
-        """The record for the host, in the format for components. None if there is to be no record."""
+    def _build_record(self) -> Optional[dict[str, Any]]:
+        """Return the record for the host, in the format for components. None if there is to be no record."""
         if not self._params["record"] or self._params["state"] == "absent":
             return None
         links = _timer_plan.links(self._unit, self._params["timer"])
-        return {"files": [*self.wanted(), *links], "watch": [], "directories": [], "users": []}
+        return {"files": [*self._build_files(), *links], "watch": [], "directories": [], "users": []}
 
     def apply(self, steps: list[_timer_plan.TimerStep]) -> None:
-        wanted, record = self.wanted(), self.record()
+        wanted = self._build_files()
+        record = self._build_record()
         for step in steps:
             if step.verb == _timer_plan.RECORD:
                 _write_record(self._record_path, record)
@@ -150,7 +153,7 @@ def _write_record(path: str, record: Optional[dict[str, Any]]) -> None:
         _files.write_json(path, record)
 
 
-def present(path: str) -> Optional[_timer_plan.File]:
+def _read_file(path: str) -> Optional[_timer_plan.File]:
     content = _files.read_file(path)
     if content is None:
         return None

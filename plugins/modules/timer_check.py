@@ -76,52 +76,55 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "variables": {"type": "dict", "default": {}},
 }
 
-SECONDS = 600
-SHOWN_CHARACTERS = 2000
+COMMAND_TIMEOUT = 600
+MAX_OUTPUT_LENGTH = 2000
 
 
-def problem(params: dict[str, Any]) -> str:
-    """Why the command fails. Empty if it does not."""
+def try_command(params: dict[str, Any]) -> str:
+    """Run the command as the timer's service would. Return why it fails, or an empty text if it succeeds."""
     try:
         user = pwd.getpwuid(int(params["user"])) if params["user"].isdigit() else pwd.getpwnam(params["user"])
     except KeyError:
         return f"There is no user {params['user']}."
-    login = {"HOME": user.pw_dir, "LOGNAME": user.pw_name, "SHELL": user.pw_shell, "USER": user.pw_name}
-    other: dict[str, Any] = {
-        "user": user.pw_uid,
-        "group": user.pw_gid,
-        "extra_groups": os.getgrouplist(user.pw_name, user.pw_gid),
-    }
+    login_variables = {"HOME": user.pw_dir, "LOGNAME": user.pw_name, "SHELL": user.pw_shell, "USER": user.pw_name}
+    credentials: dict[str, Any] = {}
+    if user.pw_uid != os.geteuid():
+        credentials = {
+            "user": user.pw_uid,
+            "group": user.pw_gid,
+            "extra_groups": os.getgrouplist(user.pw_name, user.pw_gid),
+        }
     try:
         # run_command cannot change the user, or start with an empty environment.
-        done = subprocess.run(  # pylint: disable=ansible-bad-function
+        result = subprocess.run(  # pylint: disable=ansible-bad-function
             params["command"],
             cwd=params["directory"],
-            env={**login, **params["variables"]},
+            env={**login_variables, **params["variables"]},
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             # Without a terminal, so that nothing can ask for a password.
             start_new_session=True,
             umask=0o077,
-            timeout=SECONDS,
+            timeout=COMMAND_TIMEOUT,
             check=False,
-            **({} if user.pw_uid == os.geteuid() else other),
+            **credentials,
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         return f"It cannot run as {user.pw_name}: {error}."
-    output = done.stdout.decode("utf-8", "replace").partition("PLAY RECAP")[0].strip()[-SHOWN_CHARACTERS:]
-    return (
-        f"A trial as {user.pw_name}, with the environment of the service, has ended like this:\n\n{output}\n"
-        if done.returncode
-        else ""
-    )
+    if result.returncode == 0:
+        return ""
+    before_recap = result.stdout.decode("utf-8", "replace").partition("PLAY RECAP")[0]
+    output = before_recap.strip()[-MAX_OUTPUT_LENGTH:]
+    return f"A trial as {user.pw_name}, with the environment of the service, has ended like this:\n\n{output}\n"
 
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    if found := problem(module.params):
-        module.fail_json(msg=f"The timer was not installed, because it would fail. {found}\n{module.params['remedy']}")
+    if problem := try_command(module.params):
+        module.fail_json(
+            msg=f"The timer was not installed, because it would fail. {problem}\n{module.params['remedy']}"
+        )
     module.exit_json(changed=False, user=module.params["user"])
 
 

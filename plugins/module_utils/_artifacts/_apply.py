@@ -24,12 +24,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 
 
 class ArtifactsOnHost:
-    """The files and links of one task on this host."""
+    """Installs the files and links of one task. No file is replaced until all have the right checksum."""
 
     def __init__(
         self, params: Mapping[str, Any], digests: _files.Digests, *, open_url: Callable[..., Any], download_remedy: str
     ) -> None:
-        """Nothing is read yet. C(params) are those of the module artifacts. A file with C(member) is in the archive at its URL."""
+        """Take the parameters of the module artifacts. A file with C(member) is in the archive at its URL."""
         self._open_url = open_url
         self._download_remedy = download_remedy
         self._archives: dict[str, str] = {}
@@ -43,6 +43,7 @@ class ArtifactsOnHost:
         self.modes.update({link.path: _observe.LINK for link in self._links})
 
     def observe(self) -> dict[str, str]:
+        """Return the current digest of each file and the target of each link, by path."""
         return _observe.states(self.modes, self._digests)
 
     def apply(self) -> bool:
@@ -59,52 +60,62 @@ class ArtifactsOnHost:
         _observe.add_to_record(self.modes)
         return bool(files or links)
 
-    def conflicting_links(self) -> list[str]:
-        """Paths where a link is wanted, but a file that this collection did not create exists."""
+    def find_conflicting_links(self) -> list[str]:
+        """Return the paths where a link is wanted, but a file that this collection did not create exists."""
         observed = self.observe()
         return [link.path for link in self._links if _plan.is_foreign(observed.get(link.path), self._destination)]
 
     def _install(self, files: list[dict[str, Any]]) -> None:
         needed = sum(file["size"] for file in files)
-        short = _plan.shortage(path=self._destination, free=_files.free_bytes(self._destination), needed=needed)
-        if files and short:
-            raise _host.HostError(short)
-        folders = _observe.folders_of(file["path"] for file in files)
-        for folder in folders:
-            _files.make_directory(folder)
+        free = _files.free_bytes(self._destination)
+        space_problem = _plan.shortage(path=self._destination, free=free, needed=needed)
+        if files and space_problem:
+            raise _host.HostError(space_problem)
+
+        directories = _observe.folders_of(file["path"] for file in files)
+        for directory in directories:
+            _files.make_directory(directory)
         try:
-            for file in files:
-                if file.get("member") and file["url"] not in self._archives:
-                    archive = {"path": f"{file['path']}.archive", "url": file["url"], "mode": "0600", "sha256": ""}
-                    self._archives[file["url"]] = _temporary(archive["path"])
-                    self._pull(archive)
+            self._download_archives(files)
             # Decompression and hashing release the GIL, so threads run in parallel.
-            with ThreadPoolExecutor(min(4, os.cpu_count() or 1)) as threads:
-                list(threads.map(self._prepare, files))
+            with ThreadPoolExecutor(min(4, os.cpu_count() or 1)) as executor:
+                list(executor.map(self._stage_file, files))
             for file in files:
-                _files.rename_file(_temporary(file["path"]), file["path"])
+                _files.rename_file(_get_temporary_path(file["path"]), file["path"])
                 self._digests.remember(file["path"], file["sha256"])
         finally:
-            for path in (*self._archives.values(), *(_temporary(file["path"]) for file in files)):
-                _files.remove_file(path)
-        for folder in folders:
-            _files.sync_directory(folder)
+            for archive in self._archives.values():
+                _files.remove_file(archive)
+            for file in files:
+                _files.remove_file(_get_temporary_path(file["path"]))
+        for directory in directories:
+            _files.sync_directory(directory)
 
-    def _prepare(self, file: dict[str, Any]) -> None:
+    def _download_archives(self, files: list[dict[str, Any]]) -> None:
+        """Download each archive once, however many of the files it contains."""
+        for file in files:
+            if file.get("member") and file["url"] not in self._archives:
+                archive = {"path": f"{file['path']}.archive", "url": file["url"], "mode": "0600", "sha256": ""}
+                self._archives[file["url"]] = _get_temporary_path(archive["path"])
+                self._download_file(archive)
+
+    def _stage_file(self, file: dict[str, Any]) -> None:
         """Write a file to its temporary name and verify it."""
         if file["url"]:
-            source, remedy = _download.shown(file["url"]), "Put the file that is pinned on the mirror"
-            found = self._extract(file) if file.get("member") else self._pull(file)
+            source = _download.shown(file["url"])
+            remedy = "Put the file that is pinned on the mirror"
+            digest = self._extract(file) if file.get("member") else self._download_file(file)
         elif self._bundle is None or file["offset"] is None:
             raise _host.HostError(f"{file['path']} is not as it was when the host was observed. Run again.")
         else:
-            source, remedy = "What the control node sent", "Run again"
-            found = _write(
-                file, _unpacked(_files.read_blocks(self._bundle, offset=file["offset"], length=file["length"]))
-            )
-        if found != file["sha256"]:
+            source = "What the control node sent"
+            remedy = "Run again"
+            compressed = _files.read_blocks(self._bundle, offset=file["offset"], length=file["length"])
+            digest = _write_temporary(file, _decompress(compressed))
+        if digest != file["sha256"]:
             raise _host.HostError(
-                f"{source} for {file['path']} has SHA-256 {found}, but {file['sha256']} is expected. Nothing was installed. {remedy}."
+                f"{source} for {file['path']} has SHA-256 {digest}, but {file['sha256']} is expected. "
+                f"Nothing was installed. {remedy}."
             )
 
     def _extract(self, file: dict[str, Any]) -> str:
@@ -112,50 +123,52 @@ class ArtifactsOnHost:
         try:
             with tarfile.open(self._archives[file["url"]], "r|*") as archive:
                 for entry in archive:
-                    if (
-                        entry.isfile()
-                        and os.path.normpath(entry.name) == file["member"]
-                        and (content := archive.extractfile(entry))
-                    ):
-                        return _write(file, iter(functools.partial(content.read, _download.BLOCK), b""))
+                    if not entry.isfile() or os.path.normpath(entry.name) != file["member"]:
+                        continue
+                    content = archive.extractfile(entry)
+                    if content:
+                        blocks = iter(functools.partial(content.read, _download.BLOCK), b"")
+                        return _write_temporary(file, blocks)
         except (tarfile.TarError, EOFError, OSError, zlib.error) as error:
             raise _host.HostError(
                 f"Unpacking {_download.shown(file['url'])} failed: {error}. Nothing was installed."
             ) from error
         raise _host.HostError(f"{_download.shown(file['url'])} has no file {file['member']}. Nothing was installed.")
 
-    def _pull(self, file: dict[str, Any]) -> str:
+    def _download_file(self, file: dict[str, Any]) -> str:
         """Download a file to its temporary name. Returns its SHA-256."""
 
         def write(body: _download.Body) -> str:
-            found = _write(file, body.blocks)
-            if file["sha256"] not in ("", found) and not body.delimited:
+            digest = _write_temporary(file, body.blocks)
+            if file["sha256"] not in ("", digest) and not body.delimited:
                 raise _download.Temporary(
                     f"the response has no length and may have ended early: its SHA-256 is not {file['sha256']}"
                 )
-            return found
+            return digest
 
-        client, url = _download.Client(self._open_url, on_retry=self.retries.append), file["url"]
+        client = _download.Client(self._open_url, on_retry=self.retries.append)
+        url = file["url"]
         try:
             if _download.is_image(url):
                 url, _digest = _image.top_layer(client, url, architecture=_platform.describe()["architecture"])
             return client.download(url, write)
         except _download.DownloadError as error:
             raise _host.HostError(
-                f"Downloading {_download.shown(file['url'])} failed: {error}. Nothing was installed. {self._download_remedy}."
+                f"Downloading {_download.shown(file['url'])} failed: {error}. Nothing was installed. "
+                f"{self._download_remedy}."
             ) from error
 
 
-def _write(file: dict[str, Any], blocks: Iterable[bytes]) -> str:
-    return _files.write_blocks(_temporary(file["path"]), blocks, mode=file["mode"])
+def _write_temporary(file: dict[str, Any], blocks: Iterable[bytes]) -> str:
+    return _files.write_blocks(_get_temporary_path(file["path"]), blocks, mode=file["mode"])
 
 
-def _temporary(path: str) -> str:
+def _get_temporary_path(path: str) -> str:
     # A constant name: the next run overwrites what a killed run left behind.
     return os.path.join(os.path.dirname(path), f".{os.path.basename(path)}.new")
 
 
-def _unpacked(blocks: Iterator[bytes]) -> Iterator[bytes]:
+def _decompress(blocks: Iterator[bytes]) -> Iterator[bytes]:
     try:
         yield from _compression.decompress(blocks)
     except _compression.CompressionError as error:

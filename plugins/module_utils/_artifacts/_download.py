@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: downloads one file, on the control node or on a host. It retries failures that may pass."""
+"""Private to quorate.kubernetes: downloads a file on the control node or a host, and retries transient errors."""
 
 from __future__ import annotations
 
@@ -38,20 +38,20 @@ MANIFEST_TYPES = (
 
 @dataclasses.dataclass(frozen=True)
 class Patience:
-    """When a download is given up. Times are in seconds.
+    """The retries and timeouts of a download. Times are in seconds.
 
     Attributes:
         pauses: the pause before each retry.
-        longest_pause: the limit for a pause that a server asks for with Retry-After.
+        max_pause: the limit for a pause that a server asks for with Retry-After.
         timeout: how long a server may be silent. It is also the period over which the speed is measured.
-        lowest_speed: bytes per second. A new connection often gets a faster server.
+        min_speed: bytes per second. A new connection often gets a faster server.
         progress_interval: time between two lines of progress.
     """
 
     pauses: tuple[float, ...] = (1, 3, 9, 15)
-    longest_pause: float = 60
+    max_pause: float = 60
     timeout: float = 30
-    lowest_speed: float = 5_000
+    min_speed: float = 5_000
     progress_interval: float = 10
 
 
@@ -71,7 +71,7 @@ class UnsafeRedirect(DownloadError):
 
 
 class Temporary(DownloadError):
-    """A failure that may pass. `retry_after` is the pause that the server asks for."""
+    """A failure that a retry may fix. `retry_after` is the pause that the server asks for."""
 
     def __init__(self, reason: str, *, retry_after: float = 0) -> None:
         super().__init__(reason)
@@ -83,8 +83,9 @@ class Body:
     """The content of a response.
 
     Attributes:
-        blocks: the content. Reading it raises Temporary if the connection ends early or is too slow.
-        delimited: whether the response marks its end. If not, only the content can show that the connection ended early.
+        blocks: the content. Reading it raises TransientError if the connection ends early or is too slow.
+        delimited: whether the response marks its end. If not, only the content can show that the connection ended
+            early.
     """
 
     blocks: Iterator[bytes]
@@ -92,7 +93,7 @@ class Body:
 
 
 def beginning(body: Body) -> bytes:
-    """The content of a small file. It stops after about a mebibyte."""
+    """Read the content of a small file. It stops after about a mebibyte."""
     content = bytearray()
     for block in body.blocks:
         content += block
@@ -107,7 +108,7 @@ def is_image(url: str) -> bool:
 
 
 def shown(url: str) -> str:
-    """The URL without user and password, for messages."""
+    """Return the URL without user and password, for messages."""
     return re.sub(r"(?<=://)[^/]*@", "", url, count=1)
 
 
@@ -118,7 +119,7 @@ class Client:
         open_url: the function of ansible.module_utils.urls.
         on_retry: gets a sentence before each retry.
         on_progress: gets a sentence at intervals while a download runs.
-        patience: replaces the default limits.
+        limits: replaces the default limits.
     """
 
     def __init__(
@@ -127,41 +128,47 @@ class Client:
         *,
         on_retry: Callable[[str], None],
         on_progress: Callable[[str], None] | None = None,
-        patience: Patience | None = None,
+        limits: Patience | None = None,
     ) -> None:
         self._open_url = open_url
         self._on_retry = on_retry
         self._on_progress = on_progress
-        self._patience = patience or PATIENCE
+        self._limits = limits or PATIENCE
 
     def download(self, url: str, consume: Callable[[Body], Result]) -> Result:
-        """Give the content of a URL to `consume`. Each retry calls it again with the content from the start. It may raise Temporary."""
+        """Give the content of a URL to `consume`.
+
+        Each retry calls it again with the content from the start. It may raise TransientError.
+        """
 
         def attempt() -> Result:
-            with self._open(url, "GET") as answer:
-                length = _length(answer)
+            with self._open(url, "GET") as response:
+                length = _get_content_length(response)
                 # Both encodings have an end mark, whose absence is an error while reading.
-                encoded = _has(answer, "Transfer-Encoding", "chunked") or _has(answer, "Content-Encoding", "gzip")
-                return consume(Body(self._blocks(answer, url, length), delimited=encoded or length is not None))
+                is_chunked = _has_header(response, "Transfer-Encoding", "chunked")
+                is_compressed = _has_header(response, "Content-Encoding", "gzip")
+                delimited = is_chunked or is_compressed or length is not None
+                blocks = self._read_blocks(response, url, length)
+                return consume(Body(blocks, delimited=delimited))
 
-        return self._retried(url, attempt)
+        return self._retry(url, attempt)
 
     def size(self, url: str) -> int:
-        """The size of a file in bytes, without downloading it; 0 if the server does not say."""
+        """Return the size of a file in bytes, without downloading it; 0 if the server does not say."""
 
         def attempt() -> int:
-            with self._open(url, "HEAD") as answer:
-                return _length(answer) or 0
+            with self._open(url, "HEAD") as response:
+                return _get_content_length(response) or 0
 
-        return self._retried(url, attempt)
+        return self._retry(url, attempt)
 
-    def _retried(self, url: str, attempt: Callable[[], Result]) -> Result:
-        attempts = len(self._patience.pauses) + 1
-        for number, least in enumerate(self._patience.pauses, 2):
+    def _retry(self, url: str, attempt: Callable[[], Result]) -> Result:
+        attempts = len(self._limits.pauses) + 1
+        for number, min_pause in enumerate(self._limits.pauses, 2):
             try:
                 return attempt()
             except Temporary as error:
-                pause = max(least, min(error.retry_after, self._patience.longest_pause))
+                pause = max(min_pause, min(error.retry_after, self._limits.max_pause))
                 self._on_retry(f"{shown(url)}: {error}; attempt {number} of {attempts} in {pause:.0f} s")
             time.sleep(pause)
         try:
@@ -170,7 +177,8 @@ class Client:
             raise DownloadError(f"{error} (the last of {attempts} attempts)") from error
 
     def _open(self, url: str, method: str) -> Any:
-        # open_url would send the credentials of the first host to every host that it is redirected to, also over plain HTTP.
+        # open_url would send the credentials of the first host to every host that it is redirected to, also over plain
+        # HTTP.
         current = url
         headers = {"Accept": ", ".join(MANIFEST_TYPES)} if is_image(url) else {}
         for _redirect in range(MOST_REDIRECTS + 1):
@@ -180,7 +188,7 @@ class Client:
                     current,
                     method=method,
                     headers=headers,
-                    timeout=self._patience.timeout,
+                    timeout=self._limits.timeout,
                     follow_redirects="none",
                     use_netrc=use_netrc,
                 )
@@ -189,111 +197,120 @@ class Client:
                 if error.fp:
                     error.close()
                 if not location:
-                    raise _status_error(error) from error
-                current = _redirected(current, location)
+                    raise _classify_http_error(error) from error
+                current = _resolve_redirect(current, location)
             except Exception as error:  # the exceptions of open_url have no common base class
-                raise _connection_error(error) from error
+                raise _classify_connection_error(error) from error
         raise UnsafeRedirect(f"redirects more than {MOST_REDIRECTS} times")
 
-    def _blocks(self, answer: Any, url: str, length: int | None) -> Iterator[bytes]:
-        received = measured = 0
-        measured_at = reported_at = time.monotonic()
+    def _read_blocks(self, response: Any, url: str, length: int | None) -> Iterator[bytes]:
+        received = received_at_last_check = 0
+        checked_at = reported_at = time.monotonic()
         while True:
             try:
                 # read() would wait for a whole block, however slowly it arrives.
-                block = answer.read1(BLOCK)
+                block = response.read1(BLOCK)
             except (OSError, EOFError, ValueError, zlib.error, http.client.HTTPException) as error:
-                raise Temporary(f"the connection failed after {_amount(received, length)}: {error}") from error
+                raise Temporary(f"the connection failed after {_format_progress(received, length)}: {error}") from error
             if not block:
                 break
             received += len(block)
             yield block
             now = time.monotonic()
-            if now - measured_at >= self._patience.timeout and received != length:
-                speed = (received - measured) / (now - measured_at)
-                if speed < self._patience.lowest_speed:
-                    raise Temporary(f"only {speed / 1e3:.1f} kB/s arrive after {_amount(received, length)}")
-                measured, measured_at = received, now
-            if self._on_progress and now - reported_at >= self._patience.progress_interval:
-                self._on_progress(f"{shown(url)}: {_amount(received, length)}")
+            if now - checked_at >= self._limits.timeout and received != length:
+                speed = (received - received_at_last_check) / (now - checked_at)
+                if speed < self._limits.min_speed:
+                    raise Temporary(f"only {speed / 1e3:.1f} kB/s arrive after {_format_progress(received, length)}")
+                received_at_last_check = received
+                checked_at = now
+            if self._on_progress and now - reported_at >= self._limits.progress_interval:
+                self._on_progress(f"{shown(url)}: {_format_progress(received, length)}")
                 reported_at = now
         if length is not None and received < length:
-            raise Temporary(f"the connection ended after {_amount(received, length)}")
+            raise Temporary(f"the connection ended after {_format_progress(received, length)}")
 
 
-def _amount(received: int, length: int | None) -> str:
-    unit, name = (1e6, "MB") if (length or received) >= 1e6 else (1e3, "kB")
-    return f"{received / unit:.1f} {name}" if length is None else f"{received / unit:.1f} of {length / unit:.1f} {name}"
+def _format_progress(received: int, length: int | None) -> str:
+    if (length or received) >= 1e6:
+        divisor = 1e6
+        unit = "MB"
+    else:
+        divisor = 1e3
+        unit = "kB"
+    if length is None:
+        return f"{received / divisor:.1f} {unit}"
+    return f"{received / divisor:.1f} of {length / divisor:.1f} {unit}"
 
 
-def _has(answer: Any, header: str, value: str) -> bool:
-    return str(answer.headers.get(header, "")).lower() == value
+def _has_header(response: Any, header: str, value: str) -> bool:
+    return str(response.headers.get(header, "")).lower() == value
 
 
-def _length(answer: Any) -> int | None:
-    """The number of bytes that reading the response has to give; None if it is unknown."""
-    text = answer.headers.get("Content-Length", "").strip()
-    return int(text) if text.isdecimal() and not _has(answer, "Content-Encoding", "gzip") else None
+def _get_content_length(response: Any) -> int | None:
+    """Return the number of bytes that reading the response has to give; None if it is unknown."""
+    text = response.headers.get("Content-Length", "").strip()
+    return int(text) if text.isdecimal() and not _has_header(response, "Content-Encoding", "gzip") else None
 
 
-def _status_error(error: urllib.error.HTTPError) -> DownloadError:
+def _classify_http_error(error: urllib.error.HTTPError) -> DownloadError:
     reason = f"HTTP {error.code} {error.reason}"
     if error.code in TEMPORARY_STATUSES:
-        return Temporary(reason, retry_after=_retry_after(error.headers.get("Retry-After", "")))
+        return Temporary(reason, retry_after=_parse_retry_after(error.headers.get("Retry-After", "")))
     return Unavailable(reason)
 
 
-def _retry_after(text: str) -> float:
-    """The header Retry-After in seconds. It has seconds or a date."""
+def _parse_retry_after(text: str) -> float:
+    """Convert the header Retry-After, which has a number or a date, to seconds."""
     if text.strip().isdecimal():
         return int(text)
     date = email.utils.parsedate_tz(text)
     return email.utils.mktime_tz(date) - time.time() if date else 0
 
 
-def _connection_error(error: Exception) -> DownloadError:
+def _classify_connection_error(error: Exception) -> DownloadError:
     cause = error.reason if isinstance(error, urllib.error.URLError) else error
     if isinstance(cause, netrc.NetrcParseError):
         # Its message can quote a password.
         return DownloadError(f"{cause.filename or 'the file .netrc'} is invalid, or other users may read it")
     if isinstance(cause, http.client.InvalidURL):
         return DownloadError("the URL is invalid; write special characters of a user or password with percent signs")
-    unknown_name = isinstance(cause, socket.gaierror) and cause.errno != socket.EAI_AGAIN
-    lasting = unknown_name or isinstance(cause, (ssl.SSLCertVerificationError, FileNotFoundError))
-    return (Temporary if isinstance(cause, (OSError, http.client.HTTPException)) and not lasting else DownloadError)(
-        str(cause)
-    )
+    is_unknown_name = isinstance(cause, socket.gaierror) and cause.errno != socket.EAI_AGAIN
+    is_permanent = is_unknown_name or isinstance(cause, (ssl.SSLCertVerificationError, FileNotFoundError))
+    if isinstance(cause, (OSError, http.client.HTTPException)) and not is_permanent:
+        return Temporary(str(cause))
+    return DownloadError(str(cause))
 
 
-def _redirected(url: str, location: str) -> str:
-    """The URL of the next request. It keeps the user and password of this one only on the same server."""
+def _resolve_redirect(url: str, location: str) -> str:
+    """Return the URL of the next request. It keeps the user and password of this one only on the same server."""
     try:
-        old, new = (
-            urllib.parse.urlsplit(url),
-            urllib.parse.urlsplit(urllib.parse.urljoin(url, location.replace(" ", "%20"))),
-        )
+        old = urllib.parse.urlsplit(url)
+        absolute_location = urllib.parse.urljoin(url, location.replace(" ", "%20"))
+        new = urllib.parse.urlsplit(absolute_location)
     except ValueError as error:
         raise UnsafeRedirect("redirects to an invalid address") from error
     if new.scheme not in ("https", old.scheme):
         # The query of such an address is often a token.
         address = shown(new._replace(query="").geturl())
-        raise UnsafeRedirect(
-            f"redirects to {address}, which is {'plain HTTP' if new.scheme == 'http' else 'not HTTPS'}"
-        )
-    if "@" in old.netloc and "@" not in new.netloc and _same_server(url, new.geturl()):
-        new = new._replace(netloc=f"{old.netloc.rpartition('@')[0]}@{new.netloc}")
+        reason = "plain HTTP" if new.scheme == "http" else "not HTTPS"
+        raise UnsafeRedirect(f"redirects to {address}, which is {reason}")
+    if "@" in old.netloc and "@" not in new.netloc and _get_server(url) == _get_server(new.geturl()):
+        credentials = old.netloc.rpartition("@")[0]
+        new = new._replace(netloc=f"{credentials}@{new.netloc}")
     return new.geturl()
 
 
-def _same_server(first: str, second: str) -> bool:
-    one, other = (urllib.parse.urlsplit(url).netloc.rpartition("@")[2].lower() for url in (first, second))
-    return one == other
+def _get_server(url: str) -> str:
+    """Return the host and the port of a URL."""
+    return urllib.parse.urlsplit(url).netloc.rpartition("@")[2].lower()
 
 
-def _may_use_netrc(first: str, url: str) -> bool:
+def _may_use_netrc(original_url: str, url: str) -> bool:
     """Whether a request may get a login from .netrc. Its entry `default` is only for the host of the first request."""
     host = urllib.parse.urlsplit(url).hostname
     try:
-        return host == urllib.parse.urlsplit(first).hostname or host in netrc.netrc(os.environ.get("NETRC")).hosts
+        return (
+            host == urllib.parse.urlsplit(original_url).hostname or host in netrc.netrc(os.environ.get("NETRC")).hosts
+        )
     except (OSError, netrc.NetrcParseError):
         return False

@@ -11,9 +11,11 @@ from collections.abc import Iterable, Mapping
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 
 RECORD = _files.STATE_DIRECTORY + "/artifacts.json"
-# A cache of its own: processes that save the cache of the configuration files could overwrite these digests, which are slow to compute.
+# A cache of its own: processes that save the cache of the configuration files could overwrite these digests, which are
+# slow to compute.
 DIGESTS = _files.STATE_DIRECTORY + "/artifact_digests.json"
-# The digest with which each file was installed. Hosts that earlier versions have built lack it until they get a program.
+# The digest with which each file was installed.
+# Hosts that earlier versions have built lack it until they get a program.
 CONTENTS = _files.STATE_DIRECTORY + "/artifact_contents.json"
 LINK = "link"
 # Prefix of the names of bundles on the host. The rest of the name identifies the content.
@@ -21,10 +23,10 @@ BUNDLE = "quorate-artifacts-"
 
 
 def observe_artifacts() -> dict[str, str]:
-    """SHA-256 of every installed artifact, by path. Missing files are left out.
+    """Return the SHA-256 of every installed artifact, by path. Missing files are left out.
 
-    For a symbolic link the value is C(link:) and its target. If mode or owner of a file were changed, they are appended to
-    its digest. The value then equals no digest, and the file is installed again.
+    For a symbolic link the value is C(link:) and its target. If mode or owner of a file were changed, they are appended
+    to its digest. The value then equals no digest, and the file is installed again.
     """
     digests = _files.Digests(DIGESTS).load()
     observed = states(record(), digests)
@@ -33,41 +35,41 @@ def observe_artifacts() -> dict[str, str]:
 
 
 def record() -> dict[str, str]:
-    """Mode of every installed artifact, by path; C(link) for symbolic links."""
-    return _read(RECORD)
+    """Return the mode of every installed artifact, by path; C(link) for symbolic links."""
+    return _read_mapping(RECORD)
 
 
 def add_to_record(entries: Mapping[str, str]) -> None:
-    _add(RECORD, entries)
+    _update_mapping(RECORD, entries)
 
 
 def add_contents(digests: Mapping[str, str]) -> None:
-    _add(CONTENTS, digests)
+    _update_mapping(CONTENTS, digests)
 
 
 def was_installed_with(path: str, digest: str) -> bool:
     """Whether the collection has installed this content at a path, whatever is there now."""
-    return _read(CONTENTS).get(path) == digest
+    return _read_mapping(CONTENTS).get(path) == digest
 
 
-def _read(file: str) -> dict[str, str]:
-    known = _files.read_json(file)
-    return known if isinstance(known, dict) else {}
+def _read_mapping(file: str) -> dict[str, str]:
+    stored = _files.read_json(file)
+    return stored if isinstance(stored, dict) else {}
 
 
-def _add(file: str, entries: Mapping[str, str]) -> None:
-    known = _read(file)
-    if any(known.get(path) != value for path, value in entries.items()):
-        _files.write_json(file, {**known, **entries})
+def _update_mapping(file: str, entries: Mapping[str, str]) -> None:
+    stored = _read_mapping(file)
+    if any(stored.get(path) != value for path, value in entries.items()):
+        _files.write_json(file, {**stored, **entries})
 
 
 def states(modes: Mapping[str, str], digests: _files.Digests) -> dict[str, str]:
-    """State of each path, in the format of L(observe_artifacts)."""
-    observed = {path: _state(path, mode, digests) for path, mode in modes.items()}
+    """Return the state of each path, in the format of L(observe_artifacts)."""
+    observed = {path: _read_state(path, mode, digests) for path, mode in modes.items()}
     return {path: state for path, state in observed.items() if state is not None}
 
 
-def _state(path: str, mode: str, digests: _files.Digests) -> str | None:
+def _read_state(path: str, mode: str, digests: _files.Digests) -> str | None:
     if mode == LINK:
         return _files.link_state(path)
     state = _files.file_state(path, digests)
@@ -81,14 +83,15 @@ def _state(path: str, mode: str, digests: _files.Digests) -> str | None:
 def remove_leftovers(bundle: str) -> None:
     """Remove bundles that killed runs left on this host.
 
-    A bundle of the same name has the same content, which is installed now, so it is not needed any more. Other bundles are
-    removed after an hour, because a concurrent run may still use them.
+    A bundle of the same name has the same content, which is installed now, so it is not needed any more. Other bundles
+    are removed after an hour, because a concurrent run may still use them.
     """
-    folder, name = os.path.dirname(os.path.dirname(bundle)), os.path.basename(bundle)
-    _files.remove_old_files(folder, f"*/{name}", seconds=0)
-    _files.remove_old_files(folder, f"*/{BUNDLE}*", seconds=3600)
+    temporary_root = os.path.dirname(os.path.dirname(bundle))
+    name = os.path.basename(bundle)
+    _files.remove_old_files(temporary_root, f"*/{name}", seconds=0)
+    _files.remove_old_files(temporary_root, f"*/{BUNDLE}*", seconds=3600)
 
 
 def folders_of(paths: Iterable[str]) -> list[str]:
-    """Parent folders of the paths, without duplicates."""
+    """Return the parent directories of the paths, without duplicates."""
     return sorted({path.rpartition("/")[0] for path in paths})

@@ -1,7 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: which artifacts a host needs, and which have to be installed. It accesses neither files nor the network."""
+"""Private to quorate.kubernetes: decides which artifacts a host needs, and which have to be installed.
+
+An artifact is a binary or an image archive. The catalogue (the option C(packages) of the module artifacts) lists
+them by package. This file accesses neither files nor the network.
+"""
 
 from __future__ import annotations
 
@@ -19,10 +23,13 @@ ANY = "any"
 _ALIASES = {"x86_64": "amd64", "aarch64": "arm64"}
 _MACHINES = {architecture: machine for machine, architecture in _ALIASES.items()}
 # Names of packages, versions and files become parts of paths and URLs.
-_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._+-]*\Z")
+_NAME_PATTERN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._+-]*\Z")
 
 OF_USER = "of_user"
-"""Marks a package of the user that only has the name of one in the table. The versions of the cluster do not apply to it."""
+"""Marks a package of the user that only has the name of one in the table.
+
+The versions of the cluster do not apply to it.
+"""
 
 CNI_PACKAGES = ("cni_plugins", "flannel_cni")
 CNI_FOLDER = "/opt/cni/bin"
@@ -38,12 +45,12 @@ class Artifact:
     """One file of a package, for one architecture.
 
     Attributes:
-        folder: its folder on the host.
+        folder: its directory on the host.
         mode: permission bits as four octal digits.
         url: official URL of the file, or of the archive that contains it; empty if there is none.
         member: path inside the archive; empty if the URL is that of the file itself.
         checksum: official URL of the SHA-256 of the download; empty if upstream publishes none.
-        linked: whether it gets a symbolic link: a command in a folder of PATH, a plugin of CNI in CNI_FOLDER.
+        linked: whether it gets a symbolic link: a command in a directory of PATH, a plugin of CNI in CNI_DIRECTORY.
         official: whether the URL has upstream's own build. The collection ships digests only for these.
         build: name of another build than the usual one. It has the same path on the host, and its own key.
         optional: whether hosts do without it if the source lacks it.
@@ -66,9 +73,8 @@ class Artifact:
     @property
     def key(self) -> str:
         """Identifies the file in lock files, on mirrors and in artifacts_directory."""
-        return f"{self.package}/{self.version}/{self.architecture}/{self.file}" + (
-            f".{self.build}" if self.build else ""
-        )
+        key = f"{self.package}/{self.version}/{self.architecture}/{self.file}"
+        return f"{key}.{self.build}" if self.build else key
 
     @property
     def path(self) -> str:
@@ -84,7 +90,7 @@ class Target:
         kinds: kinds of host that it belongs to; None selects the files of all kinds, in all builds.
         versions: version of each package.
         architecture: name of the architecture in Go or in the kernel.
-        destination: folder on the host. Each version of each package has a folder of its own below it.
+        destination: directory on the host. Each version of each package has a directory of its own below it.
         images: whether archives of container images are needed.
         control_node: whether to add the files that the control node needs for such a host.
     """
@@ -121,113 +127,147 @@ class Link:
     target: str
 
 
-# --- the catalogue -----------------------------------------------------------------------------------------------------
+# --- the catalogue ----------------------------------------------------------------------------------------------------
 
 
 def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
-    """Files that a host needs, in the order of the catalogue. One exception reports all invalid entries."""
-    architecture = _ALIASES.get(target.architecture, target.architecture)
+    """Return the files that a host needs, in the order of the catalogue. One exception reports all invalid entries."""
+    architecture = _normalize_architecture(target.architecture)
+    artifacts: list[Artifact] = []
+    problems: list[str] = []
+    for name, package in packages.items():
+        files = _select_files(package, target)
+        if not files:
+            continue
+        version = version_of(name, package, target.versions)
+        invalid_names = [part for part in (name, version, *files) if not _NAME_PATTERN.match(part)]
+        if invalid_names:
+            problems.append(_describe_invalid_name(name, version, invalid_names[0]))
+            continue
+
+        package_architecture = ANY if package.get("control_node") else architecture
+        builds = _select_builds(package, target.kinds)
+        for file, file_settings in files.items():
+            values = {"package": name, "version": version, "architecture": package_architecture, "file": file}
+            try:
+                for build_settings in builds:
+                    settings = {**package, **file_settings, **build_settings}
+                    artifacts.append(_build_artifact(settings, values, target.destination))
+            except ArtifactError as error:
+                problems.append(str(error))
+    if problems:
+        raise ArtifactError("\n".join(problems))
+    return tuple(artifacts)
+
+
+def version_of(name: str, package: Mapping[str, Any], versions: Mapping[str, str]) -> str:
+    """Return the version of a package: that of the cluster if it applies, or else that of the catalogue."""
+    if not package.get(OF_USER) and versions.get(name):
+        return str(versions[name])
+    return str(package.get("version") or "")
+
+
+def _normalize_architecture(name: str) -> str:
+    """Return the name that Go has for an architecture, and refuse unsupported ones."""
+    architecture = _ALIASES.get(name, name)
     if not architecture:
         raise ArtifactError(
             "The host's architecture is not known. Run host_facts on it before, or give the architecture."
         )
     if architecture not in ARCHITECTURES:
         raise ArtifactError(
-            f"The host's architecture is {architecture}, but there are artifacts for {' and '.join(ARCHITECTURES)} only. "
-            "Take the host out of the inventory."
+            f"The host's architecture is {architecture}, but there are artifacts for {' and '.join(ARCHITECTURES)} "
+            "only. Take the host out of the inventory."
         )
-    artifacts: list[Artifact] = []
-    wrong: list[str] = []
-    for name, package in packages.items():
-        if (package.get("image") and not target.images) or (package.get("control_node") and not target.control_node):
-            continue
-        files = {file: about or {} for file, about in (package.get("files") or {}).items()}
-        needed = {file: about for file, about in files.items() if _needs(target.kinds, about)}
-        if not needed:
-            continue
-        version = version_of(name, package, target.versions)
-        bad = [part for part in (name, version, *needed) if not _NAME.match(part)]
-        if bad:
-            wrong.append(_wrong_name(name, version, bad[0]))
-            continue
-        values = {
-            "package": name,
-            "version": version,
-            "architecture": ANY if package.get("control_node") else architecture,
-        }
-        builds = _builds(package, target.kinds)
-        for file, about in needed.items():
-            try:
-                artifacts += [
-                    _artifact({**package, **about, **build}, {**values, "file": file}, target.destination)
-                    for build in builds
-                ]
-            except ArtifactError as error:
-                wrong.append(str(error))
-    if wrong:
-        raise ArtifactError("\n".join(wrong))
-    return tuple(artifacts)
+    return architecture
 
 
-def version_of(name: str, package: Mapping[str, Any], versions: Mapping[str, str]) -> str:
-    return str((not package.get(OF_USER) and versions.get(name)) or package.get("version") or "")
+def _select_files(package: Mapping[str, Any], target: Target) -> dict[str, Mapping[str, Any]]:
+    """Return the settings of those files of a package that the target needs, by name."""
+    if package.get("image") and not target.images:
+        return {}
+    if package.get("control_node") and not target.control_node:
+        return {}
+    files = {name: settings or {} for name, settings in (package.get("files") or {}).items()}
+    return {name: settings for name, settings in files.items() if _is_file_needed(target.kinds, settings)}
 
 
-def _needs(kinds: frozenset[str] | None, about: Mapping[str, Any]) -> bool:
-    wanted = about.get("kinds")
-    return kinds is None or ((not wanted or bool(kinds.intersection(wanted))) and about.get("unless") not in kinds)
+def _is_file_needed(kinds: frozenset[str] | None, settings: Mapping[str, Any]) -> bool:
+    needed_by = settings.get("kinds")
+    if kinds is None:
+        return True
+    if needed_by and not kinds.intersection(needed_by):
+        return False
+    return settings.get("unless") not in kinds
 
 
-def _builds(package: Mapping[str, Any], kinds: frozenset[str] | None) -> list[Mapping[str, Any]]:
-    """What each build for these kinds changes in a package. The usual build changes nothing."""
-    others = [{**about, "build": name} for name, about in (package.get("builds") or {}).items()]
-    return [{}, *others] if kinds is None else [next((one for one in others if one.get("kind") in kinds), {})]
+def _select_builds(package: Mapping[str, Any], kinds: frozenset[str] | None) -> list[Mapping[str, Any]]:
+    """Return the settings that each build for these kinds overrides. The default build overrides nothing."""
+    default_build: Mapping[str, Any] = {}
+    declared = package.get("builds") or {}
+    builds = [{**settings, "build": name} for name, settings in declared.items()]
+    if kinds is None:
+        return [default_build, *builds]
+    for build in builds:
+        if build.get("kind") in kinds:
+            return [build]
+    return [default_build]
 
 
-def _wrong_name(package: str, version: str, bad: str) -> str:
+def _describe_invalid_name(package: str, version: str, invalid_name: str) -> str:
     if not version:
-        return f"The package {package} has no version. Give it one among the cluster's versions, or in its entry in artifacts_extra."
-    return f"The package {package} has the part {bad!r}, which cannot be a part of a path. Use letters, digits and ._+- only."
-
-
-def _artifact(about: Mapping[str, Any], values: Mapping[str, str], destination: str) -> Artifact:
-    places = {**values, "machine": _MACHINES.get(values["architecture"], ANY)}
-    return Artifact(
-        **values,
-        folder=posixpath.join(destination, values["package"], values["version"]),
-        mode="0644" if about.get("image") or about.get("control_node") else str(about.get("mode") or "0755"),
-        url=_filled(about.get("url"), places),
-        member=_filled(about.get("member"), places),
-        checksum=_filled(about.get("checksum"), places),
-        linked=bool(about.get("link")),
-        official=bool(about.get("official", True)),
-        build=str(about.get("build", "")),
-        optional=bool(about.get("optional")),
+        return (
+            f"The package {package} has no version. "
+            "Give it one among the cluster's versions, or in its entry in artifacts_extra."
+        )
+    return (
+        f"The package {package} has the part {invalid_name!r}, which cannot be a part of a path. "
+        "Use letters, digits and ._+- only."
     )
 
 
-def _filled(template: str | None, values: Mapping[str, str]) -> str:
-    def value(found: re.Match[str]) -> str:
-        if found[1] not in values:
+def _build_artifact(settings: Mapping[str, Any], values: Mapping[str, str], destination: str) -> Artifact:
+    placeholders = {**values, "machine": _MACHINES.get(values["architecture"], ANY)}
+    is_data = settings.get("image") or settings.get("control_node")
+    return Artifact(
+        **values,
+        folder=posixpath.join(destination, values["package"], values["version"]),
+        mode="0644" if is_data else str(settings.get("mode") or "0755"),
+        url=_fill_placeholders(settings.get("url"), placeholders),
+        member=_fill_placeholders(settings.get("member"), placeholders),
+        checksum=_fill_placeholders(settings.get("checksum"), placeholders),
+        linked=bool(settings.get("link")),
+        official=bool(settings.get("official", True)),
+        build=str(settings.get("build", "")),
+        optional=bool(settings.get("optional")),
+    )
+
+
+def _fill_placeholders(template: str | None, values: Mapping[str, str]) -> str:
+    def replace(match: re.Match[str]) -> str:
+        if match[1] not in values:
             raise ArtifactError(
-                f"{template} of the package {values['package']} has the unknown part {found[0]}. Known: {', '.join(values)}."
+                f"{template} of the package {values['package']} has the unknown part {match[0]}. "
+                f"Known: {', '.join(values)}."
             )
-        return values[found[1]]
+        return values[match[1]]
 
-    return re.sub(r"\{(\w*)\}", value, template or "")
+    return re.sub(r"\{(\w*)\}", replace, template or "")
 
 
-# --- sources -----------------------------------------------------------------------------------------------------------
+# --- sources ----------------------------------------------------------------------------------------------------------
 
 
 def source_problems(settings: Mapping[str, Any], *, is_folder: bool) -> Iterator[tuple[str, str]]:
-    """Contradictions between the settings source, mirror, directory and delivery. Yields problems with their remedies.
+    """Yield each contradiction between the settings source, mirror, directory and delivery, with its remedy.
 
     Args:
         settings: these four settings.
         is_folder: whether the directory exists.
     """
-    source, mirror, directory = settings["source"], settings["mirror"] or "", settings["directory"] or ""
+    source = settings["source"]
+    mirror = settings["mirror"] or ""
+    directory = settings["directory"] or ""
     if source == "directory" and not (directory and is_folder):
         yield (
             f"artifacts_directory {show(directory) if directory else '(not set)'} is no folder on the control node",
@@ -242,37 +282,51 @@ def source_problems(settings: Mapping[str, Any], *, is_folder: bool) -> Iterator
         )
 
 
-# --- the plan ----------------------------------------------------------------------------------------------------------
+# --- the plan ---------------------------------------------------------------------------------------------------------
 
 
 def missing(pinned: Iterable[Pinned], observed: Mapping[str, Any]) -> tuple[Pinned, ...]:
-    """Files that are missing on the host or have another digest."""
+    """Return the files that are missing on the host or have another digest."""
     return tuple(entry for entry in pinned if not entry.digest or observed.get(entry.artifact.path) != entry.digest)
 
 
 def version_advice(unresolved: Iterable[Artifact], observed: Mapping[str, Any]) -> list[str]:
-    """How to keep the versions that a host has, if others cannot be had. A new release of the collection may have other default versions."""
-    kept = {}
+    """Return advice on how to keep the installed versions, if the wanted ones are not available.
+
+    A new release of the collection may have other default versions.
+    """
+    versions_to_keep = {}
     for artifact in unresolved:
-        pattern = re.compile(rf"{re.escape(posixpath.dirname(artifact.folder))}/([^/]+)/{re.escape(artifact.file)}\Z")
-        versions = [found[1] for found in map(pattern.match, observed) if found]
-        if versions and artifact.version not in versions:
-            kept[artifact.package] = max(
-                versions, key=lambda version: [int(number) for number in re.findall(r"\d+", version)]
-            )
-    listed = ", ".join(
-        f'{package}: "{version}"' for package, version in sorted(kept.items()) if package != "kubernetes"
-    )
-    return [f"To keep the versions that the host has, add them to cluster_versions: {{{listed}}}."] if listed else []
+        installed = _list_installed_versions(artifact, observed)
+        if artifact.package != "kubernetes" and installed and artifact.version not in installed:
+            versions_to_keep[artifact.package] = max(installed, key=_parse_version_numbers)
+    if not versions_to_keep:
+        return []
+    entries = ", ".join(f'{package}: "{version}"' for package, version in sorted(versions_to_keep.items()))
+    return [f"To keep the versions that the host has, add them to cluster_versions: {{{entries}}}."]
 
 
-def links(artifacts: Iterable[Artifact], folder: str) -> tuple[Link, ...]:
-    """Symbolic links for the commands, and for the plugins of CNI."""
-    linked = [one for one in artifacts if one.linked and folder]
-    return tuple(
-        Link(posixpath.join(CNI_FOLDER if one.package in CNI_PACKAGES else folder, one.file), one.path)
-        for one in linked
-    )
+def _list_installed_versions(artifact: Artifact, installed_paths: Iterable[str]) -> list[str]:
+    package_directory = posixpath.dirname(artifact.folder)
+    pattern = re.compile(rf"{re.escape(package_directory)}/([^/]+)/{re.escape(artifact.file)}\Z")
+    matches = [pattern.match(path) for path in installed_paths]
+    return [match[1] for match in matches if match]
+
+
+def _parse_version_numbers(version: str) -> list[int]:
+    return [int(number) for number in re.findall(r"\d+", version)]
+
+
+def links(artifacts: Iterable[Artifact], command_directory: str) -> tuple[Link, ...]:
+    """Return the symbolic links for commands and CNI plugins. An empty directory turns all links off."""
+    if not command_directory:
+        return ()
+    symlinks = []
+    for artifact in artifacts:
+        if artifact.linked:
+            directory = CNI_FOLDER if artifact.package in CNI_PACKAGES else command_directory
+            symlinks.append(Link(path=posixpath.join(directory, artifact.file), target=artifact.path))
+    return tuple(symlinks)
 
 
 def is_foreign(state: str | None, destination: str) -> bool:
@@ -281,32 +335,37 @@ def is_foreign(state: str | None, destination: str) -> bool:
 
 
 def missing_links(wanted: Iterable[Link], observed: Mapping[str, Any], destination: str) -> tuple[Link, ...]:
-    """Symbolic links that have to be created or changed."""
-    return tuple(
-        link
-        for link in wanted
-        if observed.get(link.path) != f"link:{link.target}" and not is_foreign(observed.get(link.path), destination)
-    )
+    """Return the symbolic links that have to be created or changed."""
+    to_create = []
+    for link in wanted:
+        state = observed.get(link.path)
+        if state != f"link:{link.target}" and not is_foreign(state, destination):
+            to_create.append(link)
+    return tuple(to_create)
 
 
 def sentences(files: Sequence[Pinned], new_links: Sequence[Link], observed: Mapping[str, Any]) -> list[str]:
     """Describe the planned changes for people, one line for each file and link."""
     lines = []
     for entry in files:
-        about = [f"sha256 {entry.digest[:12]}..." if entry.digest else "sha256 not known before the download"]
+        details = [f"sha256 {entry.digest[:12]}..." if entry.digest else "sha256 not known before the download"]
         if entry.size:
-            about.append(f"{max(1, round(entry.size / 1e6))} MB")
+            details.append(f"{max(1, round(entry.size / 1e6))} MB")
         sign = "~" if observed.get(entry.artifact.path) else "+"
-        lines.append(f"{sign} {entry.artifact.path} ({', '.join(about)})")
-    return lines + [f"{'~' if observed.get(link.path) else '+'} {link.path} -> {link.target}" for link in new_links]
+        lines.append(f"{sign} {entry.artifact.path} ({', '.join(details)})")
+    for link in new_links:
+        sign = "~" if observed.get(link.path) else "+"
+        lines.append(f"{sign} {link.path} -> {link.target}")
+    return lines
 
 
 def shortage(*, path: str, free: int, needed: int) -> str | None:
-    """Error message if a file system has too little free space; None if it has enough."""
+    """Return an error message if a file system has too little free space; None if it has enough."""
     # Leave some space for logs.
     if free >= needed + 64_000_000:
         return None
     return (
-        f"The file system of {path} has {free / 1e6:.0f} MB free, but {needed / 1e6:.0f} MB and 64 MB to spare are needed. "
+        f"The file system of {path} has {free / 1e6:.0f} MB free, "
+        f"but {needed / 1e6:.0f} MB and 64 MB to spare are needed. "
         "Make room (old versions are next to the current ones) or mount a larger disk. Nothing was installed."
     )

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds out whether the kernel can run each mode of kube-proxy and flannel, and the engine of NetworkPolicies."""
+"""Private to quorate.kubernetes: finds out which network features the kernel supports.
+
+An "ability" is a mode of kube-proxy, a mode of flannel, or the enforcement of NetworkPolicies.
+"""
 
 from __future__ import annotations
 
@@ -14,8 +17,12 @@ from collections.abc import Mapping
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _kernel_modules
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _system
 
-IPTABLES, IPVS, NFTABLES = PROXY_MODES = ("iptables", "ipvs", "nftables")
-FLANNEL_IPTABLES, FLANNEL_NFTABLES = "flannel_iptables", "flannel_nftables"
+IPTABLES = "iptables"
+IPVS = "ipvs"
+NFTABLES = "nftables"
+PROXY_MODES = (IPTABLES, IPVS, NFTABLES)
+FLANNEL_IPTABLES = "flannel_iptables"
+FLANNEL_NFTABLES = "flannel_nftables"
 POLICIES = "policies"
 
 UNLOADABLE = "it cannot load "
@@ -23,52 +30,53 @@ UNLOADABLE = "it cannot load "
 
 @dataclasses.dataclass(frozen=True)
 class Needs:
-    """What a program needs of the kernel.
+    """What a component requires of the kernel.
 
     Attributes:
         options: options of its configuration, each with its module, if it can be one.
         rules: rules of nftables that need the same. They are checked if the configuration cannot be read.
         version: the oldest version.
-        further: options that some kernels do without. They count only where they are modules.
+        optional_modules: options that some kernels do without. They count only where they are modules.
     """
 
     options: Mapping[str, str]
     rules: str
     version: tuple[int, ...] = ()
-    further: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    optional_modules: Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 
-def _modules(*names: str) -> dict[str, str]:
+def _map_options_to_modules(*names: str) -> dict[str, str]:
     return {name.upper(): name for name in names}
 
 
-def _iptables(*matches: str, **options: str) -> Needs:
-    common = {"NETFILTER_XT_MARK": "xt_mark", "NETFILTER_XT_NAT": "xt_nat"}
-    named = {f"NETFILTER_XT_MATCH_{name.upper()}": f"xt_{name}" for name in ("addrtype", "comment", *matches)}
-    return Needs(
-        {**common, **named, **options},
-        "",
-        further={"NFT_COMPAT": "nft_compat", "NETFILTER_XT_TARGET_MASQUERADE": "xt_MASQUERADE"},
-    )
+def _build_iptables_requirements(*matches: str, **options: str) -> Needs:
+    required = {"NETFILTER_XT_MARK": "xt_mark", "NETFILTER_XT_NAT": "xt_nat"}
+    for name in ("addrtype", "comment", *matches):
+        required[f"NETFILTER_XT_MATCH_{name.upper()}"] = f"xt_{name}"
+    required.update(options)
+    optional = {"NFT_COMPAT": "nft_compat", "NETFILTER_XT_TARGET_MASQUERADE": "xt_MASQUERADE"}
+    return Needs(options=required, rules="", optional_modules=optional)
 
 
 NEEDS = {
-    IPTABLES: _iptables("conntrack", "statistic"),
-    IPVS: _iptables("conntrack", IP_VS="ip_vs", IP_SET="ip_set", NETFILTER_XT_SET="xt_set"),
+    IPTABLES: _build_iptables_requirements("conntrack", "statistic"),
+    IPVS: _build_iptables_requirements("conntrack", IP_VS="ip_vs", IP_SET="ip_set", NETFILTER_XT_SET="xt_set"),
     # The modes of flannel are also those of the plugin portmap.
-    FLANNEL_IPTABLES: _iptables("multiport"),
+    FLANNEL_IPTABLES: _build_iptables_requirements("multiport"),
     FLANNEL_NFTABLES: Needs(
-        _modules("nf_tables", "nft_ct", "nft_fib_ipv4", "nft_masq", "nft_nat"),
+        _map_options_to_modules("nf_tables", "nft_ct", "nft_fib_ipv4", "nft_masq", "nft_nat"),
         "ct state new fib daddr type local masquerade",
     ),
     NFTABLES: Needs(
-        _modules("nf_tables", "nft_ct", "nft_fib_ipv4", "nft_masq", "nft_nat", "nft_numgen", "nft_reject"),
+        _map_options_to_modules(
+            "nf_tables", "nft_ct", "nft_fib_ipv4", "nft_masq", "nft_nat", "nft_numgen", "nft_reject"
+        ),
         "ct state new fib daddr type local numgen random mod 2 == 0 masquerade",
-        (5, 13),
+        version=(5, 13),
     ),
     POLICIES: Needs(
         {
-            **_modules("nf_tables", "nft_ct", "nft_queue"),
+            **_map_options_to_modules("nf_tables", "nft_ct", "nft_queue"),
             "NF_CT_NETLINK": "nf_conntrack_netlink",
             "NF_TABLES_INET": "",
             "NETFILTER_NETLINK_GLUE_CT": "",
@@ -93,51 +101,60 @@ LACKS = {
 
 
 def problem(name: str, reason: str) -> str:
-    """The refusal of a host whose kernel lacks an ability for this reason."""
-    what, otherwise = LACKS[name]
+    """Return the error message for a host whose kernel lacks an ability."""
+    purpose, workaround = LACKS[name]
     remedy = _kernel_modules.INSTALL if reason.startswith(UNLOADABLE) else "Use another kernel"
-    return f"Its kernel cannot {what}, because {reason}. {remedy}. {otherwise}."
+    return f"Its kernel cannot {purpose}, because {reason}. {remedy}. {workaround}."
 
 
-def lack(needs: Needs, *, release: str, configuration: str) -> str:
-    """What a kernel lacks by its release and configuration; empty if nothing."""
-    if tuple(int(number) for number in re.findall(r"\d+", release)[:2]) < needs.version:
-        return f"it is older than {'.'.join(map(str, needs.version))}"
-    missing = [f"CONFIG_{name}" for name in needs.options if configuration and f"\nCONFIG_{name}=" not in configuration]
+def lack(requirements: Needs, *, release: str, configuration: str) -> str:
+    """Return what a kernel lacks, judged by its release and configuration. Empty if it lacks nothing."""
+    version = tuple(int(number) for number in re.findall(r"\d+", release)[:2])
+    if version < requirements.version:
+        return f"it is older than {'.'.join(map(str, requirements.version))}"
+    if not configuration:
+        return ""
+    missing = [f"CONFIG_{name}" for name in requirements.options if f"\nCONFIG_{name}=" not in configuration]
     return f"it lacks {', '.join(missing)}" if missing else ""
 
 
 def observe(name: str) -> str | None:
-    """Why this kernel lacks an ability. Empty if it has it, None if nothing tells."""
-    needs, release = NEEDS[name], os.uname().release
-    configuration = _configuration(release)
-    if reason := lack(needs, release=release, configuration=configuration):
+    """Return why this kernel lacks an ability: empty if it has the ability, and None if that is unknown."""
+    requirements = NEEDS[name]
+    release = os.uname().release
+    configuration = _read_kernel_configuration(release)
+    reason = lack(requirements, release=release, configuration=configuration)
+    if reason:
         return reason
+
     # A container sees the configuration of the kernel at best, but not its modules.
     if not configuration or os.path.exists("/run/systemd/container"):
-        return _checked(needs.rules) if needs.rules else None
-    options = {**needs.options, **needs.further}
-    modules = _system.unloadable(
-        module for option, module in options.items() if f"\nCONFIG_{option}=m" in configuration
-    )
-    return UNLOADABLE + ", ".join(sorted(modules)) if modules else ""
+        return _check_nftables_rules(requirements.rules) if requirements.rules else None
+
+    options = {**requirements.options, **requirements.optional_modules}
+    modules = [module for option, module in options.items() if f"\nCONFIG_{option}=m" in configuration]
+    unloadable = _system.unloadable(modules)
+    if unloadable:
+        return UNLOADABLE + ", ".join(sorted(unloadable))
+    return ""
 
 
-def _configuration(release: str) -> str:
-    packed = _files.read_file("/proc/config.gz")
-    content = (
-        gzip.decompress(packed)
-        if packed
-        else _files.read_file(f"/boot/config-{release}") or _files.read_file(f"/lib/modules/{release}/config")
-    )
-    return (content or b"").decode("utf-8", "replace")
+def _read_kernel_configuration(release: str) -> str:
+    compressed = _files.read_file("/proc/config.gz")
+    if compressed:
+        return gzip.decompress(compressed).decode("utf-8", "replace")
+    for path in (f"/boot/config-{release}", f"/lib/modules/{release}/config"):
+        content = _files.read_file(path)
+        if content:
+            return content.decode("utf-8", "replace")
+    return ""
 
 
-def _checked(rules: str) -> str | None:
+def _check_nftables_rules(rules: str) -> str | None:
+    """Let the kernel check rules without adding them. The result is like that of L(observe)."""
+    table = f"table ip quorate {{ chain check {{ {rules}; }}; }}"
     try:
-        done = _host.run(
-            ["nft", "--check", f"table ip quorate {{ chain check {{ {rules}; }}; }}"], check=False, timeout=10
-        )
+        result = _host.run(["nft", "--check", table], check=False, timeout=10)
     except _host.HostError:
         return None
-    return f"it refuses the rule '{rules}' of nftables" if done.code else ""
+    return f"it refuses the rule '{rules}' of nftables" if result.code else ""

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds out whether AppArmor keeps the processes of a container from signalling each other."""
+"""Private to quorate.kubernetes: finds out whether AppArmor blocks signals between a container's processes."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ RUNTIME_PROFILE = re.compile(r"(?m)^(cri-containerd\.apparmor\.d|crio-default|do
 
 
 def find_profiles_denying_signals(root: str = "") -> list[str]:
-    """A runtime may have loaded its profile before the host got the rules for stacked labels. Paths are below C(root)."""
+    """Return the loaded profiles of container runtimes that deny such signals.
+
+    A runtime may have loaded its profile before the host got the rules for stacked labels. Paths are below C(root).
+    """
     try:
         if (_files.read_file(root + STACKS_LABELS) or b"").strip() != b"1":
             return []
@@ -27,6 +30,6 @@ def find_profiles_denying_signals(root: str = "") -> list[str]:
 
 
 def _denies_signals(profile: str) -> bool:
-    """A shell with the label of a container signals itself. SIGURG is ignored by default."""
+    """Let a shell with the label of a container signal itself. SIGURG is ignored by default."""
     command = ["aa-exec", f"--profile={profile}//&unconfined", "--", "sh", "-c", "kill -s URG $$ || echo denied"]
     return _host.run(command, check=False, timeout=10).out.strip() == "denied"

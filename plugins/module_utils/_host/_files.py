@@ -26,6 +26,9 @@ STATE_DIRECTORY = "/var/lib/quorate"
 
 LOCK_DIRECTORY = "/run"
 """Emptied at boot, so no lock survives a reboot."""
+BLOCK_SIZE = 1 << 20
+MIN_CACHEABLE_AGE_NS = 50_000_000
+"""The kernel's timestamps are coarse. A younger file could change again and keep its ctime."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,68 +58,71 @@ class Digests:
 
     def __init__(self, path: str = STATE_DIRECTORY + "/digests.json") -> None:
         self._path = path
-        self._known: dict[str, list[Any]] = {}
+        self._entries: dict[str, list[Any]] = {}
         self._dirty = False
 
     def load(self) -> Digests:
-        known = read_json(self._path)
-        self._known = known if isinstance(known, dict) else {}
+        stored = read_json(self._path)
+        self._entries = stored if isinstance(stored, dict) else {}
         return self
 
     def of(self, path: str) -> str:
+        """Return the SHA-256 of a file, which is read only if it has changed."""
         status = os.stat(path)
-        key = [status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns]
-        known = self._known.get(path)
-        if known and known[:4] == key:
-            return str(known[4])
+        key = _build_cache_key(status)
+        entry = self._entries.get(path)
+        if entry and entry[:4] == key:
+            return str(entry[4])
         digest = sha256_of(path)
-        # The kernel's timestamps are coarse: another change right after this one could keep the same ctime. Do not cache the digest yet.
-        if time.time_ns() - status.st_ctime_ns > 50_000_000:
-            self._known[path] = [*key, digest]
+        if time.time_ns() - status.st_ctime_ns > MIN_CACHEABLE_AGE_NS:
+            self._entries[path] = [*key, digest]
             self._dirty = True
         return digest
 
     def remember(self, path: str, digest: str) -> None:
         """Cache a digest that was computed while the file was written."""
-        status = os.stat(path)
-        self._known[path] = [status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns, digest]
+        key = _build_cache_key(os.stat(path))
+        self._entries[path] = [*key, digest]
         self._dirty = True
 
     def save(self) -> None:
         if self._dirty:
-            self._known = {path: known for path, known in self._known.items() if os.path.exists(path)}
+            self._entries = {path: entry for path, entry in self._entries.items() if os.path.exists(path)}
             # Processes save without a lock, so each needs its own temporary file.
-            write_json(self._path, self._known, temporary_name=f".digests.{os.getpid()}.new")
+            write_json(self._path, self._entries, temporary_name=f".digests.{os.getpid()}.new")
             self._dirty = False
 
 
+def _build_cache_key(status: os.stat_result) -> list[int]:
+    return [status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns]
+
+
 def sha256_of(path: str) -> str:
+    """Return the SHA-256 of a file in hexadecimal."""
     digest = hashlib.sha256()
     with open(path, "rb") as file:
-        for block in iter(lambda: file.read(1 << 20), b""):
+        for block in iter(lambda: file.read(BLOCK_SIZE), b""):
             digest.update(block)
     return digest.hexdigest()
 
 
 def file_state(path: str, digests: Digests | None = None) -> FileState | None:
-    """State of a regular file or symbolic link; None if there is none. Any other type is an error."""
+    """Return the state of a regular file or symbolic link; None if there is none. Any other type is an error."""
     try:
         status = os.lstat(path)
     except (FileNotFoundError, NotADirectoryError):
         return None
     if stat.S_ISLNK(status.st_mode):
-        return FileState(
-            "link:" + os.readlink(path),
-            "0777",
-            _users.user_name(status.st_uid),
-            _users.group_name(status.st_gid),
-            status.st_ctime,
-        )
-    if not stat.S_ISREG(status.st_mode):
+        digest = "link:" + os.readlink(path)
+        mode = "0777"
+    elif stat.S_ISREG(status.st_mode):
+        digest = digests.of(path) if digests else sha256_of(path)
+        mode = f"{stat.S_IMODE(status.st_mode):04o}"
+    else:
         raise _host.HostError(f"{path} must be a regular file, but it is something else. Move it away and run again.")
     return FileState(
-        digest=(digests.of(path) if digests else sha256_of(path)),
-        mode=f"{stat.S_IMODE(status.st_mode):04o}",
+        digest=digest,
+        mode=mode,
         owner=_users.user_name(status.st_uid),
         group=_users.group_name(status.st_gid),
         changed=status.st_ctime,
@@ -124,7 +130,7 @@ def file_state(path: str, digests: Digests | None = None) -> FileState | None:
 
 
 def read_file(path: str, limit: int = -1) -> bytes | None:
-    """Content of a file, or its first `limit` bytes; None if there is no such file."""
+    """Return the content of a file, or its first `limit` bytes; None if there is no such file."""
     try:
         with open(path, "rb") as file:
             return file.read(limit)
@@ -138,25 +144,29 @@ def read_file(path: str, limit: int = -1) -> bytes | None:
 def write_file(
     path: str, content: bytes, *, mode: str = "0644", owner: str = "root", group: str = "root", temporary_name: str = ""
 ) -> None:
-    """Write a file atomically: after a crash it has either the old or the new content. It never has looser permissions than C(mode).
+    """Write a file atomically: after a crash it has either the old or the new content.
 
-    C(temporary_name) is the name of the temporary file in the same folder. Callers that may write concurrently need different names.
+    It never has looser permissions than C(mode).
+    C(temporary_name) is the name of the temporary file in the same directory. Callers that may write concurrently need
+    different names.
     """
-    folder = os.path.dirname(path)
-    uid, gid = _users.user_id(owner), _users.group_id(group)
+    directory = os.path.dirname(path)
+    uid = _users.user_id(owner)
+    gid = _users.group_id(group)
     # The default name is always the same, so the next run overwrites a secret that a killed run left there.
-    temporary = os.path.join(folder, temporary_name or f".{os.path.basename(path)}.new")
+    temporary = os.path.join(directory, temporary_name or f".{os.path.basename(path)}.new")
     try:
         with contextlib.suppress(FileNotFoundError):
             os.unlink(temporary)
-        with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600), "wb") as file:
+        descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600)
+        with open(descriptor, "wb") as file:
             file.write(content)
             os.fchown(file.fileno(), uid, gid)
             os.fchmod(file.fileno(), int(mode, 8))
             file.flush()
             os.fsync(file.fileno())
         os.rename(temporary, path)
-        sync_directory(folder)
+        sync_directory(directory)
     except OSError as error:
         with contextlib.suppress(OSError):
             os.unlink(temporary)
@@ -166,10 +176,14 @@ def write_file(
 
 
 def write_blocks(path: str, blocks: Iterable[bytes], *, mode: str = "0644") -> str:
-    """Write a large file, owned by root, block by block. Returns its SHA-256. Not atomic: write to a temporary name, then call rename_file."""
+    """Write a large file, owned by root, block by block.
+
+    Returns its SHA-256. Not atomic: write to a temporary name, then call rename_file.
+    """
     digest = hashlib.sha256()
     try:
-        with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600), "wb") as file:
+        descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
+        with open(descriptor, "wb") as file:
             for block in blocks:
                 digest.update(block)
                 file.write(block)
@@ -188,7 +202,7 @@ def read_blocks(path: str, *, offset: int = 0, length: int) -> Iterator[bytes]:
         with open(path, "rb") as file:
             file.seek(offset)
             while length > 0:
-                block = file.read(min(length, 1 << 20))
+                block = file.read(min(length, BLOCK_SIZE))
                 if not block:
                     raise _host.HostError(f"{path} is shorter than it should be. It was cut off; run again.")
                 length -= len(block)
@@ -198,7 +212,10 @@ def read_blocks(path: str, *, offset: int = 0, length: int) -> Iterator[bytes]:
 
 
 def rename_file(path: str, target: str) -> None:
-    """Rename a file and replace the target if it exists. The caller has to call sync_directory after the last rename."""
+    """Rename a file and replace the target if it exists.
+
+    The caller has to call sync_directory after the last rename.
+    """
     try:
         os.rename(path, target)
     except OSError as error:
@@ -206,7 +223,7 @@ def rename_file(path: str, target: str) -> None:
 
 
 def link_state(path: str) -> str | None:
-    """C(link:) and the target for a symbolic link, C(other) for any other file; None if the path does not exist."""
+    """Return C(link:TARGET) for a symbolic link, C(other) for any other file, and None for a missing path."""
     try:
         return f"link:{os.readlink(path)}"
     except (FileNotFoundError, NotADirectoryError):
@@ -237,7 +254,7 @@ def set_attributes(path: str, *, mode: str, owner: str, group: str) -> None:
 
 
 def directory_state(path: str) -> tuple[str, str, str] | None:
-    """Mode, owner and group of a directory; None if there is none."""
+    """Return the mode, owner and group of a directory; None if there is none."""
     try:
         status = os.stat(path)
     except (FileNotFoundError, NotADirectoryError):
@@ -248,11 +265,15 @@ def directory_state(path: str) -> tuple[str, str, str] | None:
 
 
 def make_directory(path: str, *, mode: str = "0755", owner: str = "root", group: str = "root") -> None:
-    """Create a directory, or set mode and owner of an existing one. Missing parents are created with mode 0755, owned by root."""
+    """Create a directory, or set mode and owner of an existing one.
+
+    Missing parents are created with mode 0755, owned by root.
+    """
     # Creating the target could put the data on the system disk, while the disk that the link means is not mounted.
     if os.path.islink(path) and not os.path.exists(path):
         raise _host.HostError(
-            f"{path} is a link to {os.readlink(path)}, which does not exist. Mount its disk, or create it, and run again."
+            f"{path} is a link to {os.readlink(path)}, which does not exist. "
+            "Mount its disk, or create it, and run again."
         )
     try:
         parent = os.path.dirname(path)
@@ -291,7 +312,10 @@ def remove_old_files(directory: str, pattern: str, *, seconds: float) -> None:
 
 
 def names_in(path: str) -> list[str]:
-    """Names in a directory; empty if it does not exist. C(lost+found) belongs to the file system, and is left out."""
+    """Return the sorted names in a directory; empty if it does not exist.
+
+    C(lost+found) belongs to the file system, and is left out.
+    """
     try:
         return sorted(name for name in os.listdir(path) if name != "lost+found")
     except (FileNotFoundError, NotADirectoryError):
@@ -299,7 +323,7 @@ def names_in(path: str) -> list[str]:
 
 
 def data_in(path: str) -> list[str]:
-    """Names in a directory, without the backup copies that L(back_up) has made inside it."""
+    """Return the names in a directory, without the backup copies that L(back_up) has made inside it."""
     return [name for name in names_in(path) if not name.startswith(f"{os.path.basename(path)}.backup-")]
 
 
@@ -309,9 +333,10 @@ def leads_elsewhere(path: str) -> bool:
 
 
 def back_up(path: str) -> str | None:
-    """Rename a file or directory to a backup copy in the same folder. Returns the new path; None if there was nothing to rename.
+    """Rename a file or directory to a backup copy in the same directory.
 
-    A link to a directory and a mount point stay, and their content is moved to a folder inside them.
+    Returns the new path; None if there was nothing to rename.
+    A link to a directory and a mount point stay, and their content is moved to a directory inside them.
     The collection never deletes backup copies: only the user knows when they are no longer needed.
     """
     if not os.path.lexists(path):
@@ -347,20 +372,23 @@ def _back_up_content(path: str) -> str:
 
 
 def time_stamp(now: float | None = None) -> str:
-    """A time for the name of a file. Such names sort by their time."""
+    """Format a time for the name of a file. Such names sort by their time."""
     return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
 
 
 def backup_path(path: str, *, folder: str) -> str:
-    target = first = os.path.join(folder, f"{os.path.basename(path)}.backup-{time_stamp()}")
+    """Return an unused path in the directory C(folder) for a backup copy of C(path)."""
+    preferred = os.path.join(folder, f"{os.path.basename(path)}.backup-{time_stamp()}")
+    target = preferred
     number = 0
     while os.path.lexists(target):
         number += 1
-        target = f"{first}-{number}"
+        target = f"{preferred}-{number}"
     return target
 
 
 def sync_directory(path: str) -> None:
+    """Flush a directory to disk, so that new and renamed files survive a loss of power."""
     handle = os.open(path, os.O_RDONLY)
     try:
         os.fsync(handle)
@@ -378,21 +406,25 @@ def read_json(path: str) -> Any:
 
 
 def write_json(path: str, value: Any, *, mode: str = "0600", temporary_name: str = "") -> None:
-    if not os.path.isdir(os.path.dirname(path)):
-        make_directory(os.path.dirname(path), mode="0700")
-    write_file(
-        path, json.dumps(value, sort_keys=True, indent=1).encode() + b"\n", mode=mode, temporary_name=temporary_name
-    )
+    """Write a JSON file atomically. A missing directory is created for root alone."""
+    directory = os.path.dirname(path)
+    if not os.path.isdir(directory):
+        make_directory(directory, mode="0700")
+    text = json.dumps(value, sort_keys=True, indent=1) + "\n"
+    write_file(path, text.encode(), mode=mode, temporary_name=temporary_name)
 
 
 def free_bytes(path: str) -> int:
-    """Free space of the file system of a path. The path itself need not exist."""
-    return shutil.disk_usage(_existing(path)).free
+    """Return the free space of the file system of a path. The path itself need not exist."""
+    return shutil.disk_usage(_find_existing_ancestor(path)).free
 
 
 def is_on_sd_card(path: str, sysfs: str = "/sys") -> bool:
-    """Whether the file system of a path is on an SD card. The path itself need not exist. False for other flash memory, such as eMMC."""
-    device = os.stat(_existing(path)).st_dev
+    """Whether the file system of a path is on an SD card.
+
+    The path itself need not exist. False for other flash memory, such as eMMC.
+    """
+    device = os.stat(_find_existing_ancestor(path)).st_dev
     block = os.path.realpath(f"{sysfs}/dev/block/{os.major(device)}:{os.minor(device)}")
     # The kernel has a disk as DEVICE/block/DISK/PARTITION, and the type of a card as DEVICE/type.
     try:
@@ -402,7 +434,7 @@ def is_on_sd_card(path: str, sysfs: str = "/sys") -> bool:
         return False
 
 
-def _existing(path: str) -> str:
+def _find_existing_ancestor(path: str) -> str:
     while not os.path.exists(path):
         path = os.path.dirname(path)
     return path
@@ -415,9 +447,8 @@ def locked(name: str, *, timeout: float = 60.0) -> Iterator[None]:
     with open(path, "a+", encoding="utf-8") as file:
         if not _host.wait_until(lambda: try_lock(file), timeout=timeout):
             file.seek(0)
-            raise _host.HostError(
-                f"Another run holds {path} ({file.read().strip() or 'unknown holder'}). Wait for it or stop it."
-            )
+            holder = file.read().strip() or "unknown holder"
+            raise _host.HostError(f"Another run holds {path} ({holder}). Wait for it or stop it.")
         file.seek(0)
         file.truncate()
         file.write(f"process {os.getpid()} since {time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime())}\n")
@@ -435,7 +466,9 @@ def try_lock(file: Any) -> bool:
 
 
 def probe(path: str) -> str:
-    """Whether a path is C(absent), C(empty) or C(filled)."""
+    """Classify a path as C(absent), C(empty) or C(filled). Only a directory can be empty."""
     if not os.path.exists(path):
         return "absent"
-    return "filled" if not os.path.isdir(path) or data_in(path) else "empty"
+    if os.path.isdir(path) and not data_in(path):
+        return "empty"
+    return "filled"

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: single calls of gRPC. A node may have neither crictl nor etcdctl."""
+"""Private to quorate.kubernetes: a minimal gRPC client, because a node may have neither crictl nor etcdctl.
+
+It makes one unary call on each HTTP/2 connection, and encodes and decodes the fields of protocol buffers.
+"""
 
 from __future__ import annotations
 
@@ -17,26 +20,53 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 
 # From RFC 9113.
 _PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-_DATA, _HEADERS, _RESET, _SETTINGS, _GO_AWAY, _WINDOW_UPDATE = 0, 1, 3, 4, 7, 8
-_END_STREAM, _ACKNOWLEDGE, _END_HEADERS = 0x1, 0x1, 0x4
-_INITIAL_WINDOW_SIZE, _WINDOW, _LARGEST_FRAME = 4, 1 << 26, 1 << 14
+_FRAME_HEADER_SIZE = 9
+_MAX_FRAME_SIZE = 1 << 14
+
+# Frame types.
+_DATA = 0
+_HEADERS = 1
+_RST_STREAM = 3
+_SETTINGS = 4
+_GOAWAY = 7
+_WINDOW_UPDATE = 8
+
+# Frame flags.
+_END_STREAM = 0x1
+_ACK = 0x1
+_END_HEADERS = 0x4
+
+_SETTINGS_INITIAL_WINDOW_SIZE = 4
+_WINDOW_SIZE = 1 << 26
+_LENGTH_PREFIX_SIZE = 5
+
+# Wire types of protocol buffers. They are the lowest three bits of the tag of a field.
+_VARINT = 0
+_FIXED_64 = 1
+_LENGTH_DELIMITED = 2
 
 
 def call(
     endpoint: str, method: str, request: bytes = b"", *, context: ssl.SSLContext | None = None, timeout: float = 5.0
 ) -> bytes:
-    """Send a message of less than 64 KiB, and return the answer. The scheme of the endpoint is C(unix), C(http) or C(https)."""
+    """Send a message of less than 64 KiB, and return the answer.
+
+    The scheme of the endpoint is C(unix), C(http) or C(https).
+    """
     try:
         url = urllib.parse.urlsplit(endpoint)
         with _connect(url, context, timeout) as connection, connection.makefile("rb") as incoming:
-            connection.sendall(_request(url, method, request))
-            answer = _answer(connection, incoming)
+            connection.sendall(_encode_request(url, method, request))
+            response = _read_response(connection, incoming)
     except (OSError, ValueError) as error:
         raise _host.HostError(f"The call {method} to {endpoint} failed: {error}.") from error
-    # A server sends a message only if the call has succeeded. So the status, whose header is compressed, need not be read.
-    if answer[:5] != _prefix(answer[5:]):
+    prefix = response[:_LENGTH_PREFIX_SIZE]
+    message = response[_LENGTH_PREFIX_SIZE:]
+    # A server sends a message only if the call has succeeded.
+    # So the status, whose header is compressed, need not be read.
+    if prefix != _encode_length_prefix(message):
         raise _host.HostError(f"{endpoint} has refused the call {method}.")
-    return answer[5:]
+    return message
 
 
 @contextlib.contextmanager
@@ -57,7 +87,7 @@ def _connect(url: urllib.parse.SplitResult, context: ssl.SSLContext | None, time
             yield secured
 
 
-def _request(url: urllib.parse.SplitResult, method: str, request: bytes) -> bytes:
+def _encode_request(url: urllib.parse.SplitResult, method: str, request: bytes) -> bytes:
     headers = {
         ":method": "POST",
         ":scheme": "https" if url.scheme == "https" else "http",
@@ -66,92 +96,129 @@ def _request(url: urllib.parse.SplitResult, method: str, request: bytes) -> byte
         "content-type": "application/grpc",
         "te": "trailers",
     }
-    block = b"".join(b"\0" + _literal(name) + _literal(value) for name, value in headers.items())
-    body = _prefix(request) + request
-    return b"".join(
-        [
-            _PREFACE,
-            _frame(_SETTINGS, struct.pack("!HI", _INITIAL_WINDOW_SIZE, _WINDOW), stream=0),
-            _frame(_WINDOW_UPDATE, struct.pack("!I", _WINDOW), stream=0),
-            _frame(_HEADERS, block, flags=_END_HEADERS),
-            *(_frame(_DATA, body[at : at + _LARGEST_FRAME]) for at in range(0, len(body), _LARGEST_FRAME)),
-            _frame(_DATA, b"", flags=_END_STREAM),
-        ]
-    )
+    header_block = b""
+    for name, value in headers.items():
+        # In HPACK, a zero announces a literal name and value.
+        header_block += b"\0" + _encode_hpack_string(name) + _encode_hpack_string(value)
+
+    frames = [
+        _encode_frame(_SETTINGS, struct.pack("!HI", _SETTINGS_INITIAL_WINDOW_SIZE, _WINDOW_SIZE), stream=0),
+        _encode_frame(_WINDOW_UPDATE, struct.pack("!I", _WINDOW_SIZE), stream=0),
+        _encode_frame(_HEADERS, header_block, flags=_END_HEADERS),
+    ]
+    body = _encode_length_prefix(request) + request
+    for offset in range(0, len(body), _MAX_FRAME_SIZE):
+        chunk = body[offset : offset + _MAX_FRAME_SIZE]
+        frames.append(_encode_frame(_DATA, chunk))
+    frames.append(_encode_frame(_DATA, b"", flags=_END_STREAM))
+    return _PREFACE + b"".join(frames)
 
 
-def _answer(connection: socket.socket, incoming: BinaryIO) -> bytes:
-    parts = []
-    while len(head := incoming.read(9)) == 9:
-        kind, flags, payload = head[3], head[4], incoming.read(int.from_bytes(head[:3], "big"))
-        if kind == _DATA:
-            parts.append(payload)
-        elif kind == _SETTINGS and not flags & _ACKNOWLEDGE:
-            connection.sendall(_frame(_SETTINGS, b"", flags=_ACKNOWLEDGE, stream=0))
-        if kind in (_RESET, _GO_AWAY) or (kind in (_DATA, _HEADERS) and flags & _END_STREAM):
+def _read_response(connection: socket.socket, incoming: BinaryIO) -> bytes:
+    """Read frames until the stream ends, and return the content of the DATA frames."""
+    chunks = []
+    while True:
+        header = incoming.read(_FRAME_HEADER_SIZE)
+        if len(header) != _FRAME_HEADER_SIZE:
             break
-    return b"".join(parts)
+        length = int.from_bytes(header[:3], "big")
+        frame_type = header[3]
+        flags = header[4]
+        payload = incoming.read(length)
+
+        if frame_type == _DATA:
+            chunks.append(payload)
+        elif frame_type == _SETTINGS and not flags & _ACK:
+            connection.sendall(_encode_frame(_SETTINGS, b"", flags=_ACK, stream=0))
+        if frame_type in (_RST_STREAM, _GOAWAY):
+            break
+        if frame_type in (_DATA, _HEADERS) and flags & _END_STREAM:
+            break
+    return b"".join(chunks)
 
 
-def _frame(kind: int, payload: bytes, *, flags: int = 0, stream: int = 1) -> bytes:
-    return len(payload).to_bytes(3, "big") + struct.pack("!BBI", kind, flags, stream) + payload
+def _encode_frame(frame_type: int, payload: bytes, *, flags: int = 0, stream: int = 1) -> bytes:
+    return len(payload).to_bytes(3, "big") + struct.pack("!BBI", frame_type, flags, stream) + payload
 
 
-def _literal(text: str) -> bytes:
-    """A string of HPACK. Its length has a prefix of 7 bits."""
+def _encode_hpack_string(text: str) -> bytes:
+    """Encode a string for a header block. Its length has a prefix of 7 bits."""
     raw = text.encode()
-    return (bytes([len(raw)]) if len(raw) < 127 else b"\x7f" + _varint(len(raw) - 127)) + raw
+    if len(raw) < 127:
+        return bytes([len(raw)]) + raw
+    return b"\x7f" + _encode_varint(len(raw) - 127) + raw
 
 
-def _prefix(message: bytes) -> bytes:
+def _encode_length_prefix(message: bytes) -> bytes:
     return struct.pack("!BI", 0, len(message))
 
 
-# --- protocol buffers --------------------------------------------------------------------------------------------------
+# --- protocol buffers -------------------------------------------------------------------------------------------------
 
 
 def encode(*fields: tuple[int, int | bytes]) -> bytes:
-    """A message, from the number and the value of each field."""
-    return b"".join(
-        _varint(number << 3) + _varint(value)
-        if isinstance(value, int)
-        else _varint(number << 3 | 2) + _varint(len(value)) + value
-        for number, value in fields
-    )
+    """Encode a message from the number and the value of each field."""
+    message = b""
+    for number, value in fields:
+        if isinstance(value, int):
+            message += _encode_varint(number << 3 | _VARINT)
+            message += _encode_varint(value)
+        else:
+            message += _encode_varint(number << 3 | _LENGTH_DELIMITED)
+            message += _encode_varint(len(value)) + value
+    return message
 
 
 def values(message: bytes, number: int) -> list[Any]:
-    """All values of a field: numbers or bytes."""
-    found, at = [], 0
-    value: int | bytes
-    while at < len(message):
-        key, at = _read_varint(message, at)
-        if key & 7 == 0:
-            value, at = _read_varint(message, at)
-        else:
-            length, at = _read_varint(message, at) if key & 7 == 2 else (8 if key & 7 == 1 else 4, at)
-            value, at = message[at : at + length], at + length
-        if key >> 3 == number:
-            found.append(value)
-    return found
+    """Return all values of the field with this number, as integers or bytes."""
+    decoded = []
+    offset = 0
+    while offset < len(message):
+        tag, offset = _read_varint(message, offset)
+        value, offset = _read_value(message, offset, wire_type=tag & 0b111)
+        if tag >> 3 == number:
+            decoded.append(value)
+    return decoded
 
 
 def data(message: bytes, number: int) -> bytes:
-    return bytes(next(iter(values(message, number)), b""))
+    """Return the first value of a field that holds bytes, a string or a message. Empty if it is absent."""
+    decoded = values(message, number)
+    return bytes(decoded[0]) if decoded else b""
 
 
 def integer(message: bytes, number: int) -> int:
-    return int(next(iter(values(message, number)), 0))
+    """Return the first value of an integer field, or 0 if it is absent."""
+    decoded = values(message, number)
+    return int(decoded[0]) if decoded else 0
 
 
-def _varint(number: int) -> bytes:
-    return bytes([number]) if number < 0x80 else bytes([number & 0x7F | 0x80]) + _varint(number >> 7)
+def _read_value(message: bytes, offset: int, *, wire_type: int) -> tuple[int | bytes, int]:
+    """Return the value at an offset, and the offset after it."""
+    if wire_type == _VARINT:
+        return _read_varint(message, offset)
+    if wire_type == _LENGTH_DELIMITED:
+        length, offset = _read_varint(message, offset)
+    elif wire_type == _FIXED_64:
+        length = 8
+    else:
+        length = 4
+    end = offset + length
+    return message[offset:end], end
+
+
+def _encode_varint(number: int) -> bytes:
+    """Encode seven bits in each byte, the lowest first. The highest bit says that another byte follows."""
+    if number < 0x80:
+        return bytes([number])
+    return bytes([number & 0x7F | 0x80]) + _encode_varint(number >> 7)
 
 
 def _read_varint(message: bytes, start: int) -> tuple[int, int]:
+    """Return the integer at an offset, and the offset after it."""
     number = 0
-    for at in range(start, len(message)):
-        number |= (message[at] & 0x7F) << 7 * (at - start)
-        if message[at] < 0x80:
-            return number, at + 1
+    for offset in range(start, len(message)):
+        number |= (message[offset] & 0x7F) << 7 * (offset - start)
+        if message[offset] < 0x80:
+            return number, offset + 1
     raise _host.HostError("An answer of gRPC ends within a number.")

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: runs programs on a host, and waits.
 
-Functions of this folder raise L(HostError). Its message says what was tried, on which file or unit, and why it failed.
+Functions of this package raise L(HostError). Its message says what was tried, on which file or unit, and why it failed.
 """
 
 from __future__ import annotations
@@ -44,25 +44,32 @@ def run(
     check: bool = True,
     environment: Mapping[str, str] | None = None,
 ) -> Completed:
-    """Run a program without a shell. With check, an exit code other than 0 raises an error that quotes the program's output."""
-    shown = " ".join(arguments)
+    """Run a program without a shell.
+
+    With check, an exit code other than 0 raises an error that quotes the program's output.
+    """
+    command_line = " ".join(arguments)
     variables = {**os.environ, "LC_ALL": "C.UTF-8", **(environment or {})}
     variables["PATH"] = f"{variables.get('PATH', '')}:{SEARCH_PATH}"
     try:
-        done = subprocess.run(arguments, input=stdin, capture_output=True, timeout=timeout, check=False, env=variables)
+        process = subprocess.run(
+            arguments, input=stdin, capture_output=True, timeout=timeout, check=False, env=variables
+        )
     except FileNotFoundError:
         raise HostError(f"There is no program {arguments[0]} on this host.") from None
     except subprocess.TimeoutExpired:
-        raise HostError(f"'{shown}' did not finish within {timeout:g} s.") from None
+        raise HostError(f"'{command_line}' did not finish within {timeout:g} s.") from None
     except OSError as error:
-        raise HostError(f"'{shown}' cannot be run: {error.strerror}.") from error
-    completed = Completed(
-        done.returncode, done.stdout.decode("utf-8", "replace"), done.stderr.decode("utf-8", "replace")
+        raise HostError(f"'{command_line}' cannot be run: {error.strerror}.") from error
+    result = Completed(
+        code=process.returncode,
+        out=process.stdout.decode("utf-8", "replace"),
+        err=process.stderr.decode("utf-8", "replace"),
     )
-    if check and completed.code != 0:
-        output = (completed.err.strip() or completed.out.strip())[-2000:]
-        raise HostError(f"'{shown}' failed with exit code {completed.code}: {output}")
-    return completed
+    if check and result.code != 0:
+        output = (result.err.strip() or result.out.strip())[-2000:]
+        raise HostError(f"'{command_line}' failed with exit code {result.code}: {output}")
+    return result
 
 
 def say(text: str) -> None:
@@ -74,15 +81,17 @@ def say(text: str) -> None:
 def wait_until(
     predicate: Callable[[], bool], *, timeout: float, poll: float = POLL_SECONDS, lasting: float = 0.0
 ) -> bool:
-    """Poll a predicate until it has been true for `lasting` seconds. Returns False if that does not happen within `timeout` seconds.
+    """Poll a predicate until it has been true for `lasting` seconds.
 
+    Returns False if that does not happen within `timeout` seconds.
     The predicate is called at least once.
     """
-    end, since = time.monotonic() + timeout, math.inf
+    deadline = time.monotonic() + timeout
+    true_since = math.inf
     while True:
-        since = min(since, time.monotonic()) if predicate() else math.inf
-        if time.monotonic() - since >= lasting:
+        true_since = min(true_since, time.monotonic()) if predicate() else math.inf
+        if time.monotonic() - true_since >= lasting:
             return True
-        if time.monotonic() >= end:
+        if time.monotonic() >= deadline:
             return False
         time.sleep(poll)

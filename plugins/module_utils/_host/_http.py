@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: HTTP requests and TLS client contexts. Separate from _host, because few modules need it and its imports are slow."""
+"""Private to quorate.kubernetes: HTTP requests and TLS client contexts.
+
+Separate from _host, because few modules need it and its imports are slow.
+"""
 
 from __future__ import annotations
 
@@ -28,9 +31,12 @@ class Answer:
 
 
 def tls_context(*, ca: str | None = None, certificate: str | None = None, key: str | None = None) -> ssl.SSLContext:
-    """TLS client context from certificate files. Without a CA the server is not verified: use that only for probes on localhost."""
+    """Create a TLS client context from certificate files.
+
+    Without a CA the server is not verified: use that only for probes on localhost.
+    """
     try:
-        # Not create_default_context: without a CA it loads all authorities of the operating system, which takes 50 ms.
+        # Not create_default_context: without a CA it loads all CAs of the operating system, which takes 50 ms.
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.minimum_version = ssl.TLSVersion.TLSv1_2
         if ca:
@@ -38,7 +44,7 @@ def tls_context(*, ca: str | None = None, certificate: str | None = None, key: s
         else:
             context.check_hostname = False
             context.verify_mode = ssl.CERT_NONE
-        # The bundle may contain an intermediate authority without its root. Python 3.9 has no name for the flag.
+        # The bundle may contain an intermediate CA without its root. Python 3.9 has no name for the flag.
         context.verify_flags |= getattr(ssl, "VERIFY_X509_PARTIAL_CHAIN", 0x80000)
         if certificate:
             context.load_cert_chain(certificate, key)
@@ -64,10 +70,9 @@ def http_request(
             connection = http.client.HTTPSConnection(parts.hostname or "", parts.port, context=context, timeout=timeout)
         else:
             connection = http.client.HTTPConnection(parts.hostname or "", parts.port, timeout=timeout)
+        target = f"{parts.path}?{parts.query}" if parts.query else parts.path
         with contextlib.closing(connection):
-            connection.request(
-                method, parts.path + ("?" + parts.query if parts.query else ""), body, dict(headers or {})
-            )
+            connection.request(method, target, body, dict(headers or {}))
             response = connection.getresponse()
             return Answer(response.status, response.read().decode("utf-8", "replace"))
     # ValueError: the URL is not valid. A member of etcd announces its own.
@@ -76,7 +81,10 @@ def http_request(
 
 
 def ask(url: str, *, ca: str, certificate: str, key: str) -> Answer | None:
-    """Send a request with a client certificate. Return None if the host does not have the certificate, or cannot use it."""
+    """Send a request with a client certificate.
+
+    Return None if the host does not have the certificate, or cannot use it.
+    """
     if not os.path.exists(certificate):
         return None
     try:

@@ -27,6 +27,7 @@ ARCHITECTURES = {
 
 
 def describe() -> Platform:
+    """Return the section C(platform) of a host observation."""
     machine = platform.machine()
     # The 32-bit Raspberry Pi OS boots a 64-bit kernel, but has no libraries for 64-bit programs.
     if machine.endswith("64") and sys.maxsize < 2**32:
@@ -36,34 +37,51 @@ def describe() -> Platform:
         "kernel": platform.release(),
         "python": platform.python_version(),
         "hostname": platform.node(),
-        "system": _distribution(),
+        "system": _describe_distribution(),
     }
 
 
 def os_release() -> dict[str, str]:
-    lines = (_files.read_file("/etc/os-release") or b"").decode("utf-8", "replace").splitlines()
-    return {name: value.strip('"') for name, _equals, value in (line.partition("=") for line in lines)}
+    """Return the variables of /etc/os-release."""
+    content = _files.read_file("/etc/os-release") or b""
+    variables = {}
+    for line in content.decode("utf-8", "replace").splitlines():
+        name, _equals, value = line.partition("=")
+        variables[name] = value.strip('"')
+    return variables
 
 
-def _distribution() -> str:
+def _describe_distribution() -> str:
     release = os_release()
     return f"{release.get('ID', 'unknown')} {release.get('VERSION_ID', '')}".strip()
 
 
 def kernel(features: list[str]) -> Kernel:
+    """Return the section C(kernel) of a host observation. Each feature is a path or the name of a file system."""
     filesystems = (_files.read_file("/proc/filesystems") or b"").decode().split()
-    controllers = _files.read_file("/sys/fs/cgroup/cgroup.controllers")  # only with cgroups of version 2
+    controllers = _files.read_file("/sys/fs/cgroup/cgroup.controllers")
+    # The kernel option cgroup_disable=memory proves nothing: on a Raspberry Pi, a later cgroup_enable overrides it.
+    if controllers is None:
+        cgroup_version = 1
+        has_memory_cgroup = os.path.exists("/sys/fs/cgroup/memory")
+    else:
+        cgroup_version = 2
+        has_memory_cgroup = b"memory" in controllers.split()
+    swap_devices = (_files.read_file("/proc/swaps") or b"").splitlines()[1:]
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     return {
-        "features": {name: os.path.exists(name) if name.startswith("/") else name in filesystems for name in features},
+        "features": {name: _has_feature(name, filesystems) for name in features},
         "modules": os.path.exists("/proc/modules"),
-        "cgroup": 1 if controllers is None else 2,
-        "swap": len((_files.read_file("/proc/swaps") or b"").splitlines()) > 1,
+        "cgroup": cgroup_version,
+        "swap": bool(swap_devices),
         "cpus": os.cpu_count() or 1,
         "memory": memory,
         "memory_class": _reservations.classify_memory(memory),
-        # The kernel option cgroup_disable=memory does not show it, because a later cgroup_enable=memory overrides it on a Raspberry Pi.
-        "memory_cgroup": os.path.exists("/sys/fs/cgroup/memory")
-        if controllers is None
-        else b"memory" in controllers.split(),
+        "memory_cgroup": has_memory_cgroup,
     }
+
+
+def _has_feature(name: str, filesystems: list[str]) -> bool:
+    if name.startswith("/"):
+        return os.path.exists(name)
+    return name in filesystems

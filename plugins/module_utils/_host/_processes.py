@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: processes of a host."""
+"""Private to quorate.kubernetes: reads what /proc says about the processes of a host."""
 
 from __future__ import annotations
 
@@ -11,37 +11,41 @@ import time
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 
+# Positions in /proc/PID/stat, counted from the field after the name of the process.
+_STAT_PARENT_PID = 1
+_STAT_START_TICKS = 19  # clock ticks between the boot of the kernel and the start of the process
+
 
 def every() -> list[int]:
     return [int(name) for name in os.listdir("/proc") if name.isdigit()]
 
 
 def environment(pid: int) -> dict[str, str]:
-    """Environment that a process was started with; empty if the process has ended."""
+    """Return the environment that a process was started with; empty if the process has ended."""
     content = _files.read_file(f"/proc/{pid}/environ") or b""
-    pairs = (entry.split("=", 1) for entry in content.decode("utf-8", "replace").split("\0") if "=" in entry)
-    return dict(pairs)
+    entries = content.decode("utf-8", "replace").split("\0")
+    return dict(entry.split("=", 1) for entry in entries if "=" in entry)
 
 
 def arguments(pid: int) -> list[str]:
-    """Its command line, which may have secrets; empty if the process has ended."""
-    return (_files.read_file(f"/proc/{pid}/cmdline") or b"").decode("utf-8", "replace").split("\0")[:-1]
+    """Return the command line of a process, which may have secrets; empty if the process has ended."""
+    content = _files.read_file(f"/proc/{pid}/cmdline") or b""
+    return content.decode("utf-8", "replace").split("\0")[:-1]
 
 
 def parent(pid: int) -> int:
-    """0 if the process has ended."""
-    content = _files.read_file(f"/proc/{pid}/stat")
-    return int(content.rsplit(b")", 1)[1].split()[1]) if content else 0
+    """Return the ID of the parent process, or 0 if the process has ended."""
+    return _read_stat_field(pid, _STAT_PARENT_PID) or 0
 
 
 def list_cgroup(member: int) -> list[int]:
-    """All processes in the cgroup of a process."""
+    """Return all processes in the cgroup of a process."""
     cgroup = _files.read_file(f"/proc/{member}/cgroup")
     return [pid for pid in every() if _files.read_file(f"/proc/{pid}/cgroup") == cgroup]
 
 
 def program(pid: int) -> str:
-    """Path of the program that a process runs, even if that file was deleted; empty if the process has ended."""
+    """Return the path of the binary of a process, even if that file was deleted; empty if the process has ended."""
     try:
         return os.readlink(f"/proc/{pid}/exe").removesuffix(" (deleted)")
     except OSError:
@@ -49,25 +53,25 @@ def program(pid: int) -> str:
 
 
 def name(pid: int) -> str:
-    """The first 15 characters of the name of its program or script; empty if the process has ended."""
-    return _read(pid, "comm").strip()
+    """Return the first 15 characters of the name of the binary or script; empty if the process has ended."""
+    return _read_proc_file(pid, "comm").strip()
 
 
 def service(pid: int) -> str:
-    """The systemd service that a process belongs to, without C(.service); empty if there is none."""
+    """Return the systemd service that a process belongs to, without C(.service); empty if there is none."""
     # A pod may run a systemd with services of its own. These are below a scope.
-    match = re.search(r"(?m):(?:/[^/\n]+\.slice)+/([^/\n]+)\.service$", _read(pid, "cgroup"))
+    match = re.search(r"(?m):(?:/[^/\n]+\.slice)+/([^/\n]+)\.service$", _read_proc_file(pid, "cgroup"))
     return match[1] if match else ""
 
 
 def deleted_code(pid: int) -> set[str]:
-    """Paths of the binaries and libraries that a process runs, and that were replaced or deleted since."""
-    paths = re.findall(r"(?m)^\S+ ..x. \S+ \S+ \d+ +(/.+) \(deleted\)$", _read(pid, "maps"))
+    """Return the paths of the binaries and libraries that a process runs, and that were replaced or deleted since."""
+    paths = re.findall(r"(?m)^\S+ ..x. \S+ \S+ \d+ +(/.+) \(deleted\)$", _read_proc_file(pid, "maps"))
     # The kernel may show the temporary name that dpkg or rpm gave the file.
     return {re.sub(r"(\.dpkg-\w+|;[0-9a-f]+)$", "", path) for path in paths}
 
 
-def _read(pid: int, file: str) -> str:
+def _read_proc_file(pid: int, file: str) -> str:
     try:
         with open(f"/proc/{pid}/{file}", encoding="utf-8", errors="replace") as stream:
             return stream.read()
@@ -76,28 +80,39 @@ def _read(pid: int, file: str) -> str:
 
 
 def is_replaced(pid: int, digests: _files.Digests) -> bool:
-    """Whether the path of the program of a process has other content by now."""
-    running, path = f"/proc/{pid}/exe", program(pid)
+    """Whether the binary of a process was replaced on disk by a file with other content."""
+    running = f"/proc/{pid}/exe"
+    path = program(pid)
     try:
         return not os.path.samefile(running, path) and digests.of(running) != digests.of(path)
     except OSError:
         return False
 
 
-def _start_ticks(pid: int) -> int | None:
-    """Start of a process, in clock ticks after the boot of the kernel; None if the process has ended."""
+def _read_stat_field(pid: int, position: int) -> int | None:
+    """Return a number from /proc/PID/stat, or None if the process has ended."""
     content = _files.read_file(f"/proc/{pid}/stat")
-    return int(content.rsplit(b")", 1)[1].split()[19]) if content else None
+    if not content:
+        return None
+    # The name is in parentheses, and may itself have spaces and parentheses.
+    fields = content.rsplit(b")", 1)[1].split()
+    return int(fields[position])
 
 
 def boot_id() -> str:
-    """A text that changes with each boot. The ID of the kernel alone stays the same if a container boots, so the start of the first process is part of it."""
-    return f"{(_files.read_file('/proc/sys/kernel/random/boot_id') or b'').decode().strip()} {_start_ticks(1)}"
+    """Return a text that changes with each boot.
+
+    The ID of the kernel alone stays the same if a container boots, so the start of the first process is part of it.
+    """
+    kernel_boot_id = _files.read_file("/proc/sys/kernel/random/boot_id") or b""
+    init_start_ticks = _read_stat_field(1, _STAT_START_TICKS)
+    return f"{kernel_boot_id.decode().strip()} {init_start_ticks}"
 
 
 def started(pid: int) -> float | None:
-    """Start time of a process, in seconds since the epoch; None if the process has ended."""
-    ticks = _start_ticks(pid)
+    """Return the start time of a process, in seconds since the epoch; None if the process has ended."""
+    ticks = _read_stat_field(pid, _STAT_START_TICKS)
     if ticks is None:
         return None
-    return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
+    boot_time = time.time() - time.clock_gettime(time.CLOCK_BOOTTIME)
+    return boot_time + ticks / os.sysconf("SC_CLK_TCK")

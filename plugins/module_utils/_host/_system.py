@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: observes what other software and the operating system have set up on a host. The preflight judges it."""
+"""Private to quorate.kubernetes: observes what other software and the operating system have set up on a host.
+
+The preflight judges it.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +26,7 @@ if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import (
         Cni,
         Folder,
+        Listener,
         Resolver,
         System,
     )
@@ -42,131 +46,160 @@ SERVICE_INTERFACE = "kube-ipvs0"
 
 
 def observe(*, modules: Iterable[str], folders: Mapping[str, str], new: bool) -> System:
-    """The section C(system) of an observation.
+    """Return the section C(system) of an observation.
 
     Args:
         modules: kernel modules that the host has to load.
-        folders: folders that the collection uses, each with the user that needs it; empty for several users.
-        new: whether the host has no components yet. Only then is its packet filter read, which takes seconds on a large cluster.
+        folders: directories that the collection uses, each with the user that needs it; empty for several users.
+        new: whether the host has no components yet. Only then is its packet filter read, which takes seconds on a large
+            cluster.
     """
     return {
-        "addresses": {str(one.ip): name for name, one in _network.addresses() if name != SERVICE_INTERFACE},
+        "addresses": {str(address.ip): name for name, address in _network.addresses() if name != SERVICE_INTERFACE},
         "login_address": _network.login_address(),
-        "listeners": [
-            {"protocol": protocol, "address": address, "port": port}
-            for protocol in ("tcp", "udp")
-            for address, port in _network.listeners(protocol)
-        ],
+        "listeners": _list_listeners("tcp") + _list_listeners("udp"),
         "resolver": resolver(),
         "cni": first_cni_configuration(),
         "unloadable_modules": unloadable(modules),
         "firewall": firewall(new=new),
-        "widest_routes": widest_routes(_text("/proc/net/route")) if new else [],
+        "widest_routes": widest_routes(_read_text("/proc/net/route")) if new else [],
         "lacks_apparmor_parser": _lacks_apparmor_parser(),
-        "glibc": _glibc(),
+        "glibc": _read_glibc_version(),
         "folders": {path: folder(path, user=user) for path, user in folders.items()},
     }
 
 
-def _text(path: str) -> str:
+def _list_listeners(protocol: str) -> list[Listener]:
+    return [{"protocol": protocol, "address": address, "port": port} for address, port in _network.listeners(protocol)]
+
+
+def _read_text(path: str) -> str:
     return (_files.read_file(path, 1 << 20) or b"").decode("utf-8", "replace")
 
 
 def widest_routes(table: str) -> list[str]:
-    """The largest networks in the text of /proc/net/route. A route without an interface rejects or drops its packets."""
-    rows = [row for row in map(str.split, table.splitlines()[1:]) if len(row) > 7 and row[0] != "*"]
-    found = {
-        (bin(int(row[7], 16)).count("1"), socket.inet_ntoa(int(row[1], 16).to_bytes(4, sys.byteorder))) for row in rows
-    }
-    return [f"{address}/{length}" for length, address in sorted(found)[:MOST_ROUTES]]
+    """Return the largest networks in the text of /proc/net/route."""
+    networks = set()
+    for line in table.splitlines()[1:]:
+        fields = line.split()
+        # A route without an interface rejects or drops its packets.
+        if len(fields) < 8 or fields[0] == "*":
+            continue
+        destination = int(fields[1], 16).to_bytes(4, sys.byteorder)
+        netmask = int(fields[7], 16)
+        prefix_length = bin(netmask).count("1")
+        networks.add((prefix_length, socket.inet_ntoa(destination)))
+    return [f"{address}/{length}" for length, address in sorted(networks)[:MOST_ROUTES]]
 
 
 def resolver(candidates: Iterable[str] = (RESOLVER, *UPSTREAM_RESOLVERS), systemd: str = SYSTEMD_RESOLVER) -> Resolver:
-    """The file with the name servers for pods, and its first server on the loopback address, which pods cannot reach."""
-    paths = [systemd, *candidates] if os.path.exists(systemd) else [*candidates]
-    servers = {path: re.findall(r"(?m)^\s*nameserver\s+(\S+)", _text(path)) for path in paths}
-    local = {
-        path: next((one for one in found if one.startswith("127.") or one == "::1"), "")
-        for path, found in servers.items()
-    }
-    path = (
-        next((path for path in paths if servers[path] and not local[path]), paths[0]) if local[paths[0]] else paths[0]
-    )
-    return {"path": path, "loopback": local[path]}
+    """Choose the resolv.conf for pods, which cannot reach a name server on a loopback address of the host.
+
+    If no file is usable, the result is the first one, with its first such server.
+    """
+    paths = list(candidates)
+    if os.path.exists(systemd):
+        paths.insert(0, systemd)
+    servers = {path: re.findall(r"(?m)^\s*nameserver\s+(\S+)", _read_text(path)) for path in paths}
+
+    loopback = _find_loopback_address(servers[paths[0]])
+    if loopback:
+        for path in paths:
+            if servers[path] and not _find_loopback_address(servers[path]):
+                return {"path": path, "loopback": ""}
+    return {"path": paths[0], "loopback": loopback}
+
+
+def _find_loopback_address(addresses: Iterable[str]) -> str:
+    for address in addresses:
+        if address.startswith("127.") or address == "::1":
+            return address
+    return ""
 
 
 def first_cni_configuration(directory: str = CNI_DIRECTORY) -> Cni | None:
-    """The file that container runtimes use for new pods, which is the first by name, and the types of its plugins."""
-    names = sorted(os.listdir(directory)) if os.path.isdir(directory) else []
-    name = next(
-        (
-            name
-            for name in names
-            if name.endswith((".conf", ".conflist", ".json")) and os.path.isfile(f"{directory}/{name}")
-        ),
-        None,
-    )
-    if name is None:
+    """Return the file that container runtimes use for new pods, which is the first by name, with its plugins."""
+    if not os.path.isdir(directory):
         return None
+    for name in sorted(os.listdir(directory)):
+        path = f"{directory}/{name}"
+        if name.endswith((".conf", ".conflist", ".json")) and os.path.isfile(path):
+            return {"path": path, "types": _read_cni_plugin_types(path)}
+    return None
+
+
+def _read_cni_plugin_types(path: str) -> list[str]:
     try:
-        content = json.loads(_text(f"{directory}/{name}"))
-        types = [str(plugin["type"]) for plugin in content.get("plugins") or [content]]
+        configuration = json.loads(_read_text(path))
+        plugins = configuration.get("plugins") or [configuration]
+        return [str(plugin["type"]) for plugin in plugins]
     except (ValueError, AttributeError, KeyError, TypeError):
-        types = []
-    return {"path": f"{directory}/{name}", "types": types}
+        return []
 
 
 def unloaded(modules: Iterable[str]) -> list[str]:
-    """Those of the modules that are neither loaded nor a part of the kernel."""
+    """Return those of the modules that are neither loaded nor a part of the kernel."""
     absent = [name for name in modules if not os.path.exists(f"/sys/module/{name.replace('-', '_')}")]
-    built_in = _text(f"/lib/modules/{os.uname().release}/modules.builtin").replace("-", "_") if absent else ""
+    if not absent:
+        return []
+    built_in = _read_text(f"/lib/modules/{os.uname().release}/modules.builtin").replace("-", "_")
     return [name for name in absent if f"/{name.replace('-', '_')}.ko" not in built_in]
 
 
 def unloadable(modules: Iterable[str]) -> dict[str, str]:
-    """Why each module that is not loaded cannot be: it is C(absent), C(forbidden) by modprobe.d, or the kernel is C(locked)."""
+    """Return the reason for each kernel module that cannot be loaded.
+
+    The module is C(absent), it is C(forbidden) by modprobe.d, or the kernel is C(locked).
+    """
     if not os.path.exists("/proc/modules") or not shutil.which("modprobe", path=_host.SEARCH_PATH):
         return {}
-    locked = _text("/proc/sys/kernel/modules_disabled").strip() == "1"
-    found = {}
+    is_locked = _read_text("/proc/sys/kernel/modules_disabled").strip() == "1"
+    reasons = {}
     for name in unloaded(modules):
-        done = _host.run(["modprobe", "--dry-run", "--verbose", "--", name], check=False)
-        if done.code:
-            found[name] = "absent"
-        elif re.search(r"(?m)^install\s+\S*\b(true|false)\b", done.out):
-            found[name] = "forbidden"
-        elif locked and done.out.strip():
-            found[name] = "locked"
-    return found
+        result = _host.run(["modprobe", "--dry-run", "--verbose", "--", name], check=False)
+        if result.code:
+            reasons[name] = "absent"
+        elif re.search(r"(?m)^install\s+\S*\b(true|false)\b", result.out):
+            reasons[name] = "forbidden"
+        elif is_locked and result.out.strip():
+            reasons[name] = "locked"
+    return reasons
 
 
 def firewall(*, new: bool) -> str:
-    """The firewall that blocks connections by default, other than firewalld; empty if there is none. See C(observe) for C(new)."""
-    return "ufw" if _runs_ufw() else _blocking_filter() if new else ""
+    """Return the firewall that blocks connections by default, other than firewalld; empty if there is none.
+
+    See C(observe) for C(new).
+    """
+    if _is_ufw_enabled():
+        return "ufw"
+    if new:
+        return _detect_blocking_filter()
+    return ""
 
 
-def _runs_ufw() -> bool:
+def _is_ufw_enabled() -> bool:
     # The file stays when the package is removed.
-    return bool(re.search(r"(?mi)^ENABLED=.?yes", _text(UFW_SETTINGS)) and shutil.which("ufw", path=_host.SEARCH_PATH))
-
-
-def _blocking_filter() -> str:
-    """The packet filter that refuses incoming connections by default; empty if none does."""
-    if re.search(r"(?m)^-P INPUT DROP|^-A INPUT -j (DROP|REJECT)", _output("iptables", "--list-rules", "INPUT")):
-        return "iptables"
-    return (
-        "nftables"
-        if re.search(r"hook (input|forward) .*policy drop", _own_chains(_output("nft", "list", "chains")))
-        else ""
+    return bool(
+        re.search(r"(?mi)^ENABLED=.?yes", _read_text(UFW_SETTINGS)) and shutil.which("ufw", path=_host.SEARCH_PATH)
     )
 
 
-def _own_chains(chains: str) -> str:
-    """Chains of nftables without those that iptables has made. flannel adds its rules to these."""
-    return re.sub(r"chain (INPUT|FORWARD) \{[^}]*\}", "", chains)
+def _detect_blocking_filter() -> str:
+    """Return the packet filter that refuses incoming connections by default; empty if none does."""
+    rules = _read_command_output("iptables", "--list-rules", "INPUT")
+    if re.search(r"(?m)^-P INPUT DROP|^-A INPUT -j (DROP|REJECT)", rules):
+        return "iptables"
+
+    chains = _read_command_output("nft", "list", "chains")
+    # Ignore the chains that iptables has made, because flannel adds its rules to these.
+    native_chains = re.sub(r"chain (INPUT|FORWARD) \{[^}]*\}", "", chains)
+    if re.search(r"hook (input|forward) .*policy drop", native_chains):
+        return "nftables"
+    return ""
 
 
-def _output(*arguments: str) -> str:
+def _read_command_output(*arguments: str) -> str:
     try:
         return _host.run(arguments, check=False, timeout=10).out
     except _host.HostError:
@@ -174,53 +207,78 @@ def _output(*arguments: str) -> str:
 
 
 def _lacks_apparmor_parser() -> bool:
+    if not _read_text("/sys/module/apparmor/parameters/enabled").startswith("Y"):
+        return False
     # Runtimes do not use AppArmor inside a container.
-    enabled = _text("/sys/module/apparmor/parameters/enabled").startswith("Y") and not os.path.exists(
-        "/run/systemd/container"
-    )
-    return enabled and not shutil.which("apparmor_parser", path=_host.SEARCH_PATH)
+    if os.path.exists("/run/systemd/container"):
+        return False
+    return not shutil.which("apparmor_parser", path=_host.SEARCH_PATH)
 
 
-def _glibc() -> str:
+def _read_glibc_version() -> str:
     with contextlib.suppress(ValueError, OSError):
         return (os.confstr("CS_GNU_LIBC_VERSION") or "").rpartition(" ")[2]
     return ""
 
 
 def folder(path: str, *, user: str, fstab: str = FSTAB) -> Folder:
-    """What could keep a user from using a folder, which need not exist yet.
+    """Find what could keep a user from using a directory, which need not exist yet. The type explains each key."""
+    real_path = os.path.realpath(path)
+    real_prefixes = _list_path_prefixes(real_path)
+    prefixes = list(dict.fromkeys(_list_path_prefixes(path) + real_prefixes))
+    nearest_existing = next(prefix for prefix in reversed(real_prefixes) if os.path.exists(prefix))
+    unmounted = _read_fstab_mount_points(fstab) - _read_active_mount_points()
 
-    Returns:
-        C(real): its path without links. C(options): C(noexec) and C(ro) of its file system. C(broken): a part of the path that is no folder, such as
-        a link to nothing. C(closed): a folder on the way that the user cannot enter. C(unmounted): a mount point on the way that is not mounted.
-        C(label): that of SELinux, which it has or would inherit.
-    """
-    real = os.path.realpath(path)
-    way = list(dict.fromkeys([*_way_to(path), *_way_to(real)]))
-    nearest = next(part for part in reversed(_way_to(real)) if os.path.exists(part))
-    flags = os.statvfs(nearest).f_flag
-    rows = [row for line in _text(fstab).splitlines() if len(row := line.partition("#")[0].split()) > 3]
-    mounted = {row[4] for line in _text("/proc/self/mountinfo").splitlines() if len(row := line.split(" ")) > 4}
-    unmounted = {row[1].rstrip("/") for row in rows if "noauto" not in row[3].split(",")} - mounted
-    # A folder of one user gets its owner from the collection.
-    passed = [part for part in way if os.path.isdir(part) and not (user and os.path.realpath(part) == real)]
+    to_enter = [prefix for prefix in prefixes if os.path.isdir(prefix)]
+    if user:
+        # The collection makes the user the owner of the directory itself.
+        to_enter = [prefix for prefix in to_enter if os.path.realpath(prefix) != real_path]
+
+    broken_paths = (prefix for prefix in prefixes if os.path.lexists(prefix) and not os.path.isdir(prefix))
+    closed_paths = (prefix for prefix in to_enter if not _may_enter(prefix, user))
+    unmounted_paths = (prefix for prefix in prefixes if prefix in unmounted and not os.path.islink(prefix))
     return {
-        "real": real,
-        "options": [name for name, flag in (("noexec", os.ST_NOEXEC), ("ro", os.ST_RDONLY)) if flags & flag],
-        "label": _label(nearest),
-        "broken": next((part for part in way if os.path.lexists(part) and not os.path.isdir(part)), ""),
-        "closed": next((part for part in passed if not _may_enter(part, user)), ""),
-        "unmounted": next((part for part in way if part in unmounted and not os.path.islink(part)), ""),
+        "real": real_path,
+        "options": _read_mount_restrictions(nearest_existing),
+        "label": _read_selinux_label(nearest_existing),
+        "broken": next(broken_paths, ""),
+        "closed": next(closed_paths, ""),
+        "unmounted": next(unmounted_paths, ""),
     }
 
 
-def _label(path: str) -> str:
+def _read_fstab_mount_points(fstab: str) -> set[str]:
+    """Return the paths that should be mounted at boot."""
+    mount_points = set()
+    for line in _read_text(fstab).splitlines():
+        fields = line.partition("#")[0].split()
+        if len(fields) < 4:
+            continue
+        _device, mount_point, _type, options = fields[:4]
+        if "noauto" not in options.split(","):
+            mount_points.add(mount_point.rstrip("/"))
+    return mount_points
+
+
+def _read_active_mount_points() -> set[str]:
+    rows = [line.split(" ") for line in _read_text("/proc/self/mountinfo").splitlines()]
+    return {row[4] for row in rows if len(row) > 4}
+
+
+def _read_mount_restrictions(path: str) -> list[str]:
+    flags = os.statvfs(path).f_flag
+    restrictions = {"noexec": os.ST_NOEXEC, "ro": os.ST_RDONLY}
+    return [name for name, flag in restrictions.items() if flags & flag]
+
+
+def _read_selinux_label(path: str) -> str:
     with contextlib.suppress(OSError):
         return os.getxattr(path, "security.selinux").decode("utf-8", "replace").rstrip("\0")
     return ""
 
 
-def _way_to(path: str) -> list[str]:
+def _list_path_prefixes(path: str) -> list[str]:
+    """Return C(/), C(/var) and C(/var/lib) for the path C(/var/lib)."""
     parts = path.strip("/").split("/")
     return ["/" + "/".join(parts[:number]) for number in range(len(parts) + 1)]
 
@@ -235,5 +293,5 @@ def _may_enter(path: str, user: str) -> bool:
             return bool(status.st_mode & stat.S_IXGRP)
     with contextlib.suppress(OSError):
         if "system.posix_acl_access" in os.listxattr(path):
-            return True  # its list of users may allow more than its mode
+            return True  # its ACL may allow more than its mode
     return bool(status.st_mode & stat.S_IXOTH)

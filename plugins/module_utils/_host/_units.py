@@ -17,8 +17,9 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _failure_cause
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _processes
 
-# Journal fields with the invocation ID of a unit: the first in messages of systemd about it, the second in messages of the unit.
-_INVOCATION = ("INVOCATION_ID", "_SYSTEMD_INVOCATION_ID")
+# Journal fields with the invocation ID of a unit: the first in messages of systemd about it, the second in messages of
+# the unit.
+_INVOCATION_FIELDS = ("INVOCATION_ID", "_SYSTEMD_INVOCATION_ID")
 
 JOURNAL_LINES = 10000
 """After a fatal error, Go prints the stacks of all goroutines."""
@@ -28,7 +29,7 @@ YOUNG_SECONDS = 120.0
 JOURNAL = "/run/systemd/journal/socket"
 
 ENDED = ("inactive", "failed")
-_STATIC = ("static", "generated", "indirect")
+_STATIC_STATES = ("static", "generated", "indirect")
 _UNIT_PROPERTIES = (
     "LoadState,ActiveState,UnitFileState,MainPID,InvocationID,NeedDaemonReload,ActiveEnterTimestampMonotonic,NRestarts"
 )
@@ -42,7 +43,8 @@ class UnitState:
         loaded: whether systemd has loaded a unit file for it.
         active: ActiveState, such as C(active), C(activating), C(failed), C(inactive).
         enabled: whether systemd starts it at boot.
-        static: whether it cannot be enabled or disabled directly: its UnitFileState is C(static), C(generated) or C(indirect).
+        static: whether it cannot be enabled or disabled directly: its UnitFileState is C(static), C(generated) or
+            C(indirect).
         pid: ID of the main process; 0 if there is none.
         invocation: invocation ID of the last start; empty if the unit was never started.
         reload_needed: whether unit files changed since the last C(daemon-reload).
@@ -67,39 +69,39 @@ class UnitState:
 
 
 def unit_states(units: Iterable[str]) -> dict[str, UnitState]:
-    """States of several units by name, from one call of systemctl."""
+    """Return the states of several units by name, from one call of systemctl."""
     names = list(units)
     if not names:
         return {}
     output = _host.run(["systemctl", "show", "--property", _UNIT_PROPERTIES, *names]).out
-    boot = time.time() - time.monotonic()
+    boot_time = time.time() - time.monotonic()
     states = {}
     for name, block in zip(names, output.strip().split("\n\n")):
         properties = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
-        entered = int(properties.get("ActiveEnterTimestampMonotonic") or 0)
+        activated_microseconds = int(properties.get("ActiveEnterTimestampMonotonic") or 0)
         states[name] = UnitState(
             loaded=properties.get("LoadState") == "loaded",
             active=properties.get("ActiveState", "inactive"),
-            enabled=properties.get("UnitFileState") in ("enabled", "enabled-runtime", "alias", *_STATIC),
-            static=properties.get("UnitFileState") in _STATIC,
+            enabled=properties.get("UnitFileState") in ("enabled", "enabled-runtime", "alias", *_STATIC_STATES),
+            static=properties.get("UnitFileState") in _STATIC_STATES,
             pid=int(properties.get("MainPID") or 0),
             invocation=properties.get("InvocationID", ""),
             reload_needed=properties.get("NeedDaemonReload") == "yes",
-            activated=boot + entered / 1e6 if entered else 0.0,
+            activated=boot_time + activated_microseconds / 1e6 if activated_microseconds else 0.0,
             restarts=int(properties.get("NRestarts") or 0),
         )
     return states
 
 
 def running_services(names: Sequence[str]) -> list[str]:
-    """The services that have not ended. It takes a third of the time of L(unit_states)."""
+    """Return the services that have not stopped. It takes a third of the time of L(read_unit_states)."""
     if not names:
         return []
     # The exit code is not 0 if no service is active.
-    done = _host.run(["systemctl", "is-active", *(f"{name}.service" for name in names)], check=False)
-    states = done.out.split()
+    result = _host.run(["systemctl", "is-active", *(f"{name}.service" for name in names)], check=False)
+    states = result.out.split()
     if len(states) != len(names):
-        raise _host.HostError(f"systemctl cannot read the state of services: {done.err.strip()}")
+        raise _host.HostError(f"systemctl cannot read the state of services: {result.err.strip()}")
     return [name for name, state in zip(names, states) if state not in ENDED]
 
 
@@ -131,14 +133,18 @@ def write_to_journal(unit: str, message: str) -> None:
         "SYSLOG_IDENTIFIER": "quorate",
         "OBJECT_SYSTEMD_UNIT": unit,
     }
+    datagram = "".join(f"{name}={value}\n" for name, value in fields.items())
     with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as journal:
         journal.settimeout(1)
-        journal.sendto("".join(f"{name}={value}\n" for name, value in fields.items()).encode(), JOURNAL)
+        journal.sendto(datagram.encode(), JOURNAL)
 
 
 @dataclasses.dataclass
 class Start:
-    """The journal lines of one start of a unit, with the times of the first and the last one in seconds since the epoch."""
+    """The journal lines of one invocation (one start) of a unit.
+
+    The times are those of the first and the last line, in seconds since the epoch.
+    """
 
     lines: list[str] = dataclasses.field(default_factory=list)
     began: float = 0.0
@@ -146,44 +152,68 @@ class Start:
 
 
 def last_start(unit: str, state: UnitState, *, since: float = 0.0) -> Start:
-    """The start that shows why a unit fails. If systemd has just restarted it, that is the one before, until the new process has failed too."""
-    *earlier, last = _starts(unit, since) or [Start()]
-    is_young = (last.ended if state.ended else time.time()) - last.began < YOUNG_SECONDS
-    if earlier and state.restarts and is_young and not _failure_cause.causes(last.lines):
-        # The rate limit of journald drops the output of later starts, if each one prints long stack traces.
-        series = [one for one in reversed(earlier[-state.restarts :]) if last.began - one.ended < YOUNG_SECONDS]
-        return dataclasses.replace(
-            next((one for one in series if _failure_cause.causes(one.lines)), earlier[-1]), ended=last.ended
-        )
-    return last
+    """Return the log of the invocation that shows why a unit fails.
+
+    If systemd has just restarted the unit, that is an earlier invocation, until the new process has failed too.
+    """
+    invocations = _read_invocations(unit, since)
+    if not invocations:
+        return Start()
+    latest = invocations[-1]
+    earlier = invocations[:-1]
+    ran_until = latest.ended if state.ended else time.time()
+    was_just_restarted = state.restarts and ran_until - latest.began < YOUNG_SECONDS
+    if not earlier or not was_just_restarted or _failure_cause.causes(latest.lines):
+        return latest
+
+    # The rate limit of journald drops the output of later starts, if each one prints long stack traces.
+    for invocation in reversed(earlier[-state.restarts :]):
+        is_recent = latest.began - invocation.ended < YOUNG_SECONDS
+        if is_recent and _failure_cause.causes(invocation.lines):
+            return dataclasses.replace(invocation, ended=latest.ended)
+    return dataclasses.replace(earlier[-1], ended=latest.ended)
 
 
 def why_failed(unit: str, *, since: float = 0.0) -> str:
-    """The lines of a unit's journal that show why it has failed. Empty without a journal."""
-    with contextlib.suppress(_host.HostError):
-        return _failure_cause.excerpt(last_start(unit, unit_states([unit])[unit], since=since).lines)
-    return ""
+    """Return the lines of a unit's journal that show why it has failed. Empty without a journal."""
+    try:
+        state = unit_states([unit])[unit]
+        invocation = last_start(unit, state, since=since)
+    except _host.HostError:
+        return ""
+    return _failure_cause.excerpt(invocation.lines)
 
 
-def _starts(unit: str, since: float) -> list[Start]:
-    fields = ",".join(("MESSAGE", "SYSLOG_IDENTIFIER", *_INVOCATION))
+def _read_invocations(unit: str, since: float) -> list[Start]:
+    """Read the journal of a unit, and group its lines by invocation, the oldest first."""
+    fields = ",".join(("MESSAGE", "SYSLOG_IDENTIFIER", *_INVOCATION_FIELDS))
     # Without --all, journalctl leaves out long messages, such as a JSON line with a stack trace.
     options = ["--all", "--lines", str(JOURNAL_LINES), "--no-pager", "--output", "json", f"--output-fields={fields}"]
-    starts: dict[str, Start] = {}
-    invocation = ""
-    for line in _host.run(["journalctl", "--unit", unit, *options], check=False).out.split("\n"):
+    output = _host.run(["journalctl", "--unit", unit, *options], check=False).out
+
+    invocations: dict[str, Start] = {}
+    invocation_id = ""
+    for line in output.split("\n"):
         with contextlib.suppress(ValueError):
             entry = json.loads(line)
-            at = int(entry.get("__REALTIME_TIMESTAMP") or 0) / 1e6
-            if at >= since and entry.get("SYSLOG_IDENTIFIER") not in ("quorate", "systemd-coredump"):
-                invocation = next((str(entry[field]) for field in _INVOCATION if entry.get(field)), invocation)
-                start = starts.setdefault(invocation, Start(began=at))
-                start.lines.append(_message(entry))
-                start.ended = at
-    return list(starts.values())
+            timestamp = int(entry.get("__REALTIME_TIMESTAMP") or 0) / 1e6
+            if timestamp < since or entry.get("SYSLOG_IDENTIFIER") in ("quorate", "systemd-coredump"):
+                continue
+            invocation_id = _get_invocation_id(entry, default=invocation_id)
+            invocation = invocations.setdefault(invocation_id, Start(began=timestamp))
+            invocation.lines.append(_decode_message(entry))
+            invocation.ended = timestamp
+    return list(invocations.values())
 
 
-def _message(entry: Mapping[str, Any]) -> str:
+def _get_invocation_id(entry: Mapping[str, Any], *, default: str) -> str:
+    for field in _INVOCATION_FIELDS:
+        if entry.get(field):
+            return str(entry[field])
+    return default
+
+
+def _decode_message(entry: Mapping[str, Any]) -> str:
     text = entry.get("MESSAGE") or ""
     # journalctl prints messages that are not plain text as a list of bytes.
     return bytes(text).decode("utf-8", "replace") if isinstance(text, list) else str(text)

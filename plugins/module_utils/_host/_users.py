@@ -11,7 +11,10 @@ import pwd
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
 USER_MARK = "quorate.kubernetes"
-"""Comment of the system users that the collection created. A package of the operating system may create a user of the same name."""
+"""Comment of the system users that the collection created.
+
+A package of the operating system may create a user of the same name.
+"""
 
 
 def user_exists(name: str) -> bool:
@@ -30,7 +33,7 @@ def make_system_user(name: str) -> None:
 
 
 def made_users() -> list[str]:
-    """System users that the collection created."""
+    """Return the system users that the collection created."""
     return sorted(entry.pw_name for entry in pwd.getpwall() if entry.pw_gecos == USER_MARK)
 
 

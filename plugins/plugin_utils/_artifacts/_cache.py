@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the cache of artifacts on the control node. Several processes of Ansible can use it at the same time.
+"""Private to quorate.kubernetes: the cache of artifacts on the control node.
 
-It contains the downloads by source, an empty file C(complete/DIGEST) for each complete one, compressed files as C(packed/DIGEST.zlib), the bundles
-that are being sent in C(bundles), and locks.
+Several processes of Ansible can use it at the same time.
+It contains the downloads by source, an empty file C(complete/DIGEST) for each complete one, compressed files as
+C(packed/DIGEST.zlib), the bundles that are being sent in C(bundles), and locks.
 """
 
 from __future__ import annotations
@@ -29,12 +30,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 BLOCK = 1 << 20
 
 
-class _Digests(_files.Digests):
+class _LocalDigestCache(_files.Digests):
     """Digests of files on the control node, where Ansible does not run as root."""
 
     def save(self) -> None:
         if self._dirty:
-            write_text(self._path, json.dumps(self._known, indent=1, sort_keys=True))
+            write_text(self._path, json.dumps(self._entries, indent=1, sort_keys=True))
             self._dirty = False
 
 
@@ -60,24 +61,30 @@ class Cache:
     def locked(self, name: str) -> Iterator[None]:
         """Lock a task by its name. Other processes wait, and then find the task done."""
         path = self.path("locks", hashlib.sha256(name.encode()).hexdigest()[:32])
-        _make_folder(path)
+        _make_parent_directory(path)
         with open(path, "w", encoding="utf-8") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             yield
 
-    def digests(self, paths: Iterable[str]) -> dict[str, str]:
-        """SHA-256 of each file. A file is read again only if it has changed."""
+    def hash_files(self, paths: Iterable[str]) -> dict[str, str]:
+        """Return the SHA-256 of each file. A file is read again only if it has changed."""
         with self.locked("digests"):
-            known = _Digests(self.path("digests.json")).load()
-            found = {}
+            digests = _LocalDigestCache(self.path("digests.json")).load()
+            by_path = {}
             for path in paths:
-                with _explained(f"Reading {path}", "Check that you may read this file."):
-                    found[path] = known.of(path)
-            known.save()
-        return found
+                with _translate_os_errors(f"Reading {path}", "Check that you may read this file."):
+                    by_path[path] = digests.of(path)
+            digests.save()
+        return by_path
+
+    def hash_file(self, path: str) -> str:
+        return self.hash_files([path])[path]
 
     def record_complete(self, digest: str) -> None:
-        """Record that the download with this digest was complete. Earlier versions of the collection also kept incomplete ones."""
+        """Record that the download with this digest was complete.
+
+        Earlier versions of the collection also kept incomplete ones.
+        """
         path = self.path("complete", digest)
         with self.locked(path):
             write_text(path, "")
@@ -87,53 +94,53 @@ class Cache:
 
     def pack(self, sources: Mapping[str, str]) -> None:
         """Compress files, given as path by digest. Each file is compressed only once for all hosts."""
-        with ThreadPoolExecutor(os.cpu_count() or 1) as threads:
-            list(threads.map(lambda digest: self._pack(digest, sources[digest]), sources))
+        with ThreadPoolExecutor(os.cpu_count() or 1) as executor:
+            list(executor.map(lambda digest: self._pack(digest, sources[digest]), sources))
 
-    def _packed(self, digest: str) -> str:
+    def _get_packed_path(self, digest: str) -> str:
         return self.path("packed", f"{digest}.zlib")
 
     def _pack(self, digest: str, source: str) -> None:
-        target = self._packed(digest)
+        target = self._get_packed_path(digest)
         with self.locked(target):
             if os.path.exists(target):
                 return
             with temporary(target) as file, open(source, "rb") as content:
-                verified = hashlib.sha256()
-                for part in _compression.compress(_blocks(content, verified)):
+                hasher = hashlib.sha256()
+                for part in _compression.compress(_read_and_hash(content, hasher)):
                     file.write(part)
-                if verified.hexdigest() != digest:
+                if hasher.hexdigest() != digest:
                     raise _plan.ArtifactError(
                         f"{source} changed while it was read. Run again when nothing writes to it."
                     )
 
     @contextlib.contextmanager
-    def bundle(self, sources: Mapping[str, str]) -> Iterator[tuple[str, list[Part]]]:
+    def open_bundle(self, sources: Mapping[str, str]) -> Iterator[tuple[str, list[Part]]]:
         """Create one file with the compressed content of several files, given as path by digest.
 
         Hosts that lack the same files share it. The last process that uses it deletes it.
         """
         self.pack(sources)
-        contents = {digest: self._packed(digest) for digest in sources}
-        key = hashlib.sha256("\n".join(contents.values()).encode()).hexdigest()[:32]
+        packed_paths = {digest: self._get_packed_path(digest) for digest in sources}
+        key = hashlib.sha256("\n".join(packed_paths.values()).encode()).hexdigest()[:32]
         path = self.path("bundles", key)
         with self.locked(path):
             if not os.path.exists(path):
-                _concatenate(list(contents.values()), path)
-            user: IO[Any] = open(path, "rb")  # noqa: SIM115 - its lock is held until the bundle is sent
-            fcntl.flock(user, fcntl.LOCK_SH)
+                _concatenate(list(packed_paths.values()), path)
+            reader: IO[Any] = open(path, "rb")  # noqa: SIM115 - its lock is held until the bundle is sent
+            fcntl.flock(reader, fcntl.LOCK_SH)
         try:
-            yield path, _parts(contents)
+            yield path, _locate_parts(packed_paths)
         finally:
-            user.close()
+            reader.close()
             with self.locked(path):
                 _remove_unused(path)
 
 
-def _blocks(content: IO[bytes], digest: Any) -> Iterator[bytes]:
+def _read_and_hash(content: IO[bytes], hasher: Any) -> Iterator[bytes]:
     """Read a file in blocks and update the digest on the way."""
     for block in iter(lambda: content.read(BLOCK), b""):
-        digest.update(block)
+        hasher.update(block)
         yield block
 
 
@@ -144,10 +151,10 @@ def _concatenate(paths: Sequence[str], target: str) -> None:
                 shutil.copyfileobj(content, file, BLOCK)
 
 
-def _parts(contents: Mapping[str, str]) -> list[Part]:
+def _locate_parts(packed_paths: Mapping[str, str]) -> list[Part]:
     parts = []
     offset = 0
-    for digest, path in contents.items():
+    for digest, path in packed_paths.items():
         length = os.path.getsize(path)
         parts.append(Part(digest, offset, length))
         offset += length
@@ -155,18 +162,19 @@ def _parts(contents: Mapping[str, str]) -> list[Part]:
 
 
 def _remove_unused(path: str) -> None:
+    """Delete a bundle, unless another process still holds a shared lock on it."""
     with contextlib.suppress(FileNotFoundError, BlockingIOError), open(path, "rb") as file:
         fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         os.unlink(path)
 
 
-def _make_folder(path: str) -> None:
-    folder = os.path.dirname(path)
-    with _explained(
-        f"Creating the directory {folder}",
+def _make_parent_directory(path: str) -> None:
+    directory = os.path.dirname(path)
+    with _translate_os_errors(
+        f"Creating the directory {directory}",
         "If it is the cache, set artifacts_cache to a directory that you may write to.",
     ):
-        os.makedirs(folder, mode=0o700, exist_ok=True)
+        os.makedirs(directory, mode=0o700, exist_ok=True)
 
 
 @contextlib.contextmanager
@@ -175,18 +183,21 @@ def temporary(path: str, *, mode: int = 0o600) -> Iterator[IO[bytes]]:
 
     The temporary name is constant, so the next run overwrites what a killed run left behind.
     """
-    _make_folder(path)
-    name = os.path.join(os.path.dirname(path), f".{os.path.basename(path)}.part")
-    with _explained(f"Writing {path}", "Check that you may write to its directory, and that the disk has space."):
+    _make_parent_directory(path)
+    partial_path = os.path.join(os.path.dirname(path), f".{os.path.basename(path)}.part")
+    with _translate_os_errors(
+        f"Writing {path}", "Check that you may write to its directory, and that the disk has space."
+    ):
         try:
-            with open(os.open(name, os.O_RDWR | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, mode), "w+b") as file:
+            descriptor = os.open(partial_path, os.O_RDWR | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, mode)
+            with open(descriptor, "w+b") as file:
                 yield file
                 file.flush()
                 os.fsync(file.fileno())
-            os.rename(name, path)
+            os.rename(partial_path, path)
         except BaseException:
             with contextlib.suppress(FileNotFoundError):
-                os.unlink(name)
+                os.unlink(partial_path)
             raise
 
 
@@ -196,39 +207,40 @@ def write_text(path: str, text: str, *, mode: int = 0o600) -> None:
 
 
 @contextlib.contextmanager
-def _explained(what: str, remedy: str) -> Iterator[None]:
+def _translate_os_errors(operation: str, remedy: str) -> Iterator[None]:
     try:
         yield
     except OSError as error:
-        raise _plan.ArtifactError(f"{what} failed on the control node: {error.strerror or error}. {remedy}") from error
+        raise _plan.ArtifactError(
+            f"{operation} failed on the control node: {error.strerror or error}. {remedy}"
+        ) from error
 
 
 class LockFile:
-    """The lock file of a cluster, with the digests of its files. Without a path, nothing is pinned."""
+    """The checksum file of a cluster (C(artifacts_lock_file)). Without a path, nothing is pinned."""
 
     def __init__(self, path: str, cache: Cache) -> None:
         self.path = path
         self._cache = cache
 
     def read(self) -> dict[str, str]:
-        return _pins.parse_lock(self._text(), self.path)
+        """Return the pinned digests by the key of each artifact."""
+        return _pins.parse_lock(self._read_text(), self.path)
 
     def add(self, additions: Mapping[str, str]) -> None:
         """Pin new files. Another process may have pinned them in the meantime."""
         if not self.path or not additions:
             return
         with self._cache.locked(self.path):
-            known = self.read()
-            if _pins.Pins(official={}, lock=known, lock_file=self.path, accepted=()).additions(
-                additions, where="the source"
-            ):
-                write_text(
-                    self.path,
-                    _record.with_comments(_pins.lock_text({**known, **additions}), of=self._text()),
-                    mode=0o644,
-                )
+            pinned = self.read()
+            pins = _pins.Pins(official={}, lock=pinned, lock_file=self.path, accepted=())
+            if not pins.select_new_digests(additions, where="the source"):
+                return
+            text = _pins.lock_text({**pinned, **additions})
+            text = _record.with_comments(text, of=self._read_text())
+            write_text(self.path, text, mode=0o644)
 
-    def _text(self) -> str:
+    def _read_text(self) -> str:
         try:
             with open(self.path, "rb") as file:
                 return _local.text(file.read())

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: which releases the playbook pin asks upstream for, and how it reports them. It accesses neither files nor the network."""
+"""Private to quorate.kubernetes: which releases the playbook pin asks upstream for, and how it reports them.
+
+It accesses neither files nor the network.
+"""
 
 from __future__ import annotations
 
@@ -15,8 +18,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins, _registry, _signatures
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Pins
 
-AVAILABLE, REQUIRED, SKIP = "available", "required", "skip"
-"""Which signatures are verified."""
+# The choices of pin_signatures.
+AVAILABLE = "available"
+REQUIRED = "required"
+SKIP = "skip"
 
 CHECKSUMS = {
     "collection": "checksum is that of the collection",
@@ -27,7 +32,12 @@ CHECKSUMS = {
 }
 """What vouches for a download, the strongest first."""
 
-VERIFIED, UNSIGNED, NO_TOOL, SKIPPED = "verified", "unsigned", "no_tool", "skipped"
+
+# The states of a release's signature in the report.
+VERIFIED = "verified"
+UNSIGNED = "unsigned"
+NO_TOOL = "no_tool"
+SKIPPED = "skipped"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,61 +57,76 @@ class Release:
 
     @property
     def signer(self) -> _signatures.Signer | None:
-        """None also for a build of the user, and for a file of a project that signs only its image."""
-        signer, first = _signatures.SIGNERS.get(self.package), self.downloads[0][0]
-        return signer if signer and first.official and bool(signer.files) != _download.is_image(first.url) else None
+        """Who signs this release. None also for a user's own build, and for a file if only the image is signed."""
+        signer = _signatures.SIGNERS.get(self.package)
+        artifact = self.downloads[0][0]
+        if not signer or not artifact.official:
+            return None
+        signs_images = not signer.files
+        return signer if signs_images == _download.is_image(artifact.url) else None
 
     def signature(self, policy: str, tools: Collection[str]) -> str:
-        """What becomes of its signatures."""
+        """Decide whether the signature is verified, given pin_signatures and the installed tools."""
         if not self.signer:
             return UNSIGNED
-        return SKIPPED if policy == SKIP else VERIFIED if self.signer.tool in tools else NO_TOOL
+        if policy == SKIP:
+            return SKIPPED
+        if self.signer.tool not in tools:
+            return NO_TOOL
+        return VERIFIED
 
     def about_signature(self, signature: str) -> str:
         if not self.signer:
             return "no signature is known"
         return {
-            VERIFIED: f"signature of {self.signer.name(self.version)} verified",
+            VERIFIED: f"signature of {self.signer.format_identity(self.version)} verified",
             NO_TOOL: f"signature NOT verified, because {self.signer.tool} is not installed",
             SKIPPED: "signature NOT verified, because pin_signatures is skip",
         }[signature]
 
 
 def release(package: str, version: str, *, catalogue: Mapping[str, Any], architectures: Iterable[str]) -> Release:
-    """The downloads of a version. Without any, the package has no address."""
+    """Collect the downloads of a version. There are none if the package has no URL."""
     if is_known_image(package, catalogue):
-        return Release(package, version, ((_manifest(package, version),),))
+        download = (_build_manifest_artifact(package, version),)
+        return Release(package, version, downloads=(download,))
+
+    entry = {**catalogue[package], "version": version}
     downloads: dict[tuple[str, str], list[Artifact]] = {}
-    for artifact in _files(
-        {package: {**catalogue[package], "version": version}}, {}, architectures=architectures, kinds=None
-    ):
+    for artifact in _list_artifacts({package: entry}, {}, architectures=architectures, kinds=None):
         if artifact.url:
             downloads.setdefault((artifact.url, artifact.architecture), []).append(artifact)
-    return Release(package, version, tuple(map(tuple, downloads.values())))
+    return Release(package, version, downloads=tuple(tuple(artifacts) for artifacts in downloads.values()))
 
 
 def named(
     names: Iterable[str], *, catalogue: Mapping[str, Any], versions: Mapping[str, str], architectures: Sequence[str]
 ) -> list[Release]:
-    """The releases for PACKAGE=VERSION, or for PACKAGE in the version of the inventory. One exception reports all mistakes."""
-    found, wrong = {}, []
+    """Return the releases for PACKAGE=VERSION, or for PACKAGE in the version of the inventory.
+
+    One exception reports all mistakes.
+    """
+    releases = {}
+    problems = []
     for name in names:
         package, version = _pins.parse_release(name)
         if package not in catalogue:
-            wrong.append(f"{name!r} names no package. Write PACKAGE=VERSION with one of {', '.join(catalogue)}.")
-        elif version is not None and not _is_version(version, of=package):
-            wrong.append(f"{name!r} has no complete version. Write it as {package}={versions.get(package, '1.2.3')}.")
+            problems.append(f"{name!r} names no package. Write PACKAGE=VERSION with one of {', '.join(catalogue)}.")
+        elif version is not None and not _is_complete_version(version, package):
+            problems.append(
+                f"{name!r} has no complete version. Write it as {package}={versions.get(package, '1.2.3')}."
+            )
         else:
             version = version or _plan.version_of(package, catalogue[package], versions)
-            found[package, version] = release(package, version, catalogue=catalogue, architectures=architectures)
-    wrong += [
-        f"{one.package} has no address. Give it a url in artifacts_extra."
-        for one in found.values()
-        if not one.downloads
+            releases[package, version] = release(package, version, catalogue=catalogue, architectures=architectures)
+    problems += [
+        f"{requested.package} has no address. Give it a url in artifacts_extra."
+        for requested in releases.values()
+        if not requested.downloads
     ]
-    if wrong:
-        raise ArtifactError("\n".join(wrong))
-    return list(found.values())
+    if problems:
+        raise ArtifactError("\n".join(problems))
+    return list(releases.values())
 
 
 def missing(
@@ -113,20 +138,22 @@ def missing(
     kinds: Collection[str],
     source: str,
 ) -> list[Release]:
-    """The releases that hosts of these kinds need, and that have a file without a checksum in this source."""
+    """Return the releases that hosts of these kinds need, and that have a file without a checksum in this source."""
+    needed = _list_artifacts(catalogue, versions, architectures=architectures, kinds=frozenset(kinds))
+    unpinned = [artifact for artifact in needed if _needs_pin(artifact, pins, catalogue=catalogue, source=source)]
+    unique = dict.fromkeys((artifact.package, artifact.version) for artifact in unpinned)
+    return [release(package, version, catalogue=catalogue, architectures=architectures) for package, version in unique]
 
-    def is_known(artifact: Artifact) -> bool:
-        if is_known_image(artifact.package, catalogue):
-            return _manifest(artifact.package, artifact.version).key in pins.lock or bool(shipped_image(artifact))
-        # A mirror has the files of an archive, and a directory may have other builds.
-        is_listed = pins.of_official_file(artifact) and (
-            source == "official" or (source == "mirror" and not artifact.member)
-        )
-        return bool(is_listed or pins.of_file(artifact) or not artifact.url)
 
-    needed = _files(catalogue, versions, architectures=architectures, kinds=frozenset(kinds))
-    unknown = dict.fromkeys((artifact.package, artifact.version) for artifact in needed if not is_known(artifact))
-    return [release(*pair, catalogue=catalogue, architectures=architectures) for pair in unknown]
+def _needs_pin(artifact: Artifact, pins: Pins, *, catalogue: Mapping[str, Any], source: str) -> bool:
+    if is_known_image(artifact.package, catalogue):
+        manifest = _build_manifest_artifact(artifact.package, artifact.version)
+        return manifest.key not in pins.lock and not shipped_image(artifact)
+    # A mirror has the extracted files of an archive, and a directory may have other builds.
+    serves_official_file = source == "official" or (source == "mirror" and not artifact.member)
+    if serves_official_file and pins.get_official_pin(artifact):
+        return False
+    return bool(artifact.url) and not pins.get_locked_pin(artifact)
 
 
 def is_known_image(package: str, catalogue: Mapping[str, Any]) -> bool:
@@ -139,52 +166,67 @@ def is_known_image(package: str, catalogue: Mapping[str, Any]) -> bool:
 
 
 def shipped_image(artifact: Artifact) -> str:
-    """The digest of an image that the collection has; empty if it has none."""
+    """Return the digest that the collection ships for an image; empty if it has none."""
     image = _version.IMAGES.get(artifact.package)
     return image.digests.get(artifact.version, "").removeprefix("sha256:") if image else ""
 
 
 def refusals(releases: Iterable[Release], *, policy: str, tools: Collection[str]) -> Iterator[str]:
-    """What is wrong before the first request."""
-    for one in releases:
-        signature = one.signature(policy, tools)
+    """Yield the reasons to refuse releases that are known before the first request."""
+    for requested in releases:
+        signature = requested.signature(policy, tools)
         if policy == REQUIRED and signature != VERIFIED:
-            remedy = (
-                f"Install {one.signer.tool} on the control node"
-                if one.signer
-                else "Pin it with -e pin_signatures=available"
+            reason = requested.about_signature(signature).removeprefix("signature NOT verified, because ")
+            remedy = "Pin it with -e pin_signatures=available"
+            if requested.signer:
+                remedy = f"Install {requested.signer.tool} on the control node"
+            yield f"{requested}: pin_signatures is required, but {reason}. {remedy}."
+        url = _find_insecure_url(requested)
+        if url:
+            yield (
+                f"{requested}: {_download.shown(url)} does not use HTTPS. "
+                "Correct artifacts_extra, or add the checksums yourself."
             )
-            yield f"{one}: pin_signatures is required, but {one.about_signature(signature).removeprefix('signature NOT verified, because ')}. {remedy}."
-        addresses = [url for first, *_others in one.downloads for url in (first.url, first.checksum) if url]
-        if plain := [url for url in addresses if not url.startswith("https://")]:
-            yield f"{one}: {_download.shown(plain[0])} does not use HTTPS. Correct artifacts_extra, or add the checksums yourself."
 
 
-def _is_version(version: str, *, of: str) -> bool:
-    """A minor version, such as 1.37, is no release of a package whose releases have three numbers."""
-    default = _version.NEWEST.packages.get(of)
+def _find_insecure_url(requested: Release) -> str | None:
+    for artifacts in requested.downloads:
+        for url in (artifacts[0].url, artifacts[0].checksum):
+            if url and not url.startswith("https://"):
+                return url
+    return None
+
+
+def _is_complete_version(version: str, package: str) -> bool:
+    """Whether a version has as many numbers as the default one. For example, 1.37 is no release of Kubernetes."""
+    default = _version.NEWEST.packages.get(package)
     if default is None:
         return bool(version)
-    return bool(_version.PACKAGE.fullmatch(version)) and version.partition("-")[0].count(".") >= default.partition("-")[
-        0
-    ].count(".")
+    if not _version.PACKAGE.fullmatch(version):
+        return False
+    numbers = version.partition("-")[0].split(".")
+    default_numbers = default.partition("-")[0].split(".")
+    return len(numbers) >= len(default_numbers)
 
 
-def _files(
+def _list_artifacts(
     catalogue: Mapping[str, Any],
     versions: Mapping[str, str],
     *,
     architectures: Iterable[str],
     kinds: frozenset[str] | None,
 ) -> list[Artifact]:
-    targets = (
-        _plan.Target(kinds, versions, one, destination="/", images=True, control_node=True) for one in architectures
-    )
-    return list(dict.fromkeys(artifact for target in targets for artifact in _plan.expand(catalogue, target)))
+    artifacts: list[Artifact] = []
+    for architecture in architectures:
+        target = _plan.Target(kinds, versions, architecture, destination="/", images=True, control_node=True)
+        artifacts.extend(_plan.expand(catalogue, target))
+    return list(dict.fromkeys(artifacts))
 
 
-def _manifest(package: str, version: str) -> Artifact:
+def _build_manifest_artifact(package: str, version: str) -> Artifact:
+    """Describe the manifest of an image as an artifact, so that it can be pinned like a file."""
     url = _registry.manifest_url(_version.IMAGES[package], version)
+    architecture, file = _pins.MANIFEST
     return Artifact(
-        package, version, *_pins.MANIFEST, folder="", mode="", url=url, member="", checksum="", linked=False
+        package, version, architecture, file, folder="", mode="", url=url, member="", checksum="", linked=False
     )

@@ -16,14 +16,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._dow
 from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Image
 
 _SERVERS = {"docker.io": "registry-1.docker.io"}
-_REBUILT = "docker.io/library/"
+_DOCKER_OFFICIAL_PREFIX = "docker.io/library/"
 """Docker builds its official images again under the same tag, so a known one is asked for by its digest."""
 
 
 def manifest_url(image: Image, version: str) -> str:
     repository, _colon, tag = image.tagged.format(version=version).rpartition(":")
     registry, name = repository.split("/", 1)
-    reference = image.digests.get(version, tag) if repository.startswith(_REBUILT) else tag
+    reference = image.digests.get(version, tag) if repository.startswith(_DOCKER_OFFICIAL_PREFIX) else tag
     return f"https://{_SERVERS.get(registry, registry)}/v2/{name}/manifests/{reference}"
 
 
@@ -32,24 +32,31 @@ def open_with_token(open_url: Callable[..., Any], url: str, **options: Any) -> A
     try:
         return open_url(url, **options)
     except urllib.error.HTTPError as error:
-        address = _token_url(error.headers.get("WWW-Authenticate", "")) if error.code == 401 and is_image(url) else ""
-        if not address:
+        if error.code != 401 or not is_image(url):
+            raise
+        token_url = _parse_challenge(error.headers.get("WWW-Authenticate", ""))
+        if not token_url:
             raise
         error.close()
+
     # The registry has chosen this server, so it gets no login.
     options["use_netrc"] = False
-    with open_url(address, **{**options, "method": "GET", "headers": {}}) as answer:
+    token_options = {**options, "method": "GET", "headers": {}}
+    with open_url(token_url, **token_options) as response:
         try:
-            token = json.loads(answer.read(BLOCK))["token"]
+            token = json.loads(response.read(BLOCK))["token"]
         except (LookupError, TypeError, ValueError) as error:
-            raise ValueError(f"{address} has given no token") from error
-    return open_url(url, **{**options, "headers": {**options["headers"], "Authorization": f"Bearer {token}"}})
+            raise ValueError(f"{token_url} has given no token") from error
+    options["headers"] = {**options["headers"], "Authorization": f"Bearer {token}"}
+    return open_url(url, **options)
 
 
-def _token_url(challenge: str) -> str:
-    """Empty unless the header WWW-Authenticate asks for a token from a server with HTTPS."""
-    fields = (
-        dict(re.findall(r'\b(realm|service|scope)="([^"]*)"', challenge)) if challenge.startswith("Bearer ") else {}
-    )
+def _parse_challenge(challenge: str) -> str:
+    """Return the URL of the token that the header WWW-Authenticate asks for. Empty unless it has one with HTTPS."""
+    if not challenge.startswith("Bearer "):
+        return ""
+    fields = dict(re.findall(r'\b(realm|service|scope)="([^"]*)"', challenge))
     realm = fields.pop("realm", "")
-    return f"{realm}?{urllib.parse.urlencode(fields)}" if realm.startswith("https://") else ""
+    if not realm.startswith("https://"):
+        return ""
+    return f"{realm}?{urllib.parse.urlencode(fields)}"

@@ -23,8 +23,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._dow
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
-COSIGN, GPGV = "cosign", "gpgv"
-GOOGLE, GITHUB = "https://accounts.google.com", "https://token.actions.githubusercontent.com"
+COSIGN = "cosign"
+GPGV = "gpgv"
+GOOGLE = "https://accounts.google.com"
+GITHUB = "https://token.actions.githubusercontent.com"
 SECONDS = 300
 WAY_OUT = "To rely on HTTPS alone, pin this version with -e pin_signatures=skip."
 
@@ -34,9 +36,11 @@ class Signer:
     """Who signs the files of a package.
 
     Attributes:
-        identity: the subject of a certificate of Sigstore, with {version}. Without an issuer, the name of a file with OpenPGP keys.
+        identity: the subject of a certificate of Sigstore, with {version}. Without an issuer, the name of a file with
+            OpenPGP keys.
         issuer: the OIDC provider that vouches for the identity.
-        files: the URL of each file that the tool needs, by its option in cosign. {url} and {directory} are those of the signed file.
+        files: the URL of each file that the tool needs, by its option in cosign. {url} and {directory} are those of the
+            signed file.
             A registry has the signatures of its images itself.
     """
 
@@ -48,12 +52,15 @@ class Signer:
     def tool(self) -> str:
         return COSIGN if self.issuer else GPGV
 
-    def name(self, version: str) -> str:
+    def format_identity(self, version: str) -> str:
         return self.identity.format(version=version) if self.issuer else f"a key in {self.identity}"
 
 
+_NEW_BUNDLE_FIELDS = ("mediaType", "verificationMaterial", "messageSignature", "dsseEnvelope")
+_OLD_BUNDLE_FIELDS = ("base64Signature", "cert", "rekorBundle")
+
 # It signs each image that enters registry.k8s.io.
-_PROMOTER = Signer("krel-trust@k8s-releng-prod.iam.gserviceaccount.com", GOOGLE)
+_IMAGE_PROMOTER = Signer("krel-trust@k8s-releng-prod.iam.gserviceaccount.com", GOOGLE)
 
 SIGNERS: Mapping[str, Signer] = {
     # https://kubernetes.io/docs/tasks/administer-cluster/verify-signed-artifacts/
@@ -79,7 +86,7 @@ SIGNERS: Mapping[str, Signer] = {
         GITHUB,
         {"bundle": "{url}.sigstore.json"},
     ),
-    **dict.fromkeys(("coredns", "kube_network_policies", "metrics_server", "pause"), _PROMOTER),
+    **dict.fromkeys(("coredns", "kube_network_policies", "metrics_server", "pause"), _IMAGE_PROMOTER),
 }
 
 
@@ -100,100 +107,108 @@ def verify_file(signer: Signer, artifact: Artifact, path: Path, *, read: Callabl
     files = {}
     for option, template in signer.files.items():
         url = template.format(url=artifact.url, directory=posixpath.dirname(artifact.url), version=artifact.version)
-        if not (content := read(url)):
+        content = read(url)
+        if not content:
             raise ArtifactError(
                 f"Upstream signs {artifact.package}, but {shown(url)} is missing. Try again later. {WAY_OUT}"
             )
         files[option] = path.with_name(option)
         files[option].write_bytes(content)
     if signer.tool == GPGV:
-        reason = _gpgv(path, files["signature"], keys=keys / signer.identity)
+        reason = _run_gpgv(path, files["signature"], keys=keys / signer.identity)
     else:
         options = [f"--{option}={file}" for option, file in files.items()]
-        options += _bundle_options(files["bundle"], of=artifact) if "bundle" in files else []
-        reason = _cosign(["verify-blob", *options, str(path)], signer, version=artifact.version)
-    _refuse(reason, shown(artifact.url), signer, version=artifact.version)
+        if "bundle" in files:
+            options += _sanitize_bundle(files["bundle"], artifact)
+        reason = _run_cosign(["verify-blob", *options, str(path)], signer, version=artifact.version)
+    _raise_if_invalid(reason, shown(artifact.url), signer, version=artifact.version)
 
 
 def verify_image(signer: Signer, reference: str, *, version: str) -> None:
     """Verify an image, which is named by its digest."""
-    _refuse(_cosign(["verify", reference], signer, version=version), reference, signer, version=version)
+    reason = _run_cosign(["verify", reference], signer, version=version)
+    _raise_if_invalid(reason, reference, signer, version=version)
 
 
-def _refuse(reason: str, what: str, signer: Signer, *, version: str) -> None:
-    if reason:
-        cause = (
-            "If cosign cannot reach Sigstore, let it connect to tuf-repo-cdn.sigstore.dev and rekor.sigstore.dev"
-            if signer.tool == COSIGN
-            else "If the key is new or has expired, update the collection"
-        )
-        raise ArtifactError(
-            f"{what} has no valid signature of {signer.name(version)}. {signer.tool} says: {reason.rstrip('.')}.\n"
-            f"{cause}. Otherwise do not use this file. {WAY_OUT}"
-        )
+def _raise_if_invalid(reason: str, subject: str, signer: Signer, *, version: str) -> None:
+    if not reason:
+        return
+    if signer.tool == COSIGN:
+        advice = "If cosign cannot reach Sigstore, let it connect to tuf-repo-cdn.sigstore.dev and rekor.sigstore.dev"
+    else:
+        advice = "If the key is new or has expired, update the collection"
+    raise ArtifactError(
+        f"{subject} has no valid signature of {signer.format_identity(version)}. "
+        f"{signer.tool} says: {reason.rstrip('.')}.\n{advice}. Otherwise do not use this file. {WAY_OUT}"
+    )
 
 
-def _bundle_options(path: Path, *, of: Artifact) -> list[str]:
-    """Reduce a bundle to its known fields. The older format may have a key in place of a certificate, and cosign then ignores the identity."""
+def _sanitize_bundle(path: Path, artifact: Artifact) -> list[str]:
+    """Reduce a Sigstore bundle to its known fields, and return the options that cosign needs for its format.
+
+    The older format may have a key in place of a certificate, and cosign then ignores the identity.
+    """
     try:
         bundle = json.loads(path.read_bytes())
-        is_new = "mediaType" in bundle
-        if not is_new:
-            bundle["cert"] = _only_certificate(bundle["cert"])
-        new, old = (
-            ("mediaType", "verificationMaterial", "messageSignature", "dsseEnvelope"),
-            ("base64Signature", "cert", "rekorBundle"),
-        )
-        path.write_text(
-            json.dumps({name: bundle[name] for name in (new if is_new else old) if name in bundle}), encoding="utf-8"
-        )
+        is_new_format = "mediaType" in bundle
+        if not is_new_format:
+            bundle["cert"] = _extract_certificate(bundle["cert"])
+        fields = _NEW_BUNDLE_FIELDS if is_new_format else _OLD_BUNDLE_FIELDS
+        sanitized = {name: bundle[name] for name in fields if name in bundle}
+        path.write_text(json.dumps(sanitized), encoding="utf-8")
     except (LookupError, TypeError, ValueError, _x509.X509Error) as error:
         raise ArtifactError(
-            f"The signature of {shown(of.url)} is no Sigstore bundle with a certificate. Do not use this file."
+            f"The signature of {shown(artifact.url)} is no Sigstore bundle with a certificate. Do not use this file."
         ) from error
-    return ["--new-bundle-format"] if is_new else []
+    return ["--new-bundle-format"] if is_new_format else []
 
 
-def _only_certificate(encoded: str) -> str:
-    """It is written anew, because cosign skips a damaged certificate and takes a key that follows it."""
+def _extract_certificate(encoded: str) -> str:
+    """Encode only the first certificate again, because cosign skips a damaged one and takes a key that follows it."""
     if not _x509.HAS_LIBRARY:
         raise ArtifactError(_x509.MISSING_LIBRARY)
     certificates = _x509.read_bundle(base64.b64decode(encoded, validate=True))
     return base64.b64encode(_x509.bundle_pem(certificates[:1]).encode()).decode()
 
 
-def _cosign(arguments: Sequence[str], signer: Signer, *, version: str) -> str:
-    """Why the signature is not valid; empty if it is."""
-    done = _run(
+def _run_cosign(arguments: Sequence[str], signer: Signer, *, version: str) -> str:
+    """Return why the signature is not valid; empty if it is."""
+    result = _run(
         [
             COSIGN,
             *arguments,
-            f"--certificate-identity={signer.name(version)}",
+            f"--certificate-identity={signer.format_identity(version)}",
             f"--certificate-oidc-issuer={signer.issuer}",
         ]
     )
-    return _last_line(done) if done.returncode else ""
+    return _extract_error(result) if result.returncode else ""
 
 
-def _gpgv(path: Path, signature: Path, *, keys: Path) -> str:
-    """Why the signature is not valid; empty if it is. gpgv reads only binary keys, and its exit code accepts expired and revoked ones."""
+def _run_gpgv(path: Path, signature: Path, *, keys: Path) -> str:
+    """Return why the signature is not valid; empty if it is.
+
+    gpgv reads only binary keys, and its exit code accepts expired and revoked ones.
+    """
     blocks = re.findall(
         r"^-----BEGIN PGP PUBLIC KEY BLOCK-----\n(?:.+\n)*\n([\w+/=\n]+?)\n[=-]", keys.read_text(encoding="utf-8"), re.M
     )
     keyring = path.with_name("keys.gpg")
     keyring.write_bytes(b"".join(map(base64.b64decode, blocks)))
-    done = _run([GPGV, f"--homedir={path.parent}", f"--keyring={keyring}", "--status-fd=1", str(signature), str(path)])
-    statuses = re.findall(r"^\[GNUPG:\] (\w+)", done.stdout, re.M)
+    result = _run(
+        [GPGV, f"--homedir={path.parent}", f"--keyring={keyring}", "--status-fd=1", str(signature), str(path)]
+    )
+    statuses = re.findall(r"^\[GNUPG:\] (\w+)", result.stdout, re.M)
     if {"EXPKEYSIG", "REVKEYSIG", "EXPSIG"}.intersection(statuses):
         return "the key or the signature has expired, or the key is revoked"
-    return "" if not done.returncode and "GOODSIG" in statuses else _last_line(done)
+    if result.returncode == 0 and "GOODSIG" in statuses:
+        return ""
+    return _extract_error(result)
 
 
 def _run(command: Sequence[str]) -> subprocess.CompletedProcess[str]:
     # cosign takes each of its options from such a variable too, also a key.
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("COSIGN_")} | {
-        "LC_ALL": "C"
-    }
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("COSIGN_")}
+    environment["LC_ALL"] = "C"
     try:
         return subprocess.run(
             command,
@@ -211,9 +226,9 @@ def _run(command: Sequence[str]) -> subprocess.CompletedProcess[str]:
         ) from error
 
 
-def _last_line(done: subprocess.CompletedProcess[str]) -> str:
+def _extract_error(result: subprocess.CompletedProcess[str]) -> str:
     # Further names of a key follow the verdict of gpgv.
-    lines = [line for line in done.stderr.splitlines() if line.strip() and " aka " not in line] or [
-        f"exit code {done.returncode}"
-    ]
+    lines = [line for line in result.stderr.splitlines() if line.strip() and " aka " not in line]
+    if not lines:
+        return f"exit code {result.returncode}"
     return lines[-1].removeprefix("gpgv: ").removeprefix("error during command execution: ").strip()[:1000]

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: downloads container images with skopeo, which knows the logins and mirrors of the user, and verifies digests."""
+"""Private to quorate.kubernetes: downloads container images with skopeo.
+
+skopeo knows the logins and mirrors of the user, and verifies digests.
+"""
 
 from __future__ import annotations
 
@@ -31,58 +34,81 @@ def require() -> None:
 def archive(
     artifact: Artifact, *, pulled: str, tagged: str, lock_file: LockFile, cache: Cache, progress: Callable[[str], None]
 ) -> Pinned:
-    """The archive of an image in the cache, which a runtime imports under the name C(tagged). It is pinned like a binary."""
-    path = cache.path("images", hashlib.sha256(f"{pulled} {tagged}".encode()).hexdigest()[:16], artifact.key)
-    pin = lock_file.read().get(artifact.key)
+    """Download the image C(pulled) into the cache, as an archive that a runtime imports under the name C(tagged).
+
+    The archive is pinned like a binary.
+    """
+    image_id = hashlib.sha256(f"{pulled} {tagged}".encode()).hexdigest()[:16]
+    path = cache.path("images", image_id, artifact.key)
+    pinned_digest = lock_file.read().get(artifact.key)
     with cache.locked(path):
-        cached = cache.digests([path])[path] if os.path.isfile(path) else ""
-        if not (cached and (cached == pin if pin else cache.is_complete(cached))):
+        if not _is_cached(cache, path, pinned_digest=pinned_digest):
             progress(f"download {pulled} for {artifact.architecture}")
-            folder, partial = os.path.dirname(path), ".image.part"
-            shutil.rmtree(folder, ignore_errors=True)
-            os.makedirs(folder)
-            platform = ["--override-os=linux", f"--override-arch={artifact.architecture}"]
-            # The path is relative, because it must not have a colon.
-            _copy(pulled, [*platform, "copy"], target=f"docker-archive:{partial}:{tagged}", folder=folder)
-            # If an image has only one architecture, skopeo takes it without a word.
-            if (found := _architecture(os.path.join(folder, partial))) != artifact.architecture:
-                raise ArtifactError(
-                    f"{pulled} exists only for {found}, but nodes have {artifact.architecture}. Choose another image."
-                )
-            os.replace(os.path.join(folder, partial), path)
-        digest = cache.digests([path])[path]
+            _download_archive(pulled, path, tagged=tagged, architecture=artifact.architecture)
+        digest = cache.hash_file(path)
         cache.record_complete(digest)
-    if pin and pin != digest:
-        raise ArtifactError(
-            _pins.lock_pin(pin, lock_file.path).mismatch(artifact.key, found=digest, where=f"the archive of {pulled}")
-        )
+
+    if pinned_digest and pinned_digest != digest:
+        pin = _pins.lock_pin(pinned_digest, lock_file.path)
+        raise ArtifactError(pin.mismatch(artifact.key, found=digest, where=f"the archive of {pulled}"))
     lock_file.add({artifact.key: digest})
     return Pinned(artifact, digest, path, os.path.getsize(path))
 
 
-def _architecture(path: str) -> str:
+def _is_cached(cache: Cache, path: str, *, pinned_digest: str | None) -> bool:
+    if not os.path.isfile(path):
+        return False
+    digest = cache.hash_file(path)
+    if pinned_digest:
+        return digest == pinned_digest
+    return cache.is_complete(digest)
+
+
+def _download_archive(pulled: str, path: str, *, tagged: str, architecture: str) -> None:
+    directory = os.path.dirname(path)
+    shutil.rmtree(directory, ignore_errors=True)
+    os.makedirs(directory)
+    # skopeo gets a relative path, because the path must not have a colon.
+    partial_name = ".image.part"
+    arguments = ["--override-os=linux", f"--override-arch={architecture}", "copy"]
+    _copy(pulled, arguments, target=f"docker-archive:{partial_name}:{tagged}", directory=directory)
+
+    # If an image has only one architecture, skopeo silently takes that one.
+    partial_path = os.path.join(directory, partial_name)
+    actual = _read_architecture(partial_path)
+    if actual != architecture:
+        raise ArtifactError(f"{pulled} exists only for {actual}, but nodes have {architecture}. Choose another image.")
+    os.replace(partial_path, path)
+
+
+def _read_architecture(path: str) -> str:
     with tarfile.open(path) as image:
+        manifest = _read_json_member(image, "manifest.json")
+        configuration = _read_json_member(image, manifest[0]["Config"])
+    return str(configuration.get("architecture"))
 
-        def document(name: str) -> Any:
-            return json.load(image.extractfile(name) or io.BytesIO())
 
-        return str(document(document("manifest.json")[0]["Config"]).get("architecture"))
+def _read_json_member(image: tarfile.TarFile, name: str) -> Any:
+    return json.load(image.extractfile(name) or io.BytesIO())
 
 
 def for_registry(pulled: str, *, directory: str, progress: Callable[[str], None]) -> None:
     """Copy an image with all its architectures, so that it keeps its digest in another registry."""
     progress(f"download {pulled} for a registry")
     os.makedirs(directory)
-    _copy(pulled, ["copy", "--all", "--preserve-digests"], target="dir:.", folder=directory)
+    _copy(pulled, ["copy", "--all", "--preserve-digests"], target="dir:.", directory=directory)
 
 
-def _copy(pulled: str, words: Sequence[str], *, target: str, folder: str) -> None:
+def _copy(pulled: str, arguments: Sequence[str], *, target: str, directory: str) -> None:
     # skopeo takes a digest only without a tag.
     source = "docker://" + re.sub(r":[^/:@]+@", "@", pulled)
-    command = ["skopeo", *words, "--quiet", "--retry-times=2", source, target]
-    done = subprocess.run(command, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    if done.returncode:
+    command = ["skopeo", *arguments, "--quiet", "--retry-times=2", source, target]
+    result = subprocess.run(
+        command, cwd=directory, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
+    if result.returncode:
+        reason = " ".join(result.stderr.split())[-600:]
         raise ArtifactError(
-            f"skopeo could not download {pulled}: {' '.join(done.stderr.split())[-600:]}. Check the name and the network. For a private "
+            f"skopeo could not download {pulled}: {reason}. Check the name and the network. For a private "
             "registry, run 'skopeo login' first."
         )

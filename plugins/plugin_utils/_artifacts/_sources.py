@@ -39,7 +39,15 @@ class Unresolved(ArtifactError):
 
 
 class Resolver:
-    """Finds and verifies the files of one host, and pins new ones."""
+    """Finds and verifies the files of one host, and pins new ones.
+
+    Args:
+        settings: the options of the module artifacts.
+        check: check mode. Nothing is pinned, and only files for the control node itself are downloaded.
+        progress: gets a line for each download.
+        memory: shares the results of requests with the other hosts of the run.
+        inventory: the options that name the inventory of the run, for commands in errors.
+    """
 
     def __init__(
         self,
@@ -53,17 +61,16 @@ class Resolver:
         self._settings = settings
         self._source = settings["source"]
         self._bundle = Bundle(settings["unpacked_bundle"]) if settings.get("unpacked_bundle") else None
-        self._directory = (
-            os.path.join(self._bundle.directory, ARTIFACTS)
-            if self._bundle
-            else os.path.expanduser(settings["directory"] or "")
-        )
+        if self._bundle:
+            self._directory = os.path.join(self._bundle.directory, ARTIFACTS)
+        else:
+            self._directory = os.path.expanduser(settings["directory"] or "")
         self._mirror = (settings["mirror"] or "").rstrip("/")
-        self._pull = settings["delivery"] == "pull"
-        self._check = check
+        self._hosts_download = settings["delivery"] == "pull"
+        self._check_mode = check
         self._web = Web(progress)
         self._progress = progress
-        self._memory = memory
+        self._requests = memory
         self.cache = Cache(settings["cache"])
         self._lock_file = LockFile(settings["lock_file"] or "", self.cache)
         self._pins = Pins(
@@ -77,8 +84,9 @@ class Resolver:
     def resolve(
         self, wanted: Sequence[Artifact], *, everything: Sequence[Artifact], observed: Mapping[str, Any]
     ) -> list[Pinned]:
-        """Find and verify the files. Files that the host already has are skipped, except with a local directory as the source.
+        """Find and verify the files.
 
+        Files that the host already has are skipped, except with a local directory as the source.
         The result lacks the optional files that the source does not offer.
 
         Args:
@@ -86,239 +94,278 @@ class Resolver:
             everything: files that any host may need. An archive is unpacked only once for all of them.
             observed: digests of the files on the host, by path.
         """
-        problems = (
-            () if self._bundle else _plan.source_problems(self._settings, is_folder=os.path.isdir(self._directory))
-        )
-        if wrong := [f"{what}. {remedy}." for what, remedy in problems]:
-            raise ArtifactError("\n".join(wrong))
+        if not self._bundle:
+            self._validate_settings()
         # A local directory may contain the user's own builds, so official digests do not apply.
         official = {} if self._source == "directory" else official_digests(self._settings["digests"])
         self._pins = dataclasses.replace(self._pins, lock=self._lock_file.read(), official=official)
+
         wanted = [artifact for artifact in wanted if not artifact.optional or self._is_offered(artifact, observed)]
         if self._source == "directory":
-            pinned, wrong = self._resolve_directory(wanted, observed)
+            pinned, problems = self._resolve_directory(wanted, observed)
         else:
-            pinned, wrong = self._resolve_web(wanted, everything, observed)
-        if wrong:
+            pinned, problems = self._resolve_web(wanted, everything, observed)
+        if problems:
             resolved = {entry.artifact for entry in pinned}
-            raise Unresolved(
-                [*wrong, *_plan.version_advice([one for one in wanted if one not in resolved], observed)], pinned
-            )
-        if not self._check:
-            self._lock_file.add(
-                {entry.artifact.key: entry.digest for entry in pinned if entry.artifact.key not in self._pins.lock}
-            )
+            unresolved = [artifact for artifact in wanted if artifact not in resolved]
+            raise Unresolved(problems + _plan.version_advice(unresolved, observed), pinned)
+
+        if not self._check_mode:
+            new_entries = [entry for entry in pinned if entry.artifact.key not in self._pins.lock]
+            self._lock_file.add({entry.artifact.key: entry.digest for entry in new_entries})
         return pinned
 
     def url(self, artifact: Artifact) -> str:
-        """URL from which a host downloads the file itself."""
+        """Return the URL from which a host downloads the file itself."""
         return f"{self._mirror}/{artifact.key}"
 
+    def _validate_settings(self) -> None:
+        problems = _plan.source_problems(self._settings, is_folder=os.path.isdir(self._directory))
+        messages = [f"{problem}. {remedy}." for problem, remedy in problems]
+        if messages:
+            raise ArtifactError("\n".join(messages))
+
     def _is_offered(self, artifact: Artifact, observed: Mapping[str, Any]) -> bool:
-        """Whether an optional file can be had. If so, it is verified like any other."""
-        if observed.get(artifact.path) == self._pins.digest(artifact):
+        """Whether an optional file is available. If so, it is verified like any other."""
+        if observed.get(artifact.path) == self._pins.get_expected_digest(artifact):
             return True
         if self._source == "directory":
             return os.path.isfile(os.path.join(self._directory, artifact.key))
-        origin = self._origin(artifact)
-        if any(self._pins.download_errors({artifact: origin})):
-            # A mirror needs a pin even for the default version. Otherwise the user has chosen a version, and gets the error.
+        origin = self._get_origin(artifact)
+        if any(self._pins.find_download_errors({artifact: origin})):
+            # A mirror needs a pin even for the default version.
+            # Otherwise the user has chosen a version, and gets the error.
             return self._source != "mirror"
-        if not self._pull and self._is_cached(artifact):
+        if not self._hosts_download and self._is_cached(artifact):
             return True
-        return self._memory.once(f"existence of {origin.url}", lambda: self._exists(artifact, origin))
+        return self._requests.fetch_once(f"existence of {origin.url}", lambda: self._exists(artifact, origin))
 
     def _exists(self, artifact: Artifact, origin: Origin) -> bool:
         try:
-            self._size(origin)
+            self._fetch_size(origin)
         except ArtifactError as error:
             self._progress(f"The run goes on without {artifact.file}, which is optional. {error}")
             return False
         return True
 
-    def _size(self, origin: Origin) -> int:
-        return self._memory.once(f"size of {origin.url}", lambda: self._web.size(origin.url))
+    def _fetch_size(self, origin: Origin) -> int:
+        return self._requests.fetch_once(f"size of {origin.url}", lambda: self._web.fetch_size(origin.url))
 
     # --- local directory
 
     def _resolve_directory(
         self, wanted: Sequence[Artifact], observed: Mapping[str, Any]
     ) -> tuple[list[Pinned], list[str]]:
+        """Return the usable files of a local directory or a bundle, and an error message for each other file."""
         paths = {artifact: os.path.join(self._directory, artifact.key) for artifact in wanted}
-        digests = self.cache.digests(path for path in paths.values() if os.path.isfile(path))
-        pinned, wrong = [], []
+        digests = self.cache.hash_files(path for path in paths.values() if os.path.isfile(path))
+        pinned = []
+        problems = []
         for artifact, path in paths.items():
-            pin = self._pins.of_file(artifact)
-            found = digests.get(path)
-            if found is None and pin and observed.get(artifact.path) == pin.digest:
-                pinned.append(Pinned(artifact, pin.digest, "", 0))
-            elif self._bundle and (problem := self._bundle.problem(ARTIFACTS + artifact.key, found=found)):
-                wrong.append(problem)
-            elif found is None:
-                wrong.append(
-                    f"{artifact.key} is not in the directory {self._directory}. Put it there, or choose another artifacts_source."
+            pin = self._pins.get_locked_pin(artifact)
+            digest = digests.get(path)
+            if digest is None and pin and observed.get(artifact.path) == pin.digest:
+                pinned.append(Pinned(artifact, pin.digest, source="", size=0))
+            elif self._bundle and (problem := self._bundle.find_problem(ARTIFACTS + artifact.key, found=digest)):
+                problems.append(problem)
+            elif digest is None:
+                problems.append(
+                    f"{artifact.key} is not in the directory {self._directory}. "
+                    "Put it there, or choose another artifacts_source."
                 )
-            elif pin and pin.digest != found:
-                wrong.append(pin.mismatch(artifact.key, found=found, where=path))
-            elif observed.get(artifact.path) != found and _is_cut(path):
-                wrong.append(
-                    f"{path} lacks its end. Put the whole file there, and remove its line from the checksum file if it has one."
+            elif pin and pin.digest != digest:
+                problems.append(pin.mismatch(artifact.key, found=digest, where=path))
+            elif observed.get(artifact.path) != digest and _is_truncated(path):
+                problems.append(
+                    f"{path} lacks its end. Put the whole file there, and remove its line from the checksum file if "
+                    "it has one."
                 )
             else:
-                pinned.append(Pinned(artifact, found, path, os.path.getsize(path)))
-        return pinned, wrong
+                pinned.append(Pinned(artifact, digest, path, os.path.getsize(path)))
+        return pinned, problems
 
     # --- official releases and mirrors
 
     def _resolve_web(
         self, wanted: Sequence[Artifact], everything: Sequence[Artifact], observed: Mapping[str, Any]
     ) -> tuple[list[Pinned], list[str]]:
-        if cut := list(self._pins_of_cut_downloads(wanted)):
-            return [], cut
-        known = {artifact: self._pins.digest(artifact) for artifact in wanted}
-        done = [
-            Pinned(artifact, digest, "", 0)
-            for artifact, digest in known.items()
-            if digest and observed.get(artifact.path) == digest
-        ]
-        rest = [artifact for artifact in wanted if artifact not in {entry.artifact for entry in done}]
-        origins: dict[Artifact, Origin] = {}
-        wrong: list[str] = []
-        for artifact in rest:
-            try:
-                origins[artifact] = self._origin(artifact)
-            except ArtifactError as error:
-                wrong.append(str(error))
-        if problems := [*self._pins.conflicts(wanted), *self._pins.download_errors(origins)]:
-            return done, wrong + problems
-        together: dict[str, list[Artifact]] = {}
-        for artifact, origin in origins.items():
-            together.setdefault(origin.url, []).append(artifact)
-        siblings = {
-            url: [artifact for artifact in everything if artifact.member and artifact.url == url] for url in together
-        }
+        """Return the usable files of upstream or a mirror, and the error messages for the others."""
+        problems = list(self._find_truncated_downloads(wanted))
+        if problems:
+            return [], problems
 
-        def one(url: str) -> tuple[list[Pinned], str]:
+        pinned = []
+        origins: dict[Artifact, Origin] = {}
+        for artifact in wanted:
+            digest = self._pins.get_expected_digest(artifact)
+            if digest and observed.get(artifact.path) == digest:
+                pinned.append(Pinned(artifact, digest, source="", size=0))
+                continue
             try:
-                return self._resolve_url(together[url], siblings[url]), ""
+                origins[artifact] = self._get_origin(artifact)
+            except ArtifactError as error:
+                problems.append(str(error))
+        pin_problems = [*self._pins.find_conflicts(wanted), *self._pins.find_download_errors(origins)]
+        if pin_problems:
+            return pinned, problems + pin_problems
+
+        downloaded, download_problems = self._resolve_in_parallel(origins, everything)
+        pinned += downloaded
+        positions = {artifact: index for index, artifact in enumerate(wanted)}
+        pinned.sort(key=lambda entry: positions[entry.artifact])
+        return pinned, problems + download_problems
+
+    def _resolve_in_parallel(
+        self, origins: Mapping[Artifact, Origin], everything: Sequence[Artifact]
+    ) -> tuple[list[Pinned], list[str]]:
+        artifacts_by_url: dict[str, list[Artifact]] = {}
+        for artifact, origin in origins.items():
+            artifacts_by_url.setdefault(origin.url, []).append(artifact)
+
+        def try_url(url: str) -> tuple[list[Pinned], str]:
+            archive_members = [artifact for artifact in everything if artifact.member and artifact.url == url]
+            try:
+                return self._resolve_url(artifacts_by_url[url], archive_members), ""
             except ArtifactError as error:
                 return [], str(error)
 
-        with ThreadPoolExecutor(PARALLEL) as threads:
-            for found, problem in threads.map(one, together):
-                done += found
-                wrong += [problem] if problem else []
-        order = {artifact: number for number, artifact in enumerate(wanted)}
-        return sorted(done, key=lambda entry: order[entry.artifact]), wrong
+        pinned = []
+        problems = []
+        with ThreadPoolExecutor(PARALLEL) as executor:
+            for entries, problem in executor.map(try_url, artifacts_by_url):
+                pinned += entries
+                if problem:
+                    problems.append(problem)
+        return pinned, problems
 
-    def _pins_of_cut_downloads(self, wanted: Sequence[Artifact]) -> Iterator[str]:
-        """Errors for files that an earlier version of the collection cached and pinned, although their download had ended early."""
+    def _find_truncated_downloads(self, wanted: Sequence[Artifact]) -> Iterator[str]:
+        """Yield an error for each truncated download that an earlier version of the collection cached and pinned."""
         for artifact in wanted:
-            path, pin = self._cached(artifact), self._pins.of_file(artifact)
-            if pin and os.path.isfile(path) and _is_cut(path) and self.cache.digests([path])[path] == pin.digest:
+            path = self._get_cache_path(artifact)
+            pin = self._pins.get_locked_pin(artifact)
+            if pin and os.path.isfile(path) and _is_truncated(path) and self.cache.hash_file(path) == pin.digest:
                 yield (
-                    f"{artifact.key}: {pin.source} pins the checksum of {path}, a download that lacks its end. Remove the line of this file from "
-                    f"the checksum file, then run again with {artifact.package} in artifacts_accept_unpinned."
+                    f"{artifact.key}: {pin.source} pins the checksum of {path}, a download that lacks its end. "
+                    f"Remove the line of this file from the checksum file, then run again with {artifact.package} in "
+                    "artifacts_accept_unpinned."
                 )
 
-    def _origin(self, artifact: Artifact) -> Origin:
+    def _get_origin(self, artifact: Artifact) -> Origin:
         if self._source == "mirror":
             return Origin(self.url(artifact), "", self.url(artifact) + ".sha256", checksum_needed=False)
         if not artifact.url:
             raise ArtifactError(
-                f"{artifact.key} has no official address. Set artifacts_source to mirror or directory, give the package a url in "
-                "artifacts_extra, or, for container images, set artifacts_images to registry."
+                f"{artifact.key} has no official address. "
+                "Set artifacts_source to mirror or directory, give the package a url in artifacts_extra, or, "
+                "for container images, set artifacts_images to registry."
             )
         return Origin(artifact.url, artifact.member, artifact.checksum, checksum_needed=True)
 
-    def _cached(self, artifact: Artifact) -> str:
+    def _get_cache_path(self, artifact: Artifact) -> str:
         # A cached file counts as official only if it was downloaded with the official digest.
-        name = "official" if self._pins.of_official_file(artifact) else "unlisted"
+        name = "official" if self._pins.get_official_pin(artifact) else "unlisted"
         if self._source == "mirror":
             name = "mirror-" + hashlib.sha256(self._mirror.encode()).hexdigest()[:12]
         return self.cache.path(name, artifact.key)
 
-    def _resolve_url(self, artifacts: Sequence[Artifact], siblings: Sequence[Artifact]) -> list[Pinned]:
+    def _resolve_url(self, artifacts: Sequence[Artifact], archive_members: Sequence[Artifact]) -> list[Pinned]:
         """Resolve all files that are downloaded from one URL."""
-        origin = self._origin(artifacts[0])
-        if self._pull and (known := self._known_without_download(artifacts[0], origin)):
-            return known
-        paths = {artifact: self._cached(artifact) for artifact in artifacts}
+        origin = self._get_origin(artifacts[0])
+        if self._hosts_download:
+            digest = self._find_digest_without_download(artifacts[0], origin)
+            if digest:
+                return [Pinned(artifacts[0], digest, source="", size=0)]
+        paths = {artifact: self._get_cache_path(artifact) for artifact in artifacts}
         with self.cache.locked(origin.url):
             if not all(map(self._is_cached, artifacts)):
                 # A preview needs the content of the files that the control node reads itself.
-                if self._check and artifacts[0].architecture != _plan.ANY:
-                    return self._resolve_dry(artifacts, origin)
-                with self._memory.sharing_failure(f"download {origin.url} for {self._lock_file.path}"):
-                    self._download(origin, siblings or artifacts)
-        digests = self.cache.digests(paths.values())
+                if self._check_mode and artifacts[0].architecture != _plan.ANY:
+                    return self._resolve_in_check_mode(artifacts, origin)
+                with self._requests.share_failure(f"download {origin.url} for {self._lock_file.path}"):
+                    self._download(origin, archive_members or artifacts)
+        digests = self.cache.hash_files(paths.values())
         return [Pinned(artifact, digests[path], path, os.path.getsize(path)) for artifact, path in paths.items()]
 
-    def _known_without_download(self, artifact: Artifact, origin: Origin) -> list[Pinned]:
-        digest = self._pins.digest(artifact)
-        if not digest and (published := self._published(origin)):
-            digest = published.digest
-        return [Pinned(artifact, digest, "", 0)] if digest else []
+    def _find_digest_without_download(self, artifact: Artifact, origin: Origin) -> str:
+        digest = self._pins.get_expected_digest(artifact)
+        if digest:
+            return digest
+        published = self._fetch_published_pin(origin)
+        return published.digest if published else ""
 
     def _is_cached(self, artifact: Artifact) -> bool:
-        """Whether the cache has the file with its pinned digest. Without a pin, its download has to be recorded as complete."""
-        path = self._cached(artifact)
+        """Whether the cache has the file with its pinned digest.
+
+        Without a pin, its download has to be recorded as complete.
+        """
+        path = self._get_cache_path(artifact)
         if not os.path.isfile(path):
             return False
-        found, pinned = self.cache.digests([path])[path], self._pins.digest(artifact)
-        # Members of archives never lacked their end.
-        return found == pinned if pinned else bool(self._origin(artifact).member) or self.cache.is_complete(found)
+        digest = self.cache.hash_file(path)
+        expected_digest = self._pins.get_expected_digest(artifact)
+        if expected_digest:
+            return digest == expected_digest
+        # No version of the collection has cached a truncated member of an archive.
+        return bool(self._get_origin(artifact).member) or self.cache.is_complete(digest)
 
-    def _resolve_dry(self, artifacts: Sequence[Artifact], origin: Origin) -> list[Pinned]:
-        """Resolve files without a download, for check mode. Only check that the URL exists, and read published digests."""
-        size = self._size(origin)
+    def _resolve_in_check_mode(self, artifacts: Sequence[Artifact], origin: Origin) -> list[Pinned]:
+        """Resolve files without a download, for check mode.
+
+        Only check that the URL exists, and read published digests.
+        """
+        size = self._fetch_size(origin)
         size = 0 if origin.member else size
-        entries = [Pinned(artifact, self._pins.digest(artifact), "", size) for artifact in artifacts]
-        if origin.member or self._pins.of_download(artifacts[0], origin):
+        entries = [Pinned(artifact, self._pins.get_expected_digest(artifact), "", size) for artifact in artifacts]
+        if origin.member or self._pins.get_download_pin(artifacts[0], origin):
             return entries
-        published = self._published(origin)
+        published = self._fetch_published_pin(origin)
+        if not published:
+            return entries
         for entry in entries:
-            locked = self._pins.of_file(entry.artifact)
-            if published and locked and published.digest != locked.digest:
+            locked = self._pins.get_locked_pin(entry.artifact)
+            if locked and published.digest != locked.digest:
                 raise ArtifactError(locked.mismatch(entry.artifact.key, found=published.digest, where=published.source))
-        return [
-            dataclasses.replace(entry, digest=entry.digest or (published.digest if published else ""))
-            for entry in entries
-        ]
+        return [dataclasses.replace(entry, digest=entry.digest or published.digest) for entry in entries]
 
-    def _published(self, origin: Origin) -> Pin | None:
-        """The published SHA-256 of a file. None if there is none."""
+    def _fetch_published_pin(self, origin: Origin) -> Pin | None:
+        """Return the published SHA-256 of a file. None if there is none."""
         if not origin.checksum:
             return None
-        digest = self._memory.once(
-            f"digest of {origin.url} in {origin.checksum}", lambda: self._web.published_digest(origin)
+        digest = self._requests.fetch_once(
+            f"digest of {origin.url} in {origin.checksum}", lambda: self._web.fetch_published_digest(origin)
         )
         remedy = "Nothing was kept. Run again. If the problem persists, do not use this source."
         return Pin(digest, shown(origin.checksum), remedy) if digest else None
 
     def _download(self, origin: Origin, artifacts: Sequence[Artifact]) -> None:
+        """Download one URL into the cache: a single artifact, or an archive or image that contains several."""
         first = artifacts[0]
-        path, pin = self._cached(first), self._pins.of_download(first, origin) or self._published(origin)
-        if origin.member:
-            members = {one.member: Wanted(one.key, self._cached(one), [self._pins.of_file(one)]) for one in artifacts}
-            url, pin = (
-                self._web.top_layer(origin.url, architecture=first.architecture, pin=pin)
-                if is_image(origin.url)
-                else (origin.url, pin)
-            )
-            self._web.unpack(url, Wanted(first.key, f"{path}.archive", [pin]), members)
-        else:
-            self._web.store(origin.url, Wanted(first.key, path, [pin, self._pins.of_file(first)]))
-            self.cache.record_complete(self.cache.digests([path])[path])
+        path = self._get_cache_path(first)
+        pin = self._pins.get_download_pin(first, origin)
+        if not pin:
+            pin = self._fetch_published_pin(origin)
+        if not origin.member:
+            self._web.store(origin.url, Wanted(first.key, path, pins=[pin, self._pins.get_locked_pin(first)]))
+            self.cache.record_complete(self.cache.hash_file(path))
+            return
+
+        members = {}
+        for artifact in artifacts:
+            member_pin = self._pins.get_locked_pin(artifact)
+            members[artifact.member] = Wanted(artifact.key, self._get_cache_path(artifact), pins=[member_pin])
+        url = origin.url
+        if is_image(url):
+            url, pin = self._web.find_top_layer(url, architecture=first.architecture, pin=pin)
+        self._web.unpack(url, Wanted(first.key, f"{path}.archive", pins=[pin]), members)
 
 
-def _is_cut(path: str) -> bool:
+def _is_truncated(path: str) -> bool:
     with open(path, "rb") as file:
         return _completeness.is_whole(file) is False
 
 
 def official_digests(path: str | None) -> dict[str, str]:
-    """Digests of official files, from the list in the collection."""
+    """Read the digests of official files, from the list in the collection."""
     if not path:
         return {}
     try:

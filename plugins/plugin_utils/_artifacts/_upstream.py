@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds the checksums of a release at upstream, and verifies its signatures. For the playbook pin and make digests."""
+"""Private to quorate.kubernetes: finds the checksums of a release at upstream, and verifies its signatures.
+
+For the playbook pin and make digests.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,7 @@ class Examined:
     Attributes:
         downloads: SHA-256 of each download, by its name in the list of official files.
         files: SHA-256 of each file as it is installed, by its name in the checksum file.
-        checksum: the weakest source of its checksums, as a key of C(CHECKSUMS).
+        checksum: the weakest source of its checksums, as a key of C(CHECKSUM_SOURCES).
     """
 
     downloads: Mapping[str, str]
@@ -39,31 +42,40 @@ class Examined:
     checksum: str
 
 
+@dataclasses.dataclass(frozen=True)
+class _DownloadChecksums:
+    """The SHA-256 of one download and of its archive members. C(source) is a key of C(CHECKSUM_SOURCES)."""
+
+    source: str
+    digest: str
+    members: Mapping[str, str]
+
+
 def in_checksum_file(artifact: Artifact, read: Callable[[str], bytes]) -> Iterator[tuple[str, str]]:
-    """The URL of upstream's checksum file and the SHA-256 of the download, if it is in there."""
+    """Yield the URL of upstream's checksum file and the SHA-256 of the download, if it is in there."""
     text = read(artifact.checksum).decode("utf-8", "replace") if artifact.checksum else ""
-    if digest := _pins.published_digest(text, posixpath.basename(artifact.url)):
+    digest = _pins.published_digest(text, posixpath.basename(artifact.url))
+    if digest:
         yield artifact.checksum, digest
 
 
 def at_github(artifact: Artifact, read: Callable[[str], bytes]) -> Iterator[tuple[str, str]]:
-    """The URL of the release in the API of GitHub, and the SHA-256 that GitHub has computed at the upload, if it has one."""
-    if not (found := GITHUB.fullmatch(artifact.url)):
+    """Yield the URL of the release in GitHub's API, and the SHA-256 that GitHub computed at the upload, if any."""
+    match = GITHUB.fullmatch(artifact.url)
+    if not match:
         return
-    url = f"https://api.github.com/repos/{found['repository']}/releases/tags/{found['tag']}"
+    url = f"https://api.github.com/repos/{match['repository']}/releases/tags/{match['tag']}"
     try:
-        digests = [
-            asset.get("digest") or ""
-            for asset in json.loads(read(url) or "{}").get("assets", [])
-            if asset["name"] == found["name"]
-        ]
+        assets = json.loads(read(url) or "{}").get("assets", [])
+        digests = [asset.get("digest") or "" for asset in assets if asset["name"] == match["name"]]
     except (AttributeError, LookupError, TypeError, ValueError) as error:
         raise ArtifactError(f"{url} describes no release.") from error
-    yield from ((url, digest) for digest in re.findall(r"\bsha256:([0-9a-f]{64})\b", str(digests)))
+    for digest in re.findall(r"\bsha256:([0-9a-f]{64})\b", str(digests)):
+        yield url, digest
 
 
 class Upstream:
-    """The servers of upstream.
+    """Asks the servers of upstream projects for checksums and signatures.
 
     Args:
         official: the digests that the collection ships. A download must have them too.
@@ -76,100 +88,121 @@ class Upstream:
         self, official: Mapping[str, str], *, keys: Path, progress: Callable[[str], None], scratch: Path | None = None
     ) -> None:
         self._pins = _pins.Pins(official=official, lock={}, lock_file="", accepted=())
-        self._keys, self._progress, self._scratch = keys, progress, scratch
+        self._keys = keys
+        self._progress = progress
+        self._scratch = scratch
         self._web = _web.Web(progress)
-        self._answers: dict[str, bytes] = {}
+        self._responses: dict[str, bytes] = {}
 
     def read(self, url: str) -> bytes:
-        """The content of a small file; empty if the server lacks it."""
-        if url not in self._answers:
-            self._answers[url] = self._web.read(url)
-        return self._answers[url]
+        """Return the content of a small file; empty if the server lacks it."""
+        if url not in self._responses:
+            self._responses[url] = self._web.read(url)
+        return self._responses[url]
 
     def examine(self, release: _pin_plan.Release, *, verify: bool) -> Examined:
         """Find the checksums of all files. With `verify`, each download must have the signature of its signer."""
-        downloads, files, sources = {}, {}, set()
+        downloads = {}
+        files = {}
+        sources = set()
         for artifacts in release.downloads:
+            signer = release.signer if verify else None
             with tempfile.TemporaryDirectory(dir=self._scratch) as directory:
-                examine = self._image if is_image(artifacts[0].url) else self._file
-                source, digest, of_members = examine(
-                    artifacts, Path(directory, "download"), release.signer if verify else None
-                )
-            sources.add(source)
-            downloads[_pins.official_name(artifacts[0])] = digest
-            files.update({artifact.key: of_members.get(artifact.member, digest) for artifact in artifacts})
-        return Examined(downloads, files, checksum=max(sources, key=list(_pin_plan.CHECKSUMS).index))
+                path = Path(directory, "download")
+                examine_download = self._examine_image if is_image(artifacts[0].url) else self._examine_file
+                checksums = examine_download(artifacts, path, signer)
+            sources.add(checksums.source)
+            downloads[_pins.official_name(artifacts[0])] = checksums.digest
+            for artifact in artifacts:
+                files[artifact.key] = checksums.members.get(artifact.member, checksums.digest)
+        strongest_first = list(_pin_plan.CHECKSUMS)
+        weakest_source = max(sources, key=strongest_first.index)
+        return Examined(downloads, files, checksum=weakest_source)
 
-    def _file(
+    def _examine_file(
         self, artifacts: Sequence[Artifact], path: Path, signer: _signatures.Signer | None
-    ) -> tuple[str, str, dict[str, str]]:
+    ) -> _DownloadChecksums:
         first = artifacts[0]
-        source, published = self._published(first)
-        shipped = self._pins.of_official_file(first)
-        if published and not (signer or first.member or (shipped and shipped.digest != published.digest)):
-            return "collection" if shipped else source, published.digest, {}
+        source, published = self._fetch_published_pin(first)
+        shipped = self._pins.get_official_pin(first)
+        if shipped:
+            source = "collection"
+        digests_disagree = shipped and published and shipped.digest != published.digest
+        needs_content = signer or first.member or digests_disagree
+        if published and not needs_content:
+            return _DownloadChecksums(source, published.digest, members={})
         self._web.store(first.url, Wanted(first.key, str(path), [shipped, published]))
         if signer:
             self._progress(f"artifacts: verify the signature with {signer.tool}")
             _signatures.verify_file(signer, first, path, read=self.read, keys=self._keys)
-        return "collection" if shipped else source, _sha256(path), _members(artifacts, path)
+        return _DownloadChecksums(source, _hash_file(path), _hash_members(artifacts, path))
 
-    def _image(
+    def _examine_image(
         self, artifacts: Sequence[Artifact], path: Path, signer: _signatures.Signer | None
-    ) -> tuple[str, str, dict[str, str]]:
+    ) -> _DownloadChecksums:
         first = artifacts[0]
-        if not (manifest := self.read(first.url)):
-            raise _lacks(first, first.url)
+        redacted_url = shown(first.url)
+        manifest = self.read(first.url)
+        if not manifest:
+            raise _build_missing_error(first, first.url)
         if not re.search(rb'\A\s*\{.*"schemaVersion"', manifest, re.DOTALL):
-            raise ArtifactError(f"{shown(first.url)} is no manifest of an image. Check the proxy of the control node.")
-        digest, listed = hashlib.sha256(manifest).hexdigest(), self._pins.of_official_file(first)
-        shipped = listed.digest if listed else _pin_plan.shipped_image(first)
-        if shipped not in ("", digest):
-            raise ArtifactError(
-                Pin(shipped, "this collection", DO_NOT_USE).mismatch(first.key, found=digest, where=shown(first.url))
-            )
+            raise ArtifactError(f"{redacted_url} is no manifest of an image. Check the proxy of the control node.")
+
+        digest = hashlib.sha256(manifest).hexdigest()
+        official_pin = self._pins.get_official_pin(first)
+        shipped_digest = official_pin.digest if official_pin else _pin_plan.shipped_image(first)
+        if shipped_digest and shipped_digest != digest:
+            shipped_pin = Pin(shipped_digest, "this collection", DO_NOT_USE)
+            raise ArtifactError(shipped_pin.mismatch(first.key, found=digest, where=redacted_url))
+
         if signer:
-            repository = shown(first.url).removeprefix("https://").replace("/v2/", "/", 1).rpartition("/manifests/")[0]
+            repository = redacted_url.removeprefix("https://").replace("/v2/", "/", 1).rpartition("/manifests/")[0]
             self._progress(f"artifacts: verify the signature of {repository} with {signer.tool}")
             _signatures.verify_image(signer, f"{repository}@sha256:{digest}", version=first.version)
         if first.member:
-            url, pin = self._web.top_layer(
-                first.url, architecture=first.architecture, pin=Pin(digest, shown(first.url), DO_NOT_USE)
+            manifest_pin = Pin(digest, redacted_url, DO_NOT_USE)
+            layer_url, layer_pin = self._web.find_top_layer(
+                first.url, architecture=first.architecture, pin=manifest_pin
             )
-            self._web.store(url, Wanted(first.key, str(path), [pin]))
-        return "collection" if shipped else "registry", digest, _members(artifacts, path)
+            self._web.store(layer_url, Wanted(first.key, str(path), [layer_pin]))
+        source = "collection" if shipped_digest else "registry"
+        return _DownloadChecksums(source, digest, _hash_members(artifacts, path))
 
-    def _published(self, artifact: Artifact) -> tuple[str, Pin | None]:
+    def _fetch_published_pin(self, artifact: Artifact) -> tuple[str, Pin | None]:
+        """Return who publishes the checksum of a download, as a key of C(CHECKSUM_SOURCES), and the checksum."""
         if artifact.checksum:
             for url, digest in in_checksum_file(artifact, self.read):
                 return "upstream", Pin(digest, shown(url), DO_NOT_USE)
-            raise _lacks(artifact, artifact.checksum)
+            raise _build_missing_error(artifact, artifact.checksum)
         try:
             for url, digest in at_github(artifact, self.read):
                 return "github", Pin(digest, url, DO_NOT_USE)
         except ArtifactError as error:
-            # GitHub limits anonymous requests to its API. Its digest has the same origin as the file, so a run can do without it.
+            # GitHub limits anonymous requests to its API.
+            # Its digest has the same origin as the file, so a run can do without it.
             self._progress(f"artifacts: no checksum from GitHub: {str(error).partition('. ')[0]}")
         return "download", None
 
 
-def _lacks(artifact: Artifact, url: str) -> ArtifactError:
+def _build_missing_error(artifact: Artifact, url: str) -> ArtifactError:
     return ArtifactError(
-        f"{shown(url)} is missing, or lacks {posixpath.basename(artifact.url)}. Check that upstream has released {artifact.package} "
-        f"{artifact.version}, and for which architectures."
+        f"{shown(url)} is missing, or lacks {posixpath.basename(artifact.url)}. "
+        f"Check that upstream has released {artifact.package} {artifact.version}, and for which architectures."
     )
 
 
-def _members(artifacts: Sequence[Artifact], archive: Path) -> dict[str, str]:
-    """SHA-256 of the files in an archive, by their paths in it."""
+def _hash_members(artifacts: Sequence[Artifact], archive: Path) -> dict[str, str]:
+    """Return the SHA-256 of the files in an archive, by their paths in it."""
     wanted = {
-        one.member: Wanted(one.key, f"{archive}.{number}", []) for number, one in enumerate(artifacts) if one.member
+        artifact.member: Wanted(artifact.key, f"{archive}.{number}", [])
+        for number, artifact in enumerate(artifacts)
+        if artifact.member
     }
     if wanted:
         _web.unpack_archive(str(archive), wanted, where=shown(artifacts[0].url))
-    return {member: _sha256(Path(file.path)) for member, file in wanted.items()}
+    return {member: _hash_file(Path(file.path)) for member, file in wanted.items()}
 
 
-def _sha256(path: Path) -> str:
+def _hash_file(path: Path) -> str:
     with path.open("rb") as file:
         return hashlib.file_digest(file, "sha256").hexdigest()

@@ -11,6 +11,7 @@ import hashlib
 import io
 import json
 import os
+import stat
 import tarfile
 import tempfile
 import time
@@ -35,15 +36,17 @@ class File:
 
     source: str | bytes
     digest: str
-    is_program: bool = False
+    is_executable: bool = False
 
     @classmethod
-    def at(cls, path: str | Path) -> File:
+    def from_path(cls, path: str | Path) -> File:
         with open(path, "rb") as file:
-            return cls(str(path), _standalone.sha256(file), is_program=bool(os.stat(path).st_mode & 0o100))
+            digest = _standalone.sha256(file)
+        is_executable = bool(os.stat(path).st_mode & stat.S_IXUSR)
+        return cls(str(path), digest, is_executable=is_executable)
 
     @classmethod
-    def of(cls, content: bytes) -> File:
+    def from_bytes(cls, content: bytes) -> File:
         return cls(content, hashlib.sha256(content).hexdigest())
 
     def open(self) -> IO[bytes]:
@@ -51,15 +54,16 @@ class File:
 
 
 def below(directory: str | Path, *, prefix: str = "") -> dict[str, File]:
-    """All files of a directory, by their names in the bundle."""
+    """Return all files of a directory, by their names in the bundle."""
     return {
-        prefix + path.relative_to(directory).as_posix(): File.at(path)
+        prefix + path.relative_to(directory).as_posix(): File.from_path(path)
         for path in Path(directory).rglob("*")
         if path.is_file()
     }
 
 
 def manifest(files: Mapping[str, File], about: Mapping[str, str]) -> dict[str, Any]:
+    """Build the manifest. C(about) has the versions of the collection and of Python, and the architecture."""
     return {"format": _standalone.FORMAT, **about, "files": {name: files[name].digest for name in sorted(files)}}
 
 
@@ -77,7 +81,7 @@ def check_place(path: str) -> None:
 
 
 def existing(path: str) -> dict[str, Any]:
-    """The manifest of the archive; empty if it is missing or damaged."""
+    """Return the manifest of the archive; empty if it is missing or damaged."""
     try:
         return _standalone.verified(path)[0]
     except BundleError:
@@ -85,22 +89,27 @@ def existing(path: str) -> dict[str, Any]:
 
 
 def write(path: str, files: Mapping[str, File], *, about: Mapping[str, str], progress: Callable[[str], None]) -> None:
-    """The archive gets its name only after it was read back."""
-    if unsafe := sorted(repr(name) for name in files if not _standalone.is_safe(name)):
+    """Write the archive. It gets its final name only after it was read back and verified."""
+    unsafe = sorted(repr(name) for name in files if not _standalone.is_safe(name))
+    if unsafe:
         raise BundleError(f"A bundle cannot have files with these names: {', '.join(unsafe)}. Rename them.")
-    described = manifest(files, about)
-    text = json.dumps(described, indent=1).encode() + b"\n"
-    first = {MANIFEST: File.of(text), SUMS: File.of(_standalone.sums_text(described["files"], manifest=text))}
-    folder, name = os.path.split(path)
+    new_manifest = manifest(files, about)
+    text = json.dumps(new_manifest, indent=1).encode() + b"\n"
+    sums = _standalone.sums_text(new_manifest["files"], manifest=text)
+    # A bundle is recognized by its first member, the manifest.
+    members = {MANIFEST: File.from_bytes(text), SUMS: File.from_bytes(sums)}
+    members.update(sorted(files.items()))
+    directory, name = os.path.split(path)
     try:
-        with tempfile.TemporaryDirectory(prefix=f".{name}.", dir=folder) as private:
-            partial = os.path.join(private, name)
+        with tempfile.TemporaryDirectory(prefix=f".{name}.", dir=directory) as work_directory:
+            partial = os.path.join(work_directory, name)
             with open(partial, "wb") as file:
-                _pack(file, {**first, **dict(sorted(files.items()))}, progress=progress)
+                _pack(file, members, progress=progress)
                 file.flush()
                 os.fsync(file.fileno())
             progress("read the archive back")
-            if problems := list(_standalone.damage(_standalone.read(partial), described)):
+            problems = list(_standalone.damage(_standalone.read(partial), new_manifest))
+            if problems:
                 raise BundleError(
                     f"{path} was not written, because files changed meanwhile:{_standalone.listed(problems)}Run again."
                 )
@@ -112,18 +121,16 @@ def write(path: str, files: Mapping[str, File], *, about: Mapping[str, str], pro
 
 
 def _pack(target: IO[bytes], files: Mapping[str, File], *, progress: Callable[[str], None]) -> None:
-    reported = 0
+    reported_bytes = 0
     with tarfile.open(fileobj=target, mode="w", format=tarfile.GNU_FORMAT) as archive:
         for number, (name, file) in enumerate(files.items(), 1):
             with file.open() as content:
                 member = tarfile.TarInfo(f"{TOP}/{name}")
-                member.size, member.mode, member.mtime = (
-                    content.seek(0, io.SEEK_END),
-                    0o755 if file.is_program else 0o644,
-                    int(time.time()),
-                )
+                member.size = content.seek(0, io.SEEK_END)
+                member.mode = 0o755 if file.is_executable else 0o644
+                member.mtime = int(time.time())
                 content.seek(0)
                 archive.addfile(member, content)
-            if archive.offset - reported >= _PROGRESS_BYTES:
-                reported = archive.offset
-                progress(f"{number} of {len(files)} files are packed, {reported / 1e6:.0f} MB")
+            if archive.offset - reported_bytes >= _PROGRESS_BYTES:
+                reported_bytes = archive.offset
+                progress(f"{number} of {len(files)} files are packed, {reported_bytes / 1e6:.0f} MB")

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the repositories in the directory C(packages) of a bundle. Who downloads each, and what do they lack?"""
+"""Private to quorate.kubernetes: the apt and dnf repositories in the directory C(packages) of a bundle.
+
+A bundle has one for each distribution and architecture. The machines of C(bundle_package_hosts) download them.
+"""
 
 from __future__ import annotations
 
@@ -19,12 +22,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._packages impor
 
 DIRECTORY = "packages"
 DISTRIBUTION = re.compile(r"[a-z0-9][a-z0-9._-]{0,63}")
-_DESCRIPTION = re.compile(rf"{DIRECTORY}/([^/]+)/([^/]+)/{re.escape(_model.DESCRIPTION)}")
+_DESCRIPTION_PATH = re.compile(rf"{DIRECTORY}/([^/]+)/([^/]+)/{re.escape(_model.DESCRIPTION)}")
 
 
 @dataclasses.dataclass(frozen=True)
 class Repository:
-    """The content of its file repository.json. Paths are relative to the repository."""
+    """A repository, as its file repository.json describes it. Paths are relative to the repository."""
 
     distribution: str
     architecture: str
@@ -36,36 +39,44 @@ class Repository:
     def __str__(self) -> str:
         return f"{self.distribution}/{self.architecture}"
 
-    def in_bundle(self, name: str) -> str:
+    def get_bundle_path(self, name: str) -> str:
         return f"{DIRECTORY}/{self}/{name}"
 
 
 def repositories(files: Collection[str], read: Callable[[str], bytes | str]) -> list[Repository]:
-    """Those of a bundle with these files."""
-    found = []
+    """Return the repositories of a bundle. C(files) are the names in the bundle, and C(read) reads one of them."""
+    result = []
     for name in sorted(files):
-        if place := _DESCRIPTION.fullmatch(name):
-            try:
-                content = json.loads(read(name))
-                found.append(
-                    Repository(
-                        place[1], place[2], *(content[key] for key in ("manager", "requested", "index", "packages"))
-                    )
-                )
-            except (ValueError, KeyError, TypeError) as error:
-                raise ArtifactError(f"{name} of the bundle cannot be read ({error!r}). Make a new bundle.") from None
-    return found
+        match = _DESCRIPTION_PATH.fullmatch(name)
+        if not match:
+            continue
+        try:
+            description = json.loads(read(name))
+            repository = Repository(
+                distribution=match[1],
+                architecture=match[2],
+                manager=description["manager"],
+                requested=description["requested"],
+                index=description["index"],
+                packages=description["packages"],
+            )
+        except (ValueError, KeyError, TypeError) as error:
+            raise ArtifactError(f"{name} of the bundle cannot be read ({error!r}). Make a new bundle.") from None
+        result.append(repository)
+    return result
 
 
 def summary(files: Collection[str]) -> str:
-    """For the report. No host is contacted, so only the user knows whether these are the right distributions."""
-    if places := [f"{place[1]}/{place[2]}" for place in map(_DESCRIPTION.fullmatch, sorted(files)) if place]:
-        return f"It has the packages of {', '.join(places)}. Check that the hosts run these distributions."
+    """Name the distributions for the report. No host is contacted, so only the user knows whether they are right."""
+    matches = [_DESCRIPTION_PATH.fullmatch(name) for name in sorted(files)]
+    platforms = [f"{match[1]}/{match[2]}" for match in matches if match]
+    if platforms:
+        return f"It has the packages of {', '.join(platforms)}. Check that the hosts run these distributions."
     return "It has no packages of a distribution, so the hosts need a mirror of theirs."
 
 
 def announced(staging: Path) -> list[str]:
-    """In check mode the repositories are empty directories. Returns the file that each would have for certain."""
+    """Return the name of each repository.json that a real run would write. Check mode leaves empty directories."""
     return [
         f"{path.relative_to(staging).as_posix()}/{_model.DESCRIPTION}"
         for path in sorted(staging.glob(f"{DIRECTORY}/*/*"))
@@ -73,26 +84,35 @@ def announced(staging: Path) -> list[str]:
 
 
 def is_dropped(name: str, files: Collection[str]) -> bool:
-    """Whether a file of a former bundle belongs to a repository that one with these files lacks."""
-    return name.startswith(f"{DIRECTORY}/") and "/".join([*name.split("/")[:3], _model.DESCRIPTION]) not in files
+    """Whether a file of the previous bundle is in a repository that the new bundle, with C(files), lacks."""
+    if not name.startswith(f"{DIRECTORY}/"):
+        return False
+    repository = "/".join(name.split("/")[:3])
+    return f"{repository}/{_model.DESCRIPTION}" not in files
 
 
 def share(machine: str, machines: Sequence[Mapping[str, str]], *, architectures: Sequence[str]) -> list[str]:
-    """The architectures that one machine downloads. Each distribution gets all of them, from a machine that has this architecture if there is one."""
-    distribution = next(one["distribution"] for one in machines if one["machine"] == machine)
-    alike = [one for one in machines if one["distribution"] == distribution]
-    return [
-        name
-        for name in architectures
-        if next((one for one in alike if one["architecture"] == name), alike[0])["machine"] == machine
-    ]
+    """Return the architectures that one machine downloads.
+
+    Each distribution gets all of them, from a machine that has this architecture if there is one.
+    """
+    distribution = next(entry["distribution"] for entry in machines if entry["machine"] == machine)
+    candidates = [entry for entry in machines if entry["distribution"] == distribution]
+    assigned = []
+    for architecture in architectures:
+        native = (entry for entry in candidates if entry["architecture"] == architecture)
+        downloader = next(native, candidates[0])
+        if downloader["machine"] == machine:
+            assigned.append(architecture)
+    return assigned
 
 
 def unpack(archive: Path, directory: Path) -> None:
     """Unpack what a connected machine has sent. It may write only plain files of a repository."""
     with tarfile.open(archive, "r:") as tar:
         for member in tar:
-            content = tar.extractfile(member) if member.isreg() and _model.FILE.fullmatch(member.name) else None
+            is_allowed = member.isreg() and _model.FILE.fullmatch(member.name)
+            content = tar.extractfile(member) if is_allowed else None
             if content is None:
                 raise ArtifactError(f"It has sent {member.name!r}, which is no file of a repository.")
             os.makedirs((directory / member.name).parent, exist_ok=True)
@@ -101,16 +121,20 @@ def unpack(archive: Path, directory: Path) -> None:
 
 
 def problems(
-    found: Sequence[Repository], *, names: Mapping[str, Sequence[str]], architectures: Sequence[str]
+    bundled: Sequence[Repository], *, names: Mapping[str, Sequence[str]], architectures: Sequence[str]
 ) -> Iterator[str]:
-    """What the repositories of a bundle lack for an inventory. C(names) has its packages for apt and for dnf."""
+    """Yield what the repositories of a bundle lack for an inventory. C(names) has its packages for apt and for dnf."""
     if not names:
         return
-    if not found:
+    if not bundled:
         yield "it lacks the packages of the distributions (if the hosts have a mirror, set bundle_package_hosts to [])"
-    for distribution in sorted({one.distribution for one in found}):
-        if lacking := [name for name in architectures if f"{distribution}/{name}" not in map(str, found)]:
-            yield f"it lacks the packages of {distribution} for {', '.join(lacking)}"
-    for one in found:
-        if lacking := [name for name in names[one.manager] if name not in (*one.requested, *one.packages)]:
-            yield f"it lacks the packages {', '.join(lacking)} of {one}"
+    platforms = {str(repository) for repository in bundled}
+    for distribution in sorted({repository.distribution for repository in bundled}):
+        missing = [name for name in architectures if f"{distribution}/{name}" not in platforms]
+        if missing:
+            yield f"it lacks the packages of {distribution} for {', '.join(missing)}"
+    for repository in bundled:
+        available = [*repository.requested, *repository.packages]
+        missing = [name for name in names[repository.manager] if name not in available]
+        if missing:
+            yield f"it lacks the packages {', '.join(missing)} of {repository}"

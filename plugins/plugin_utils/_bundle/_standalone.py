@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks a bundle of quorate.kubernetes, and installs Ansible and the collection from it.
 
-Each bundle has this file as install.py. It runs on an empty control node, so it needs only the standard library of Python 3.9, and no pip.
+Each bundle has this file as install.py. It runs on an empty control node, so it needs only the standard library of
+Python 3.9, and no pip.
 The collection imports it for the format of a bundle.
 """
 
@@ -20,6 +21,7 @@ import os
 import platform
 import re
 import shutil
+import stat
 import subprocess
 import sys
 import tarfile
@@ -31,20 +33,21 @@ from typing import IO, Any
 FORMAT = 1
 """Rises only if an older collection would misread a bundle. Another kind of content is just another directory."""
 
-TOP, MANIFEST, SUMS, SCRIPT = "bundle", "manifest.json", "SHA256SUMS", "install.py"
-ARTIFACTS, IMAGES, COLLECTION, WHEELS, PROGRAMS = (
-    "artifacts/",
-    "images/",
-    "control/collection/",
-    "control/python/",
-    "control/bin/",
-)
+TOP = "bundle"
+MANIFEST = "manifest.json"
+SUMS = "SHA256SUMS"
+SCRIPT = "install.py"
+ARTIFACTS = "artifacts/"
+IMAGES = "images/"
+COLLECTION = "control/collection/"
+WHEELS = "control/python/"
+PROGRAMS = "control/bin/"
 MARK = "installed-from-a-bundle"
 AGAIN = "Copy the bundle again, and unpack it into an empty directory. If that does not help, write a new one."
 
 _NAME = re.compile(r"[A-Za-z0-9._+~%:@=,^-]+")
-_LARGEST_DOCUMENT = 64 << 20
-_SHOWN = 20
+_MAX_DOCUMENT_BYTES = 64 << 20
+_MAX_LISTED_PROBLEMS = 20
 _LAUNCHER = (
     '#!{python}\nimport sys\nfrom {module} import {function}\nif __name__ == "__main__":\n    sys.exit({function}())\n'
 )
@@ -69,13 +72,14 @@ class Contents:
     unsafe: list[str] = dataclasses.field(default_factory=list)
 
     def add(self, name: str, file: IO[bytes]) -> None:
-        start = file.read(_LARGEST_DOCUMENT) if name == SUMS or name.endswith(".json") else b""
+        start = file.read(_MAX_DOCUMENT_BYTES) if name == SUMS or name.endswith(".json") else b""
         if start:
             self.documents[name] = start
         self.digests[name] = sha256(file, start=start)
 
 
 def sha256(file: IO[bytes], *, start: bytes = b"") -> str:
+    """Return the SHA-256 of a file. C(start) is the part that the caller has read already."""
     digest = hashlib.sha256(start)
     for block in iter(lambda: file.read(1 << 20), b""):
         digest.update(block)
@@ -88,7 +92,7 @@ def is_safe(name: str) -> bool:
 
 
 def architecture() -> str:
-    """That of this machine, as Go names it."""
+    """Return the architecture of this machine, as Go names it."""
     return {"x86_64": "amd64", "aarch64": "arm64"}.get(platform.machine(), platform.machine())
 
 
@@ -97,31 +101,40 @@ def python_version() -> str:
 
 
 def sums_text(files: Mapping[str, str], *, manifest: bytes) -> bytes:
-    """The file for sha256sum --check."""
+    """Format the file for sha256sum --check."""
     digests = {**files, MANIFEST: hashlib.sha256(manifest).hexdigest()}
     return "".join(f"{digests[name]}  {name}\n" for name in sorted(digests)).encode()
 
 
 def parse_manifest(content: bytes | None, *, where: str) -> dict[str, Any]:
-    """A manifest has C(format), C(collection), C(python), C(architecture), and C(files), which are digests by name."""
+    """Parse and validate a manifest.
+
+    It has the keys C(format), C(collection), C(python), C(architecture), and C(files), which are digests by name.
+    """
     if content is None:
         raise BundleError(
-            f"{where} has no {MANIFEST}, so it is no bundle. Name the archive of the playbook bundle, or the directory {TOP} from it."
+            f"{where} has no {MANIFEST}, so it is no bundle. "
+            f"Name the archive of the playbook bundle, or the directory {TOP} from it."
         )
     try:
         manifest: dict[str, Any] = json.loads(content)
         if manifest["format"] > FORMAT:
             raise BundleError(
-                f"{where} has format {manifest['format']}, which is too new. Install the collection from it, with its {SCRIPT}."
+                f"{where} has format {manifest['format']}, which is too new. "
+                f"Install the collection from it, with its {SCRIPT}."
             )
-        is_valid = all(isinstance(manifest[key], str) for key in ("collection", "python", "architecture")) and all(
-            is_safe(name) and re.fullmatch(r"[0-9a-f]{64}", digest) for name, digest in manifest["files"].items()
-        )
+        is_valid = _has_valid_fields(manifest)
     except (ValueError, LookupError, TypeError, AttributeError):
         is_valid = False
     if not is_valid:
         raise BundleError(f"{MANIFEST} of {where} is damaged. {AGAIN}")
     return manifest
+
+
+def _has_valid_fields(manifest: Mapping[str, Any]) -> bool:
+    if not all(isinstance(manifest[key], str) for key in ("collection", "python", "architecture")):
+        return False
+    return all(is_safe(name) and re.fullmatch(r"[0-9a-f]{64}", digest) for name, digest in manifest["files"].items())
 
 
 def read(path: str) -> Contents:
@@ -136,59 +149,63 @@ def read(path: str) -> Contents:
         ) from error
 
 
-def _read_directory(top: Path) -> Contents:
-    found = Contents()
-    for path in sorted(top.rglob("*")) if (top / MANIFEST).exists() else ():
-        name = path.relative_to(top).as_posix()
+def _read_directory(root: Path) -> Contents:
+    contents = Contents()
+    if not (root / MANIFEST).exists():
+        return contents
+    for path in sorted(root.rglob("*")):
+        name = path.relative_to(root).as_posix()
         if path.is_symlink() or not (path.is_file() or path.is_dir()):
-            found.unsafe.append(f"{name!r} is a link or a special file")
+            contents.unsafe.append(f"{name!r} is a link or a special file")
         elif path.is_file():
             with path.open("rb") as file:
-                found.add(name, file)
-    return found
+                contents.add(name, file)
+    return contents
 
 
 def _read_archive(path: str) -> Contents:
-    found = Contents()
+    contents = Contents()
     with tarfile.open(path, "r:") as archive:
         for member in archive:
-            top, _slash, name = member.name.partition("/")
-            if top != TOP or not is_safe(member.name):
-                found.unsafe.append(f"{member.name!r} is no plain path below {TOP}/")
-            elif not (member.isreg() or member.isdir()) or member.mode & 0o7000:
-                found.unsafe.append(f"{name!r} is a link or a special file")
-            elif name in found.digests:
-                found.unsafe.append(f"{name!r} is there twice")
+            root, _slash, name = member.name.partition("/")
+            if root != TOP or not is_safe(member.name):
+                contents.unsafe.append(f"{member.name!r} is no plain path below {TOP}/")
+            elif not (member.isreg() or member.isdir()) or member.mode & (stat.S_ISUID | stat.S_ISGID | stat.S_ISVTX):
+                contents.unsafe.append(f"{name!r} is a link or a special file")
+            elif name in contents.digests:
+                contents.unsafe.append(f"{name!r} is there twice")
             elif file := archive.extractfile(member):
-                found.add(name, file)
-    return found
+                contents.add(name, file)
+    return contents
 
 
 def damage(contents: Contents, manifest: Mapping[str, Any]) -> Iterator[str]:
-    """How a bundle differs from its manifest."""
+    """Yield each difference between a bundle and its manifest."""
     yield from contents.unsafe
     sums = sums_text(manifest["files"], manifest=contents.documents[MANIFEST])
-    wanted = {**manifest["files"], MANIFEST: contents.digests[MANIFEST], SUMS: hashlib.sha256(sums).hexdigest()}
-    for name in sorted({*wanted, *contents.digests}):
+    expected = {**manifest["files"], MANIFEST: contents.digests[MANIFEST], SUMS: hashlib.sha256(sums).hexdigest()}
+    for name in sorted({*expected, *contents.digests}):
         if name not in contents.digests:
             yield f"{name} is missing"
-        elif name not in wanted:
+        elif name not in expected:
             yield f"{name!r} is not in the manifest"
-        elif wanted[name] != contents.digests[name]:
-            yield (
-                f"{SUMS} and {MANIFEST} disagree"
-                if name == SUMS
-                else f"{name} has another checksum than in the manifest"
-            )
+        elif expected[name] != contents.digests[name]:
+            if name == SUMS:
+                yield f"{SUMS} and {MANIFEST} disagree"
+            else:
+                yield f"{name} has another checksum than in the manifest"
 
 
 def listed(problems: Sequence[str]) -> str:
-    more = [f"and {len(problems) - _SHOWN} more"] if len(problems) > _SHOWN else []
-    return "".join(f"\n- {problem}" for problem in [*problems[:_SHOWN], *more]) + "\n"
+    """Format the first problems as a list within a message."""
+    lines = list(problems[:_MAX_LISTED_PROBLEMS])
+    if len(problems) > _MAX_LISTED_PROBLEMS:
+        lines.append(f"and {len(problems) - _MAX_LISTED_PROBLEMS} more")
+    return "".join(f"\n- {line}" for line in lines) + "\n"
 
 
 def verified(path: str) -> tuple[dict[str, Any], Contents]:
-    """The manifest and the contents of a bundle that is intact."""
+    """Return the manifest and the contents of a bundle. Raise an error if it is damaged."""
     contents = read(path)
     manifest = parse_manifest(contents.documents.get(MANIFEST), where=path)
     if problems := list(damage(contents, manifest)):
@@ -196,18 +213,23 @@ def verified(path: str) -> tuple[dict[str, Any], Contents]:
     return manifest, contents
 
 
-# --- the installation on a control node --------------------------------------------------------------------------------
+# --- the installation on a control node -------------------------------------------------------------------------------
 
 
-def install(top: Path, manifest: Mapping[str, Any], *, into: Path) -> None:
-    """Create a virtual environment with Ansible, and install the collection. After a failure, the former environment is back."""
+def install(root: Path, manifest: Mapping[str, Any], *, into: Path) -> None:
+    """Create a virtual environment with Ansible, and install the collection.
+
+    After a failure, the former environment is back.
+    """
     if (manifest["python"], manifest["architecture"]) != (python_version(), architecture()):
         raise BundleError(
-            f"The bundle is for Python {manifest['python']} on {manifest['architecture']}, but this is Python {python_version()} on "
-            f"{architecture()}. Run this script with python{manifest['python']}, or write a bundle with "
-            f"-e bundle_python={python_version()} -e bundle_control_architecture={architecture()}."
+            f"The bundle is for Python {manifest['python']} on {manifest['architecture']}, "
+            f"but this is Python {python_version()} on {architecture()}. "
+            f"Run this script with python{manifest['python']}, or write a bundle with -e "
+            f"bundle_python={python_version()} -e bundle_control_architecture={architecture()}."
         )
-    if re.search(r"\s", str(into)) or top in (into, *into.parents) or into in top.parents:
+    overlaps_bundle = into == root or root in into.parents or into in root.parents
+    if re.search(r"\s", str(into)) or overlaps_bundle:
         raise BundleError(f"{into} has white space, or overlaps the bundle. Choose another directory with --into.")
     former = into.with_name(f"{into.name}.former")
     for path in (into, former):
@@ -220,7 +242,7 @@ def install(top: Path, manifest: Mapping[str, Any], *, into: Path) -> None:
         shutil.rmtree(former, ignore_errors=True)
         into.rename(former)
     try:
-        _fill(top, into)
+        _create_environment(root, into)
     except BaseException:
         shutil.rmtree(into, ignore_errors=True)
         if is_replaced:
@@ -228,71 +250,80 @@ def install(top: Path, manifest: Mapping[str, Any], *, into: Path) -> None:
         raise
 
 
-def _fill(top: Path, into: Path) -> None:
+def _create_environment(root: Path, into: Path) -> None:
     into.mkdir(parents=True)
     (into / MARK).touch()
     python = into / "bin/python"
     # Distributions package pip and ensurepip separately, but not venv itself.
     _run(sys.executable, "-I", "-m", "venv", "--without-pip", into)
     libraries = Path(_run(python, "-I", "-c", "import sysconfig; print(sysconfig.get_path('purelib'))"))
-    for wheel in sorted((top / WHEELS).glob("*.whl")):
+    for wheel in sorted((root / WHEELS).glob("*.whl")):
         print(f"Installing {' '.join(wheel.name.split('-')[:2])}", flush=True)
         _unpack_wheel(wheel, libraries=libraries, python=python)
     _run(python, "-I", "-c", "import cryptography.x509, jinja2, yaml")
-    for program in sorted((top / PROGRAMS).glob("*")):
+    for program in sorted((root / PROGRAMS).glob("*")):
         print(f"Installing {program.name}", flush=True)
-        Path(shutil.copyfile(program, python.with_name(program.name))).chmod(0o755)
+        installed = python.with_name(program.name)
+        shutil.copyfile(program, installed)
+        installed.chmod(0o755)
         if program.name == "rclone":
-            _run(python.with_name(program.name), "version")
+            _run(installed, "version")
     print("Installing the collection", flush=True)
-    _run(python.with_name("ansible-galaxy"), "collection", "install", "--force", "--offline", top / COLLECTION)
+    _run(python.with_name("ansible-galaxy"), "collection", "install", "--force", "--offline", root / COLLECTION)
 
 
 def _unpack_wheel(wheel: Path, *, libraries: Path, python: Path) -> None:
-    commands = configparser.ConfigParser(delimiters=("=",), interpolation=None)
+    """Install a wheel without pip: extract its files, and write a launcher for each of its commands."""
+    entry_points = configparser.ConfigParser(delimiters=("=",), interpolation=None)
     with zipfile.ZipFile(wheel) as archive:
         for member in archive.infolist():
             if re.match(r"[^/]+\.data/", member.filename):
                 raise BundleError(
-                    f"{wheel.name} has files outside its package, which only pip can install. Use pip with --find-links."
+                    f"{wheel.name} has files outside its package, which only pip can install. "
+                    "Use pip with --find-links."
                 )
             path = Path(archive.extract(member, libraries))
-            if member.external_attr >> 16 & 0o100:
+            unix_mode = member.external_attr >> 16
+            if unix_mode & stat.S_IXUSR:
                 path.chmod(0o755)
             if re.fullmatch(r"[^/]+\.dist-info/entry_points\.txt", member.filename):
-                commands.read(path, encoding="utf-8")
-    for name, target in commands.items("console_scripts") if commands.has_section("console_scripts") else ():
+                entry_points.read(path, encoding="utf-8")
+    if not entry_points.has_section("console_scripts"):
+        return
+    for name, target in entry_points.items("console_scripts"):
         module, _colon, function = target.split()[0].partition(":")
-        python.with_name(name).write_text(
-            _LAUNCHER.format(python=python, module=module, function=function), encoding="utf-8"
-        )
-        python.with_name(name).chmod(0o755)
+        launcher = python.with_name(name)
+        launcher.write_text(_LAUNCHER.format(python=python, module=module, function=function), encoding="utf-8")
+        launcher.chmod(0o755)
 
 
-def _run(*words: str | Path) -> str:
+def _run(*command: str | Path) -> str:
     # Ansible refuses a locale without UTF-8, which minimal systems have.
     variables = {**os.environ, "LC_ALL": "C.UTF-8"}
-    done = subprocess.run(words, env=variables, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise BundleError(f"{' '.join(map(str, words))} failed:\n{done.stdout}{done.stderr}")
-    return done.stdout.strip()
+    result = subprocess.run(
+        command, env=variables, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
+    if result.returncode:
+        raise BundleError(f"{' '.join(map(str, command))} failed:\n{result.stdout}{result.stderr}")
+    return result.stdout.strip()
 
 
-def main(words: Sequence[str] | None = None) -> int:
+def main(argv: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(description="Checks this bundle, and installs Ansible and the collection from it.")
     parser.add_argument("--check", action="store_true", help="only check the bundle")
     parser.add_argument(
         "--into", default="~/ansible", metavar="DIRECTORY", help="the virtual environment (default: %(default)s)"
     )
-    arguments = parser.parse_args(words)
-    top, into = Path(__file__).resolve().parent, Path(arguments.into).expanduser().resolve()
+    arguments = parser.parse_args(argv)
+    root = Path(__file__).resolve().parent
+    into = Path(arguments.into).expanduser().resolve()
     try:
-        print(f"Checking {top}", flush=True)
-        manifest, _contents = verified(str(top))
+        print(f"Checking {root}", flush=True)
+        manifest, _contents = verified(str(root))
         print(f"All {len(manifest['files'])} files have their checksums.", flush=True)
         if arguments.check:
             return 0
-        install(top, manifest, into=into)
+        install(root, manifest, into=into)
     except (BundleError, OSError) as error:
         print(error, file=sys.stderr)
         return 1
@@ -302,7 +333,7 @@ def main(words: Sequence[str] | None = None) -> int:
             file=sys.stderr,
         )
     print(f"quorate.kubernetes {manifest['collection']} is installed. Next:\n  . {into}/bin/activate")
-    print(f"  and in the inventory: artifacts_bundle: {top}")
+    print(f"  and in the inventory: artifacts_bundle: {root}")
     return 0
 
 

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import 
 
 
 class Bundle:
-    """Gives only files that have the checksum of the manifest."""
+    """A bundle in a directory. Each file is checked against the manifest before it is used."""
 
     def __init__(self, directory: str) -> None:
         self.directory = os.path.expanduser(directory)
@@ -28,24 +28,28 @@ class Bundle:
         except (_standalone.BundleError, _local.LocalError) as error:
             raise ArtifactError(str(error)) from error
 
-    def names(self, prefix: str) -> list[str]:
+    def list_names(self, prefix: str) -> list[str]:
         return sorted(name for name in self.files if name.startswith(prefix))
 
-    def problem(self, name: str, *, found: str | None) -> str:
-        """Why a file cannot be used; empty if it can. C(found) is its digest, or None if it does not exist."""
+    def find_problem(self, name: str, *, found: str | None) -> str:
+        """Return why a file cannot be used; empty if it can. C(found) is its digest, or None if it does not exist."""
         if name not in self.files:
-            return f"The bundle {self.directory} has no {name}. Write a new bundle with the current inventory and its records."
+            return (
+                f"The bundle {self.directory} has no {name}. "
+                "Write a new bundle with the current inventory and its records."
+            )
         if found != self.files[name]:
-            what = "is missing" if found is None else "has another checksum than in the manifest"
-            return f"The bundle {self.directory} is damaged: {name} {what}. {_standalone.AGAIN}"
+            damage = "is missing" if found is None else "has another checksum than in the manifest"
+            return f"The bundle {self.directory} is damaged: {name} {damage}. {_standalone.AGAIN}"
         return ""
 
     def verified(self, name: str) -> str:
-        """The path of a file."""
-        path, found = os.path.join(self.directory, name), None
+        """Return the path of a file, after verifying its checksum."""
+        path = os.path.join(self.directory, name)
+        digest = None
         if name in self.files and os.path.isfile(path):
             with open(path, "rb") as file:
-                found = _standalone.sha256(file)
-        if problem := self.problem(name, found=found):
+                digest = _standalone.sha256(file)
+        if problem := self.find_problem(name, found=digest):
             raise ArtifactError(problem)
         return path

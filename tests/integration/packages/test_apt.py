@@ -192,7 +192,7 @@ def test_by_default_this_machine_downloads_what_the_inventory_needs(distribution
         ("arm64", ["apparmor", "tool"]),
     ]
     assert set(files) == {
-        one.in_bundle(name) for one in found for name in (*one.index, *one.packages.values(), "repository.json")
+        one.get_bundle_path(name) for one in found for name in (*one.index, *one.packages.values(), "repository.json")
     }
 
 

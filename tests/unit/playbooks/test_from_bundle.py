@@ -21,7 +21,7 @@ def test_site_refuses_a_damaged_bundle_and_installs_from_an_intact_one(tmp_path)
     cluster.add_workers(1)
     ((package, image),) = _further_images.packages([PINNED]).items()
     files = _archive.below(tmp_path / "programs", prefix="artifacts/")
-    files[f"artifacts/{package}/{image['version']}/amd64/{package}.tar"] = _archive.File.of(b"dashboard")
+    files[f"artifacts/{package}/{image['version']}/amd64/{package}.tar"] = _archive.File.from_bytes(b"dashboard")
     _archive.write(
         str(tmp_path / "bundle.tar"),
         files,

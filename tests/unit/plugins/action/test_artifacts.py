@@ -24,7 +24,7 @@ OBSERVED = {"digest": "old", "mode": "0644", "owner": "root", "group": "root", "
     ],
 )
 def test_observed_files_are_updated_after_the_installation(files: dict[str, Any], updated: dict[str, Any]) -> None:
-    assert artifacts._updated_files(files, {"/opt/a": "new"}) == updated
+    assert artifacts._update_watched_files(files, {"/opt/a": "new"}) == updated
 
 
 NAMES = {"package": "tool", "version": "1", "architecture": "amd64", "file": "tool", "folder": "/opt/quorate/tool/1"}
@@ -50,7 +50,7 @@ FILE = Pinned(ARTIFACT, "new", "/srv/tool", 500_000_000)
     ],
 )
 def test_space_problems(space: dict[str, int], files: list[Pinned], expected: list[str]) -> None:
-    found = artifacts._space_problems("/opt/quorate", space, files)
+    found = artifacts._find_space_problems("/opt/quorate", space, files)
     assert [line[: len(start)] for line, start in zip(found, expected)] == expected
     assert len(found) == len(expected)
 

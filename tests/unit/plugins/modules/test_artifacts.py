@@ -193,7 +193,7 @@ def test_links_are_updated_but_files_of_users_are_not_replaced(host: Host) -> No
     assert host.apply()
     assert os.readlink(link) == str(host.path("p/1/first"))
     assert Path(user_file).read_text() == "someone's"
-    assert host.on_host().conflicting_links() == [user_file]
+    assert host.on_host().find_conflicting_links() == [user_file]
     assert not host.apply()
     assert _observe.observe_artifacts()[user_file] == "other"
 

@@ -34,7 +34,7 @@ class Downloads:
 
     def client(self, **limits: Any) -> _download.Client:
         return _download.Client(
-            open_url, on_retry=self.retries.append, on_progress=self.progress.append, patience=Patience(**limits)
+            open_url, on_retry=self.retries.append, on_progress=self.progress.append, limits=Patience(**limits)
         )
 
     def get(self, url: str, **limits: Any) -> bytes:

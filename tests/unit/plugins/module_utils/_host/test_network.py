@@ -38,7 +38,7 @@ def test_listeners(protocol, kind):
     ],
 )
 def test_addresses_of_proc(digits, address):
-    assert _network._address(digits) == address
+    assert _network._parse_proc_address(digits) == address
 
 
 def test_refusal_is_an_answer_and_a_dropped_packet_is_none():
@@ -64,7 +64,8 @@ def test_only_the_function_is_inside_a_namespace():
 
 
 def test_login_address_is_found_although_sudo_has_removed_the_variable():
-    code = f"import sys; sys.path[:0] = {sys.path!r}; from {_network.__name__} import login_address; print(login_address())"
+    name = _network.login_address.__name__
+    code = f"import sys; sys.path[:0] = {sys.path!r}; from {_network.__name__} import {name}; print({name}())"
     command = ["sh", "-c", 'env -u SSH_CONNECTION "$@"; true', "sh", sys.executable, "-c", code]
     environment = {**os.environ, "SSH_CONNECTION": "198.51.100.1 50000 192.0.2.11 22"}
     assert subprocess.run(command, env=environment, capture_output=True, text=True, check=True).stdout == "192.0.2.11\n"

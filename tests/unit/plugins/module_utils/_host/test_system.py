@@ -99,7 +99,7 @@ def test_unloadable_modules(code, output, expected):
     with (
         mock.patch.object(_system.os.path, "exists", lambda path: path in ("/proc/modules", "/sys/module/is_loaded")),
         mock.patch.object(_system.shutil, "which", return_value="/sbin/modprobe"),
-        mock.patch.object(_system, "_text", return_value="kernel/fs/built-in.ko\n"),
+        mock.patch.object(_system, "_read_text", return_value="kernel/fs/built-in.ko\n"),
         mock.patch.object(_host, "run", return_value=_host.Completed(code, output, "")),
     ):
         assert _system.unloadable(["is-loaded", "built_in", "no_such"]) == expected
@@ -123,6 +123,6 @@ def test_unloadable_modules(code, output, expected):
 )
 def test_packet_filters(iptables, nft, expected):
     with mock.patch.object(
-        _system, "_output", lambda program, *_arguments: {"iptables": iptables, "nft": nft}[program]
+        _system, "_read_command_output", lambda program, *_arguments: {"iptables": iptables, "nft": nft}[program]
     ):
-        assert _system._blocking_filter() == expected
+        assert _system._detect_blocking_filter() == expected

@@ -39,7 +39,7 @@ def test_digest_changes_with_the_content(cache: Cache, tmp_path: Path) -> None:
     path = tmp_path / "file"
     for content in (b"one", b"two"):
         path.write_bytes(content)
-        assert cache.digests([str(path)]) == {str(path): hashlib.sha256(content).hexdigest()}
+        assert cache.hash_files([str(path)]) == {str(path): hashlib.sha256(content).hexdigest()}
 
 
 def test_digests_are_cached(cache: Cache, tmp_path: Path) -> None:
@@ -48,12 +48,12 @@ def test_digests_are_cached(cache: Cache, tmp_path: Path) -> None:
     status = path.stat()
     known = [status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns, "known"]
     _cache.write_text(cache.path("digests.json"), f'{{"{path}": {str(known).replace(chr(39), chr(34))}}}')
-    assert cache.digests([str(path)]) == {str(path): "known"}
+    assert cache.hash_files([str(path)]) == {str(path): "known"}
 
 
 def test_error_names_an_unreadable_file(cache: Cache, tmp_path: Path) -> None:
     with pytest.raises(ArtifactError, match=r"Reading .*/none failed on the control node: No such file"):
-        cache.digests([str(tmp_path / "none")])
+        cache.hash_files([str(tmp_path / "none")])
 
 
 def decompressed(content: bytes) -> bytes:
@@ -63,19 +63,19 @@ def decompressed(content: bytes) -> bytes:
 def test_bundle_contains_all_files_and_is_shared_between_hosts(cache: Cache, tmp_path: Path) -> None:
     contents = [b"first" * 1000, b"second" * 5000]
     wanted = sources(tmp_path, *contents)
-    with cache.bundle(wanted) as (path, parts):
+    with cache.open_bundle(wanted) as (path, parts):
         bundle = Path(path).read_bytes()
         assert [decompressed(bundle[part.offset : part.offset + part.length]) for part in parts] == contents
         assert [part.digest for part in parts] == list(wanted)
         assert len(bundle) == sum(part.length for part in parts) < 1000
-        with cache.bundle(wanted) as (shared, same):
+        with cache.open_bundle(wanted) as (shared, same):
             assert (shared, same) == (path, parts)
         assert os.path.exists(path), "another host still uses it"
     assert not os.path.exists(path)
 
 
 def test_bundle_is_removed_after_an_error(cache: Cache, tmp_path: Path) -> None:
-    with pytest.raises(RuntimeError), cache.bundle(sources(tmp_path, b"x")) as (path, _parts):
+    with pytest.raises(RuntimeError), cache.open_bundle(sources(tmp_path, b"x")) as (path, _parts):
         raise RuntimeError
     assert not os.path.exists(path)
 

@@ -102,13 +102,13 @@ UNKNOWN, INSECURE = "because their checksums are not known: ", "their source use
     ],
 )
 def test_download_errors(artifact: Artifact, origin: Origin, known: Pins, error: str) -> None:
-    errors = list(known.download_errors({artifact: origin}))
+    errors = list(known.find_download_errors({artifact: origin}))
     assert bool(errors) == bool(error)
     assert error in "".join(errors)
 
 
 def test_one_error_names_all_files_and_the_solutions() -> None:
-    [error] = pins(accepted=["other"]).download_errors({PLAIN: upstream(PLAIN), PACKED: upstream(PACKED)})
+    [error] = pins(accepted=["other"]).find_download_errors({PLAIN: upstream(PLAIN), PACKED: upstream(PACKED)})
     assert ": plain/1/amd64/tool, packed/1/amd64/tool. " in error
     assert (
         "  ansible-playbook -i INVENTORY quorate.kubernetes.pin -e pin_versions=packed=1,plain=1" in error.splitlines()
@@ -125,7 +125,7 @@ def test_one_error_names_all_files_and_the_solutions() -> None:
     ],
 )
 def test_error_has_no_command_that_cannot_help(artifact: Artifact, known: Pins) -> None:
-    [error] = known.download_errors({artifact: MIRROR})
+    [error] = known.find_download_errors({artifact: MIRROR})
     assert "ansible-playbook" not in error
 
 
@@ -148,8 +148,8 @@ def test_error_has_no_command_that_cannot_help(artifact: Artifact, known: Pins) 
     ],
 )
 def test_digest_before_a_download(artifact: Artifact, known: Pins, digest: str, conflict: bool) -> None:
-    assert known.digest(artifact) == digest
-    conflicts = list(known.conflicts([artifact]))
+    assert known.get_expected_digest(artifact) == digest
+    conflicts = list(known.find_conflicts([artifact]))
     assert bool(conflicts) == conflict
     assert all(
         part in text
@@ -184,7 +184,7 @@ NOT_LISTED = {"crio", "flannel", "flannel_cni", "node_exporter"}
 def test_official_digests_include_the_default_versions(release: _version.Release, architecture: str) -> None:
     target = Target(kinds=None, versions=release.packages, architecture=architecture, destination="/opt", images=False)
     known = pins(official=OFFICIAL)
-    missing = {artifact.package for artifact in _plan.expand(CATALOGUE, target) if not known.of_official_file(artifact)}
+    missing = {artifact.package for artifact in _plan.expand(CATALOGUE, target) if not known.get_official_pin(artifact)}
     assert missing <= NOT_LISTED
 
 

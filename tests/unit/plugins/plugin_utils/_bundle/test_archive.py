@@ -22,9 +22,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpack
 ABOUT = {"collection": "1.0.0", "python": _standalone.python_version(), "architecture": _standalone.architecture()}
 RUNC = "artifacts/runc/1.0.0/amd64/runc"
 FILES = {
-    RUNC: File.of(b"runc" * 1000),
-    "charts/a.tgz": File.of(b"another kind of content"),
-    "install.py": File.at(_standalone.__file__),
+    RUNC: File.from_bytes(b"runc" * 1000),
+    "charts/a.tgz": File.from_bytes(b"another kind of content"),
+    "install.py": File.from_path(_standalone.__file__),
 }
 
 
@@ -118,7 +118,7 @@ def test_run_gets_only_files_of_the_manifest(top):
 
 @pytest.mark.parametrize(
     "files",
-    [{"a": File(b"changed", "0" * 64)}, {"a": File("/nonexistent", "0" * 64)}, {"a b": File.of(b"")}],
+    [{"a": File(b"changed", "0" * 64)}, {"a": File("/nonexistent", "0" * 64)}, {"a b": File.from_bytes(b"")}],
     ids=["changed", "gone", "name"],
 )
 def test_failure_leaves_the_former_archive(archive, files):
