@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: durations in the format of Go, such as C(1h30m), which the flags of Kubernetes and etcd have."""
+"""Private to quorate.kubernetes: parses Go durations such as C(1h30m), as in the flags of Kubernetes and etcd."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ PATTERN = re.compile(rf"0|({_PART})+", re.ASCII)
 
 
 def seconds(text: str) -> float:
-    """The length of a duration. 0 if the text is none."""
+    """Convert a duration to seconds. Return 0 if the text is not a duration."""
     unsigned = text[1:] if text.startswith(("+", "-")) else text
     if not PATTERN.fullmatch(unsigned):
         return 0.0

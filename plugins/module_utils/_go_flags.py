@@ -13,7 +13,7 @@ FALSE = ("0", "f", "F", "FALSE", "false", "False")
 
 
 def parse_bool(value: Any) -> bool | None:
-    """None if Go does not read the value as a boolean."""
+    """Parse a boolean as Go does. Return None if Go would refuse the value."""
     text = str(value)
     if text in TRUE:
         return True
@@ -23,7 +23,7 @@ def parse_bool(value: Any) -> bool | None:
 
 
 def normalize(flags: Mapping[str, Any]) -> dict[str, Any]:
-    """The flags by the names that Kubernetes reads: it takes an underscore for a dash. etcd and flanneld do not."""
+    """Replace underscores in the names of flags by dashes, as Kubernetes does. etcd and flanneld do not."""
     normalized = {}
     # A unit has the flags in this order, and the last one wins.
     for name in sorted(flags, key=str):

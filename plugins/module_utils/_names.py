@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: validation of names, addresses, labels and taints, and suggestions for misspelled names."""
+"""Private to quorate.kubernetes: validates names, addresses, labels and taints, and corrects misspelled names."""
 
 from __future__ import annotations
 
@@ -11,9 +11,8 @@ import re
 from collections.abc import Iterable
 from typing import Any, Optional
 
-NAME_LENGTH = (
-    49  # A common name has at most 64 characters, and the users of a node have prefixes such as "system:flannel:".
-)
+# A common name has at most 64 characters, and the users of a node have prefixes such as "system:flannel:".
+NAME_LENGTH = 49
 DOMAIN_LENGTH = 253
 
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
@@ -25,12 +24,12 @@ ENDPOINT = re.compile(r"(?P<host>[^:/\s]+):(?P<port>[0-9]{1,5})")
 
 
 def is_label(text: str) -> bool:
-    """Whether a text is one label of a DNS name (RFC 1123, lower case)."""
+    """Return whether a text is one label of a DNS name (RFC 1123, lower case)."""
     return LABEL.fullmatch(text) is not None
 
 
 def is_domain(text: str) -> bool:
-    """Whether a text is a DNS name (RFC 1123, lower case) and not an address."""
+    """Return whether a text is a DNS name (RFC 1123, lower case) and not an address."""
     return len(text) <= DOMAIN_LENGTH and address(text) is None and all(is_label(label) for label in text.split("."))
 
 
@@ -80,28 +79,32 @@ def endpoint(text: str) -> Optional[tuple[str, int]]:
 
 
 def node_name(host: str) -> str:
-    """The name of a host in Kubernetes and in certificates. It is the name in the inventory, if Kubernetes accepts that.
+    """Return the name of a host in Kubernetes and in certificates.
+
+    It is the name in the inventory, if Kubernetes accepts that.
 
     Running clusters depend on the result, so it must never change.
     """
     if address(host):
         return "ip-" + host.replace(".", "-")
-    labels = [label for part in host.lower().replace("_", "-").split(".") if (label := part.strip("-"))]
+    parts = host.lower().replace("_", "-").split(".")
+    labels = [part.strip("-") for part in parts if part.strip("-")]
     name = ".".join(labels)
     if len(name) <= NAME_LENGTH:
         return name
     if len(labels[0]) <= NAME_LENGTH:
         return labels[0]
-    return f"{labels[0][: NAME_LENGTH - 9]}-{hashlib.sha256(name.encode()).hexdigest()[:8]}"
+    suffix = "-" + hashlib.sha256(name.encode()).hexdigest()[:8]
+    return labels[0][: NAME_LENGTH - len(suffix)] + suffix
 
 
 def by_node_name(hosts: Iterable[str]) -> dict[str, str]:
-    """Names of the inventory, each under the name of its Node."""
+    """Map the name of each host's Node to its name in the inventory."""
     return {node_name(host): host for host in hosts}
 
 
 def host_name_problem(name: str) -> str:
-    """Why a name of the inventory cannot be that of a host of the cluster; empty if it can."""
+    """Return why a name of the inventory cannot be that of a host of the cluster; empty if it can."""
     if node_name(name) in ("localhost", "ip-127-0-0-1"):
         return "means the control node in Ansible and in the playbooks"
     if not HOST.fullmatch(name) or not is_domain(node_name(name)):
@@ -113,7 +116,7 @@ def host_name_problem(name: str) -> str:
 
 
 def address_problem(text: Any) -> str:
-    """Why a value cannot be the address of a host; empty if it can."""
+    """Return why a value cannot be the address of a host; empty if it can."""
     parsed = address(text)
     if parsed is None:
         return "is no IPv4 address"
@@ -128,7 +131,7 @@ def address_problem(text: Any) -> str:
 
 
 def label_key_problem(key: str) -> str:
-    """Why a text is not a valid key of a label or taint; empty if it is."""
+    """Return why a text is not a valid key of a label or taint; empty if it is."""
     prefix, slash, name = key.rpartition("/")
     if (slash and not is_domain(prefix)) or not QUALIFIED.fullmatch(name):
         return "is no key (an optional DNS name and a slash, then up to 63 letters, digits, dashes, dots, underscores)"
@@ -136,14 +139,14 @@ def label_key_problem(key: str) -> str:
 
 
 def label_value_problem(value: str) -> str:
-    """Why a text is not a valid value of a label; empty if it is."""
+    """Return why a text is not a valid value of a label; empty if it is."""
     if value and not QUALIFIED.fullmatch(value):
         return "is no value of a label (at most 63 letters, digits, dashes, dots, underscores, letters or digits at both ends)"
     return ""
 
 
 def taint_problem(taint: str) -> str:
-    """Why a text is not a valid taint; empty if it is."""
+    """Return why a text is not a valid taint; empty if it is."""
     match = TAINT.fullmatch(taint)
     if match is None:
         return "is no taint (KEY:EFFECT or KEY=VALUE:EFFECT; effects are NoSchedule, PreferNoSchedule, NoExecute)"
@@ -151,28 +154,43 @@ def taint_problem(taint: str) -> str:
 
 
 def is_path(text: str) -> bool:
-    """Whether a text is an absolute path of plain names, without `.` or `..`."""
+    """Return whether a text is an absolute path of plain names, without `.` or `..`."""
     return PATH.fullmatch(text) is not None
 
 
-def distance(one: str, other: str) -> int:
-    """Edit distance of two texts (Damerau-Levenshtein): insertions, deletions, replacements and swaps of neighbours."""
-    before: list[int] = []
-    last = list(range(len(other) + 1))
-    for i, letter in enumerate(one, start=1):
+def distance(source: str, target: str) -> int:
+    """Count the insertions, deletions, replacements and swaps between two texts (Damerau-Levenshtein)."""
+    second_last_row: list[int] = []
+    last_row = list(range(len(target) + 1))
+    for i, source_letter in enumerate(source, start=1):
         row = [i]
-        for j, goal in enumerate(other, start=1):
-            cost = min(last[j] + 1, row[j - 1] + 1, last[j - 1] + (letter != goal))
-            if i > 1 and j > 1 and letter == other[j - 2] and one[i - 2] == goal:
-                cost = min(cost, before[j - 2] + 1)
+        for j, target_letter in enumerate(target, start=1):
+            replacement_cost = 0 if source_letter == target_letter else 1
+            cost = min(last_row[j] + 1, row[j - 1] + 1, last_row[j - 1] + replacement_cost)
+            is_swap = i > 1 and j > 1 and source_letter == target[j - 2] and source[i - 2] == target_letter
+            if is_swap:
+                cost = min(cost, second_last_row[j - 2] + 1)
             row.append(cost)
-        before, last = last, row
-    return last[-1]
+        second_last_row = last_row
+        last_row = row
+    return last_row[-1]
 
 
 def closest(name: str, known: Iterable[str]) -> str:
-    """The known name that is most similar to a misspelled one; empty if none is similar."""
-    allowed = 1 if len(name) < 5 else 2 if len(name) < 10 else 3
-    near = [(distance(name, other), other) for other in known if abs(len(name) - len(other)) <= allowed]
-    best = min(near, default=(allowed + 1, ""))
-    return best[1] if best[0] <= allowed else ""
+    """Return the known name that is most similar to a misspelled one; empty if none is similar."""
+    if len(name) < 5:
+        max_edits = 1
+    elif len(name) < 10:
+        max_edits = 2
+    else:
+        max_edits = 3
+    return find_within_edits(name, known, max_edits=max_edits)
+
+
+def find_within_edits(name: str, known: Iterable[str], *, max_edits: int) -> str:
+    """Return the known name that needs the fewest edits; empty if all need more than C(max_edits)."""
+    candidates = [candidate for candidate in known if abs(len(name) - len(candidate)) <= max_edits]
+    if not candidates:
+        return ""
+    edits, best = min((distance(name, candidate), candidate) for candidate in candidates)
+    return best if edits <= max_edits else ""

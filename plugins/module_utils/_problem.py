@@ -22,6 +22,8 @@ NOT_CONTACTED = "No host has been contacted, nothing has been changed."
 PARTICULAR = re.compile(r'"(?:[^"\\]|\\.)*("|$)|[\w.-]*\d[\w.-]*')
 PLAIN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 
+_ProblemKey = tuple[str, str, str]  # place, what and remedy
+
 
 @dataclasses.dataclass(frozen=True)
 class Problem:
@@ -42,18 +44,17 @@ class Problem:
 
 def show(value: Any) -> str:
     """Format a value for a terminal: quoted, on one line, without control characters, truncated if it is long."""
-    text = json.dumps(value, default=str)
-    return text if len(text) <= SHOWN_CHARACTERS else text[: SHOWN_CHARACTERS - 3] + "..."
+    return _truncate(json.dumps(value, default=str), SHOWN_CHARACTERS)
 
 
 def one_line(text: str) -> str:
-    """A text from a host for a terminal: on one line, without control characters, truncated if it is long."""
+    """Format a text from a host for a terminal: on one line, without control characters, truncated if it is long."""
     line = printable(" ".join(text.split()))
-    return line if len(line) <= LONGEST_LINE else line[: LONGEST_LINE - 3] + "..."
+    return _truncate(line, LONGEST_LINE)
 
 
 def printable(line: str) -> str:
-    """A line from a host without control characters, which could change what the terminal shows."""
+    """Remove control characters from a line of a host. They could change what the terminal shows."""
     return "".join(character for character in line if character.isprintable())
 
 
@@ -71,33 +72,53 @@ def show_hosts(hosts: Iterable[str], *, most: int = SHOWN_HOSTS) -> str:
 
 
 def merge(problems: Iterable[Problem], *, all_hosts: Collection[str]) -> list[dict[str, str]]:
-    """Merge equal problems of several hosts. Returns sorted entries with `where`, `what` and `remedy`; `where` names all affected hosts."""
-    hosts: dict[tuple[str, str, str], set[str]] = {}
+    """Merge equal problems of several hosts.
+
+    Returns sorted entries with `where`, `what` and `remedy`; `where` names all affected hosts.
+    """
+    hosts_by_key: dict[_ProblemKey, set[str]] = {}
     for problem in problems:
-        hosts.setdefault((problem.place, problem.what, problem.remedy), set()).update(problem.hosts)
-    alike: dict[tuple[str, str, str], list[tuple[str, str, str]]] = {}
-    for place, what, remedy in sorted(hosts):
-        alike.setdefault((place, _kind(what), _kind(remedy)), []).append((place, what, remedy))
-    everyone, entries = set(all_hosts), []
-    for same in alike.values():
-        # The same mistake with another value on each host is shown by one example.
-        for keys in [same] if len(same) > SHOWN_ALIKE else [[key] for key in same]:
-            place, what, remedy = keys[0]
-            more = f" (and {len(keys) - 1} more like it)" if len(keys) > 1 else ""
-            where = _where(place, {host for key in keys for host in hosts[key]}, everyone)
-            entries.append({"where": where, "what": _short(what) + more, "remedy": _short(remedy)})
+        key = (problem.place, problem.what, problem.remedy)
+        hosts_by_key.setdefault(key, set()).update(problem.hosts)
+    cluster_hosts = set(all_hosts)
+    entries = []
+    for keys in _group_similar(hosts_by_key):
+        affected_hosts: set[str] = set()
+        for key in keys:
+            affected_hosts.update(hosts_by_key[key])
+        place, what, remedy = keys[0]
+        what = _truncate(what, LONGEST_PROBLEM)
+        if len(keys) > 1:
+            what += f" (and {len(keys) - 1} more like it)"
+        where = _describe_place(place, affected_hosts, cluster_hosts)
+        entries.append({"where": where, "what": what, "remedy": _truncate(remedy, LONGEST_PROBLEM)})
     return sorted(entries, key=lambda entry: (entry["where"], entry["what"], entry["remedy"]))
 
 
-def _kind(text: str) -> str:
-    return PARTICULAR.sub("", _short(text))
+def _group_similar(keys: Iterable[_ProblemKey]) -> list[list[_ProblemKey]]:
+    """Group the problems that share one entry: the same mistake on many hosts, with another value on each."""
+    keys_by_pattern: dict[_ProblemKey, list[_ProblemKey]] = {}
+    for place, what, remedy in sorted(keys):
+        pattern = (place, _strip_values(what), _strip_values(remedy))
+        keys_by_pattern.setdefault(pattern, []).append((place, what, remedy))
+    groups = []
+    for similar_keys in keys_by_pattern.values():
+        if len(similar_keys) > SHOWN_ALIKE:
+            groups.append(similar_keys)
+        else:
+            groups.extend([key] for key in similar_keys)
+    return groups
 
 
-def _short(text: str) -> str:
-    return text if len(text) <= LONGEST_PROBLEM else text[: LONGEST_PROBLEM - 3] + "..."
+def _strip_values(text: str) -> str:
+    return PARTICULAR.sub("", _truncate(text, LONGEST_PROBLEM))
 
 
-def _where(place: str, hosts: set[str], all_hosts: set[str]) -> str:
+def _truncate(text: str, max_length: int) -> str:
+    return text if len(text) <= max_length else text[: max_length - 3] + "..."
+
+
+def _describe_place(place: str, hosts: set[str], all_hosts: set[str]) -> str:
     if not hosts:
         return place or "inventory"
     if len(hosts) == 1:
@@ -108,7 +129,7 @@ def _where(place: str, hosts: set[str], all_hosts: set[str]) -> str:
 
 
 def render(entries: Collection[dict[str, str]], *, so_far: str = NOT_CONTACTED) -> str:
-    """Format the problems as one message, with what the run has done so far. It shows the first C(SHOWN_PROBLEMS)."""
+    """Format the first problems as one message, which also says what the run has done so far."""
     count = "1 problem" if len(entries) == 1 else f"{len(entries)} problems"
     lines = [f"The inventory cannot be used: {count}. {so_far}"]
     for number, entry in enumerate(list(entries)[:SHOWN_PROBLEMS], start=1):

@@ -11,14 +11,14 @@ from typing import Any
 
 def merge(*layers: Mapping[str, Any]) -> dict[str, Any]:
     """Merge layers of settings recursively. Later layers win, and null removes a setting."""
-    together: dict[str, Any] = {}
+    merged: dict[str, Any] = {}
     for layer in layers:
         for name, value in layer.items():
             if value is None:
-                together.pop(name, None)
+                merged.pop(name, None)
             elif isinstance(value, Mapping):
-                known = together.get(name)
-                together[name] = merge(known if isinstance(known, Mapping) else {}, value)
+                previous = merged.get(name)
+                merged[name] = merge(previous if isinstance(previous, Mapping) else {}, value)
             else:
-                together[name] = value
-    return together
+                merged[name] = value
+    return merged

@@ -39,22 +39,24 @@ class Version:
         return f"{self.major}.{self.minor}"
 
     @property
-    def _key(self) -> tuple[int, int, int, bool, list[tuple[bool, int, str]]]:
+    def _sort_key(self) -> tuple[int, int, int, bool, list[tuple[bool, int, str]]]:
         parts = self.pre.split(".") if self.pre else []
-        order = [(not part.isdigit(), int(part) if part.isdigit() else 0, part) for part in parts]
-        return (self.major, self.minor, self.patch, not self.pre, order)
+        # Numeric parts sort by their value, and before words.
+        pre_release_key = [(False, int(part), part) if part.isdigit() else (True, 0, part) for part in parts]
+        is_release = not self.pre
+        return (self.major, self.minor, self.patch, is_release, pre_release_key)
 
     def __lt__(self, other: Version) -> bool:
-        return self._key < other._key
+        return self._sort_key < other._sort_key
 
     def __le__(self, other: Version) -> bool:
-        return self._key <= other._key
+        return self._sort_key <= other._sort_key
 
     def __str__(self) -> str:
         return f"{self.minor_version}.{self.patch}" + (f"-{self.pre}" if self.pre else "")
 
     def minors_ahead_of(self, other: Version) -> int:
-        """Number of minor versions between the two; negative if this one is older."""
+        """Count the minor versions between the two. The result is negative if this one is older."""
         if self.major != other.major:
             raise VersionError(f"cannot count the minor versions between {other} and {self}: the major version differs")
         return self.minor - other.minor
@@ -105,9 +107,12 @@ class Image:
     pinned: str = "{tagged}@{digest}"
 
     def references(self, version: str, pinned: str = "") -> dict[str, str]:
-        """References of the image, by value of artifacts_images. An image from an archive has no registry digest, so its reference is a tag.
+        """Return the references of the image, by value of artifacts_images.
 
-        `pinned` is the digest in the checksum file. It has precedence, so that an update of the collection changes no image.
+        An image from an archive has no registry digest, so its reference is a tag.
+
+        `pinned` is the digest in the checksum file. It has precedence, so that an update of the collection changes no
+        image.
         """
         tagged = self.tagged.format(version=version)
         digest = pinned or self.digests.get(version)
@@ -160,7 +165,8 @@ IMAGES: Mapping[str, Image] = {
 """Nodes import archives in this order. Another order would change the unit container-images of existing clusters."""
 
 ETCD_KNOWN = ("3.5", "3.6", "3.7")
-# Versions that this collection can run: it sets flags that etcd 3.5 does not have. A newer etcd can be downgraded to these.
+# Versions that this collection can run: it sets flags that etcd 3.5 does not have. A newer etcd can be downgraded to
+# these.
 ETCD_SUPPORTED = ("3.6", "3.7")
 # Versions that can lose data: https://groups.google.com/a/kubernetes.io/g/dev/c/B7gJs88XtQc
 ETCD_BROKEN = ("3.5.0", "3.5.1", "3.5.2")
@@ -185,23 +191,26 @@ ETCD_MINIMUM_VERSIONS: Mapping[str, MinimumVersion] = {
 }
 
 
-def _following(minor_version: str) -> str:
+def _increment_minor(minor_version: str) -> str:
     major, minor = minor_version.split(".")
     return f"{major}.{int(minor) + 1}"
 
 
 SUPPORTED: Mapping[str, tuple[str, ...]] = {"kubernetes": _component_table.KUBERNETES, "etcd": ETCD_SUPPORTED}
-NEXT: Mapping[str, str] = {package: _following(minors[-1]) for package, minors in SUPPORTED.items()}
+NEXT: Mapping[str, str] = {package: _increment_minor(minors[-1]) for package, minors in SUPPORTED.items()}
 """The first minor version that is not supported. A user can try it, if cluster_accept_unsupported names it."""
 
 
 def unsupported(versions: Mapping[str, str]) -> dict[str, str]:
-    """Those of these packages that have their next minor version, each with this minor version."""
+    """Return the packages that are at their first unsupported minor version, each with this minor version."""
     return {package: minor for package, minor in NEXT.items() if versions.get(package, "").startswith(f"{minor}.")}
 
 
 def release(kubernetes: Version) -> Release:
-    """Default versions for a version of Kubernetes. The next minor version gets those of the newest supported one."""
+    """Return the default versions for a version of Kubernetes.
+
+    The next minor version gets those of the newest supported one.
+    """
     if kubernetes.minor_version == NEXT["kubernetes"]:
         return NEWEST
     try:
@@ -213,12 +222,12 @@ def release(kubernetes: Version) -> Release:
 
 
 def packages(kubernetes: Version, overrides: Mapping[str, str]) -> dict[str, str]:
-    """Version of each package. Overrides of the user replace the defaults."""
+    """Return the version of each package. Overrides of the user replace the defaults."""
     return {**release(kubernetes).packages, **overrides, "kubernetes": str(kubernetes)}
 
 
 def etcd_problem(*, kubernetes: Version, etcd: Version) -> str:
-    """Why a version of etcd cannot be used with a version of Kubernetes; empty if it can, or if it can be tried."""
+    """Return why a version of etcd cannot be used with this Kubernetes; empty if it can, or if it can be tried."""
     if str(etcd) in ETCD_BROKEN:
         return f"etcd {etcd} can lose data ({ETCD_BROKEN[0]} to {ETCD_BROKEN[-1]} do)"
     if etcd.minor_version == NEXT["etcd"]:
@@ -231,7 +240,7 @@ def etcd_problem(*, kubernetes: Version, etcd: Version) -> str:
 
 
 def etcd_upgrade_problem(*, current: Version, target: Version, accepts_next: bool = False) -> str:
-    """Why members cannot be upgraded or downgraded from one version of etcd to another; empty if they can."""
+    """Return why members cannot be upgraded or downgraded from one version of etcd to another; empty if they can."""
     if str(target) in ETCD_BROKEN:
         return f"etcd {target} can lose data ({ETCD_BROKEN[0]} to {ETCD_BROKEN[-1]} do)"
     if target.minor_version not in ETCD_KNOWN and not (accepts_next and target.minor_version == NEXT["etcd"]):
@@ -259,7 +268,7 @@ def etcd_upgrade_problem(*, current: Version, target: Version, accepts_next: boo
 
 
 def etcd_upgrade_advice(*, current: Version, target: Version) -> str:
-    """Recommendation for an allowed upgrade of etcd, such as an intermediate version; empty if there is none."""
+    """Return a recommendation for an allowed upgrade of etcd, such as an intermediate version; empty if none."""
     minimum = ETCD_MINIMUM_VERSIONS.get(target.minor_version)
     if minimum and target.minors_ahead_of(current) == 1 and current < parse(minimum.recommended):
         return f"etcd {current} should be upgraded to {minimum.recommended} or later before the upgrade to {target.minor_version}"
@@ -267,7 +276,7 @@ def etcd_upgrade_advice(*, current: Version, target: Version) -> str:
 
 
 def upgrade_problem(*, current: Version, target: Version) -> str:
-    """Why Kubernetes cannot be upgraded from one version to another; empty if it can."""
+    """Return why Kubernetes cannot be upgraded from one version to another; empty if it can."""
     if target.minor_version not in (*RELEASES, NEXT["kubernetes"]):
         return f"Kubernetes {target.minor_version} is not known; known are {', '.join(RELEASES)}"
     step = target.minors_ahead_of(current)
@@ -281,31 +290,31 @@ def upgrade_problem(*, current: Version, target: Version) -> str:
 
 
 def api_servers_problem(versions: Iterable[Version]) -> str:
-    """Why API servers of these versions cannot run in one cluster; empty if they can."""
-    known = sorted(versions)
-    if known and known[-1].minors_ahead_of(known[0]) > 1:
-        return f"API servers {known[0]} and {known[-1]} are more than one minor version apart"
+    """Return why API servers of these versions cannot run in one cluster; empty if they can."""
+    ordered = sorted(versions)
+    if ordered and ordered[-1].minors_ahead_of(ordered[0]) > 1:
+        return f"API servers {ordered[0]} and {ordered[-1]} are more than one minor version apart"
     return ""
 
 
 def kubelet_problem(*, kubelet: Version, api_servers: Iterable[Version]) -> str:
-    """Why a kubelet violates the version skew policy towards the API servers; empty if it does not."""
-    return _skew_problem("kubelet", version=kubelet, api_servers=api_servers, allowed=KUBELET_MINORS_BEHIND)
+    """Return why a kubelet violates the version skew policy towards the API servers; empty if it does not."""
+    return _check_skew("kubelet", version=kubelet, api_servers=api_servers, allowed=KUBELET_MINORS_BEHIND)
 
 
 def proxy_problem(*, proxy: Version, kubelet: Version, api_servers: Iterable[Version]) -> str:
-    """Why a kube-proxy violates the version skew policy towards its kubelet or the API servers; empty if it does not."""
+    """Return why kube-proxy violates the version skew policy towards kubelet or the API servers; empty if not."""
     if abs(proxy.minors_ahead_of(kubelet)) > KUBELET_MINORS_BEHIND:
         return f"kube-proxy {proxy} is more than {KUBELET_MINORS_BEHIND} minor versions from its kubelet {kubelet}"
-    return _skew_problem("kube-proxy", version=proxy, api_servers=api_servers, allowed=KUBELET_MINORS_BEHIND)
+    return _check_skew("kube-proxy", version=proxy, api_servers=api_servers, allowed=KUBELET_MINORS_BEHIND)
 
 
 def controller_problem(name: str, *, version: Version, api_servers: Iterable[Version]) -> str:
-    """Why a controller manager or scheduler violates the version skew policy towards the API servers; empty if it does not."""
-    return _skew_problem(name, version=version, api_servers=api_servers, allowed=1)
+    """Return why a controller manager or scheduler violates the version skew policy; empty if it does not."""
+    return _check_skew(name, version=version, api_servers=api_servers, allowed=1)
 
 
-def _skew_problem(name: str, *, version: Version, api_servers: Iterable[Version], allowed: int) -> str:
+def _check_skew(name: str, *, version: Version, api_servers: Iterable[Version], allowed: int) -> str:
     for server in api_servers:
         ahead = version.minors_ahead_of(server)
         if ahead > 0:

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: everything that the collection needs from Ansible beyond its documented interfaces.
 
-It only reads, and patches nothing. C(test_ansible.py) runs each function in a real playbook, on each supported version of ansible-core.
+It only reads, and patches nothing. C(test_ansible.py) runs each function in a real playbook, on each supported version
+of ansible-core.
 """
 
 from __future__ import annotations
@@ -18,16 +19,22 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 
 
 def raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
-    """The variables of a host, with their expressions not evaluated. Empty if the inventory has no such host.
+    """Return the variables of a host, with their expressions not evaluated. Empty if the inventory has no such host.
 
-    C(hostvars[name]) evaluates all variables of the host, which takes 40 ms, and fails if one of them needs a later fact.
+    C(hostvars[name]) evaluates all variables of the host, which takes 40 ms, and fails if one of them needs a later
+    fact.
     """
-    variables = getattr(hostvars, "raw_get", hostvars.get)(name) if name in hostvars else {}
-    return variables or {}
+    if name not in hostvars:
+        return {}
+    get_variables = getattr(hostvars, "raw_get", hostvars.get)
+    return get_variables(name) or {}
 
 
 def fact(hostvars: Any, host: str, name: str) -> Any:
-    """A fact that a module has returned, or None. Do not change it: it is no copy. The variables of a host have a copy of all its facts."""
+    """Return a fact that a module has returned, or None.
+
+    Do not change it: it is no copy. The variables of a host have a copy of all its facts.
+    """
     try:
         return (hostvars._variable_manager._fact_cache.get(host) or {}).get(name)
     except (AttributeError, KeyError):
@@ -35,7 +42,10 @@ def fact(hostvars: Any, host: str, name: str) -> Any:
 
 
 def fact_names(hostvars: Any, name: str) -> frozenset[str]:
-    """The names of the facts of a host, except those that extra variables override. C(ansible_facts) does not tell C(x) from C(ansible_x)."""
+    """Return the names of the facts of a host, except those that extra variables override.
+
+    C(ansible_facts) does not tell C(x) from C(ansible_x).
+    """
     manager = hostvars._variable_manager
     try:
         return frozenset(manager._fact_cache.get(name) or ()).difference(manager.extra_vars)
@@ -44,122 +54,147 @@ def fact_names(hostvars: Any, name: str) -> frozenset[str]:
 
 
 def extra_names(hostvars: Any) -> Collection[str]:
-    """The names of the extra variables (C(-e)). They win over all others."""
+    """Return the names of the extra variables (C(-e)). They win over all others."""
     names: Collection[str] = hostvars._variable_manager.extra_vars.keys()
     return names
 
 
 def play_names(action: Any) -> frozenset[str]:
-    """The names that C(vars) and C(vars_files) define for the task of an action. Their values do not tell them from those of the inventory."""
-    task, play = action._task, action._task.get_play()
+    """Return the names that C(vars) and C(vars_files) define for the task of an action.
+
+    Their values do not tell them from those of the inventory.
+    """
+    task = action._task
+    play = task.get_play()
     names = {*play.get_vars(), *task.get_vars(), *task.get_include_params()}
     for entry in play.get_vars_files():
         # Of a list of files, Ansible reads the first one that exists.
-        for name in entry if isinstance(entry, list) else [entry]:
+        alternatives = entry if isinstance(entry, list) else [entry]
+        for name in alternatives:
             with contextlib.suppress(AnsibleError):
                 path = action._loader.path_dwim_relative_stack(
                     play.get_search_path(), "vars", action._templar.template(name)
                 )
                 content = action._loader.load_from_file(path) or {}
-                names.update(*(content if isinstance(content, list) else [content]))
+                mappings = content if isinstance(content, list) else [content]
+                names.update(*mappings)
                 break
     return frozenset(names)
 
 
 def task_variable(task: Any, name: str) -> Any:
-    """The value that an include has given a variable of a task, not evaluated. None if there is none."""
+    """Return the value that an include has given a variable of a task, not evaluated. None if there is none."""
     return task.get_include_params().get(name)
 
 
 def parsed_sources(hostvars: Any) -> list[str]:
-    """The inventory files that Ansible has read to their end."""
+    """Return the inventory files that Ansible has read to their end."""
     return [str(source) for source in hostvars._inventory._inventory.processed_sources if source]
 
 
 def command_line() -> Mapping[str, Any]:
-    """The options of C(ansible-playbook), such as C(args) for the playbooks, C(inventory), C(subset), C(check) and C(start_at_task)."""
+    """Return the options of C(ansible-playbook).
+
+    They include C(args) for the playbooks, C(inventory), C(subset), C(check) and C(start_at_task).
+    """
     return dict(context.CLIARGS)
 
 
 def setting(name: str) -> Any:
-    """A setting of Ansible, by its name in C(ansible-config list). None if this version does not have it."""
+    """Return a setting of Ansible, by its name in C(ansible-config list). None if this version does not have it."""
     return getattr(constants, name, None)
 
 
 def pipelines(action: Any) -> bool:
-    """Whether an action would send a module through standard input, and not as a file."""
+    """Return whether an action would send a module through standard input, and not as a file."""
     return bool(action._is_pipelining_enabled("new"))
 
 
 def never_changes(task: Any) -> bool:
-    """Whether a task has C(changed_when: false)."""
+    """Return whether a task has C(changed_when: false)."""
     return task.changed_when in (False, [False])
 
 
 def other_action(action: Any, plugin: str, *, module: str, arguments: Mapping[str, Any]) -> Any:
-    """Another action plugin on the connection of an action, as if its task named this module and these arguments."""
+    """Load another action plugin on the same connection, as if the task named this module and these arguments."""
     task = action._task.copy()
-    task.action, task.args = module, dict(arguments)
-    shared = {
-        name: getattr(action, f"_{name}")
-        for name in ("connection", "play_context", "loader", "templar", "shared_loader_obj")
-    }
-    return action._shared_loader_obj.action_loader.get(plugin, task=task, **shared)
+    task.action = module
+    task.args = dict(arguments)
+    return action._shared_loader_obj.action_loader.get(
+        plugin,
+        task=task,
+        connection=action._connection,
+        play_context=action._play_context,
+        loader=action._loader,
+        templar=action._templar,
+        shared_loader_obj=action._shared_loader_obj,
+    )
 
 
 def templar_with(templar: Any, **settings: Any) -> Any:
-    """A copy of a templar with other settings. With C(jinja2_native), a copy in ansible-core 2.18 would turn null into the text "None"."""
+    """Return a copy of a templar with other settings.
+
+    With C(jinja2_native), a copy in ansible-core 2.18 would turn null into the text "None".
+    """
     if getattr(templar, "jinja2_native", False):
         settings["finalize"] = template.AnsibleEnvironment().finalize
     copy = templar.copy_with_new_env(**settings)
     if hasattr(type(copy), "_query_lookup"):
         # In ansible-core 2.18, lookups would get the variables of the original.
-        own = {"lookup": copy._lookup, "query": copy._query_lookup, "q": copy._query_lookup}
-        copy.environment.globals = {**copy.environment.globals, **own}
+        lookups = {"lookup": copy._lookup, "query": copy._query_lookup, "q": copy._query_lookup}
+        copy.environment.globals = {**copy.environment.globals, **lookups}
     return copy
 
 
 def host_of(result: Any) -> str:
-    """The name of the host of a result that a callback gets. These three attributes are public since ansible-core 2.19."""
-    return str((getattr(result, "host", None) or result._host).get_name())
+    """Return the name of the host of a result that a callback gets.
+
+    These three attributes are public since ansible-core 2.19.
+    """
+    host = getattr(result, "host", None) or result._host
+    return str(host.get_name())
 
 
 def task_of(result: Any) -> Any:
-    """The task of a result that a callback gets."""
+    """Return the task of a result that a callback gets."""
     return getattr(result, "task", None) or result._task
 
 
 def values_of(result: Any) -> Mapping[str, Any]:
-    """The return values of a result that a callback gets."""
+    """Return the return values of a result that a callback gets."""
     values: Mapping[str, Any] = result.result if hasattr(result, "result") else result._result
     return values
 
 
 def identity(play_or_task: Any) -> str:
-    """What tells a play or a task from others with the same name. Its copies for each host and batch have the same."""
+    """Return the unique ID of a play or task. Its copies for each host and batch have the same ID."""
     return str(play_or_task._uuid)
 
 
 def file_of(playbook: Any) -> str:
-    """The path of a playbook that a callback gets."""
+    """Return the path of a playbook that a callback gets."""
     return str(playbook._file_name)
 
 
 def hosts_of(play: Any, *, all_batches: bool = False) -> list[str]:
-    """The hosts of the batch that a play is about to run."""
-    return [
-        host.name
-        for host in play.get_variable_manager()._inventory.get_hosts(play.hosts, ignore_restrictions=all_batches)
-    ]
+    """Return the hosts of the batch that a play is about to run."""
+    inventory = play.get_variable_manager()._inventory
+    return [host.name for host in inventory.get_hosts(play.hosts, ignore_restrictions=all_batches)]
 
 
 def vault(passphrase: str) -> Any:
-    """An object with the methods C(encrypt) and C(decrypt) for the format of C(ansible-vault). A wrong passphrase raises C(AnsibleError)."""
+    """Return an object with the methods C(encrypt) and C(decrypt) for the format of C(ansible-vault).
+
+    A wrong passphrase raises C(AnsibleError).
+    """
     return VaultLib([("default", VaultSecret(passphrase.encode()))])
 
 
 def add_to_groups(action: Any, host: str, *, groups: Sequence[str], variables: Mapping[str, Any]) -> dict[str, Any]:
-    """Add a host to groups, and set its variables. Returns what the result of the task needs for it. Only for options that users ask for."""
+    """Add a host to groups, and set its variables.
+
+    Returns what the result of the task needs for it. Only for options that users ask for.
+    """
     if hasattr(action, "add_host"):  # since 2.21, marked as experimental
         action.add_host(host, host_vars=dict(variables), parent_group_names=[*groups])
         return {}
@@ -174,6 +209,6 @@ class LazyMapping(Mapping[str, Any]):
 
 
 def trusted(text: str) -> str:
-    """A text of the collection that a templar evaluates. ansible-core 2.18 evaluates every text."""
+    """Mark a text of the collection as a template that may be evaluated. ansible-core 2.18 evaluates every text."""
     marked: str = getattr(template, "trust_as_template", str)(text)
     return marked

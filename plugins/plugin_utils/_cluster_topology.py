@@ -1,7 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the type of the fact C(cluster_topology), which is the same on every host, and how a task reads it.
+"""Private to quorate.kubernetes: the type of the fact C(cluster_topology), and how a task reads it.
+
+The fact is the same on every host.
 
 Hosts have their names of the inventory, and lists of hosts are sorted.
 """
@@ -47,7 +49,8 @@ class Host(TypedDict):
     - each option of the role node that turns a component on, such as node_metrics
     - on masters, metrics_server with addons_metrics_server, and pool_approver if the cluster has pools
     - on nodes, each add-on that is on: storage, load_balancer_addresses and ingress
-    - from the network: network_policy, virtual_address and etcd_balancer. own_network and own_proxy take away the components that name them in C(unless)
+    - from the network: network_policy, virtual_address and etcd_balancer. own_network and own_proxy take away the
+      components that name them in C(unless)
     """
 
     name: str  # of its Node and in certificates. Its member of etcd has the name of the inventory
@@ -66,6 +69,8 @@ class Host(TypedDict):
 
 
 class Api(TypedDict):
+    """How nodes and people reach the API servers."""
+
     port: int  # of each API server
     local: str  # URL for the components of a node: its load balancer, or the endpoint of the user
     balanced: bool  # whether each node has a load balancer
@@ -79,16 +84,16 @@ class Api(TypedDict):
 
 
 class Network(TypedDict):
+    """The pod network, the Service network and their components."""
+
     plugin: str  # cluster_network
     is_own: bool  # whether the user brings the CNI
     store: str  # who assigns the subnets of nodes, kubernetes or etcd; empty for a CNI of the user
     components: list[str]  # the units of the pod network and of its policies
-    pki_kinds: list[
-        str
-    ]  # the rows that nodes get from the tables of certificates and CA bundles, besides those of their kinds
-    cni_directories: list[
-        str
-    ]  # where runtimes look for plugins. Old ones of add-ons must not replace ours, so their folder is last
+    # The rows that nodes get from the tables of certificates and CA bundles, besides those of their kinds.
+    pki_kinds: list[str]
+    # Where runtimes look for plugins. Old ones of add-ons must not replace ours, so their directory is last.
+    cni_directories: list[str]
     ready_path: str  # the default of workers_network_ready_path
     pods: list[str]  # the network of each address family, IPv4 first
     services: list[str]  # likewise
@@ -106,12 +111,14 @@ class Ipv4Networks(TypedDict):
 
 
 class ClusterIps(TypedDict):
+    """The addresses of the Services of the API and of DNS."""
+
     api: str
     dns: str
 
 
 class Pipeline(TypedDict):
-    """The variables cluster_plan_json and so on."""
+    """The settings for CI pipelines: the variables that start with cluster_plan_."""
 
     json: str
     markdown: str
@@ -151,7 +158,7 @@ class Scale(TypedDict):
 
 
 class Remote(TypedDict, total=False):
-    """Empty without cluster_remote."""
+    """The state of the backup storage. It is empty without cluster_remote."""
 
     path: str
     owner: dict[str, Any]  # what this run would record there about its cluster
@@ -161,7 +168,7 @@ class Remote(TypedDict, total=False):
 
 
 class Topology(TypedDict):
-    """The fact."""
+    """The cluster that the inventory and the records describe."""
 
     run: str  # the token of this run. An observation counts only if it has it
     name: str  # cluster_name
@@ -182,9 +189,8 @@ class Topology(TypedDict):
     packages: list[str]  # those that a host or a pool needs
     binaries: dict[str, str]  # the directory of each package on the hosts
     images: dict[str, dict[str, str]]  # the reference of each image, by the value of artifacts_images
-    further_images: dict[
-        str, dict[str, str]
-    ]  # likewise those that only a bundle brings, with their version, by package
+    # Likewise those that only a bundle brings, with their version, by package.
+    further_images: dict[str, dict[str, str]]
     components: list[str]  # all units that the collection can install
     addons: list[str]  # the enabled add-ons that have a record, which are all but CoreDNS
     implies_host_ports: bool  # whether addons_ingress_host_ports is true only by default, and Traefik is on
@@ -222,27 +228,33 @@ class Topology(TypedDict):
 
 
 def of(variables: Mapping[str, Any]) -> Topology:
-    """The fact in the variables of a task or a host."""
+    """Return the topology from the variables of a task or a host."""
     return cast(Topology, variables[FACT])
 
 
 def find(variables: Mapping[str, Any]) -> Topology | None:
-    """Like L(of), for plugins that also work in a play without the role cluster."""
+    """Return the topology, or None in a play without the role cluster."""
     return of(variables) if variables.get(FACT) else None
 
 
 def hosts_of(variables: Mapping[str, Any]) -> dict[str, Host]:
-    """The hosts of the cluster. A play without the role cluster has none."""
+    """Return the hosts of the cluster. A play without the role cluster has none."""
     topology = find(variables)
-    return topology.get("hosts") or {} if topology else {}
+    if not topology:
+        return {}
+    return topology.get("hosts") or {}
 
 
 def kinds_of_pools(topology: Topology) -> list[str]:
-    """The kinds that the machines of all pools have, whatever their settings. They are replaceable, so they keep no volumes."""
-    of_master = topology["hosts"][topology["masters"][0]]["kinds"]
-    return [*topology["network"]["node_kinds"], *(kind for kind in ADDONS if kind in of_master and kind != STORAGE)]
+    """Return the kinds that the machines of all pools have, whatever their settings.
+
+    They are replaceable, so they keep no volumes.
+    """
+    first_master = topology["hosts"][topology["masters"][0]]
+    addon_kinds = [kind for kind in ADDONS if kind in first_master["kinds"] and kind != STORAGE]
+    return [*topology["network"]["node_kinds"], *addon_kinds]
 
 
 def copy_of(variables: Mapping[str, Any]) -> Topology:
-    """Like L(of), without the types of Ansible."""
+    """Return a copy of the topology as plain Python data, without the types of Ansible."""
     return cast(Topology, plain(of(variables)))

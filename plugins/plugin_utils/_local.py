@@ -26,7 +26,7 @@ class LocalError(Exception):
 
 
 def read(path: str) -> Optional[bytes]:
-    """Content of a file. None if it does not exist."""
+    """Read a file. Return None if it does not exist."""
     try:
         with open(path, "rb") as file:
             return file.read()
@@ -37,17 +37,31 @@ def read(path: str) -> Optional[bytes]:
 
 
 def text(content: bytes) -> str:
-    """The content of a file that a user may have saved, in UTF-8 or UTF-16, without byte order marks and with the line ends of Unix."""
+    """Decode a file that a user may have saved in UTF-8 or UTF-16.
+
+    The result has no byte order marks, and the line ends of Unix.
+    """
+    decoded = content.decode(_detect_encoding(content), "replace")
+    decoded = re.sub(r"\r\n?", "\n", decoded)
+    # Files that were joined have a mark in the middle.
+    return re.sub(r"(?m)^\ufeff+", "", decoded)
+
+
+def _detect_encoding(content: bytes) -> str:
     marks = {
         codecs.BOM_UTF32_LE: "utf-32",
         codecs.BOM_UTF32_BE: "utf-32",
         codecs.BOM_UTF16_LE: "utf-16",
         codecs.BOM_UTF16_BE: "utf-16",
     }
-    unmarked = "utf-16-be" if content[:1] == b"\0" else "utf-16-le" if content[1:2] == b"\0" else "utf-8"
-    encoding = next((name for mark, name in marks.items() if content.startswith(mark)), unmarked)
-    # Files that were joined have a mark in the middle.
-    return re.sub(r"(?m)^\ufeff+", "", re.sub(r"\r\n?", "\n", content.decode(encoding, "replace")))
+    for mark, encoding in marks.items():
+        if content.startswith(mark):
+            return encoding
+    if content[:1] == b"\0":
+        return "utf-16-be"
+    if content[1:2] == b"\0":
+        return "utf-16-le"
+    return "utf-8"
 
 
 def write_private(path: str, content: bytes) -> None:
@@ -60,7 +74,7 @@ def write_private(path: str, content: bytes) -> None:
             file.flush()
             os.fsync(file.fileno())
         os.replace(temporary, path)
-        _sync(os.path.dirname(path))
+        _sync_directory(os.path.dirname(path))
     except OSError as error:
         if temporary:
             with contextlib.suppress(OSError):
@@ -81,7 +95,10 @@ def remove(path: str) -> None:
 
 
 def make_private_directory(path: str) -> bool:
-    """Create a directory that only its owner can enter. Its parents get the default mode. Return False if it existed."""
+    """Create a directory that only its owner can enter.
+
+    Its parents get the default mode. Return False if it existed.
+    """
     try:
         os.makedirs(os.path.dirname(path), exist_ok=True)
         os.mkdir(path, DIRECTORY_MODE)
@@ -126,7 +143,7 @@ def locked(path: str) -> Iterator[None]:
         yield
 
 
-def _sync(path: str) -> None:
+def _sync_directory(path: str) -> None:
     handle = os.open(path, os.O_RDONLY)
     try:
         os.fsync(handle)
