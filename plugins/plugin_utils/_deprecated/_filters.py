@@ -1,7 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the deprecated filters. Each converts its arguments for the decision that a module makes now, and the result back."""
+"""Private to quorate.kubernetes: the deprecated filters.
+
+Each function has the name of its filter. It converts the arguments for the code that has replaced the filter, and
+converts the result back.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +45,7 @@ STAGES = {
 
 
 def batch_size(_input: Sequence[str], hostvars: Variables) -> int | str:
+    """Return how many of these nodes restart at a time, as a number or a percentage."""
     size = _rollout_plan.batch_setting([hostvars[name] for name in sorted(_input)])
     return int(size) if size.isdigit() else size
 
@@ -48,45 +53,57 @@ def batch_size(_input: Sequence[str], hostvars: Variables) -> int | str:
 def etcd_founding(
     _input: Topology, hostvars: Variables, *, data: str, cluster: str, token: str
 ) -> dict[str, dict[str, Any]]:
+    """Decide for each etcd member whether it bootstraps the cluster or joins it."""
+    decisions = etcd_bootstrap.decisions(_input, hostvars, data=data, cluster=cluster, token=token)
     return {
         name: {
-            "action": "found" if one.action == _bootstrap_plan.BOOTSTRAP else one.action,
-            "reason": one.reason,
-            "aside": one.back_up,
-            "token": one.token,
-            "returns": one.returns,
+            "action": "found" if decision.action == _bootstrap_plan.BOOTSTRAP else decision.action,
+            "reason": decision.reason,
+            "aside": decision.back_up,
+            "token": decision.token,
+            "returns": decision.returns,
         }
-        for name, one in etcd_bootstrap.decisions(_input, hostvars, data=data, cluster=cluster, token=token).items()
+        for name, decision in decisions.items()
     }
 
 
 def etcd_removal_problem(_input: Iterable[Variables], names: Sequence[str]) -> str:
+    """Return why these members cannot be removed from etcd; empty if they can."""
     if not names:
         return ""
     peers = [
-        _quorum.Peer(one["name"] or one["id"], learner=one["learner"], healthy=one["healthy"], cause=one["cause"])
-        for one in _input
+        _quorum.Peer(
+            member["name"] or member["id"], learner=member["learner"], healthy=member["healthy"], cause=member["cause"]
+        )
+        for member in _input
     ]
     decision = _quorum.may_remove_all(peers, names)
     return "" if decision.allowed else decision.explanation
 
 
 def etcd_replacements(_input: Topology, hostvars: Variables, *, dead: Sequence[str], data: str) -> dict[str, Any]:
-    """Unlike the module etcd_spares, it leaves the checks of preflight to the play."""
+    """Choose a spare for each dead member.
+
+    Unlike the module etcd_spares, it leaves the checks of preflight to the play.
+    """
     fixed = {str(member): str(spare) for member, spare in _input["etcd_replaced"].items() if spare in _input["etcd"]}
     chosen = [spare for member, spare in fixed.items() if member in dead]
     candidates = {}
-    for name, observed in _observation.of_hosts([*_input["etcd_spares"], *chosen], hostvars, run=_input["run"]).items():
-        has_data = observed and name not in chosen and observed["probes"].get(data) == "filled"
-        candidates[name] = (
-            f"it holds etcd data in {data}" if has_data else "" if observed else "it could not be reached"
-        )
+    observations = _observation.of_hosts([*_input["etcd_spares"], *chosen], hostvars, run=_input["run"])
+    for name, observation in observations.items():
+        if not observation:
+            candidates[name] = "it could not be reached"
+        elif name not in chosen and observation["probes"].get(data) == "filled":
+            candidates[name] = f"it holds etcd data in {data}"
+        else:
+            candidates[name] = ""
     zones = {name: host["zone"] for name, host in _input["hosts"].items()}
     pairs, problem = _healing_plan.pair(list(dead), candidates=candidates, zones=zones, fixed=fixed)
     return {"pairs": dict(pairs), "problem": problem}
 
 
 def flannel_changes(_input: Variables, present: str | None) -> list[str]:
+    """Return the changes of flannel's configuration that running pods would not survive."""
     stored = _flannel.parse((present or "").encode(), ignore_damaged=True)
     return _flannel.unsafe_changes(_input, stored, leases=False) if stored else []
 
@@ -100,6 +117,7 @@ def host_problems(
     features: Sequence[str],
     cgroup_v1: bool = False,
 ) -> list[str]:
+    """Return the reasons why an observed host cannot be part of a cluster."""
     # A fact of the first release lacks what later checks need.
     kernel = {"memory_cgroup": True, **_input["kernel"]}
     observation = cast(
@@ -114,7 +132,7 @@ def host_problems(
         firewall_configured=True,
         allows_selinux=False,
     )
-    return [one.text for one in _fitness.findings(observation, kinds=kinds, requirements=requirements)]
+    return [finding.text for finding in _fitness.findings(observation, kinds=kinds, requirements=requirements)]
 
 
 def removal_plan(
@@ -128,6 +146,7 @@ def removal_plan(
     nodes: Sequence[Variables],
     force: bool = False,
 ) -> dict[str, list[Any]]:
+    """Plan the removal of hosts and etcd members."""
     leaving = {name: host["kinds"] for name, host in _input["leaving"].items()}
     state = _removal_plan.ClusterState(leaving=leaving, inventory=inventory, dead=dead, etcd=etcd, nodes=nodes)
     plan = _removal_plan.plan(_removal_plan.Request(tuple(hosts), tuple(members)), state, force=force)
@@ -141,63 +160,78 @@ def removal_plan(
 
 
 def setting_changes(_input: Variables, noted: str | None) -> list[str]:
+    """Return how the settings differ from those that a host has recorded."""
     return _immutable.setting_changes(_input, recorded=noted or "")
 
 
 def upgrade_findings(_input: Topology, hostvars: Variables, *, minor: bool = False) -> dict[str, list[str]]:
-    found = list(
-        _upgrade.check(Facts(_input, {}, version_change=preflight.version_change(_input, hostvars, minor=minor)))
-    )
-    errors = _checks.lines(found, ERROR)
-    return {"refusals": ["Nothing was changed.", *errors] if errors else [], "notes": _checks.lines(found, NOTE)}
+    """Return the errors and notes about a change of versions."""
+    change = preflight.version_change(_input, hostvars, minor=minor)
+    findings = list(_upgrade.check(Facts(_input, {}, version_change=change)))
+    errors = _checks.lines(findings, ERROR)
+    return {"refusals": ["Nothing was changed.", *errors] if errors else [], "notes": _checks.lines(findings, NOTE)}
 
 
 def upgrade_steps(_input: Topology, hostvars: Variables) -> list[dict[str, Any]]:
+    """Return the restarts of an upgrade in their order."""
     observations = _observation.of_cluster(_input, hostvars)
-    plans = {name: _host_plan(hostvars[name]) for name in observations}
-    by_hostname = {observation["platform"]["hostname"]: name for name, observation in observations.items()}
-    answers = (
-        _observation.registered(hostvars, plans, name, key="leaders") for name in ("upgrade_cluster", "masters_cluster")
-    )
-    leaders = next(filter(None, answers), {}).get("leaders") or {}
+    plans = {name: _read_host_plan(hostvars[name]) for name in observations}
+    restarting_workers = [name for name, plan in plans.items() if plan.node and name not in _input["masters"]]
     cluster = _rollout_plan.Cluster(
         masters=_input["masters"],
         leader=_observation.registered(hostvars, plans, "etcd_cluster", key="leader").get("leader"),
-        leaders={name: by_hostname.get(host, host) for name, host in leaders.items()},
-        down={
-            (host, name)
-            for host, observation in observations.items()
-            for name, component in observation["components"].items()
-            if component.get("unit", {}).get("active") != "active"
-        },
-        batch=str(
-            batch_size([name for name, plan in plans.items() if plan.node and name not in _input["masters"]], hostvars)
-        ),
+        leaders=_find_controller_leaders(hostvars, observations),
+        down=_find_stopped_components(observations),
+        batch=str(batch_size(restarting_workers, hostvars)),
     )
-    found: list[dict[str, Any]] = []
+    entries: list[dict[str, Any]] = []
     for number, step in enumerate(_rollout_plan.steps(plans, cluster), 1):
-        stage, restarts = STAGES[step.stage], list(step.actions)
+        stage = STAGES[step.stage]
+        restarts = list(step.actions)
         # Controllers that lead and those that do not were one stage.
-        batch = sum(one["stage"] == stage for one in found) if stage == "controllers" else step.batch
-        waits = (_rollout_plan.DRAINED if step.drained else "") + _rollout_plan.CONDITIONS[step.stage]
+        batch = sum(entry["stage"] == stage for entry in entries) if stage == "controllers" else step.batch
+        waits = _rollout_plan.CONDITIONS[step.stage]
+        if step.drained:
+            waits = _rollout_plan.DRAINED + waits
         text = f"{number}. {step.host}: restart {', '.join(restarts)}; {waits}"
-        found.append(
+        entries.append(
             {"stage": stage, "batch": batch, "host": step.host, "restarts": restarts, "waits": waits, "text": text}
         )
-    return found
+    return entries
 
 
-def _host_plan(variables: Variables) -> _rollout_plan.HostPlan:
-    """The plan of a host, from the registered results of the module components."""
+def _find_controller_leaders(hostvars: Variables, observations: Mapping[str, Observation]) -> dict[str, str]:
+    """Return the inventory name of the leader of each controller."""
+    by_hostname = {observation["platform"]["hostname"]: name for name, observation in observations.items()}
+    for variable in ("upgrade_cluster", "masters_cluster"):
+        if result := _observation.registered(hostvars, observations, variable, key="leaders"):
+            leaders = result.get("leaders") or {}
+            return {name: by_hostname.get(host, host) for name, host in leaders.items()}
+    return {}
 
-    def actions(role: str) -> dict[str, str]:
+
+def _find_stopped_components(observations: Mapping[str, Observation]) -> set[tuple[str, str]]:
+    stopped = set()
+    for host, observation in observations.items():
+        for name, component in observation["components"].items():
+            if component.get("unit", {}).get("active") != "active":
+                stopped.add((host, name))
+    return stopped
+
+
+def _read_host_plan(variables: Variables) -> _rollout_plan.HostPlan:
+    """Return the plan of a host, from the registered results of the module components."""
+
+    def read_actions(role: str) -> dict[str, str]:
         result = variables.get(f"{role}_plan") or {}
-        steps = map(UNIT_STEP.match, result.get("plan") or []) if result.get("step") == "change" else ()
-        return {step["name"]: step["verb"] for step in steps if step}
+        if result.get("step") != "change":
+            return {}
+        matches = [UNIT_STEP.match(line) for line in result.get("plan") or []]
+        return {match["name"]: match["verb"] for match in matches if match}
 
     return _rollout_plan.HostPlan(
-        etcd=_plan.host_action(actions("etcd")),
-        control_plane=actions("masters"),
-        node=actions("workers"),
+        etcd=_plan.host_action(read_actions("etcd")),
+        control_plane=read_actions("masters"),
+        node=read_actions("workers"),
         drain=boolean(variables.get("upgrade_drain", True)),
     )

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: deprecated options of modules. The arguments stay in the task, because Ansible reuses it for retries."""
+"""Private to quorate.kubernetes: deprecated options of modules.
+
+The arguments stay in the task, because Ansible reuses it for retries.
+"""
 
 from __future__ import annotations
 
@@ -21,10 +24,10 @@ REFUSALS = {"type": "list", "elements": "str", "default": []}
 STEPS = {_plan.UNCHANGED: "keep", _plan.START: "build", _plan.RESTART: "change"}
 
 
-def _read(
+def _read_options(
     arguments: Mapping[str, Any], *, module: str, specification: Mapping[str, Any], instead: str
 ) -> dict[str, Any]:
-    """The validated values of options, or their defaults. Warns about those that the task sets."""
+    """Return the validated values of options, or their defaults. Warns about those that the task sets."""
     given = {name: arguments[name] for name in specification if name in arguments}
     for name in given:
         _warning.deprecated(f"The option {name} of quorate.kubernetes.{module}", instead=instead)
@@ -39,8 +42,10 @@ def _read(
 
 
 def refusals(arguments: Mapping[str, Any], *, module: str) -> list[str]:
-    """The reasons why the play wants the task to fail."""
-    return list(_read(arguments, module=module, specification={"refusals": REFUSALS}, instead=ASSERT)["refusals"])
+    """Return the reasons why the play wants the task to fail."""
+    return list(
+        _read_options(arguments, module=module, specification={"refusals": REFUSALS}, instead=ASSERT)["refusals"]
+    )
 
 
 @dataclasses.dataclass(frozen=True)
@@ -65,38 +70,43 @@ class Components:
             "groups": {"type": "list", "elements": "str", "default": []},
             "step": {"type": "str"},
         }
-        planning = _read(
+        planning = _read_options(
             arguments, module="components", specification=specification, instead="Use quorate.kubernetes.component_plan"
         )
         return cls(refusals=refusals(arguments, module="components"), **planning)
 
     @classmethod
     def for_module(cls, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        """The arguments that the host gets."""
-        own = {field.name for field in dataclasses.fields(cls)}
-        current = {name: value for name, value in arguments.items() if name not in own}
+        """Return the arguments that the host gets."""
+        deprecated_names = {field.name for field in dataclasses.fields(cls)}
+        current = {name: value for name, value in arguments.items() if name not in deprecated_names}
         if "disturb" in current:
             current["allow_restart"] = current.pop("disturb")
         return current
 
     def result(self, result: Mapping[str, Any]) -> dict[str, Any]:
-        """The result with its deprecated values. A task that only plans has changed nothing."""
-        step = {"step": STEPS[_plan.host_action(result["actions"])]} if "actions" in result else {}
-        return {
-            **_results.with_former_names("components", result),
-            **step,
-            **({} if self.apply else {"changed": False}),
-        }
+        """Return the result with its deprecated values. A task that only plans has changed nothing."""
+        complete = _results.with_former_names("components", result)
+        if "actions" in result:
+            complete["step"] = STEPS[_plan.host_action(result["actions"])]
+        if not self.apply:
+            complete["changed"] = False
+        return complete
 
     def group_names(self, result: Mapping[str, Any]) -> list[str]:
-        """The groups that the host joins after this result."""
+        """Return the groups that the host joins after this result."""
         step = self.step or result.get("step", STEPS[_plan.UNCHANGED])
-        return [*([f"{self.group}_{step}"] if self.group and step != STEPS[_plan.UNCHANGED] else []), *self.groups]
+        if self.group and step != STEPS[_plan.UNCHANGED]:
+            return [f"{self.group}_{step}", *self.groups]
+        return list(self.groups)
 
 
 @dataclasses.dataclass(frozen=True)
 class Healing:
-    """Whether a task of the module etcd_healing uses a deprecated name. Such a task expects the former name of the decision too."""
+    """Whether a task of the module etcd_healing uses a deprecated name.
+
+    Such a task expects the former name of the decision too.
+    """
 
     former: bool
 
@@ -112,7 +122,7 @@ class Healing:
         return cls(former=forgotten or "pause" in arguments)
 
     def result(self, result: Mapping[str, Any]) -> dict[str, Any]:
-        """The result with its deprecated values."""
+        """Return the result with its deprecated values."""
         complete = _results.with_former_names("etcd_healing", result)
         if self.former and complete.get("decision", {}).get("action") == _healing_plan.CANCEL:
             complete["decision"] = {**complete["decision"], "action": "forget"}

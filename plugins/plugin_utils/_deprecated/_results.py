@@ -25,15 +25,22 @@ FORMER: Mapping[str, Mapping[tuple[str, ...], str]] = {
 
 
 def with_former_names(module: str, result: Mapping[str, Any]) -> dict[str, Any]:
-    """The result of a module with its deprecated names too. The name of the module may be fully qualified."""
+    """Return the result of a module with its deprecated names too. The name of the module may be fully qualified."""
     complete = dict(result)
-    for path, former in FORMER.get(str(module).rpartition(".")[2], {}).items():
-        complete = _with_copy(complete, path, former)
+    short_name = str(module).rpartition(".")[2]
+    for path, alias in FORMER.get(short_name, {}).items():
+        complete = _add_alias(complete, path, alias)
     return complete
 
 
-def _with_copy(values: Mapping[str, Any], path: tuple[str, ...], former: str) -> dict[str, Any]:
-    name, rest = path[0], path[1:]
-    if name not in values or (rest and not isinstance(values[name], Mapping)):
-        return dict(values)
-    return {**values, name: _with_copy(values[name], rest, former)} if rest else {**values, former: values[name]}
+def _add_alias(values: Mapping[str, Any], path: tuple[str, ...], alias: str) -> dict[str, Any]:
+    """Return a copy in which the value at this path, if there is one, also has the key C(alias)."""
+    copy = dict(values)
+    name = path[0]
+    if name not in values:
+        return copy
+    if len(path) == 1:
+        copy[alias] = values[name]
+    elif isinstance(values[name], Mapping):
+        copy[name] = _add_alias(values[name], path[1:], alias)
+    return copy

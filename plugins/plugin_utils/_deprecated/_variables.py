@@ -18,5 +18,8 @@ INSTEAD = {
 
 def warn(given: Iterable[Collection[str]]) -> None:
     """Warn about each deprecated variable among the names that the hosts set."""
-    for name in sorted({name for names in given for name in INSTEAD if name in names}):
+    used_names: set[str] = set()
+    for host_names in given:
+        used_names.update(name for name in INSTEAD if name in host_names)
+    for name in sorted(used_names):
         _warning.deprecated(f"The variable {name}", instead=INSTEAD[name])
