@@ -22,12 +22,14 @@ REMEDY = "Find the task of the hook that brings this fact: if a module returned 
 
 
 def digest(variables: Mapping[str, Any], *, run: str) -> str:
-    """Changes if a host has replaced a fact of the collection. A forged observation lacks the ID of the run. Modules of a hook may update the rest."""
-    own = [
-        bool(_observation.of_host(variables, run=run)),
-        (variables.get("ansible_facts") or {}).get("pki_authorities"),
-    ]
-    return hashlib.sha256(json.dumps(plain(own), sort_keys=True).encode()).hexdigest()
+    """Return a digest that changes if a host replaces a fact of the collection.
+
+    Of the observation, only the ID of the run counts. A forged one lacks it, and modules of a hook may update the rest.
+    """
+    has_observation = bool(_observation.of_host(variables, run=run))
+    facts = variables.get("ansible_facts") or {}
+    serialized = json.dumps(plain([has_observation, facts.get("pki_authorities")]), sort_keys=True)
+    return hashlib.sha256(serialized.encode()).hexdigest()
 
 
 class ActionModule(_base.LocalAction):
@@ -36,15 +38,17 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"digests": {"type": "dict", "default": {}}}
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        hostvars, run = task_vars["hostvars"], _observation.run_of(task_vars)
+        hostvars = task_vars["hostvars"]
+        run = _observation.run_of(task_vars)
         hosts = sorted(task_vars["groups"]["all"])
         digests = {
             host: digest(_ansible.raw_variables(hostvars, host), run=run) for host in task_vars["ansible_play_batch"]
         }
-        found = _shadowing_facts.problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
-        replaced = [host for host, now in digests.items() if arguments["digests"].get(host, now) != now]
-        found += [Problem(what=REPLACED, remedy=REMEDY, hosts=(host,)) for host in replaced]
-        lines = [f"{entry['where']}: {entry['what']}. {entry['remedy']}." for entry in merge(found, all_hosts=hosts)]
+        problems = _shadowing_facts.problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
+        earlier_digests = arguments["digests"]
+        replaced = [host for host, current in digests.items() if earlier_digests.get(host, current) != current]
+        problems += [Problem(what=REPLACED, remedy=REMEDY, hosts=(host,)) for host in replaced]
+        lines = [f"{entry['where']}: {entry['what']}. {entry['remedy']}." for entry in merge(problems, all_hosts=hosts)]
         return {
             "digests": digests,
             "problem": "\n".join(["The run stops, because it cannot trust its variables.", *lines]) if lines else "",

@@ -26,6 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks as _addon_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _application_checks,
@@ -38,13 +39,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _other_tools,
     _pool_checks,
     _schema_checks,
+    _topology,
     _version_checks,
     _versions,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import (
     _inventory_records,
     _memory,
@@ -107,19 +109,61 @@ def _has_empty_limit() -> bool:
     return limit is not None and not limit.strip(", ")
 
 
-def _refusal(found: list[Problem], *, hosts: list[str], arguments: Mapping[str, Any]) -> dict[str, Any]:
-    entries = merge(found, all_hosts=hosts)
-    later = (
-        "The hosts have only been read, nothing has been changed." if arguments["addresses"] else "The run stops here."
-    )
-    message = render(entries, so_far=later if arguments["run"] else NOT_CONTACTED)
-    return {"failed": True, "msg": message, "failure": {"problems": entries[:SHOWN_PROBLEMS]}}
+def _build_failure(problems: list[Problem], *, hosts: list[str], arguments: Mapping[str, Any]) -> dict[str, Any]:
+    """Build the result of a task that refuses the inventory."""
+    if not arguments["run"]:
+        so_far = NOT_CONTACTED
+    elif arguments["addresses"]:
+        so_far = "The hosts have only been read, nothing has been changed."
+    else:
+        so_far = "The run stops here."
+    entries = merge(problems, all_hosts=hosts)
+    return {"failed": True, "msg": render(entries, so_far=so_far), "failure": {"problems": entries[:SHOWN_PROBLEMS]}}
 
 
-def _is_second(variables: Iterable[Mapping[str, Any]], *, run: str) -> bool:
-    """Whether another playbook of the collection has already run in this process."""
-    topologies = (own.get("cluster_topology") for own in variables)
+def _is_second_playbook(variables: Iterable[Mapping[str, Any]], *, run: str) -> bool:
+    """Return whether another playbook of the collection has already run in this process."""
+    topologies = (host_variables.get("cluster_topology") for host_variables in variables)
     return any(isinstance(topology, Mapping) and topology.get("run") != run for topology in topologies)
+
+
+@dataclasses.dataclass
+class _CheckState:
+    """What the steps of the inventory check share.
+
+    Attributes:
+        groups: the hosts of each group.
+        variables: the variables of each host of the cluster, not evaluated.
+        parsed: the variables of the collection, evaluated and converted.
+        inventory: the inventory. The records of earlier runs are added to it.
+        inventory_directory: the directory that relative paths start from.
+        state_directory: the directory of the CAs, the lock and the records.
+        remote: what the backup storage says about the cluster.
+        remote_warnings: the warnings from reading the backup storage.
+        store: the CAs of the cluster, if their place is known.
+        checksums: the content of the checksum file.
+        has_unknown_addresses: whether the run needs the address of a host, and has yet to find it.
+    """
+
+    arguments: Mapping[str, Any]
+    task_vars: dict[str, Any]
+    groups: dict[str, list[str]]
+    variables: Mapping[str, Mapping[str, Any]]
+    parsed: _reader.Read
+    inventory: Inventory
+    inventory_directory: str
+    state_directory: str
+    remote: Remote
+    remote_warnings: list[str]
+    store: _authority.AuthorityStore | None = None
+    checksums: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    has_unknown_addresses: bool = False
+    problems: list[Problem] = dataclasses.field(default_factory=list)
+    warnings: list[str] = dataclasses.field(default_factory=list)
+
+    @property
+    def playbook(self) -> _model.Playbook:
+        return _model.Playbook(**self.arguments["playbook"])
 
 
 class ActionModule(_base.LocalAction):
@@ -130,151 +174,52 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         groups = {name: list(hosts) for name, hosts in task_vars["groups"].items()}
-        hosts = sorted({host for name in GROUPS for host in groups.get(name, ())})
-        refusal = functools.partial(_refusal, hosts=hosts, arguments=arguments)
-        if too_many := _group_checks.size_problems(hosts):
-            return refusal(too_many)
-        if arguments["lock"] and _has_empty_limit():
-            return refusal([EMPTY_LIMIT])
-        # First, because all other checks would read the facts in place of the variables.
-        if shadowing := _shadowing_facts.problems(task_vars["hostvars"], dict.fromkeys([*hosts, "localhost"])):
-            return refusal(shadowing)
+        hosts = _list_cluster_hosts(groups)
+        refuse = functools.partial(_build_failure, hosts=hosts, arguments=arguments)
+        if problems := _check_before_reading(hosts, task_vars["hostvars"], takes_lock=arguments["lock"]):
+            return refuse(problems)
         variables = {host: _ansible.raw_variables(task_vars["hostvars"], host) for host in hosts}
-        if _is_second(variables.values(), run=arguments["run"]):
+        if _is_second_playbook(variables.values(), run=arguments["run"]):
             return {"failed": True, "msg": SECOND_PLAYBOOK}
-        read, beside, found = self._read(groups, variables=variables, task_vars=task_vars, arguments=arguments)
-        folder, state_problems = _state_folder.of_state(read.settings, folder=beside)
-        # Other problems would follow from these, and their remedies would be wrong.
-        found = (
-            found
+
+        parsed, inventory_directory, problems = self._read_variables(
+            groups, variables=variables, task_vars=task_vars, arguments=arguments
+        )
+        state_directory, state_problems = _state_folder.of_state(parsed.settings, folder=inventory_directory)
+        # Only the first of these is reported. Other problems would follow from it, and their remedies would be wrong.
+        problems = (
+            problems
             or state_problems
-            or _state_folder.link_problems(read.settings)
-            or _group_checks.several_clusters(read.inventory)
+            or _state_folder.link_problems(parsed.settings)
+            or _group_checks.several_clusters(parsed.inventory)
         )
-        remote, remote_warnings, found = ({}, [], found) if found else _remote_state.fetch(read, directory=folder)
-        if found:
-            return refusal(found)
-        settings = read.settings
-        own_groups, found = _group_checks.without_foreign_leaving(groups, settings.values)
-        inventory = dataclasses.replace(read.inventory, groups=own_groups)
-        inventory, replacement_problems = _inventory_records.with_replacements(
-            inventory, directory=folder, further=arguments["replaced"]
-        )
-        inventory, expulsion_problems = _inventory_records.with_expulsions(
-            inventory, directory=folder, further=arguments["expelled"]
-        )
-        inventory, address_problems = _inventory_records.with_addresses(
-            inventory, directory=folder, further=arguments["addresses"]
-        )
-        checksums = _inventory_records.read_checksums(_state_folder.checksum_file(settings, folder=folder))
-        inventory = dataclasses.replace(inventory, image_digests=_pins.image_digests(checksums))
-        store = _authority_check.store_of(settings, folder=folder)
-        inventory = dataclasses.replace(
-            inventory, asks_for_iptables=_other_tools.asks_for_iptables(read.of_other_tools)
-        )
-        inventory, scale_problems = _scale_record.with_scale(inventory, store, abilities=arguments["abilities"])
-        playbook = _model.Playbook(**arguments["playbook"])
-        inventory, version_problems = _version_record.with_versions(
-            inventory, directory=folder, upgrades=playbook.upgrades, hosts=task_vars.get("ansible_play_hosts_all") or ()
-        )
-        templates = _templates.Templates(self, task_vars)
-        inventory, dns_problems = _dns_port.with_port(inventory, source=templates.source)
-        unknown = list(_host_checks.unknown_addresses(inventory)) if arguments["needs_addresses"] else []
-        found += [
-            *(scale_problems or dns_problems),
-            *version_problems,
-            *address_problems,
-            *(() if arguments["provisional"] else unknown),
-            *replacement_problems,
-            *expulsion_problems,
-            *read.problems,
-            *([] if arguments["run"] else self._unread_problems(groups, variables=variables, task_vars=task_vars)),
-            *_state_folder.authority_problems(settings, folder=folder),
-            *_authority_check.problems(settings, folder=folder),
-            *problems(inventory),
-            *_flag_checks.problems(inventory),
-            *_cloud_names.problems(inventory),
-            *_runtime_rebuild.check(
-                variables.values(), nodes=inventory.nodes, extra=_ansible.extra_names(task_vars["hostvars"])
-            ),
-            *_other_tools.problems(inventory, found=read.of_other_tools, given=settings.given),
-        ]
-        check = functools.partial(
-            _value_checks.problems,
-            pods=inventory.setting("cluster_pod_network"),
-            versions=_version_checks.valid_versions(inventory),
-            installs=arguments["installs"],
-            has_template=templates.has,
-            tasks_problem=self._tasks_problem,
-        )
-        found += check(settings)
-        if not found:
-            found += _pool_settings.problems(
-                inventory, templar=self._templar, task_vars=task_vars, folder=beside, check=check
-            )
-        schema_problems, schema_warnings = self._check_schemas(
-            inventory, task_vars=task_vars, folder=beside, with_pools=not found
-        )
-        found += schema_problems
-        _deprecated_variables.warn(settings.given.values())
-        warnings = [
-            *_version_checks.warnings(inventory),
-            *remote_warnings,
-            *read.warnings,
-            *_flag_checks.warnings(inventory),
-        ]
-        warnings += [
-            *_network_checks.warnings(inventory),
-            *_cloud_names.warnings(inventory),
-            *_pool_checks.warnings(inventory),
-        ]
-        warnings += _application_checks.warnings(inventory)
-        manifest_problems, manifest_warnings = self._manifest_findings(inventory, folder=beside, arguments=arguments)
-        found, warnings = found + manifest_problems, warnings + manifest_warnings + schema_warnings
-        result = {"warnings": warnings[:SHOWN_PROBLEMS]} if warnings else {}
-        if found:
-            refused = refusal(found)
-            return {**result, **refused, "msg": _awx.with_advice(refused["msg"], task_vars, folder=beside)}
-        if arguments["lock"] and folder and not self._task.check_mode:
-            lock_problem = _run_lock.acquire(Path(folder), process=_run_lock.get_ansible_pid())
-            if lock_problem:
-                return {**result, "failed": True, "msg": lock_problem}
-            _inventory_records.forget_replacements(inventory, directory=folder)
-            _inventory_records.forget_expulsions(directory=folder)
-            _inventory_records.record_addresses(inventory, directory=folder)
-        with _memory.edit() as memory:
-            memory.is_outdated, memory.secrets = bool(unknown), _memory.derive_secrets(store) if store else []
-            memory.pki = _pki_summary.summarize(store) if store else _pki_summary.PkiSummary()
-            memory.installed = _versions.of_checksums(checksums)
-        pools = _pool_settings.kinds_of_pools(inventory, templar=self._templar, task_vars=task_vars, folder=beside)
-        # Cached facts of earlier runs have another ID and are ignored.
-        fact = topology(
-            inventory,
-            run=arguments["run"] or uuid.uuid4().hex,
-            directory=folder,
-            inventory_directory=beside,
+        if problems:
+            return refuse(problems)
+        remote, remote_warnings, problems = _remote_state.fetch(parsed, directory=state_directory)
+        if problems:
+            return refuse(problems)
+
+        state = _CheckState(
+            arguments=arguments,
+            task_vars=task_vars,
+            groups=groups,
+            variables=variables,
+            parsed=parsed,
+            inventory=parsed.inventory,
+            inventory_directory=inventory_directory,
+            state_directory=state_directory,
             remote=remote,
-            pool_kinds=pools,
+            remote_warnings=remote_warnings,
         )
-        _run_plan.save(_decide.begin_plan(fact, groups, playbook))
-        moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != beside}
-        converted = {
-            host: [*moved.get(host, ()), *read.converted.get(host, ())] for host in sorted({*moved, *read.converted})
-        }
-        return {**result, "topology": fact, "converted": converted}
+        self._run_checks(state)
+        result = {"warnings": state.warnings[:SHOWN_PROBLEMS]} if state.warnings else {}
+        if state.problems:
+            failure = refuse(state.problems)
+            failure["msg"] = _awx.with_advice(failure["msg"], task_vars, folder=inventory_directory)
+            return {**result, **failure}
+        return {**result, **self._begin_run(state)}
 
-    def _check_schemas(
-        self, inventory: Inventory, *, task_vars: Mapping[str, Any], folder: str, with_pools: bool
-    ) -> tuple[list[Problem], list[str]]:
-        pools = {}
-        if with_pools:
-            names = _schema_checks.POOL_VARIABLES
-            pools = _pool_settings.read_mappings(
-                inventory, names, templar=self._templar, task_vars=task_vars, folder=folder
-            )
-        return _schema_checks.check(inventory, pools=pools)
-
-    def _read(
+    def _read_variables(
         self,
         groups: Mapping[str, list[str]],
         *,
@@ -282,77 +227,123 @@ class ActionModule(_base.LocalAction):
         task_vars: Mapping[str, Any],
         arguments: Mapping[str, Any],
     ) -> tuple[_reader.Read, str, list[Problem]]:
-        """The variables, the folder of the inventory, and the problems that make all other checks pointless."""
+        """Return the variables, the inventory directory, and the problems that make all other checks pointless."""
         sources = task_vars.get("ansible_inventory_sources") or []
-        folders = {host: _state_folder.of_host(own, templar=self._templar) for host, own in variables.items()}
-        folder, found = _state_folder.find(folders, groups=groups, sources=sources)
+        host_directories = {host: _state_folder.of_host(variables[host], templar=self._templar) for host in variables}
+        directory, directory_problems = _state_folder.find(host_directories, groups=groups, sources=sources)
         # The timer that renews certificates, and most members of a team, do without this secret.
         unneeded = () if arguments["saves_keys"] else ("pki_archive_passphrase",)
         reader = _reader.Reader(
             templar=self._templar,
             task_vars=task_vars,
-            of_play=_ansible.play_names(self),
+            play_variable_names=_ansible.play_names(self),
             again=bool(arguments["run"]),
             unneeded=unneeded,
         )
-        read = reader.read(groups, variables=variables, folder=folder)
-        if not folder:
-            folder, found = _state_folder.from_settings(read.settings)
-            read = reader.read(groups, variables=variables, folder=folder)
-        unparsed = _unread_sources.problems(
+        parsed = reader.read(groups, variables=variables, folder=directory)
+        if not directory:
+            directory, directory_problems = _state_folder.from_settings(parsed.settings)
+            parsed = reader.read(groups, variables=variables, folder=directory)
+        declared_names = set(_expressions.known().specs)
+        source_problems = _unread_sources.problems(
             sources,
             parsed=_ansible.parsed_sources(task_vars["hostvars"]),
-            used={str(own.get("inventory_file")) for own in variables.values()},
-            unset=set(_expressions.known().specs).difference(*variables.values(), *read.settings.given.values()),
+            used={str(host_variables.get("inventory_file")) for host_variables in variables.values()},
+            unset=declared_names.difference(*variables.values(), *parsed.settings.given.values()),
         )
-        return read, folder, [*unparsed, *found]
+        return parsed, directory, [*source_problems, *directory_problems]
 
-    def _unread_problems(
-        self,
-        groups: Mapping[str, list[str]],
-        *,
-        variables: Mapping[str, Mapping[str, Any]],
-        task_vars: Mapping[str, Any],
-    ) -> list[Problem]:
-        """Files in group_vars and host_vars that Ansible does not read."""
-        read = _unread_files.vars_folders(task_vars.get("ansible_inventory_sources") or [])
-        # Ansible reads those beside a playbook only for the plays of this file, and not for the playbooks that it imports.
-        playbooks = [
-            os.path.dirname(os.path.abspath(path))
-            for path in _ansible.command_line().get("args") or ()
-            if os.path.isfile(path)
-        ]
-        project = [os.getcwd()] if any(Path(folder).parent == Path.cwd() for folder in read) else []
-        of_hosts = {_state_folder.of_host(own, templar=self._templar) for own in variables.values()}
-        others = {*playbooks, *project, *of_hosts} - {"", task_vars.get("playbook_dir")}
+    def _run_checks(self, state: _CheckState) -> None:
+        """Complete the inventory with the records, and collect all its problems and warnings."""
+        templates = _templates.Templates(self, state.task_vars)
+        _add_host_records(state)
+        _add_cluster_records(state, templates)
+        _check_addresses_are_known(state)
+        state.problems += state.parsed.problems
+        if not state.arguments["run"]:
+            self._check_unread_files(state)
+        _check_inventory(state)
+        self._check_values(state, templates)
+        schema_problems, schema_warnings = self._check_schemas(state)
+        state.problems += schema_problems
+        _deprecated_variables.warn(state.parsed.settings.given.values())
+        _collect_warnings(state)
+        self._check_manifests(state)
+        state.warnings += schema_warnings
 
-        def lost(path: Path) -> list[str]:
+    def _check_unread_files(self, state: _CheckState) -> None:
+        """Report files in group_vars and host_vars that Ansible does not read."""
+        read_directories = _unread_files.vars_folders(state.task_vars.get("ansible_inventory_sources") or [])
+        # Ansible reads those beside a playbook only for the plays of this file, and not for the playbooks that it
+        # imports.
+        playbooks = _ansible.command_line().get("args") or ()
+        other_directories = {os.path.dirname(os.path.abspath(path)) for path in playbooks if os.path.isfile(path)}
+        if any(Path(directory).parent == Path.cwd() for directory in read_directories):
+            other_directories.add(os.getcwd())
+        for host_variables in state.variables.values():
+            other_directories.add(_state_folder.of_host(host_variables, templar=self._templar))
+        other_directories -= {"", state.task_vars.get("playbook_dir")}
+
+        def find_lost_variables(path: Path) -> list[str]:
             try:
                 content = self._loader.load_from_file(str(path))
                 return _unread_files.lost_variables(
-                    content, declared=_expressions.known().specs, variables=[task_vars, *variables.values()]
+                    content, declared=_expressions.known().specs, variables=[state.task_vars, *state.variables.values()]
                 )
             except AnsibleError:
                 return []
 
-        return list(_unread_files.unread_problems(read=read, others=others, groups=groups, hosts=variables, lost=lost))
+        state.problems += _unread_files.unread_problems(
+            read=read_directories,
+            others=other_directories,
+            groups=state.groups,
+            hosts=state.variables,
+            lost=find_lost_variables,
+        )
 
-    def _manifest_findings(
-        self, inventory: Inventory, *, folder: str, arguments: Mapping[str, Any]
-    ) -> tuple[list[Problem], list[str]]:
-        """Only the first check of a run reads the manifests."""
-        if arguments["run"] or not arguments["manifests"]:
-            return [], []
-        found = [
-            check(inventory, directory=folder, loader=self._loader)
-            for check in (_inventory_check.check, _addon_checks.check)
-        ]
-        return [one for problems, _warnings in found for one in problems], [
-            one for _problems, warnings in found for one in warnings
-        ]
+    def _check_values(self, state: _CheckState, templates: _templates.Templates) -> None:
+        """Check the values of the hosts. Those of pools are checked only if all else is valid."""
+        check = functools.partial(
+            _value_checks.problems,
+            pods=state.inventory.setting("cluster_pod_network"),
+            versions=_version_checks.valid_versions(state.inventory),
+            installs=state.arguments["installs"],
+            has_template=templates.has,
+            tasks_problem=self._check_tasks_file,
+        )
+        state.problems += check(state.parsed.settings)
+        if not state.problems:
+            state.problems += _pool_settings.problems(
+                state.inventory,
+                templar=self._templar,
+                task_vars=state.task_vars,
+                folder=state.inventory_directory,
+                check=check,
+            )
 
-    def _tasks_problem(self, path: str) -> str:
-        """Why a path is no tasks file; empty if it is one."""
+    def _check_schemas(self, state: _CheckState) -> tuple[list[Problem], list[str]]:
+        pools = {}
+        if not state.problems:
+            pools = _pool_settings.read_mappings(
+                state.inventory,
+                _schema_checks.POOL_VARIABLES,
+                templar=self._templar,
+                task_vars=state.task_vars,
+                folder=state.inventory_directory,
+            )
+        return _schema_checks.check(state.inventory, pools=pools)
+
+    def _check_manifests(self, state: _CheckState) -> None:
+        """Check the manifests and add-ons of the user. Only the first check of a run reads them."""
+        if state.arguments["run"] or not state.arguments["manifests"]:
+            return
+        for check in (_inventory_check.check, _addon_checks.check):
+            problems, warnings = check(state.inventory, directory=state.inventory_directory, loader=self._loader)
+            state.problems += problems
+            state.warnings += warnings
+
+    def _check_tasks_file(self, path: str) -> str:
+        """Return why a path is no tasks file; empty if it is one."""
         if not Path(path).is_absolute():
             return "this path is not absolute"
         try:
@@ -360,3 +351,139 @@ class ActionModule(_base.LocalAction):
         except AnsibleError as error:
             return f"it cannot be read: {' '.join(str(error).split())}"
         return "" if isinstance(tasks, list) else "the file has no list of tasks"
+
+    def _begin_run(self, state: _CheckState) -> dict[str, Any]:
+        """Lock the state directory, save what later tasks need, and return the result of the task."""
+        inventory = state.inventory
+        directory = state.state_directory
+        if state.arguments["lock"] and directory and not self._task.check_mode:
+            lock_problem = _run_lock.acquire(Path(directory), process=_run_lock.get_ansible_pid())
+            if lock_problem:
+                return {"failed": True, "msg": lock_problem}
+            _inventory_records.forget_replacements(inventory, directory=directory)
+            _inventory_records.forget_expulsions(directory=directory)
+            _inventory_records.record_addresses(inventory, directory=directory)
+        with _memory.edit() as memory:
+            memory.secrets = _memory.derive_secrets(state.store) if state.store else []
+            memory.is_outdated = state.has_unknown_addresses
+            memory.pki = _pki_summary.summarize(state.store) if state.store else _pki_summary.PkiSummary()
+            memory.installed = _versions.of_checksums(state.checksums)
+        pool_kinds = _pool_settings.kinds_of_pools(
+            inventory, templar=self._templar, task_vars=state.task_vars, folder=state.inventory_directory
+        )
+        topology = _topology.topology(
+            inventory,
+            # Cached facts of earlier runs have another ID and are ignored.
+            run=state.arguments["run"] or uuid.uuid4().hex,
+            directory=directory,
+            inventory_directory=state.inventory_directory,
+            remote=state.remote,
+            pool_kinds=pool_kinds,
+        )
+        _run_plan.save(_decide.begin_plan(topology, state.groups, state.playbook))
+        return {"topology": topology, "converted": _list_variables_to_convert(state)}
+
+
+def _list_cluster_hosts(groups: Mapping[str, list[str]]) -> list[str]:
+    hosts: set[str] = set()
+    for name in GROUPS:
+        hosts.update(groups.get(name, ()))
+    return sorted(hosts)
+
+
+def _check_before_reading(hosts: list[str], hostvars: Mapping[str, Any], *, takes_lock: bool) -> list[Problem]:
+    """Return the problems that have to be ruled out before any variable is read."""
+    if problems := _group_checks.size_problems(hosts):
+        return problems
+    if takes_lock and _has_empty_limit():
+        return [EMPTY_LIMIT]
+    # All other checks would read such facts in place of the variables.
+    return _shadowing_facts.problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
+
+
+def _add_host_records(state: _CheckState) -> None:
+    """Add the replaced etcd members, the expelled hosts and the detected addresses to the inventory."""
+    arguments = state.arguments
+    directory = state.state_directory
+    groups, group_problems = _group_checks.without_foreign_leaving(state.groups, state.parsed.settings.values)
+    inventory = dataclasses.replace(state.inventory, groups=groups)
+    inventory, replacement_problems = _inventory_records.with_replacements(
+        inventory, directory=directory, further=arguments["replaced"]
+    )
+    inventory, expulsion_problems = _inventory_records.with_expulsions(
+        inventory, directory=directory, further=arguments["expelled"]
+    )
+    inventory, address_problems = _inventory_records.with_addresses(
+        inventory, directory=directory, further=arguments["addresses"]
+    )
+    state.inventory = inventory
+    state.problems += [*group_problems, *address_problems, *replacement_problems, *expulsion_problems]
+
+
+def _add_cluster_records(state: _CheckState, templates: _templates.Templates) -> None:
+    """Add the pinned images, the scale, the versions and the port of CoreDNS to the inventory."""
+    settings = state.parsed.settings
+    directory = state.state_directory
+    state.checksums = _inventory_records.read_checksums(_state_folder.checksum_file(settings, folder=directory))
+    state.store = _authority_check.store_of(settings, folder=directory)
+    inventory = dataclasses.replace(
+        state.inventory,
+        image_digests=_pins.image_digests(state.checksums),
+        asks_for_iptables=_other_tools.asks_for_iptables(state.parsed.other_installer_settings),
+    )
+    inventory, scale_problems = _scale_record.with_scale(inventory, state.store, abilities=state.arguments["abilities"])
+    play_hosts = state.task_vars.get("ansible_play_hosts_all") or ()
+    inventory, version_problems = _version_record.with_versions(
+        inventory, directory=directory, upgrades=state.playbook.upgrades, hosts=play_hosts
+    )
+    inventory, dns_problems = _dns_port.with_port(inventory, source=templates.source)
+    state.inventory = inventory
+    # The port of CoreDNS comes from the scale record, so it cannot be judged without that.
+    state.problems += scale_problems or dns_problems
+    state.problems += version_problems
+
+
+def _check_addresses_are_known(state: _CheckState) -> None:
+    if not state.arguments["needs_addresses"]:
+        return
+    problems = list(_host_checks.unknown_addresses(state.inventory))
+    state.has_unknown_addresses = bool(problems)
+    if not state.arguments["provisional"]:
+        state.problems += problems
+
+
+def _check_inventory(state: _CheckState) -> None:
+    inventory = state.inventory
+    settings = state.parsed.settings
+    state.problems += _state_folder.authority_problems(settings, folder=state.state_directory)
+    state.problems += _authority_check.problems(settings, folder=state.state_directory)
+    state.problems += _topology.problems(inventory)
+    state.problems += _flag_checks.problems(inventory)
+    state.problems += _cloud_names.problems(inventory)
+    extra_names = _ansible.extra_names(state.task_vars["hostvars"])
+    state.problems += _runtime_rebuild.check(state.variables.values(), nodes=inventory.nodes, extra=extra_names)
+    state.problems += _other_tools.problems(
+        inventory, found=state.parsed.other_installer_settings, given=settings.given
+    )
+
+
+def _collect_warnings(state: _CheckState) -> None:
+    state.warnings += _version_checks.warnings(state.inventory)
+    state.warnings += state.remote_warnings
+    state.warnings += state.parsed.warnings
+    state.warnings += _flag_checks.warnings(state.inventory)
+    state.warnings += _network_checks.warnings(state.inventory)
+    state.warnings += _cloud_names.warnings(state.inventory)
+    state.warnings += _pool_checks.warnings(state.inventory)
+    state.warnings += _application_checks.warnings(state.inventory)
+
+
+def _list_variables_to_convert(state: _CheckState) -> dict[str, list[str]]:
+    """Return the names of the variables that the role cluster has to replace, by host."""
+    names_by_host = {}
+    for host, host_variables in state.variables.items():
+        if host_variables.get("inventory_dir") != state.inventory_directory:
+            names_by_host[host] = ["inventory_dir"]
+    for host, names in state.parsed.converted.items():
+        names_by_host.setdefault(host, []).extend(names)
+    return dict(sorted(names_by_host.items()))

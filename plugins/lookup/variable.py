@@ -57,15 +57,11 @@ class LookupModule(LookupBase):
     def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(direct=kwargs)
         topology: Topology = self.get_option("topology")
-        evaluator = _expressions.Evaluator(
-            self._templar,
-            {**(variables or {}), "cluster_topology": topology, "inventory_dir": topology["inventory_directory"]},
-        )
+        directory = topology["inventory_directory"]
+        context = {**(variables or {}), "cluster_topology": topology, "inventory_dir": directory}
+        evaluator = _expressions.Evaluator(self._templar, context)
         try:
-            return [
-                topology["inventory_directory"] if name == "inventory_dir" else evaluator.for_roles(str(name))
-                for name in terms
-            ]
+            return [directory if name == "inventory_dir" else evaluator.for_roles(str(name)) for name in terms]
         except (_expressions.ExpressionError, VariableError, KeyError) as error:
             raise AnsibleLookupError(
                 f"{', '.join(terms)} cannot be computed: {str(error).rstrip('.')}. Set it to a value, or leave it out."

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds the address of a host whose inventory does not have it, and the record of these addresses.
+"""Private to quorate.kubernetes: detects and records the addresses of hosts that have none in the inventory.
 
-An address becomes a part of certificates, and other hosts connect to it. So a host is asked only once, and cannot take that of another one.
+An address becomes a part of certificates, and other hosts connect to it. So a host is asked only once, and cannot take
+that of another one.
 """
 
 from __future__ import annotations
@@ -29,15 +30,20 @@ VIRTUAL = re.compile(
 """Interfaces that lead to containers and virtual machines, and not to other hosts."""
 
 BEHIND_NAT = "10.0.2.15"
-"""VirtualBox and QEMU give it to each machine, such as those of Vagrant. SSH arrives there, but no other host reaches it."""
+"""VirtualBox and QEMU give it to each machine, such as those of Vagrant.
+
+SSH arrives there, but no other host reaches it.
+"""
 
 SHOWN = 6
+MAX_SHOWN_HOSTS = 20
 
 HOW_TO_FIND = f"Run site once without --limit. Or get {FILE} from whoever has built the cluster, and put it beside the inventory. Or set node_address"
 
 
 def parse(text: str) -> dict[str, str]:
-    return {row[0]: row[1] for row in _record.parse(text, LINE, file=FILE, example="HOST has the address 192.0.2.11")}
+    rows = _record.parse(text, LINE, file=FILE, example="HOST has the address 192.0.2.11")
+    return {row[0]: row[1] for row in rows}
 
 
 def render(addresses: Mapping[str, str]) -> str:
@@ -45,22 +51,22 @@ def render(addresses: Mapping[str, str]) -> str:
 
 
 def candidates(observation: Observation) -> dict[str, str]:
-    """The addresses of a host that other hosts may reach, each with its interface."""
-    return {
-        address: interface
-        for address, interface in observation["system"]["addresses"].items()
-        if not address_problem(address)
-        and not ipaddress.IPv4Address(address).is_link_local
-        and not VIRTUAL.fullmatch(interface)
-    }
+    """Return the addresses of a host that other hosts may reach, each with its interface."""
+    addresses = {}
+    for address, interface in observation["system"]["addresses"].items():
+        if address_problem(address) or ipaddress.IPv4Address(address).is_link_local:
+            continue
+        if not VIRTUAL.fullmatch(interface):
+            addresses[address] = interface
+    return addresses
 
 
 def listed(addresses: Mapping[str, str]) -> str:
-    """Addresses with their interfaces, for a message."""
-    return (
-        ", ".join(f"{address} ({show_name(interface)})" for address, interface in [*addresses.items()][:SHOWN])
-        or "no IPv4 address"
-    )
+    """Format the first addresses with their interfaces, for a message."""
+    if not addresses:
+        return "no IPv4 address"
+    shown = list(addresses.items())[:SHOWN]
+    return ", ".join(f"{address} ({show_name(interface)})" for address, interface in shown)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -74,67 +80,99 @@ class Found:
 def find(topology: Topology, observations: Mapping[str, Observation]) -> Found:
     """Find the addresses that the topology lacks, or that their hosts do not have.
 
-    Only a host itself, masters and members have a say in its address. If a worker has this address too, the run stops and does not choose another one.
+    Only a host itself, masters and members have a say in its address. If a worker has this address too, the run stops
+    and does not choose another one.
     """
-    hosts, trusted = topology["hosts"], {*topology["masters"], *topology["etcd"]}
-    needing = dict.fromkeys(name for name, one in observations.items() if _needs_address(hosts[name], one))
-    owners: dict[str, set[str]] = collections.defaultdict(set)
-    for name, host in hosts.items() if needing else ():
-        for address in (
-            *(candidates(observations[name]) if name in observations else ()),
-            *(() if name in needing else (host["address"],)),
-        ):
-            owners[address].add(name)
-    found, problems = {}, []
-    for name in needing:
-        # Only a master may have the address of the API. Another host would get a certificate that clients accept as that of the API.
+    hosts = topology["hosts"]
+    trusted_hosts = {*topology["masters"], *topology["etcd"]}
+    pending = [name for name, observation in observations.items() if _needs_address(hosts[name], observation)]
+    owners = _index_owners(hosts, observations, pending=set(pending)) if pending else {}
+    detected = {}
+    unclear = []
+    for name in pending:
+        # Only a master may have the address of the API. Another host would get a certificate that clients accept as
+        # that of the API.
         reserved = () if name in topology["masters"] else topology["api"]["addresses"]
-        own = candidates(observations[name])
-        free = [address for address in own if owners[address] & trusted <= {name} and address not in reserved]
-        address = _choose(hosts[name], observations[name], free)
+        host_addresses = candidates(observations[name])
+        other_trusted_hosts = trusted_hosts - {name}
+        unclaimed = [address for address in host_addresses if owners[address].isdisjoint(other_trusted_hosts)]
+        free = [address for address in unclaimed if address not in reserved]
+        address = _choose_address(hosts[name], observations[name], free)
         if not address:
-            shared = (
-                " Other hosts have these too, or the inventory names one machine twice." if own and not free else ""
-            )
-            problems.append(f"{name}: It has {listed(own)}.{shared}")
+            line = f"{name}: It has {listed(host_addresses)}."
+            if host_addresses and not free:
+                line += " Other hosts have these too, or the inventory names one machine twice."
+            unclear.append(line)
         elif others := owners[address] - {name}:
-            problems.append(f"{name}: It has {listed(own)}. {address} is also an address of {show_hosts(others)}.")
+            unclear.append(
+                f"{name}: It has {listed(host_addresses)}. {address} is also an address of {show_hosts(others)}."
+            )
         else:
-            found[name] = address
-    if problems:
-        remedy = "The address of these hosts is not clear. Set node_address of each to the one by which the other hosts reach it:"
-        problems = [remedy, *problems[:20], *([f"... and {len(problems) - 20} more hosts"] if problems[20:] else [])]
-    behind_nat = any(hosts[name]["address"] for name in needing)
-    return Found(
-        found, (*problems, *_unasked(topology, observations, doubts=behind_nat and not topology["has_found_addresses"]))
-    )
+            detected[name] = address
+    is_behind_nat = any(hosts[name]["address"] for name in pending)
+    may_be_public = is_behind_nat and not topology["has_found_addresses"]
+    problems = _describe_unclear(unclear) + _check_absent_hosts(topology, observations, may_be_public=may_be_public)
+    return Found(detected, tuple(problems))
+
+
+def _index_owners(
+    hosts: Mapping[str, Host], observations: Mapping[str, Observation], *, pending: Collection[str]
+) -> dict[str, set[str]]:
+    """Map each address to the hosts that have it, on an interface or in the topology."""
+    owners: dict[str, set[str]] = collections.defaultdict(set)
+    for name, host in hosts.items():
+        if name in observations:
+            for address in candidates(observations[name]):
+                owners[address].add(name)
+        if name not in pending:
+            owners[host["address"]].add(name)
+    return owners
+
+
+def _describe_unclear(host_lines: list[str]) -> list[str]:
+    if not host_lines:
+        return []
+    heading = "The address of these hosts is not clear. Set node_address of each to the one by which the other hosts reach it:"
+    lines = [heading, *host_lines[:MAX_SHOWN_HOSTS]]
+    if len(host_lines) > MAX_SHOWN_HOSTS:
+        lines.append(f"... and {len(host_lines) - MAX_SHOWN_HOSTS} more hosts")
+    return lines
 
 
 def _needs_address(host: Host, observation: Observation) -> bool:
     present = observation["system"]["addresses"]
     if host["address_is_set"] or host["address"] in present:
         return False
-    # A host keeps the address that it was built with, until the inventory names another one. The preflight says that it has lost it.
+    # A host keeps the address that it was built with, until the inventory names another one. The preflight says that it
+    # has lost it.
     return not host["address"] or host["outside"] in present or _identity.of(observation).address != host["address"]
 
 
-def _choose(host: Host, observation: Observation, free: Collection[str]) -> str:
-    built = _identity.of(observation).address
-    if built:
-        return next((address for address in (built, host["outside"]) if address in free), "")
-    free = [address for address in free if address != BEHIND_NAT] or free
-    login = observation["system"]["login_address"]
-    return login if login in free else next(iter(free)) if len(free) == 1 else ""
+def _choose_address(host: Host, observation: Observation, free: list[str]) -> str:
+    """Choose one of the free addresses of a host. Return an empty string if the choice is not clear."""
+    certificate_address = _identity.of(observation).address
+    if certificate_address:
+        if certificate_address in free:
+            return certificate_address
+        return host["outside"] if host["outside"] in free else ""
+    if len(free) > 1:
+        free = [address for address in free if address != BEHIND_NAT]
+    login_address = observation["system"]["login_address"]
+    if login_address in free:
+        return login_address
+    return free[0] if len(free) == 1 else ""
 
 
-def _unasked(topology: Topology, observed: Collection[str], *, doubts: bool) -> list[str]:
-    """Every node connects to the masters and members. With C(doubts), their ansible_host may be a public address too."""
-    absent = {
-        name: topology["hosts"][name] for name in (*topology["masters"], *topology["etcd"]) if name not in observed
-    }
-    unknown = [name for name, host in absent.items() if not host["address"] or (doubts and not host["address_is_set"])]
-    return (
-        [f"The address of {show_hosts(unknown)} is not known, and this run does not ask there. {HOW_TO_FIND}."]
-        if unknown
-        else []
-    )
+def _check_absent_hosts(topology: Topology, observed: Collection[str], *, may_be_public: bool) -> list[str]:
+    """Report masters and members outside the run whose address is unknown. Every node connects to them.
+
+    With C(may_be_public), their ansible_host does not count, because it may be a public address.
+    """
+    unknown = []
+    for name in {*topology["masters"], *topology["etcd"]}.difference(observed):
+        host = topology["hosts"][name]
+        if not host["address"] or (may_be_public and not host["address_is_set"]):
+            unknown.append(name)
+    if not unknown:
+        return []
+    return [f"The address of {show_hosts(unknown)} is not known, and this run does not ask there. {HOW_TO_FIND}."]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds nodes that the cloud controller manager of AWS cannot find, because their names are shortened.
+"""Private to quorate.kubernetes: finds nodes whose shortened names the cloud controller manager of AWS cannot use.
 
 It looks for the whole private DNS name, or for the instance ID. The name of a running node cannot change.
 """
@@ -22,17 +22,18 @@ REMEDY = "Name the host after its instance ID, such as i-0123456789abcdef0, and 
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
-    if inventory.is_new and (hosts := _lost(inventory)):
+    """Refuse such nodes in a new cluster."""
+    if inventory.is_new and (hosts := _find_affected_nodes(inventory)):
         yield Problem(hosts=hosts, what=WHAT, remedy=REMEDY)
 
 
 def warnings(inventory: Inventory) -> Iterator[str]:
-    """A cluster that has such a node still needs its playbooks."""
-    if not inventory.is_new and (hosts := _lost(inventory)):
+    """Warn about such nodes in an existing cluster, which still needs its playbooks."""
+    if not inventory.is_new and (hosts := _find_affected_nodes(inventory)):
         yield f"{show_hosts(hosts)}: {WHAT}. {REMEDY}. If it is built already, take it out with the playbook remove first."
 
 
-def _lost(inventory: Inventory) -> tuple[str, ...]:
+def _find_affected_nodes(inventory: Inventory) -> tuple[str, ...]:
     shortened = [host for host in inventory.nodes if PRIVATE_DNS_NAME.fullmatch(host) and node_name(host) != host]
     if not shortened or inventory.setting("cluster_cloud_provider") != "external":
         return ()
@@ -40,7 +41,7 @@ def _lost(inventory: Inventory) -> tuple[str, ...]:
 
 
 def _has_provider_id(inventory: Inventory, host: str) -> bool:
-    """The cloud controller manager then needs no name."""
+    """Return whether kubelet gets a provider ID. The cloud controller manager then needs no name."""
     flags = inventory.flags(host, "workers_kubelet_flags")
     config = inventory.of(host, "workers_kubelet_config", {})
     return "provider-id" in flags or "providerID" in config

@@ -35,25 +35,25 @@ NODE_PREFIX = 24  # default prefix of each node's subnet in the controller manag
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
-    """All errors in these settings."""
-    yield from _identity_problems(inventory)
+    """Yield all errors in these settings."""
+    yield from _check_name_and_domain(inventory)
     yield from _version_checks.problems(inventory)
-    yield from _network_problems(inventory)
-    yield from _firewall_problems(inventory)
-    yield from _api_problems(inventory)
-    yield from _log_problems(inventory)
-    yield from _events_problems(inventory)
+    yield from _check_networks(inventory)
+    yield from _check_firewall(inventory)
+    yield from _check_api(inventory)
+    yield from _check_log_shipping(inventory)
+    yield from _check_events_store(inventory)
     yield from _application_checks.problems(inventory)
 
 
-def _problem(name: str, *, reason: str, remedy: str = "") -> Problem:
+def _make_problem(name: str, *, reason: str, remedy: str = "") -> Problem:
     return Problem(
         place="all hosts", what=f"{name} {reason}", remedy=remedy or f"Correct {name}, in group_vars/all.yml"
     )
 
 
 def masters_with_overrides(inventory: Inventory) -> list[str]:
-    """Masters whose flags decide in which etcd a resource is stored."""
+    """Return the masters whose flags decide in which etcd a resource is stored."""
     return [
         host
         for host in inventory.masters
@@ -61,9 +61,9 @@ def masters_with_overrides(inventory: Inventory) -> list[str]:
     ]
 
 
-def _events_problems(inventory: Inventory) -> Iterator[Problem]:
-    chosen = inventory.setting("cluster_events_store")
-    if chosen == "separate" and (masters := masters_with_overrides(inventory)):
+def _check_events_store(inventory: Inventory) -> Iterator[Problem]:
+    store = inventory.setting("cluster_events_store")
+    if store == "separate" and (masters := masters_with_overrides(inventory)):
         yield Problem(
             hosts=tuple(masters),
             what="masters_api_server_flags has etcd-servers-overrides, so the API servers would not use the etcd of cluster_events_store",
@@ -72,9 +72,8 @@ def _events_problems(inventory: Inventory) -> Iterator[Problem]:
     for host in inventory.etcd:
         events = inventory.of(host, "etcd_events_directory", EVENTS_DIRECTORY).rstrip("/")
         data = inventory.of(host, "etcd_data_directory", DATA_DIRECTORY).rstrip("/")
-        if events in (data, inventory.of(host, "etcd_log_directory", "").rstrip("/")) or events.startswith(
-            f"{data}/member"
-        ):
+        log = inventory.of(host, "etcd_log_directory", "").rstrip("/")
+        if events in (data, log) or events.startswith(f"{data}/member"):
             yield Problem(
                 hosts=(host,),
                 what=f"etcd_events_directory is {show(events)}, where the other etcd has its data",
@@ -82,7 +81,7 @@ def _events_problems(inventory: Inventory) -> Iterator[Problem]:
             )
 
 
-def _log_problems(inventory: Inventory) -> Iterator[Problem]:
+def _check_log_shipping(inventory: Inventory) -> Iterator[Problem]:
     for host in inventory.hosts:
         if inventory.of(host, "node_logs", False) and not inventory.of(host, "log_shipper_endpoint", ""):
             yield Problem(
@@ -92,60 +91,57 @@ def _log_problems(inventory: Inventory) -> Iterator[Problem]:
             )
 
 
-def _identity_problems(inventory: Inventory) -> Iterator[Problem]:
+def _check_name_and_domain(inventory: Inventory) -> Iterator[Problem]:
     name = inventory.setting("cluster_name")
     if not is_label(name):
         # Kubespray has this name for the domain.
         remedy = "Correct cluster_name. The DNS domain of Services is cluster_domain" if is_domain(name) else ""
-        yield _problem(
+        yield _make_problem(
             "cluster_name",
             reason=f"{show(name)} is no name: up to 63 lower-case letters, digits and dashes",
             remedy=remedy,
         )
     domain = inventory.setting("cluster_domain")
     if not is_domain(domain):
-        yield _problem("cluster_domain", reason=f"{show(domain)} is no DNS name in lower case, such as cluster.local")
+        yield _make_problem(
+            "cluster_domain", reason=f"{show(domain)} is no DNS name in lower case, such as cluster.local"
+        )
 
 
-def _network_problems(inventory: Inventory) -> Iterator[Problem]:
-    found: dict[str, ipaddress.IPv4Network] = {}
+def _check_networks(inventory: Inventory) -> Iterator[Problem]:
+    networks: dict[str, ipaddress.IPv4Network] = {}
     for name in ("cluster_pod_network", "cluster_service_network"):
         text = inventory.setting(name)
         parsed = network(text)
         if parsed is None:
             remedy = f"Give it the IPv4 network only. For dual stack, set {name}_ipv6 too" if ":" in text else ""
-            yield _problem(
+            yield _make_problem(
                 name,
                 reason=f"{show(text)} is no IPv4 network such as 10.244.0.0/16 (the host bits must be zero)",
                 remedy=remedy,
             )
         else:
-            found[name] = parsed
-    services = found.get("cluster_service_network")
+            networks[name] = parsed
+    services = networks.get("cluster_service_network")
     if services and services.num_addresses < SMALLEST_SERVICE_NETWORK:
-        yield _problem(
+        yield _make_problem(
             "cluster_service_network", reason=f"{services} is too small: the DNS Service has its tenth address"
         )
     if services and services.num_addresses > LARGEST_SERVICE_NETWORK:
-        yield _problem("cluster_service_network", reason=f"{services} is too large: API servers take a /12 at most")
-    pods = found.get("cluster_pod_network")
-    if subnets := _subnets(inventory):
-        nodes = len(inventory.nodes) + _pool_checks.maximum(inventory)
-        if nodes > subnets.room:
-            yield _problem(
-                "cluster_pod_network",
-                reason=f"{pods} has room for {subnets.room} nodes, each of which gets a /{subnets.prefix} of it, but there are {nodes}"
-                + (" with the maximum of all pools" if nodes > len(inventory.nodes) else ""),
-                remedy=f"Choose a larger network, or smaller node subnets with {subnets.setting}",
-            )
-    if len(found) == 2 and found["cluster_pod_network"].overlaps(found["cluster_service_network"]):
-        yield _problem(
+        yield _make_problem(
+            "cluster_service_network", reason=f"{services} is too large: API servers take a /12 at most"
+        )
+    pods = networks.get("cluster_pod_network")
+    yield from _check_node_capacity(inventory, pods)
+    if pods and services and pods.overlaps(services):
+        yield _make_problem(
             "cluster_pod_network",
-            reason=f"{found['cluster_pod_network']} overlaps cluster_service_network {services}",
+            reason=f"{pods} overlaps cluster_service_network {services}",
             remedy="Choose two networks that do not overlap, in group_vars/all.yml",
         )
-    for name, parsed in found.items():
-        inside = [host for host in inventory.hosts if (place := address(inventory.address(host))) and place in parsed]
+    host_addresses = _parse_host_addresses(inventory)
+    for name, parsed in networks.items():
+        inside = [host for host, host_address in host_addresses.items() if host_address in parsed]
         if inside:
             yield Problem(
                 hosts=tuple(inside),
@@ -154,71 +150,99 @@ def _network_problems(inventory: Inventory) -> Iterator[Problem]:
             )
 
 
-def _firewall_problems(inventory: Inventory) -> Iterator[Problem]:
-    for value, filtering in inventory.values("node_firewall_networks").items():
-        networks = [parsed for text in json.loads(value) or () if (parsed := network(text))]
-        refused = [
-            host
-            for host in inventory.hosts
-            if networks and (place := address(inventory.address(host))) and not any(place in one for one in networks)
-        ]
+def _check_node_capacity(inventory: Inventory, pods: ipaddress.IPv4Network | None) -> Iterator[Problem]:
+    """Check that the pod network has a subnet for each node."""
+    subnets = _compute_subnets(inventory)
+    if subnets is None:
+        return
+    pool_nodes = _pool_checks.maximum(inventory)
+    nodes = len(inventory.nodes) + pool_nodes
+    if nodes <= subnets.room:
+        return
+    reason = (
+        f"{pods} has room for {subnets.room} nodes, each of which gets a /{subnets.prefix} of it, but there are {nodes}"
+    )
+    if pool_nodes:
+        reason += " with the maximum of all pools"
+    remedy = f"Choose a larger network, or smaller node subnets with {subnets.setting}"
+    yield _make_problem("cluster_pod_network", reason=reason, remedy=remedy)
+
+
+def _parse_host_addresses(inventory: Inventory) -> dict[str, ipaddress.IPv4Address]:
+    """Return the address of each host that has a valid one."""
+    addresses = {host: address(inventory.address(host)) for host in inventory.hosts}
+    return {host: parsed for host, parsed in addresses.items() if parsed}
+
+
+def _check_firewall(inventory: Inventory) -> Iterator[Problem]:
+    for value, firewall_hosts in inventory.values("node_firewall_networks").items():
+        parsed_networks = [network(text) for text in json.loads(value) or ()]
+        allowed_networks = [parsed for parsed in parsed_networks if parsed]
+        if not allowed_networks:
+            continue
+        refused = []
+        for host, host_address in _parse_host_addresses(inventory).items():
+            if not any(host_address in allowed for allowed in allowed_networks):
+                refused.append(host)
         if refused:
             yield Problem(
                 hosts=tuple(refused),
-                what=f"the address is in none of node_firewall_networks of {show_hosts(filtering)}, where firewalld would refuse it",
+                what=f"the address is in none of node_firewall_networks of {show_hosts(firewall_hosts)}, where firewalld would refuse it",
                 remedy="Add its network to node_firewall_networks, in group_vars/all.yml",
             )
 
 
-def _subnets(inventory: Inventory) -> Subnets | None:
-    """None if the settings do not tell."""
-    pods, plugin = network(inventory.setting("cluster_pod_network")), _network.plugin_of(inventory)
+def _compute_subnets(inventory: Inventory) -> Subnets | None:
+    """Return how the pod network is divided among the nodes, or None if the settings do not tell."""
+    pods = network(inventory.setting("cluster_pod_network"))
+    plugin = _network.plugin_of(inventory)
     if pods is None or not inventory.masters:
         return None
-    if plugin.store(inventory) != KUBERNETES:
-        return plugin.subnets(inventory, pods)
+    if plugin.get_store(inventory) != KUBERNETES:
+        return plugin.compute_subnets(inventory, pods)
     flags = inventory.flags(inventory.masters[0], "masters_controller_manager_flags")
     prefix = flags.get("node-cidr-mask-size-ipv4") or flags.get("node-cidr-mask-size") or NODE_PREFIX
     if not re.fullmatch(r"[12]?[0-9]|30", str(prefix)):
         return None
     return Subnets(
-        2 ** max(0, int(prefix) - pods.prefixlen),
-        int(prefix),
-        "node-cidr-mask-size in masters_controller_manager_flags",
+        room=2 ** max(0, int(prefix) - pods.prefixlen),
+        prefix=int(prefix),
+        setting="node-cidr-mask-size in masters_controller_manager_flags",
     )
 
 
 def room_for_nodes(inventory: Inventory) -> int:
-    """For how many nodes the pod network has a subnet. 0 if the settings do not tell."""
-    return subnets.room if (subnets := _subnets(inventory)) else 0
+    """Return for how many nodes the pod network has a subnet. 0 if the settings do not tell."""
+    subnets = _compute_subnets(inventory)
+    return subnets.room if subnets else 0
 
 
-def _api_problems(inventory: Inventory) -> Iterator[Problem]:
+def _check_api(inventory: Inventory) -> Iterator[Problem]:
     ports = {name: inventory.setting(name) for name in ("cluster_api_port", "cluster_api_local_port")}
     for name, port in ports.items():
         if not is_port(port):
-            yield _problem(name, reason=f"{port} is no port (1 to 65535)")
+            yield _make_problem(name, reason=f"{port} is no port (1 to 65535)")
     balanced = inventory.setting("cluster_api_balanced")
     if balanced and len(set(ports.values())) == 1:
-        yield _problem(
+        yield _make_problem(
             "cluster_api_local_port",
             reason=f"{ports['cluster_api_port']} is also cluster_api_port, but a master listens on both",
             remedy="Choose two different ports",
         )
     text = inventory.setting("cluster_api_endpoint")
     if text and endpoint(text) is None:
-        yield _problem(
+        yield _make_problem(
             "cluster_api_endpoint", reason=f"{show(text)} is no HOST:PORT, such as kubernetes.example.com:6443"
         )
     if not text and not balanced:
-        yield _problem(
+        yield _make_problem(
             "cluster_api_balanced",
             reason="is false, but there is no cluster_api_endpoint that the nodes could use instead",
             remedy="Set cluster_api_endpoint to your load balancer, or leave cluster_api_balanced true",
         )
     for name in inventory.setting("cluster_api_names"):
         if not is_domain(name) and not address(name):
-            yield _problem(
+            yield _make_problem(
                 "cluster_api_names",
                 reason=f"contains {show(name)}, which is neither a DNS name in lower case nor an IPv4 address",
             )

@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the port on which the pods of CoreDNS listen.
 
-NetworkPolicies see this port, and not that of the Service. So a cluster keeps the one that it was built with, until the inventory names another.
-A template of the user may have a port written out. If the Corefile and the pods disagreed, the pods would be ready and answer nothing.
+NetworkPolicies see this port, and not that of the Service. So a cluster keeps the one that it was built with, until the
+inventory names another. A template of the user may have a port written out. If the Corefile and the pods disagreed, the
+pods would be ready and answer nothing.
 """
 
 from __future__ import annotations
@@ -21,7 +22,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._sca
     FORMER_DNS_PORT,
 )
 
-VARIABLE, COREFILE, OBJECTS = "addons_coredns_port", "addons_corefile_template", "addons_coredns_template"
+VARIABLE = "addons_coredns_port"
+COREFILE = "addons_corefile_template"
+OBJECTS = "addons_coredns_template"
 
 _ROOT_ZONE = re.compile(r"(?<!\S)(?:dns://)?\.:(\d+)\b|^\s*\.\s*\{\s*$", re.MULTILINE)
 _ANY_ZONE = re.compile(r"^\S.*:(\d+)\s*\{\s*$", re.MULTILINE)
@@ -30,50 +33,52 @@ _COMMENT = re.compile(r"\{#.*?#\}|#[^\n]*", re.DOTALL)
 
 
 def with_port(inventory: Inventory, *, source: Callable[[str], str]) -> tuple[Inventory, list[Problem]]:
-    """Add the port to the inventory, and to the record of a new cluster. C(source) returns the text of a template, and nothing if there is none."""
+    """Add the port to the inventory, and to the record of a new cluster.
+
+    C(source) returns the text of a template, and nothing if there is none.
+    """
     masters = [name for name in inventory.masters if inventory.option(name, "addons_coredns") is not False]
-    asked = {inventory.of(name, VARIABLE, 0) for name in masters}
-    if len(asked) > 1:
-        return inventory, [
-            Problem(
-                what=f"{VARIABLE} differs between the masters", remedy="Set it in group_vars/all", hosts=tuple(masters)
-            )
-        ]
-    objects, corefile = (_own_text(inventory, masters, name, source=source) for name in (OBJECTS, COREFILE))
+    requested_ports = {inventory.of(name, VARIABLE, 0) for name in masters}
+    if len(requested_ports) > 1:
+        what = f"{VARIABLE} differs between the masters"
+        return inventory, [Problem(what=what, remedy="Set it in group_vars/all", hosts=tuple(masters))]
+    requested_port = max(requested_ports, default=0)
+    objects = _read_user_template(inventory, masters, OBJECTS, source=source)
+    corefile = _read_user_template(inventory, masters, COREFILE, source=source)
     if objects and COREFILE not in objects:
         corefile = ""
-    fixed = {
-        OBJECTS: _only(_CONTAINER.findall(objects)),
-        COREFILE: _only(port or DNS_PORT for port in _ROOT_ZONE.findall(corefile)),
+    literal_ports = {
+        OBJECTS: _pick_dns_port(_CONTAINER.findall(objects)),
+        COREFILE: _pick_dns_port(port or DNS_PORT for port in _ROOT_ZONE.findall(corefile)),
     }
     default = inventory.scale.dns_port
     if inventory.is_new:
         # A Corefile may include that of the collection, and add zones.
-        default = (
-            FORMER_DNS_PORT if (fixed[COREFILE] or _only(_ANY_ZONE.findall(corefile))) == FORMER_DNS_PORT else DNS_PORT
-        )
-    port = max(asked, default=0) or fixed[OBJECTS] or default
-    problems = [
-        Problem(
-            what=f"the template of {name} has the port {other}, but CoreDNS listens on {port}, so it would not answer",
-            remedy=f"Write {{{{ {VARIABLE} }}}} for the port there, or set {VARIABLE} to {other}. See docs/update.md#defaults-that-only-new-clusters-get",
-            hosts=tuple(masters),
-        )
-        for name, other in fixed.items()
-        # Templates that do not read the variable may serve each other in a way that their text does not show.
-        if other and other != port and (any(asked) or not (objects and corefile) or VARIABLE in objects)
-    ]
+        zone_port = literal_ports[COREFILE] or _pick_dns_port(_ANY_ZONE.findall(corefile))
+        default = FORMER_DNS_PORT if zone_port == FORMER_DNS_PORT else DNS_PORT
+    port = requested_port or literal_ports[OBJECTS] or default
+
+    # Templates that do not read the variable may serve each other in a way that their text does not show.
+    are_self_contained = objects and corefile and not requested_port and VARIABLE not in objects
+    problems = []
+    for name, other in literal_ports.items():
+        if other and other != port and not are_self_contained:
+            what = f"the template of {name} has the port {other}, but CoreDNS listens on {port}, so it would not answer"
+            remedy = f"Write {{{{ {VARIABLE} }}}} for the port there, or set {VARIABLE} to {other}. See docs/update.md#defaults-that-only-new-clusters-get"
+            problems.append(Problem(what=what, remedy=remedy, hosts=tuple(masters)))
     scale = dataclasses.replace(inventory.scale, dns_port=port) if inventory.is_new else inventory.scale
     return dataclasses.replace(inventory, dns_port=port, scale=scale), problems
 
 
-def _own_text(inventory: Inventory, masters: Iterable[str], variable: str, *, source: Callable[[str], str]) -> str:
-    """The template of the user without its comments; empty for that of the collection."""
+def _read_user_template(
+    inventory: Inventory, masters: Iterable[str], variable: str, *, source: Callable[[str], str]
+) -> str:
+    """Return the template of the user without its comments; empty for that of the collection."""
     names = {inventory.of(name, variable, "") for name in masters} - {"", inventory.host_defaults.get(variable)}
     return "\n".join(_COMMENT.sub("", source(name)) for name in sorted(names))
 
 
-def _only(ports: Iterable[str | int]) -> int:
-    """The one port of DNS among these; 0 if there are none or both."""
-    found = set(map(int, ports)).intersection(DNS_PORTS)
-    return found.pop() if len(found) == 1 else 0
+def _pick_dns_port(ports: Iterable[str | int]) -> int:
+    """Return the one port of DNS among these; 0 if there are none or both."""
+    dns_ports = set(map(int, ports)).intersection(DNS_PORTS)
+    return dns_ports.pop() if len(dns_ports) == 1 else 0

@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: what an empty value of a variable means.
 
-It is what an unset environment variable gives, so it never turns a guard off. Usually it means the default. The description of a variable in its argument
-specification says where it does not. So the page of a role and the check cannot disagree.
+It is what an unset environment variable gives, so it never turns a guard off. Usually it means the default. The
+description of a variable in its argument specification says where it does not. So the page of a role and the check
+cannot disagree.
 """
 
 from __future__ import annotations
@@ -25,8 +26,10 @@ Spec = Mapping[str, Any]
 
 
 def says(spec: Spec, sentence: str) -> bool:
+    """Return whether the description of a variable contains this sentence."""
     description = spec.get("description") or ()
-    return any(sentence in line for line in ([description] if isinstance(description, str) else description))
+    lines = [description] if isinstance(description, str) else description
+    return any(sentence in line for line in lines)
 
 
 def is_empty(value: Any) -> bool:
@@ -34,11 +37,15 @@ def is_empty(value: Any) -> bool:
 
 
 def is_off(value: Any, spec: Spec) -> bool:
+    """Return whether the value is the word none, and this turns the setting off."""
     return isinstance(value, str) and value == OFF and says(spec, HAS_OFF)
 
 
 def problem(name: str, value: Any, *, spec: Spec, is_literal: bool) -> tuple[str, str] | None:
-    """Why a value that is empty, or a word for that, is refused, and the remedy. C(is_literal) if it is not from an expression or a text after C(-e)."""
+    """Return why a value that is empty, or a word for that, is refused, and the remedy.
+
+    C(is_literal) if it is not from an expression or a text after C(-e).
+    """
     choices = spec.get("choices") or ()
     if value is None and OFF in choices and spec.get("default") != OFF:
         return (
@@ -48,20 +55,25 @@ def problem(name: str, value: Any, *, spec: Spec, is_literal: bool) -> tuple[str
     if is_empty(value):
         if says(spec, REFUSED) or (says(spec, REFUSED_UNLESS_LITERAL) and not is_literal):
             what = f"{name} is empty, as from an environment variable that is not set. An empty value never disables a safety check"
-            return what, _remedy(name, spec)
-    elif isinstance(value, str) and not choices and not is_off(value, spec) and value in _words_for_null(spec):
-        return f"{name} is the text {show(value)}, which would be taken literally", _remedy(name, spec)
+            return what, _build_remedy(name, spec)
+    elif isinstance(value, str) and not choices and not is_off(value, spec) and value in _list_null_words(spec):
+        return f"{name} is the text {show(value)}, which would be taken literally", _build_remedy(name, spec)
     return None
 
 
-def _words_for_null(spec: Spec) -> tuple[str, ...]:
-    """Only YAML knows null, and only an INI file None. A zone may be called none, but a folder is not meant by it."""
-    return {"str": ("None", "null"), "path": ("None", "null", OFF), "list": ("None", "null", OFF)}.get(
-        spec.get("type", "str"), ()
-    )
+def _list_null_words(spec: Spec) -> tuple[str, ...]:
+    """Return the texts that people write when they mean null. Only YAML knows null, and only an INI file None."""
+    type_name = spec.get("type", "str")
+    if type_name == "str":
+        # A text may really be "none", such as the name of a zone.
+        return ("None", "null")
+    if type_name in ("path", "list"):
+        return ("None", "null", OFF)
+    return ()
 
 
-def _remedy(name: str, spec: Spec) -> str:
-    return f"Give {name} a value, or leave it out for its default" + (
-        f". To turn it off, write {OFF}" if says(spec, HAS_OFF) else ""
-    )
+def _build_remedy(name: str, spec: Spec) -> str:
+    remedy = f"Give {name} a value, or leave it out for its default"
+    if says(spec, HAS_OFF):
+        remedy += f". To turn it off, write {OFF}"
+    return remedy

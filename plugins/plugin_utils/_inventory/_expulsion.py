@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the record of expelled hosts, whose keys an attacker may have.
 
-Kubernetes cannot revoke a certificate. So API servers refuse the users of an expelled host until its certificates have expired. A file beside the
-inventory records when that is. Each master has a copy of its lines, so a missing or outdated file lifts no denial.
+Kubernetes cannot revoke a certificate. So API servers refuse the users of an expelled host until its certificates have
+expired. A file beside the inventory records when that is. Each master has a copy of its lines, so a missing or outdated
+file lifts no ban.
 """
 
 from __future__ import annotations
@@ -25,12 +26,15 @@ LINE = re.compile(
 
 DAY = 86400.0
 SHORTEST_DAYS = 365
-"""Minimum lifetime to assume for a certificate, in days. An older certificate may have the default lifetime, even if pki_certificate_days is shorter now."""
+"""Minimum lifetime to assume for a certificate, in days.
+
+An older certificate may have the default lifetime, even if pki_certificate_days is shorter now.
+"""
 
 
 @dataclasses.dataclass(frozen=True)
 class Expulsion:
-    """The name of the Node of an expelled host, the time of its expulsion, and the time when its last certificate expires (UTC)."""
+    """An expelled host: the name of its Node, when it was expelled, and when its last certificate expires (UTC)."""
 
     host: str
     time: str
@@ -41,12 +45,12 @@ class Expulsion:
 
 
 def stamp(moment: float) -> str:
-    """A time in the format of the file. Such texts sort by time."""
+    """Return a time in the format of the file. Such texts sort by time."""
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
 
 
 def expelled(host: str, *, now: float, days: int) -> Expulsion:
-    """The entry for a host that is expelled now, and whose certificates are valid for a number of days."""
+    """Return the entry for a host that is expelled now, and whose certificates are valid for a number of days."""
     return Expulsion(host, stamp(now), stamp(now + max(days, SHORTEST_DAYS) * DAY))
 
 
@@ -57,45 +61,57 @@ def parse(text: str) -> list[Expulsion]:
 
 
 def render(expulsions: Iterable[Expulsion]) -> str:
-    return "".join(f"{one}\n" for one in expulsions)
+    return "".join(f"{expulsion}\n" for expulsion in expulsions)
 
 
 def unexpired(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
-    """Expulsions whose certificates may still be valid."""
-    return [one for one in expulsions if one.end > stamp(now)]
+    """Return the expulsions whose certificates may still be valid."""
+    return [expulsion for expulsion in expulsions if expulsion.end > stamp(now)]
 
 
 def needed(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
-    """Lines that the record has to keep. An expired one stays for a year, because it overrides the line of a master that has not got it yet."""
-    return [one for one in expulsions if max(one.time, one.end) > stamp(now - SHORTEST_DAYS * DAY)]
+    """Return the lines that the record has to keep.
+
+    An expired one stays for a year, because it overrides the line of a master that has not got it yet.
+    """
+    cutoff = stamp(now - SHORTEST_DAYS * DAY)
+    return [expulsion for expulsion in expulsions if max(expulsion.time, expulsion.end) > cutoff]
 
 
 def missing(
     recorded: Iterable[Expulsion], denied: Iterable[Expulsion], *, now: float, replaced: str, latest_end: str
 ) -> list[Expulsion]:
-    """The denials of masters that still hold, and that the record lacks.
+    """Return the bans on masters that still hold, and that the record lacks.
 
     Args:
-        recorded: all lines of the record. One overrides a denial unless it is about an earlier expulsion.
-        denied: the denials that masters have. Those of earlier versions have no times.
+        recorded: all lines of the record. One overrides a ban unless it is about an earlier expulsion.
+        denied: the bans that masters have. Those of earlier versions have no times.
         now: the time.
-        replaced: when a rotation made the oldest CA that is still trusted; empty if there was none. Hosts expelled before have no valid certificate.
-        latest_end: the end for a denial without times.
+        replaced: when a rotation made the oldest CA that is still trusted; empty if there was none. Hosts expelled
+            before have no valid certificate.
+        latest_end: the end for a ban without times.
     """
-    known = {one.host: one.time for one in sorted(recorded, key=lambda one: one.time)}
-    latest = {one.host: one for one in sorted(denied, key=lambda one: (one.host, one.time, one.end))}
-    unknown = [one for one in latest.values() if one.host not in known or known[one.host] < one.time]
-    dated = [one if one.time else Expulsion(one.host, stamp(now), latest_end) for one in unknown]
-    return [one for one in unexpired(dated, now=now) if one.time >= replaced]
+    # In both mappings, the latest entry of a host wins.
+    recorded_times = {line.host: line.time for line in sorted(recorded, key=lambda line: line.time)}
+    latest_bans = {ban.host: ban for ban in sorted(denied, key=lambda ban: (ban.host, ban.time, ban.end))}
+    unrecorded = []
+    for host, ban in latest_bans.items():
+        if host in recorded_times and recorded_times[host] >= ban.time:
+            continue
+        unrecorded.append(ban if ban.time else Expulsion(host, stamp(now), latest_end))
+    return [ban for ban in unexpired(unrecorded, now=now) if ban.time >= replaced]
 
 
 def problems(hosts: Collection[str], expulsions: Iterable[Expulsion]) -> Iterator[Problem]:
     """Report hosts of the inventory that API servers would refuse."""
     by_node = by_node_name(hosts)
-    for one in expulsions:
-        if host := by_node.get(node_name(one.host)):
+    for expulsion in expulsions:
+        if host := by_node.get(node_name(expulsion.host)):
             yield Problem(
                 hosts=(host,),
-                what=f"it was expelled on {one.time[:10]}, and the API servers refuse its name until its certificates have expired, by {one.end[:10]}",
+                what=(
+                    f"it was expelled on {expulsion.time[:10]}, and the API servers refuse its name "
+                    f"until its certificates have expired, by {expulsion.end[:10]}"
+                ),
                 remedy=f"Take it out of the inventory. Give a new machine another name. After a CA rotation, remove the line from {FILE}",
             )

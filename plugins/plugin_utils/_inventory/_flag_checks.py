@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds flags, settings and folders that contradict what the collection sets for a component."""
+"""Private to quorate.kubernetes: finds flags, settings and paths that contradict what the collection sets."""
 
 from __future__ import annotations
 
@@ -23,22 +23,31 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream._vali
 Findings = Iterator[tuple[str, str]]
 """What is wrong, and the remedy."""
 
-API_SERVER, CONTROLLERS, SCHEDULER = (
-    "masters_api_server_flags",
-    "masters_controller_manager_flags",
-    "masters_scheduler_flags",
-)
-KUBELET, PROXY = "workers_kubelet_flags", "workers_kube_proxy_flags"
+API_SERVER = "masters_api_server_flags"
+CONTROLLERS = "masters_controller_manager_flags"
+SCHEDULER = "masters_scheduler_flags"
+KUBELET = "workers_kubelet_flags"
+PROXY = "workers_kube_proxy_flags"
 
 # What the roles set. A test compares these with them.
 ADMISSION_PLUGINS = ("NodeRestriction", "DenyServiceExternalIPs", "EventRateLimit")
-LEASE, RENEWAL = "20s", "15s"
+LEASE = "20s"
+RENEWAL = "15s"
 HEALTH_PORTS = {CONTROLLERS: "10257", SCHEDULER: "10259", KUBELET: "10248", PROXY: "10256"}
 
-HIDDEN = re.compile(r"/(home|root|run/user|tmp|var/tmp)(?=/|$)")
-"""ProtectHome and PrivateTmp of systemd hide these folders from a unit."""
+# The flag for each key of leaderElection in the configuration of the scheduler.
+ELECTION_FLAGS = {
+    "leaderElect": "leader-elect",
+    "leaseDuration": "leader-elect-lease-duration",
+    "renewDeadline": "leader-elect-renew-deadline",
+}
+ROLE_ELECTION = {"leader-elect": "true", "leader-elect-lease-duration": LEASE, "leader-elect-renew-deadline": RENEWAL}
+UPSTREAM_ELECTION = {"leader-elect": "true", "leader-elect-lease-duration": "15s", "leader-elect-renew-deadline": "10s"}
 
-# The variable of the unit template that needs each folder, or the files that these flags name.
+HIDDEN = re.compile(r"/(home|root|run/user|tmp|var/tmp)(?=/|$)")
+"""ProtectHome and PrivateTmp of systemd hide these directories from a unit."""
+
+# The variable of the unit template that needs each directory, or the files that these flags name.
 SANDBOXED = {
     "cluster_binaries_directory": "masters_api_server_unit_template",
     "etcd_data_directory": "etcd_unit_template",
@@ -63,86 +72,105 @@ LOOPBACK_TOO = ("0.0.0.0", "::", "127.0.0.1")  # noqa: S104 - compared only
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
-    """Settings with which a component would not start, or would not be part of the cluster."""
-    masters, members = set(inventory.masters), {*inventory.etcd, *inventory.etcd_spares}
-    nodes, plugin = set(inventory.nodes), _network.plugin_of(inventory)
-    for host in inventory.hosts:
-        own = _Host(inventory, host)
-        roles = ("cluster_", *(["masters_"] if host in masters else []), *(["etcd_"] if host in members else []))
-        found = [*_hidden(own, roles)]
-        if host in masters:
-            found += [
-                *_dashes(own, API_SERVER, CONTROLLERS, SCHEDULER),
-                *_api_server(own),
-                *_authentication(own),
-                *_controllers(own),
-            ]
-        if host in nodes:
-            found += [*_dashes(own, KUBELET, PROXY, *plugin.flags), *_node_name(own), *_node(own), *_domain(own)]
-        yield from (Problem(hosts=(host,), what=what, remedy=remedy) for what, remedy in found)
+    """Report settings with which a component would not start, or would not be part of the cluster."""
+    masters = set(inventory.masters)
+    members = {*inventory.etcd, *inventory.etcd_spares}
+    nodes = set(inventory.nodes)
+    plugin = _network.plugin_of(inventory)
+    for name in inventory.hosts:
+        host = _HostSettings(inventory, name)
+        role_prefixes = ["cluster_"]
+        if name in masters:
+            role_prefixes.append("masters_")
+        if name in members:
+            role_prefixes.append("etcd_")
+        findings = list(_check_hidden_paths(host, tuple(role_prefixes)))
+        if name in masters:
+            findings += _check_leading_dashes(host, API_SERVER, CONTROLLERS, SCHEDULER)
+            findings += _check_api_server(host)
+            findings += _check_authentication(host)
+            findings += _check_controllers(host)
+            findings += _check_lease_durations(host)
+        if name in nodes:
+            findings += _check_leading_dashes(host, KUBELET, PROXY, *plugin.flags)
+            findings += _check_node_name(host)
+            findings += _check_node(host)
+            findings += _check_domain(host)
+        for what, remedy in findings:
+            yield Problem(hosts=(name,), what=what, remedy=remedy)
 
 
 def warnings(inventory: Inventory) -> list[str]:
-    """Settings that a component accepts, but that are likely mistakes. It ignores some flags, because it has a configuration file."""
-    found = []
+    """Warn about settings that a component accepts, but that are likely mistakes.
+
+    It ignores some flags, because it has a configuration file.
+    """
+    messages = []
     for host in inventory.hosts:
-        found += [f"{what}. {remedy}." for what, remedy in _ignored_flags(_Host(inventory, host))]
+        messages += [f"{what}. {remedy}." for what, remedy in _check_ignored_flags(_HostSettings(inventory, host))]
     for host in inventory.masters:
-        for place, flags in _elections(_Host(inventory, host)):
+        for place, flags in _list_leader_elections(_HostSettings(inventory, host)):
             if flags["leader-elect"] in _go_flags.FALSE and len(inventory.masters) > 1:
-                found.append(f"{place} turns leader election off, so the masters work against each other. Keep it on.")
-    return list(dict.fromkeys(found))
+                messages.append(
+                    f"{place} turns leader election off, so the masters work against each other. Keep it on."
+                )
+    return list(dict.fromkeys(messages))
 
 
 def check_pool(inventory: Inventory, variables: Mapping[str, Any]) -> Iterator[Mistake]:
-    """The checks of a worker, for the machines of a pool with these variables."""
+    """Run the checks of a worker for the machines of a pool, which have these variables."""
     name = "machine of a pool"
-    machine = _Host(dataclasses.replace(inventory, variables={**inventory.variables, name: variables}), name)
-    for what, remedy in (*_dashes(machine, KUBELET, PROXY, *_network.plugin_of(inventory).flags), *_node(machine)):
+    with_machine = dataclasses.replace(inventory, variables={**inventory.variables, name: variables})
+    machine = _HostSettings(with_machine, name)
+    errors = list(_check_leading_dashes(machine, KUBELET, PROXY, *_network.plugin_of(inventory).flags))
+    errors += _check_node(machine)
+    for what, remedy in errors:
         yield Mistake(what, remedy, is_error=True)
     # Machines join with these, so pools that have them keep working.
-    for what, remedy in (*_domain(machine), *_ignored_flags(machine)):
+    for what, remedy in (*_check_domain(machine), *_check_ignored_flags(machine)):
         yield Mistake(what, remedy)
 
 
-class _Host:
+class _HostSettings:
     """The settings of one host."""
 
     def __init__(self, inventory: Inventory, name: str) -> None:
         self.inventory = inventory
         self.name = name
 
-    def given(self, variable: str) -> Any:
+    def get_given(self, variable: str) -> Any:
+        """Return the value in the inventory, or None."""
         return self.inventory.of(self.name, variable, None)
 
-    def value(self, variable: str) -> Any:
-        return self.inventory.of(
-            self.name, variable, self.inventory.defaults.get(variable, self.inventory.host_defaults.get(variable))
-        )
+    def get_value(self, variable: str) -> Any:
+        """Return the value in the inventory, or the default."""
+        default = self.inventory.defaults.get(variable, self.inventory.host_defaults.get(variable))
+        return self.inventory.of(self.name, variable, default)
 
-    def flags(self, variable: str) -> dict[str, str]:
-        """The flags that the inventory adds or changes, as the unit has them."""
+    def get_flags(self, variable: str) -> dict[str, str]:
+        """Return the flags that the inventory adds or changes, as the unit has them."""
         given = self.inventory.flags(self.name, variable)
         return {name: flag_value(value) for name, value in given.items() if value is not None and scalar(value)}
 
-    def keeps(self, variable: str, flag: str) -> bool:
-        """Whether the inventory leaves a flag of the collection in the unit."""
-        return flag not in (self.given(variable) or {}) or flag in self.flags(variable)
+    def keeps_flag(self, variable: str, flag: str) -> bool:
+        """Return whether the inventory leaves a flag of the collection in the unit."""
+        return flag not in (self.get_given(variable) or {}) or flag in self.get_flags(variable)
 
-    def config(self, variable: str, *path: str) -> Any:
-        value = self.given(variable)
+    def get_config(self, variable: str, *path: str) -> Any:
+        """Return the value below these nested keys of a variable, or None."""
+        value = self.get_given(variable)
         for key in path:
             value = value.get(key) if isinstance(value, Mapping) else None
         return value
 
 
-def _ignored_flags(host: _Host) -> Findings:
+def _check_ignored_flags(host: _HostSettings) -> Findings:
     ignored = {
-        SCHEDULER: [name for name in host.flags(SCHEDULER) if SCHEDULER_IGNORES.fullmatch(name)],
-        PROXY: [name for name in host.flags(PROXY) if not PROXY_READS.fullmatch(name)],
+        SCHEDULER: [name for name in host.get_flags(SCHEDULER) if SCHEDULER_IGNORES.fullmatch(name)],
+        PROXY: [name for name in host.get_flags(PROXY) if not PROXY_READS.fullmatch(name)],
     }
     for variable, names in ignored.items():
-        if not host.keeps(variable, "config"):
+        if not host.keeps_flag(variable, "config"):
             continue
         for name in names:
             yield (
@@ -151,24 +179,23 @@ def _ignored_flags(host: _Host) -> Findings:
             )
 
 
-def _hidden(host: _Host, roles: tuple[str, ...]) -> Findings:
+def _check_hidden_paths(host: _HostSettings, role_prefixes: tuple[str, ...]) -> Findings:
+    """Report paths that a component cannot see from the sandbox of its systemd unit."""
     for variable, template in SANDBOXED.items():
-        value = host.given(variable)
-        if (
-            not value
-            or not variable.startswith(roles)
-            or host.value(template) != host.inventory.host_defaults.get(template)
-        ):
+        value = host.get_given(variable)
+        if not value or not variable.startswith(role_prefixes):
             continue
-        if variable == "etcd_snapshot_directory" and not host.inventory.of(
-            host.name, "etcd_snapshot_schedule", host.inventory.scale.snapshots
-        ):
+        has_custom_unit = host.get_value(template) != host.inventory.host_defaults.get(template)
+        if has_custom_unit:
             continue
-        paths = (
-            {f"{name} in {variable}": path for name, path in host.flags(variable).items() if READS_FILE.fullmatch(name)}
-            if isinstance(value, Mapping)
-            else {variable: value}
-        )
+        saves_snapshots = host.inventory.of(host.name, "etcd_snapshot_schedule", host.inventory.scale.snapshots)
+        if variable == "etcd_snapshot_directory" and not saves_snapshots:
+            continue
+        if isinstance(value, Mapping):
+            flags = host.get_flags(variable)
+            paths = {f"{name} in {variable}": path for name, path in flags.items() if READS_FILE.fullmatch(name)}
+        else:
+            paths = {variable: value}
         for place, path in paths.items():
             if hidden := HIDDEN.match(path):
                 yield (
@@ -177,9 +204,9 @@ def _hidden(host: _Host, roles: tuple[str, ...]) -> Findings:
                 )
 
 
-def _dashes(host: _Host, *variables: str) -> Findings:
+def _check_leading_dashes(host: _HostSettings, *variables: str) -> Findings:
     for variable in variables:
-        for name in host.flags(variable):
+        for name in host.get_flags(variable):
             if name.startswith("-"):
                 yield (
                     f"{variable} has {show(name)}, but the collection adds the dashes",
@@ -187,22 +214,25 @@ def _dashes(host: _Host, *variables: str) -> Findings:
                 )
 
 
-def _differs(host: _Host, variable: str, flag: str, *, setting: str) -> tuple[str, str]:
-    value = host.flags(variable)[flag]
+def _describe_mismatch(host: _HostSettings, variable: str, flag: str, *, setting: str) -> tuple[str, str]:
+    value = host.get_flags(variable)[flag]
     return (
-        f"{flag} in {variable} is {show(value)}, but the other components use {setting}, which is {show(host.value(setting))}",
+        f"{flag} in {variable} is {show(value)}, but the other components use {setting}, which is {show(host.get_value(setting))}",
         f"Remove the flag, and set {setting}",
     )
 
 
-def _ipv4(networks: str) -> ipaddress.IPv4Network | None:
-    return next((parsed for text in networks.split(",") if (parsed := network(text))), None)
+def _find_ipv4_network(networks: str) -> ipaddress.IPv4Network | None:
+    for text in networks.split(","):
+        if parsed := network(text):
+            return parsed
+    return None
 
 
-def _unreachable(place: str, *, port: Any = None, usual: str = "", address: Any = None) -> Findings:
-    if port is not None and str(port) != usual:
+def _check_health_endpoint(place: str, *, port: Any = None, expected_port: str = "", address: Any = None) -> Findings:
+    if port is not None and str(port) != expected_port:
         yield (
-            f"{place} sets the port {show(port)}, but a run asks port {usual} whether the component is ready",
+            f"{place} sets the port {show(port)}, but a run asks port {expected_port} whether the component is ready",
             "Keep the port",
         )
     if address is not None and address not in LOOPBACK_TOO:
@@ -212,113 +242,119 @@ def _unreachable(place: str, *, port: Any = None, usual: str = "", address: Any 
         )
 
 
-def _authentication(host: _Host) -> Findings:
-    flags = host.flags(API_SERVER)
+def _check_authentication(host: _HostSettings) -> Findings:
+    flags = host.get_flags(API_SERVER)
 
-    def conflict(pattern: str, ours: str, remedy: str) -> Findings:
-        if (names := sorted(name for name in flags if re.fullmatch(pattern, name))) and host.keeps(API_SERVER, ours):
+    def check_conflict(pattern: str, role_flag: str, remedy: str) -> Findings:
+        names = sorted(name for name in flags if re.fullmatch(pattern, name))
+        if names and host.keeps_flag(API_SERVER, role_flag):
             yield (
-                f"{API_SERVER} has {', '.join(names)}, but the API server does not start with this and {ours}, which the collection sets",
+                f"{API_SERVER} has {', '.join(names)}, but the API server does not start with this and {role_flag}, which the collection sets",
                 remedy,
             )
 
-    yield from conflict(
+    yield from check_conflict(
         r"oidc-.*",
         "authentication-config",
         "Move these settings to jwt in masters_authentication_config. See docs/access.md#log-in-with-oidc",
     )
-    if (host.given("masters_authentication_config") or {}).get("anonymous", True) is not None:
-        yield from conflict(
+    authentication = host.get_given("masters_authentication_config") or {}
+    if authentication.get("anonymous", True) is not None:
+        yield from check_conflict(
             r"anonymous-auth",
             "authentication-config",
             "Remove it. Only health checks are anonymous, see anonymous in masters_authentication_config",
         )
-    yield from conflict(
+    yield from check_conflict(
         r"authorization-(mode|webhook-.*)",
         "authorization-config",
         "Remove it. The authorizers Node and RBAC are always on",
     )
-    yield from conflict(
+    yield from check_conflict(
         r"admission-control", "enable-admission-plugins", "Name the plugins in masters_admission_plugins"
     )
-    yield from conflict(r"service-account-signing-endpoint", "service-account-signing-key-file", "Remove it")
+    yield from check_conflict(r"service-account-signing-endpoint", "service-account-signing-key-file", "Remove it")
 
 
-def _api_server(host: _Host) -> Findings:
-    flags = host.flags(API_SERVER)
-    if flags.get("secure-port") not in (None, str(host.value("cluster_api_port"))):
-        yield _differs(host, API_SERVER, "secure-port", setting="cluster_api_port")
-    # The Services of the API and of DNS have the first and the tenth address. The size of the network does not matter to them.
-    given, services = _ipv4(flags.get("service-cluster-ip-range", "")), network(host.value("cluster_service_network"))
+def _check_api_server(host: _HostSettings) -> Findings:
+    flags = host.get_flags(API_SERVER)
+    if flags.get("secure-port") not in (None, str(host.get_value("cluster_api_port"))):
+        yield _describe_mismatch(host, API_SERVER, "secure-port", setting="cluster_api_port")
+    # The Services of the API and of DNS have the first and the tenth address. The size of the network does not matter
+    # to them.
+    given = _find_ipv4_network(flags.get("service-cluster-ip-range", ""))
+    services = network(host.get_value("cluster_service_network"))
     if given and services and given.network_address != services.network_address:
-        yield _differs(host, API_SERVER, "service-cluster-ip-range", setting="cluster_service_network")
-    yield from _unreachable(f"bind-address in {API_SERVER}", address=flags.get("bind-address"))
-    ours = (
-        [*ADMISSION_PLUGINS, *(host.given("masters_admission_plugins") or ())]
-        if host.keeps(API_SERVER, "enable-admission-plugins")
-        else []
-    )
-    enabled = flags["enable-admission-plugins"].split(",") if "enable-admission-plugins" in flags else ours
-    if both := sorted(set(enabled) & set(flags.get("disable-admission-plugins", "").split(","))):
+        yield _describe_mismatch(host, API_SERVER, "service-cluster-ip-range", setting="cluster_service_network")
+    yield from _check_health_endpoint(f"bind-address in {API_SERVER}", address=flags.get("bind-address"))
+    if "enable-admission-plugins" in flags:
+        enabled = flags["enable-admission-plugins"].split(",")
+    elif host.keeps_flag(API_SERVER, "enable-admission-plugins"):
+        enabled = list(ADMISSION_PLUGINS)
+        enabled += host.get_given("masters_admission_plugins") or ()
+    else:
+        enabled = []
+    disabled = flags.get("disable-admission-plugins", "").split(",")
+    if both := sorted(set(enabled) & set(disabled)):
         yield (
             f"disable-admission-plugins in {API_SERVER} has {', '.join(both)}, but the API server does not start with a plugin that is enabled too",
             "Take it out. Or set the flag enable-admission-plugins to the plugins that stay",
         )
 
 
-def _controllers(host: _Host) -> Findings:
-    flags = host.flags(CONTROLLERS)
-    if _network.plugin_of(host.inventory).store(host.inventory) == KUBERNETES:
-        given, pods = _ipv4(flags.get("cluster-cidr", "")), network(host.value("cluster_pod_network"))
+def _check_controllers(host: _HostSettings) -> Findings:
+    flags = host.get_flags(CONTROLLERS)
+    if _network.plugin_of(host.inventory).get_store(host.inventory) == KUBERNETES:
+        given = _find_ipv4_network(flags.get("cluster-cidr", ""))
+        pods = network(host.get_value("cluster_pod_network"))
         if given and pods and not given.subnet_of(pods):
-            yield _differs(host, CONTROLLERS, "cluster-cidr", setting="cluster_pod_network")
+            yield _describe_mismatch(host, CONTROLLERS, "cluster-cidr", setting="cluster_pod_network")
         if flags.get("allocate-node-cidrs") in _go_flags.FALSE and "cloud-provider" not in flags:
             yield (
-                f"allocate-node-cidrs in {CONTROLLERS} is false, but {host.value('cluster_network')} needs the subnet of each node",
+                f"allocate-node-cidrs in {CONTROLLERS} is false, but {host.get_value('cluster_network')} needs the subnet of each node",
                 "Remove the flag",
             )
     for variable in (CONTROLLERS, SCHEDULER):
-        flags = host.flags(variable)
-        yield from _unreachable(
-            variable, port=flags.get("secure-port"), usual=HEALTH_PORTS[variable], address=flags.get("bind-address")
+        flags = host.get_flags(variable)
+        yield from _check_health_endpoint(
+            variable,
+            port=flags.get("secure-port"),
+            expected_port=HEALTH_PORTS[variable],
+            address=flags.get("bind-address"),
         )
-    for place, flags in _elections(host):
-        lease, renewal = flags["leader-elect-lease-duration"], flags["leader-elect-renew-deadline"]
+
+
+def _check_lease_durations(host: _HostSettings) -> Findings:
+    for place, flags in _list_leader_elections(host):
+        if flags["leader-elect"] in _go_flags.FALSE:
+            continue
+        lease = flags["leader-elect-lease-duration"]
+        renewal = flags["leader-elect-renew-deadline"]
         # Another check finds a duration without a unit.
         are_durations = all(_duration.PATTERN.fullmatch(text.lstrip("+-")) for text in (lease, renewal))
-        if (
-            flags["leader-elect"] not in _go_flags.FALSE
-            and are_durations
-            and _duration.seconds(lease) <= _duration.seconds(renewal)
-        ):
+        if are_durations and _duration.seconds(lease) <= _duration.seconds(renewal):
             yield (
                 f"with {place}, the lease of the leader ({show(lease)}) is not longer than its renew deadline ({show(renewal)})",
                 "Set both, and make the lease the longer one",
             )
 
 
-def _elections(host: _Host) -> Iterator[tuple[str, dict[str, str]]]:
-    """The leader election of the controller manager and of the scheduler as flags, each with the variables that set it."""
-    keys = {
-        "leaderElect": "leader-elect",
-        "leaseDuration": "leader-elect-lease-duration",
-        "renewDeadline": "leader-elect-renew-deadline",
+def _list_leader_elections(host: _HostSettings) -> Iterator[tuple[str, dict[str, str]]]:
+    """Yield the leader election flags of the controller manager and the scheduler, each after its variables."""
+    election = host.get_config("masters_scheduler_config", "leaderElection")
+    from_file = {}
+    if isinstance(election, Mapping):
+        from_file = {flag: election[key] for key, flag in ELECTION_FLAGS.items() if key in election}
+    flags_by_place = {
+        CONTROLLERS: merge(ROLE_ELECTION, host.inventory.flags(host.name, CONTROLLERS)),
+        f"masters_scheduler_config or {SCHEDULER}": merge(ROLE_ELECTION, from_file, host.get_flags(SCHEDULER)),
     }
-    ours, of_kubernetes = (
-        dict(zip(keys.values(), ("true", LEASE, RENEWAL))),
-        dict(zip(keys.values(), ("true", "15s", "10s"))),
-    )
-    election = host.config("masters_scheduler_config", "leaderElection")
-    from_file = {flag: election[key] for key, flag in keys.items() if isinstance(election, Mapping) and key in election}
-    for place, flags in (
-        (CONTROLLERS, merge(ours, host.inventory.flags(host.name, CONTROLLERS))),
-        (f"masters_scheduler_config or {SCHEDULER}", merge(ours, from_file, host.flags(SCHEDULER))),
-    ):
-        yield place, {flag: flag_value(flags.get(flag, "")) or default for flag, default in of_kubernetes.items()}
+    for place, flags in flags_by_place.items():
+        yield place, {flag: flag_value(flags.get(flag, "")) or default for flag, default in UPSTREAM_ELECTION.items()}
 
 
-def _node_name(host: _Host) -> Findings:
-    name = host.flags(KUBELET).get("hostname-override")
+def _check_node_name(host: _HostSettings) -> Findings:
+    name = host.get_flags(KUBELET).get("hostname-override")
     if name and name.lower() != node_name(host.name):
         yield (
             f"hostname-override in {KUBELET} differs from the name in the certificate of the node",
@@ -326,40 +362,45 @@ def _node_name(host: _Host) -> Findings:
         )
 
 
-def _node(host: _Host) -> Findings:
-    flags = host.flags(KUBELET)
+def _check_node(host: _HostSettings) -> Findings:
+    flags = host.get_flags(KUBELET)
     for label in filter(None, flags.get("node-labels", "").split(",")):
-        if not _label_checks.kubelet_may_set(key := label.partition("=")[0]):
+        key = label.partition("=")[0]
+        if not _label_checks.kubelet_may_set(key):
             yield (
                 f"node-labels in {KUBELET} has {show(key)}, but kubelet does not start with this label",
                 "Move the label to node_labels",
             )
     config = "workers_kubelet_config"
-    yield from _unreachable(
+    yield from _check_health_endpoint(
         f"{config} or {KUBELET}",
-        port=flags.get("healthz-port", host.config(config, "healthzPort")),
-        usual=HEALTH_PORTS[KUBELET],
-        address=flags.get("healthz-bind-address", host.config(config, "healthzBindAddress")),
+        port=flags.get("healthz-port", host.get_config(config, "healthzPort")),
+        expected_port=HEALTH_PORTS[KUBELET],
+        address=flags.get("healthz-bind-address", host.get_config(config, "healthzBindAddress")),
     )
-    if listens := host.config("workers_kube_proxy_config", "healthzBindAddress"):
-        address, colon, port = str(listens).rpartition(":")
-        yield from _unreachable(
-            "healthzBindAddress in workers_kube_proxy_config",
-            port=port if colon else None,
-            usual=HEALTH_PORTS[PROXY],
-            address=(address.strip("[]") or None) if colon else port,
-        )
+    if bind_address := host.get_config("workers_kube_proxy_config", "healthzBindAddress"):
+        address, port = _split_bind_address(str(bind_address))
+        place = "healthzBindAddress in workers_kube_proxy_config"
+        yield from _check_health_endpoint(place, port=port, expected_port=HEALTH_PORTS[PROXY], address=address)
 
 
-def _domain(host: _Host) -> Findings:
+def _split_bind_address(text: str) -> tuple[str | None, str | None]:
+    """Split ADDRESS:PORT. A missing part is None."""
+    if ":" not in text:
+        return text, None
+    address, port = text.rsplit(":", 1)
+    return address.strip("[]") or None, port
+
+
+def _check_domain(host: _HostSettings) -> Findings:
     config = "workers_kubelet_config"
-    domain = host.flags(KUBELET).get("cluster-domain", host.config(config, "clusterDomain"))
+    domain = host.get_flags(KUBELET).get("cluster-domain", host.get_config(config, "clusterDomain"))
     inventory = host.inventory
-    own_dns = any(
+    has_custom_dns = any(
         inventory.option(master, "addons_coredns") is False or inventory.of(master, "addons_corefile_template", "")
         for master in inventory.masters
     )
-    if domain and not own_dns and str(domain).rstrip(".") != host.value("cluster_domain"):
+    if domain and not has_custom_dns and str(domain).rstrip(".") != host.get_value("cluster_domain"):
         yield (
             f"{config} or {KUBELET} sets the domain {show(domain)}, but DNS answers for cluster_domain",
             "Remove it, and set cluster_domain",

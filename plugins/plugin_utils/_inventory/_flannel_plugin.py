@@ -40,7 +40,7 @@ CNI_OF_ADDONS = ("flannel", "multus", "multus-shim")
 
 
 class Flannel(Plugin):
-    """cluster_network: flannel."""
+    """The pod network for cluster_network: flannel. The base class documents the methods."""
 
     packages = ("flannel_cni",)
     ready_path = SUBNET_FILE
@@ -48,108 +48,107 @@ class Flannel(Plugin):
     flags = ("flannel_flags",)
     common = ("flannel_backend", "flannel_network", "flannel_store")
 
-    def store(self, inventory: Inventory) -> str:
-        return (
-            str(inventory.option(inventory.nodes[0], "flannel_store") or KUBERNETES) if inventory.nodes else KUBERNETES
-        )
+    def get_store(self, inventory: Inventory) -> str:
+        if not inventory.nodes:
+            return KUBERNETES
+        return str(inventory.option(inventory.nodes[0], "flannel_store") or KUBERNETES)
 
-    def subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> Subnets | None:
-        given, shortest = inventory.of(inventory.nodes[0], "flannel_network", {}), pods.prefixlen + 2
-        prefix = str(given.get("SubnetLen") or _flannel.default_length(pods))
-        if (
-            given.keys() & {"SubnetMin", "SubnetMax"}
-            or not re.fullmatch(r"[0-9]{1,2}", prefix)
-            or not shortest <= int(prefix) <= _flannel.LONGEST
-        ):
+    def compute_subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> Subnets | None:
+        config = inventory.of(inventory.nodes[0], "flannel_network", {})
+        prefix_text = str(config.get("SubnetLen") or _flannel.default_length(pods))
+        if "SubnetMin" in config or "SubnetMax" in config or not re.fullmatch(r"[0-9]{1,2}", prefix_text):
+            return None
+        prefix = int(prefix_text)
+        min_prefix = pods.prefixlen + 2
+        if not min_prefix <= prefix <= _flannel.LONGEST:
             return None
         # flannel leaves the first subnet out.
-        return Subnets(2 ** (int(prefix) - pods.prefixlen) - 1, int(prefix), "SubnetLen in flannel_network")
+        return Subnets(room=2 ** (prefix - pods.prefixlen) - 1, prefix=prefix, setting="SubnetLen in flannel_network")
 
-    def fixed_settings(self, inventory: Inventory) -> dict[str, str]:
-        found = {"flannel_store": self.store(inventory)}
-        if self.store(inventory) == "etcd":
-            found["flannel_etcd_prefix"] = str(inventory.option(inventory.nodes[0], "flannel_etcd_prefix"))
-        return found
+    def collect_fixed_settings(self, inventory: Inventory) -> dict[str, str]:
+        settings = {"flannel_store": self.get_store(inventory)}
+        if self.get_store(inventory) == "etcd":
+            settings["flannel_etcd_prefix"] = str(inventory.option(inventory.nodes[0], "flannel_etcd_prefix"))
+        return settings
 
-    def abilities(self, inventory: Inventory, node: str, *, by_default: str) -> dict[str, bool]:
-        mode, further = inventory.of(node, "flannel_mode", "auto"), inventory.of(node, "flannel_network", {})
-        if "EnableNFTables" in further:
-            mode = "nftables" if further["EnableNFTables"] else "iptables"
-        return {ability: one in (mode, by_default) for one, ability in ABILITIES.items() if mode in (one, "auto")}
+    def list_kernel_requirements(self, inventory: Inventory, node: str, *, by_default: str) -> dict[str, bool]:
+        mode = inventory.of(node, "flannel_mode", "auto")
+        config = inventory.of(node, "flannel_network", {})
+        if "EnableNFTables" in config:
+            mode = "nftables" if config["EnableNFTables"] else "iptables"
+        if mode == "auto":
+            return {ability: name == by_default for name, ability in ABILITIES.items()}
+        return {ability: True for name, ability in ABILITIES.items() if name == mode}
 
-    def moved_ports(self, inventory: Inventory, host: str) -> set[int]:
+    def list_moved_ports(self, inventory: Inventory, host: str) -> set[int]:
         backend = inventory.of(host, "flannel_backend", {})
         return {_ports.VXLAN} if "Port" in backend or backend.get("Type", "vxlan") != "vxlan" else set()
 
-    def cluster_problems(self, inventory: Inventory) -> Findings:
-        stores = {host: str(inventory.option(host, "flannel_store")) for host in inventory.nodes}
-        if len(set(stores.values())) > 1:
-            shown = "; ".join(
-                f"{show_hosts(host for host in stores if stores[host] == one)}: {one}"
-                for one in sorted(set(stores.values()))
-            )
+    def check_cluster(self, inventory: Inventory) -> Findings:
+        nodes_by_store: dict[str, list[str]] = {}
+        for node in inventory.nodes:
+            nodes_by_store.setdefault(str(inventory.option(node, "flannel_store")), []).append(node)
+        modes = {inventory.of(node, "flannel_mode", "auto") for node in inventory.nodes}
+        if len(nodes_by_store) > 1:
+            shown = "; ".join(f"{show_hosts(nodes)}: {store}" for store, nodes in sorted(nodes_by_store.items()))
             yield (
                 f"flannel_store is not the same for all nodes ({shown}), so they would not reach each other's pods",
                 "Correct flannel_store, in group_vars/all.yml",
             )
-        elif (
-            self.store(inventory) == "etcd"
-            and len({inventory.of(host, "flannel_mode", "auto") for host in inventory.nodes}) > 1
-        ):
+        elif self.get_store(inventory) == "etcd" and len(modes) > 1:
             yield (
                 "flannel_mode is not the same for all nodes, but with flannel_store: etcd they share one configuration",
                 "Set flannel_mode only in group_vars/all.yml",
             )
 
-    def dual_stack_problems(self, inventory: Inventory, node: str) -> Findings:
-        if (backend := inventory.of(node, "flannel_backend", {}).get("Type", "vxlan")) not in DUAL_STACK_BACKENDS:
+    def check_dual_stack(self, inventory: Inventory, node: str) -> Findings:
+        backend_config = inventory.of(node, "flannel_backend", {})
+        backend = backend_config.get("Type", "vxlan")
+        if backend not in DUAL_STACK_BACKENDS:
             yield (
                 f"the backend {show(backend)} of flannel has no IPv6",
                 f"Set flannel_backend to one of {', '.join(DUAL_STACK_BACKENDS)}",
             )
-        mtu = inventory.of(node, "flannel_backend", {}).get("MTU")
-        if (
-            isinstance(mtu, int)
-            and backend != "host-gw"
-            and mtu < (smallest := SMALLEST_IPV6_MTU + OVERHEAD.get(str(backend), 0))
-        ):
+        mtu = backend_config.get("MTU")
+        min_mtu = SMALLEST_IPV6_MTU + OVERHEAD.get(str(backend), 0)
+        if isinstance(mtu, int) and backend != "host-gw" and mtu < min_mtu:
             yield (
                 f"MTU {mtu} in flannel_backend leaves pods less than the {SMALLEST_IPV6_MTU} bytes that IPv6 needs",
-                f"Set it to {smallest} or more",
+                f"Set it to {min_mtu} or more",
             )
-        for key in sorted(
-            inventory.of(node, "flannel_network", {}).keys() & {"EnableIPv4", "EnableIPv6", "IPv6Network"}
-        ):
+        config = inventory.of(node, "flannel_network", {})
+        for key in sorted(config.keys() & {"EnableIPv4", "EnableIPv6", "IPv6Network"}):
             yield (
                 f"flannel_network has {key}, which follows from cluster_pod_network_ipv6",
                 f"Take {key} out of flannel_network",
             )
 
-    def pool_problems(self, inventory: Inventory) -> Findings:
-        if self.store(inventory) == "etcd":
+    def check_pools(self, inventory: Inventory) -> Findings:
+        if self.get_store(inventory) == "etcd":
             yield (
                 "flannel_store is etcd, but the nodes of pools get no certificate for etcd",
                 "Use pools in a cluster with the default store",
             )
 
-    def value_problems(self, together: Together, *, pods: str) -> Iterable[Problem]:
-        for host, values in together(self.common):
+    def check_values(self, select_variables: Together, *, pods: str) -> Iterable[Problem]:
+        for host, values in select_variables(self.common):
             leases = values["flannel_store"] == "etcd"
-            found = _flannel.problems(
+            findings = _flannel.problems(
                 backend=values["flannel_backend"], further=values["flannel_network"], pods=pods, leases=leases
             )
-            yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
-        for host, values in together(("flannel_flags", "flannel_store")):
+            for what, remedy in findings:
+                yield Problem(what=what, remedy=remedy, hosts=(host,))
+        for host, values in select_variables(("flannel_flags", "flannel_store")):
             if values["flannel_store"] == "etcd":
-                found = _flannel.flag_problems(values["flannel_flags"])
-                yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
+                for what, remedy in _flannel.flag_problems(values["flannel_flags"]):
+                    yield Problem(what=what, remedy=remedy, hosts=(host,))
 
-    def change_problems(self, wanted: Mapping[str, Any], contents: Mapping[str, str | None]) -> Iterable[str]:
+    def check_changes(self, wanted: Mapping[str, Any], contents: Mapping[str, str | None]) -> Iterable[str]:
         # A damaged file cannot be compared. It is replaced.
         present = _flannel.parse((contents.get(NODE_SETTINGS) or "").encode(), ignore_damaged=True)
         return _flannel.change_problems(wanted, present) if present else ()
 
-    def cni_problems(self, first: Cni) -> Iterable[str]:
+    def check_cni(self, first: Cni) -> Iterable[str]:
         if posixpath.basename(first["path"]) < CNI_FILE and not set(first["types"]) & set(CNI_OF_ADDONS):
             yield (
                 f"Its pods would use {first['path']} of another network instead of flannel, because it is the first by name. Move that file out "

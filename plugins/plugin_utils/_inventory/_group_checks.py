@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import fnmatch
 import json
-from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -35,19 +34,19 @@ WORDS = ("casters", "etc", "matters", "rasters")
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
-    """Problems with groups, and with variables that must be the same everywhere."""
+    """Report problems with groups, and with variables that must be the same everywhere."""
     if several := several_clusters(inventory):
         yield from several
         return
-    yield from _group_problems(inventory)
-    yield from _misspelt_groups(inventory)
-    yield from _etcd_problems(inventory)
-    yield from _spare_problems(inventory)
-    yield from _differences(inventory)
+    yield from _check_membership(inventory)
+    yield from _check_group_spelling(inventory)
+    yield from _check_member_count(inventory)
+    yield from _check_spare_settings(inventory)
+    yield from _check_cluster_wide_variables(inventory)
 
 
 def size_problems(hosts: Collection[str]) -> list[Problem]:
-    """Whether there are too many hosts. It needs none of their variables."""
+    """Report an inventory with too many hosts. This needs none of their variables."""
     if len(hosts) <= MOST_HOSTS:
         return []
     what = f"the groups {', '.join(GROUPS)} have {len(hosts):,} hosts, but the limit is {MOST_HOSTS:,}. Kubernetes supports 5,000 nodes"
@@ -59,16 +58,19 @@ def size_problems(hosts: Collection[str]) -> list[Problem]:
 
 
 def several_clusters(inventory: Inventory) -> list[Problem]:
-    """Whether the inventory has several clusters. Advice on anything else would merge them."""
-    masters, workers = set(inventory.masters), set(inventory.workers)
-    names = {
-        name: hosts
-        for name, hosts in inventory.values("cluster_name").items()
-        if masters.intersection(hosts) and (workers.intersection(hosts) or _have_pools(inventory, hosts))
-    }
-    if len(names) < 2:
+    """Report an inventory that has several clusters. The remedy for any other problem would merge them."""
+    masters = set(inventory.masters)
+    workers = set(inventory.workers)
+    hosts_by_cluster = {}
+    for name, hosts in inventory.values("cluster_name").items():
+        has_workers = workers.intersection(hosts) or _have_pools(inventory, hosts)
+        if has_workers and masters.intersection(hosts):
+            hosts_by_cluster[name] = hosts
+    if len(hosts_by_cluster) < 2:
         return []
-    shown = "; ".join(f"{show(json.loads(name))} on {show_hosts(hosts)}" for name, hosts in sorted(names.items()))
+    shown = "; ".join(
+        f"{show(json.loads(name))} on {show_hosts(hosts)}" for name, hosts in sorted(hosts_by_cluster.items())
+    )
     return [
         Problem(
             place="all hosts",
@@ -85,48 +87,56 @@ def _have_pools(inventory: Inventory, hosts: Sequence[str]) -> bool:
 def without_foreign_leaving(
     groups: Mapping[str, Sequence[str]], variables: Mapping[str, Mapping[str, Any]]
 ) -> tuple[dict[str, Sequence[str]], list[Problem]]:
-    """The groups without those named like the groups of the playbook remove, if the inventory has them for other hosts."""
-    named = {
-        group: {name for own in variables.values() for name in _names(own.get(variable))}
-        for group, variable in ((LEAVING, "remove_hosts"), (LEAVING_ETCD, "remove_members"))
+    """Keep only the hosts that the user asks to remove in the groups of the playbook remove.
+
+    An inventory may have groups of the same names for other hosts. Return all groups, and the problems.
+    """
+    requested = {
+        LEAVING: _collect_host_names(variables, "remove_hosts"),
+        LEAVING_ETCD: _collect_host_names(variables, "remove_members"),
     }
-    kept, found = dict(groups), []
-    for group in named:
-        others = set(groups.get(group, ())) - named[group]
-        if others:
-            kept[group] = [host for host in groups[group] if host not in others]
+    is_removal = any(requested.values())
+    cleaned_groups = dict(groups)
+    conflicts = []
+    for group, requested_hosts in requested.items():
+        others = set(groups.get(group, ())) - requested_hosts
+        if not others:
+            continue
+        cleaned_groups[group] = [host for host in groups[group] if host not in others]
         # The playbook remove would reset every host of the group.
-        if others and (any(named.values()) or others.intersection(variables)):
+        if is_removal or others.intersection(variables):
             what = f"this name is reserved for the hosts that the playbook remove takes out of the cluster, but it has {show_hosts(others)}"
-            found.append(
-                Problem(
-                    place=f"group {group}",
-                    what=what,
-                    remedy="Rename the group. To remove hosts, run remove with -e remove_hosts=NAME",
-                )
-            )
-    return kept, found
+            remedy = "Rename the group. To remove hosts, run remove with -e remove_hosts=NAME"
+            conflicts.append(Problem(place=f"group {group}", what=what, remedy=remedy))
+    return cleaned_groups, conflicts
 
 
-def _names(value: Any) -> list[str]:
-    return [
-        name
-        for item in (value if isinstance(value, list) else [value])
-        if item
-        for name in _text_values.as_list(str(item))
-    ]
+def _collect_host_names(variables: Mapping[str, Mapping[str, Any]], variable: str) -> set[str]:
+    """Return the names that this variable has on any host."""
+    host_names: set[str] = set()
+    for host_variables in variables.values():
+        value = host_variables.get(variable)
+        items = value if isinstance(value, list) else [value]
+        for item in items:
+            if item:
+                host_names.update(_text_values.as_list(str(item)))
+    return host_names
 
 
 def meant_group(name: str) -> str:
-    """The group of ours that another name certainly means; empty if there is none."""
-    written = name.lower().replace("-", "_")
-    if name in GROUPS or written in WORDS:
+    """Return the group of ours that another name certainly means; empty if there is none."""
+    normalized = name.lower().replace("-", "_")
+    if name in GROUPS or normalized in WORDS:
         return ""
-    near = (group for group in GROUPS if abs(len(group) - len(written)) <= 1 and distance(written, group) <= 1)
-    return _other_tools.GROUPS.get(written) or next(near, "")
+    if normalized in _other_tools.GROUPS:
+        return _other_tools.GROUPS[normalized]
+    for group in GROUPS:
+        if abs(len(group) - len(normalized)) <= 1 and distance(normalized, group) <= 1:
+            return group
+    return ""
 
 
-def _group_problems(inventory: Inventory) -> Iterator[Problem]:
+def _check_membership(inventory: Inventory) -> Iterator[Problem]:
     if not inventory.masters and inventory.group("masters"):
         yield Problem(
             place="group masters",
@@ -157,25 +167,27 @@ def _group_problems(inventory: Inventory) -> Iterator[Problem]:
     )
 
 
-def _misspelt_groups(inventory: Inventory) -> Iterator[Problem]:
+def _check_group_spelling(inventory: Inventory) -> Iterator[Problem]:
     foreign = inventory.setting(FOREIGN) if FOREIGN in inventory.defaults else ()
     for name in sorted(inventory.groups):
         common = _other_tools.COMMON_GROUPS.get(name.lower().replace("-", "_"), "")
-        meant = meant_group(name) or ("" if inventory.groups.get(common) else common)
-        if not meant or any(fnmatch.fnmatchcase(name, pattern) for pattern in foreign):
+        intended = meant_group(name)
+        if not intended and not inventory.groups.get(common):
+            intended = common
+        if not intended or any(fnmatch.fnmatchcase(name, pattern) for pattern in foreign):
             continue
         # Without a group etcd, the masters are the members.
-        is_stacked = meant == "etcd" and inventory.group(name) == inventory.named_members
-        lost = [] if is_stacked else sorted(set(inventory.groups[name]) - set(inventory.group(meant)))
-        if lost:
+        is_stacked = intended == "etcd" and inventory.group(name) == inventory.named_members
+        missing_hosts = [] if is_stacked else sorted(set(inventory.groups[name]) - set(inventory.group(intended)))
+        if missing_hosts:
             yield Problem(
                 place=f"group {show_name(name)}",
-                what=f"no group of quorate.kubernetes, and {show_hosts(lost)} not in {meant}",
-                remedy=f"Did you mean {meant}? Rename it, or put it below {meant} as a child. If it is something else, add it to {FOREIGN}",
+                what=f"no group of quorate.kubernetes, and {show_hosts(missing_hosts)} not in {intended}",
+                remedy=f"Did you mean {intended}? Rename it, or put it below {intended} as a child. If it is something else, add it to {FOREIGN}",
             )
 
 
-def _etcd_problems(inventory: Inventory) -> Iterator[Problem]:
+def _check_member_count(inventory: Inventory) -> Iterator[Problem]:
     count = len(inventory.etcd)
     if inventory.members and not count:
         yield Problem(
@@ -186,48 +198,57 @@ def _etcd_problems(inventory: Inventory) -> Iterator[Problem]:
     # While members are being removed, an even number cannot be avoided.
     if count % 2 or not count or inventory.leaving or inventory.setting("cluster_allow_even_etcd"):
         return
-    own = bool(inventory.group("etcd"))
+    if inventory.group("etcd"):
+        place = "group etcd"
+        members = f"{count} etcd members"
+        alternative = ""
+    else:
+        place = "group masters"
+        members = f"{count} etcd members (the masters, as there is no group etcd)"
+        alternative = ", or name an odd number of hosts in the group etcd"
     yield Problem(
-        place="group etcd" if own else "group masters",
+        place=place,
         what=(
-            f"{count} etcd members{'' if own else ' (the masters, as there is no group etcd)'} tolerate the loss of {count // 2 - 1}. "
+            f"{members} tolerate the loss of {count // 2 - 1}. "
             f"So does a cluster of {count - 1}, so the extra member adds no fault tolerance"
         ),
-        remedy=f"Make it {count - 1} or {count + 1}"
-        + ("" if own else ", or name an odd number of hosts in the group etcd")
-        + "; cluster_allow_even_etcd: true accepts it",
+        remedy=f"Make it {count - 1} or {count + 1}{alternative}; cluster_allow_even_etcd: true accepts it",
     )
 
 
-def _spare_problems(inventory: Inventory) -> Iterator[Problem]:
+def _check_spare_settings(inventory: Inventory) -> Iterator[Problem]:
     """Check the settings of spares now, since healing turns them into members without a user."""
-    for name in sorted(
-        {name for host in inventory.members for name in inventory.variables.get(host, {}) if name.startswith("etcd_")}
-    ):
-        found = inventory.values(name, inventory.members)
-        if len(found) > 1:
+    etcd_variables: set[str] = set()
+    for host in inventory.members:
+        etcd_variables.update(name for name in inventory.variables.get(host, {}) if name.startswith("etcd_"))
+    for name in sorted(etcd_variables):
+        hosts_by_value = inventory.values(name, inventory.members)
+        if len(hosts_by_value) > 1:
             continue  # the members differ, so there is no value to compare with
-        [value] = found
-        for own, spares in inventory.values(name, inventory.etcd_spares).items():
-            if own != value:
+        [value] = hosts_by_value
+        for spare_value, spares in inventory.values(name, inventory.etcd_spares).items():
+            if spare_value != value:
+                shown = "not set" if spare_value == "null" else show(json.loads(spare_value))
                 yield Problem(
                     hosts=tuple(spares),
-                    what=f"{name} is {show(json.loads(value))} on the etcd members, but {'not set' if own == 'null' else show(json.loads(own))} here",
+                    what=f"{name} is {show(json.loads(value))} on the etcd members, but {shown} here",
                     remedy=f"Set {name} in group_vars/all.yml: a spare needs the same settings as the member that it replaces",
                 )
 
 
-def _differences(inventory: Inventory) -> Iterator[Problem]:
+def _check_cluster_wide_variables(inventory: Inventory) -> Iterator[Problem]:
     for name in sorted(inventory.defaults):
-        found = inventory.values(name)
-        if len(found) < 2:
+        hosts_by_value = inventory.values(name)
+        if len(hosts_by_value) < 2:
             continue
         default = json.dumps(inventory.defaults[name], sort_keys=True, default=str)
-        order = Counter({value: len(hosts) for value, hosts in found.items()}).most_common()
-        shown = [
-            f"{'(secret)' if name in SECRET else show(json.loads(value))}{' (the default)' if value == default else ''} on {show_hosts(found[value])}"
-            for value, _count in order
-        ]
+        most_common_first = sorted(hosts_by_value.items(), key=lambda item: len(item[1]), reverse=True)
+        shown = []
+        for value, hosts in most_common_first:
+            text = "(secret)" if name in SECRET else show(json.loads(value))
+            if value == default:
+                text += " (the default)"
+            shown.append(f"{text} on {show_hosts(hosts)}")
         yield Problem(
             place="all hosts",
             what=f"{name} must be the same everywhere, but is {'; '.join(shown)}",

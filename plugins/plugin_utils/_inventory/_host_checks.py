@@ -19,12 +19,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
-    """Names and addresses that a node cannot have, or that two hosts have."""
-    yield from _name_problems(inventory.hosts)
-    yield from _address_problems(inventory)
-    if spares := tuple(
+    """Report names and addresses that a node cannot have, or that two hosts have."""
+    yield from _check_names(inventory.hosts)
+    yield from _check_addresses(inventory)
+    spares = tuple(
         host for host in inventory.etcd_spares if not inventory.address(host) and host not in inventory.nodes
-    ):
+    )
+    if spares:
         yield Problem(
             hosts=spares,
             what="a spare needs its address in the inventory: it cannot be detected, because runs do not contact unused spares",
@@ -33,7 +34,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
 
 
 def unknown_addresses(inventory: Inventory) -> Iterator[Problem]:
-    """Masters and members of etcd whose address only a run of site would find."""
+    """Report masters and members of etcd whose address only a run of site would find."""
     if unknown := tuple(host for host in {*inventory.masters, *inventory.etcd} if not inventory.address(host)):
         yield Problem(
             hosts=unknown,
@@ -42,8 +43,8 @@ def unknown_addresses(inventory: Inventory) -> Iterator[Problem]:
         )
 
 
-def _name_problems(hosts: Iterable[str]) -> Iterator[Problem]:
-    same: dict[str, list[str]] = {}
+def _check_names(hosts: Iterable[str]) -> Iterator[Problem]:
+    owners: dict[str, list[str]] = {}
     for host in hosts:
         if reason := host_name_problem(host):
             yield Problem(
@@ -52,8 +53,8 @@ def _name_problems(hosts: Iterable[str]) -> Iterator[Problem]:
                 remedy="Rename it in the inventory; ansible_host keeps its address",
             )
         else:
-            same.setdefault(node_name(host), []).append(host)
-    for name, names in same.items():
+            owners.setdefault(node_name(host), []).append(host)
+    for name, names in owners.items():
         if len(names) > 1:
             yield Problem(
                 hosts=tuple(names),
@@ -62,27 +63,25 @@ def _name_problems(hosts: Iterable[str]) -> Iterator[Problem]:
             )
 
 
-def _address_problems(inventory: Inventory) -> Iterator[Problem]:
-    same: dict[str, list[str]] = {}
+def _check_addresses(inventory: Inventory) -> Iterator[Problem]:
+    owners: dict[str, list[str]] = {}
     for host in inventory.hosts:
         text = inventory.address(host)
-        same.setdefault(text, []).append(host)
+        owners.setdefault(text, []).append(host)
         if text and (reason := address_problem(text)):
             yield Problem(
                 hosts=(host,),
                 what=f"node_address {show(text)} {reason}",
                 remedy="Set it to the IPv4 address by which the other hosts reach this one. Or leave it out, and the run finds the address",
             )
-    for text, hosts in same.items():
+    for text, hosts in owners.items():
         if len(hosts) > 1 and address(text):
             remedy = "Give each its own node_address or ansible_host, or remove the hosts that are named twice"
-            if found := [
-                host
-                for host in hosts
-                if inventory.found_addresses.get(host) and not inventory.of(host, "node_address", "")
-            ]:
+            unset = [host for host in hosts if not inventory.of(host, "node_address", "")]
+            detected = [host for host in unset if inventory.found_addresses.get(host)]
+            if detected:
                 remedy = (
-                    f"A run has found it on {show_hosts(found)}, and {_addresses.FILE} counts before ansible_host. "
+                    f"A run has found it on {show_hosts(detected)}, and {_addresses.FILE} counts before ansible_host. "
                     "Check that each ansible_host leads to its own machine. If so, give each its own node_address"
                 )
             yield Problem(

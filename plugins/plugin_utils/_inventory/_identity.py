@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: who a host says it is.
+"""Private to quorate.kubernetes: reads the name and the address with which a host was built.
 
 The certificates of a host are its record of name and address. Every released version has written them.
 """
@@ -28,20 +28,30 @@ class Identity:
 
 
 def of(observation: Observation) -> Identity:
-    """The identity of a host. A host on which nothing was installed yet has none, even if a run has already brought its certificates."""
-    for path in CERTIFICATES if observation["components"] else ():
-        pem = one["pem"] if (one := observation["certificates"].get(path)) else None
-        content = _x509.read_content(pem, ()) if pem else None
+    """Return the identity of a host.
+
+    A host on which nothing was installed yet has none, even if a run has already brought its certificates.
+    """
+    if not observation["components"]:
+        return Identity()
+    for path in CERTIFICATES:
+        certificate = observation["certificates"].get(path)
+        if not certificate or not certificate["pem"]:
+            continue
+        content = _x509.read_content(certificate["pem"], ())
         if content and len(content.dns) == 1:
-            return Identity(
-                content.dns[0], next((address for address in content.addresses if not address_problem(address)), "")
-            )
+            addresses = [address for address in content.addresses if not address_problem(address)]
+            return Identity(name=content.dns[0], address=addresses[0] if addresses else "")
     return Identity()
 
 
 def confusions(hosts: Mapping[str, Host], identities: Mapping[str, Identity]) -> Iterator[str]:
-    """Hosts that are another host of the inventory. Every playbook would change the wrong machine."""
-    owners = {one["name"]: host for host, one in hosts.items()}
+    """Report machines that were built as another host of the inventory.
+
+    Every playbook would change the wrong machine.
+    """
+    host_by_node_name = {entry["name"]: host for host, entry in hosts.items()}
     for host, identity in identities.items():
-        if (owner := owners.get(identity.name, host)) != host:
+        owner = host_by_node_name.get(identity.name, host)
+        if owner != host:
             yield f"{host}: This machine was built as {owner}. Correct ansible_host of {host} and {owner}."

@@ -25,7 +25,8 @@ OF_KUBELET = (
     "beta.kubernetes.io/os",
 )
 
-# kubelet does not start with a label of these domains in its flags, except for those below. node_labels are set through the API.
+# kubelet does not start with a label of these domains in its flags, except for those below. node_labels are set through
+# the API.
 RESERVED_DOMAINS = ("kubernetes.io", "k8s.io")
 ALLOWED_DOMAINS = ("kubelet.kubernetes.io", "node.kubernetes.io")
 ALLOWED_LABELS = ("topology.kubernetes.io/zone", "topology.kubernetes.io/region", *OF_KUBELET)
@@ -37,44 +38,44 @@ ALLOWED_OLD_LABELS = (
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
-    """Labels and taints that Kubernetes would refuse."""
+    """Report labels and taints that Kubernetes would refuse."""
     for host in inventory.hosts:
-        yield from _placement_problems(inventory, host)
+        for what in _check_host(inventory, host):
+            yield Problem(hosts=(host,), what=what, remedy="Correct it; it becomes a property of the Kubernetes node")
 
 
-def _placement_problems(inventory: Inventory, host: str) -> Iterator[Problem]:
-    def problem(what: str) -> Problem:
-        return Problem(hosts=(host,), what=what, remedy="Correct it; it becomes a property of the Kubernetes node")
-
+def _check_host(inventory: Inventory, host: str) -> Iterator[str]:
     for name in ("node_zone", "node_region"):
         value = inventory.of(host, name, "")
-        if label_value_problem(value):
-            yield problem(f"{name} {show(value)} {label_value_problem(value)}")
-    yield from map(
-        problem, reasons(inventory.of(host, "node_labels", {}), inventory.of(host, "node_taints", []), prefix="node_")
-    )
+        if reason := label_value_problem(value):
+            yield f"{name} {show(value)} {reason}"
+    labels = inventory.of(host, "node_labels", {})
+    taints = inventory.of(host, "node_taints", [])
+    yield from reasons(labels, taints, prefix="node_")
 
 
 def reasons(labels: Mapping[str, Any], taints: Sequence[str], *, prefix: str) -> Iterator[str]:
-    """What is wrong with the labels and taints of a node. C(prefix) starts the names of their variables."""
+    """Yield what is wrong with the labels and taints of a node. C(prefix) starts the names of their variables."""
     for key, value in labels.items():
-        reason = label_key_problem(key) or ("belongs to kubelet, which sets it itself" if key in OF_KUBELET else "")
+        reason = "belongs to kubelet, which sets it itself" if key in OF_KUBELET else label_key_problem(key)
         if reason:
             yield f"the key {show(key)} in {prefix}labels {reason}"
         if not isinstance(value, str):
             yield f"the value {show(value)} of {show(key)} in {prefix}labels is no text: quote it"
-        elif label_value_problem(value):
-            yield f"the value {show(value)} of {show(key)} in {prefix}labels {label_value_problem(value)}"
+        elif reason := label_value_problem(value):
+            yield f"the value {show(value)} of {show(key)} in {prefix}labels {reason}"
     for taint in taints:
-        if taint_problem(taint):
-            yield f"{show(taint)} in {prefix}taints {taint_problem(taint)}"
+        if reason := taint_problem(taint):
+            yield f"{show(taint)} in {prefix}taints {reason}"
 
 
 def kubelet_may_set(key: str) -> bool:
-    """Whether kubelet starts with this label in its flag C(--node-labels)."""
+    """Return whether kubelet starts with this label in its flag C(--node-labels)."""
     domain = key.rpartition("/")[0]
 
-    def below(domains: Sequence[str]) -> bool:
+    def is_below(domains: Sequence[str]) -> bool:
         return any(domain == parent or domain.endswith(f".{parent}") for parent in domains)
 
-    return key in (*ALLOWED_LABELS, *ALLOWED_OLD_LABELS) or not below(RESERVED_DOMAINS) or below(ALLOWED_DOMAINS)
+    if key in ALLOWED_LABELS or key in ALLOWED_OLD_LABELS:
+        return True
+    return is_below(ALLOWED_DOMAINS) or not is_below(RESERVED_DOMAINS)

@@ -23,7 +23,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 
 GROUPS = ("masters", "workers", "etcd", "etcd_spares")
 # Groups that the playbook remove creates: hosts to remove completely, and hosts to remove only from etcd.
-LEAVING, LEAVING_ETCD = "leaving", "leaving_etcd"
+LEAVING = "leaving"
+LEAVING_ETCD = "leaving_etcd"
 
 KUBERNETES = "kubernetes"  # the default store of the subnets of nodes; the other one is etcd
 NONE = "none"
@@ -31,7 +32,7 @@ NONE = "none"
 
 @dataclasses.dataclass(frozen=True)
 class Inventory:
-    """The content of the inventory.
+    """The groups and checked variables of an inventory, with what earlier runs have recorded.
 
     Attributes:
         groups: the hosts of each group.
@@ -66,27 +67,28 @@ class Inventory:
     choice: _versions.Choice = dataclasses.field(default_factory=_versions.Choice)
 
     def group(self, name: str) -> list[str]:
+        """Return the sorted hosts of a group."""
         return sorted(set(self.groups.get(name, ())))
 
-    def staying(self, name: str) -> list[str]:
-        """The hosts of a group, without those that are being removed from the cluster."""
+    def _list_remaining(self, name: str) -> list[str]:
+        """Return the hosts of a group, without those that are being removed from the cluster."""
         leaving = set(self.group(LEAVING))
         return [host for host in self.group(name) if host not in leaving]
 
     @functools.cached_property
     def masters(self) -> list[str]:
-        return self.staying("masters")
+        return self._list_remaining("masters")
 
     @functools.cached_property
     def workers(self) -> list[str]:
-        return self.staying("workers")
+        return self._list_remaining("workers")
 
     @functools.cached_property
-    def _workers(self) -> frozenset[str]:
+    def _worker_set(self) -> frozenset[str]:
         return frozenset(self.workers)
 
     def is_worker(self, host: str) -> bool:
-        return host in self._workers
+        return host in self._worker_set
 
     @functools.cached_property
     def nodes(self) -> list[str]:
@@ -94,11 +96,14 @@ class Inventory:
 
     @functools.cached_property
     def named_members(self) -> list[str]:
-        """Members of etcd by the groups, without replacements. If there is no group etcd, the masters are the members."""
+        """Members of etcd by the groups, without replacements.
+
+        If there is no group etcd, the masters are the members.
+        """
         return self.group("etcd") or self.group("masters")
 
     @functools.cached_property
-    def _effective(self) -> _replacement.Effective:
+    def _etcd_membership(self) -> _replacement.Effective:
         return _replacement.effective(
             members=self.named_members, spares=self.group("etcd_spares"), replacements=self.replacements
         )
@@ -106,81 +111,97 @@ class Inventory:
     @functools.cached_property
     def etcd_replaced(self) -> Mapping[str, str]:
         """For each replaced member, the spare that replaced it."""
-        return self._effective.replaced
+        return self._etcd_membership.replaced
 
     @functools.cached_property
     def members(self) -> list[str]:
         """Members of etcd after all replacements, including those that are being removed."""
-        return list(self._effective.members)
+        return list(self._etcd_membership.members)
 
     @functools.cached_property
     def etcd(self) -> list[str]:
+        """Members of etcd after all replacements and removals."""
         leaving = {*self.group(LEAVING), *self.group(LEAVING_ETCD)}
         return [host for host in self.members if host not in leaving]
 
     @functools.cached_property
     def etcd_spares(self) -> list[str]:
-        return [host for host in self._effective.spares if host not in self.group(LEAVING)]
+        return [host for host in self._etcd_membership.spares if host not in self.group(LEAVING)]
 
     @functools.cached_property
     def hosts(self) -> list[str]:
-        gone = set(self.etcd_replaced).difference(self.masters, self.workers, self.etcd)
-        return sorted({host for name in GROUPS for host in self.staying(name)} - gone)
+        """All hosts of the cluster, without those that are being removed or that spares have replaced."""
+        hosts: set[str] = set()
+        for name in GROUPS:
+            hosts.update(self._list_remaining(name))
+        replaced = set(self.etcd_replaced).difference(self.masters, self.workers, self.etcd)
+        return sorted(hosts - replaced)
 
     @functools.cached_property
     def leaving(self) -> dict[str, tuple[str, ...]]:
         """For each host that is being removed, the kinds that it loses."""
-        was = {"etcd": self.members, "master": self.group("masters"), "worker": self.group("workers")}
-        found = {host: tuple(kind for kind, hosts in was.items() if host in hosts) for host in self.group(LEAVING)}
-        return {**{host: ("etcd",) for host in self.group(LEAVING_ETCD) if host in self.members}, **found}
+        hosts_by_kind = {"etcd": self.members, "master": self.group("masters"), "worker": self.group("workers")}
+        lost_kinds: dict[str, tuple[str, ...]] = {}
+        for host in self.group(LEAVING_ETCD):
+            if host in self.members:
+                lost_kinds[host] = ("etcd",)
+        for host in self.group(LEAVING):
+            lost_kinds[host] = tuple(kind for kind, hosts in hosts_by_kind.items() if host in hosts)
+        return lost_kinds
 
     @functools.cached_property
     def versions(self) -> dict[str, Any]:
-        """cluster_versions without the v that the tags of most projects begin with, and the versions that the cluster keeps."""
-        kept = {package: version for package, version in self.choice.chosen.items() if package != _versions.KUBERNETES}
-        given = {**kept, **self.setting("cluster_versions")}.items()
-        return {
-            package: re.sub(r"^v(?=[0-9])", "", version) if isinstance(version, str) else version
-            for package, version in given
-        }
+        """The versions that the cluster keeps, overridden by cluster_versions. None has a leading v."""
+        versions = dict(self.choice.chosen)
+        versions.pop(_versions.KUBERNETES, None)
+        versions.update(self.setting("cluster_versions"))
+        for package, version in versions.items():
+            if isinstance(version, str):
+                versions[package] = re.sub(r"^v(?=[0-9])", "", version)
+        return versions
 
     def of(self, host: str, name: str, default: Any) -> Any:
-        """Value of a variable for a host."""
+        """Return the value of a variable for a host, or C(default) if it is not set."""
         value = self.variables.get(host, {}).get(name)
         return default if value is None else value
 
     def flags(self, host: str, name: str) -> dict[str, Any]:
-        """The flags of a program of Kubernetes in this variable, by the names that the program reads."""
+        """Return the flags of a program of Kubernetes in this variable, by the names that the program reads."""
         return _go_flags.normalize(self.of(host, name, {}))
 
     def option(self, host: str, name: str) -> Any:
-        """Value of a variable for a host, or the default of its role."""
+        """Return the value of a variable for a host, or the default of its role."""
         return self.of(host, name, self.host_defaults.get(name))
 
     def connection(self, host: str) -> str:
-        """Name or address at which the control node reaches a host."""
+        """Return the name or address at which the control node reaches a host."""
         return self.connections.get(host) or host
 
     def address(self, host: str) -> str:
-        """Address at which other hosts reach this one: node_address, the one that a run has found, or ansible_host. Empty if it is not known yet."""
+        """Return the address at which other hosts reach this one; empty if it is not known yet.
+
+        It is node_address, the one that a run has detected, or ansible_host.
+        """
         connection = "" if address_problem(self.connection(host)) else self.connection(host)
         return str(self.of(host, "node_address", "") or self.found_addresses.get(host) or connection)
 
     def values(self, name: str, hosts: Optional[Iterable[str]] = None) -> dict[str, list[str]]:
-        """All values of a variable, as JSON, each with its hosts. Without C(hosts) it looks at all hosts."""
-        found: dict[str, list[str]] = {}
+        """Group hosts by their value of a variable, as JSON. Without C(hosts), group all hosts."""
+        hosts_by_value: dict[str, list[str]] = {}
         # Thousands of hosts share the value of their group.
-        texts: dict[int, str] = {}
-        for host in self.hosts if hosts is None else hosts:
+        json_by_id: dict[int, str] = {}
+        if hosts is None:
+            hosts = self.hosts
+        for host in hosts:
             value = self.of(host, name, self.defaults.get(name))
-            if id(value) not in texts:
-                texts[id(value)] = json.dumps(value, sort_keys=True, default=str)
-            found.setdefault(texts[id(value)], []).append(host)
-        return found
+            if id(value) not in json_by_id:
+                json_by_id[id(value)] = json.dumps(value, sort_keys=True, default=str)
+            hosts_by_value.setdefault(json_by_id[id(value)], []).append(host)
+        return hosts_by_value
 
     def setting(self, name: str) -> Any:
-        """Value of a variable that must be the same everywhere. If it is not, the most common value."""
-        found = self.values(name)
-        if not found:
+        """Return the value of a cluster-wide variable. If the hosts differ, return the most common value."""
+        hosts_by_value = self.values(name)
+        if not hosts_by_value:
             return self.defaults[name]
-        return json.loads(max(found, key=lambda value: len(found[value])))
+        return json.loads(max(hosts_by_value, key=lambda value: len(hosts_by_value[value])))

@@ -16,7 +16,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._fla
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Plugin
 
-PODS_IPV6, SERVICES_IPV6 = "cluster_pod_network_ipv6", "cluster_service_network_ipv6"
+PODS_IPV6 = "cluster_pod_network_ipv6"
+SERVICES_IPV6 = "cluster_service_network_ipv6"
 POLICY = "network_policy"
 """The kind of the nodes that enforce NetworkPolicies."""
 
@@ -34,70 +35,99 @@ def plugin_of(inventory: Inventory) -> Plugin:
 
 
 def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
-    """The network of an inventory that has no errors."""
-    plugin, policy = inventory.setting("cluster_network"), inventory.setting("cluster_network_policy")
-    pods, services = (
-        [ipaddress.ip_network(text) for text in map(inventory.setting, names) if text]
-        for names in (("cluster_pod_network", PODS_IPV6), ("cluster_service_network", SERVICES_IPV6))
-    )
-    kinds = {
-        _component_table.OWN_NETWORK: plugin == NONE,
-        _component_table.OWN_PROXY: not inventory.setting("cluster_kube_proxy"),
-        POLICY: policy == "enforce" or (policy == "auto" and inventory.scale.policies and plugin != NONE),
-    }
-    store = PLUGINS[plugin].store(inventory)
+    """Build the network part of the topology from an inventory that has no errors."""
+    plugin_name = inventory.setting("cluster_network")
+    plugin = PLUGINS[plugin_name]
+    policy = inventory.setting("cluster_network_policy")
+    pods = _parse_networks(inventory, "cluster_pod_network", PODS_IPV6)
+    services = _parse_networks(inventory, "cluster_service_network", SERVICES_IPV6)
+    store = plugin.get_store(inventory)
+    is_own = plugin_name == NONE
+
+    node_kinds = []
+    pki_kinds = []
+    components = list(_component_table.of_role(plugin_name))
+    if is_own:
+        node_kinds.append(_component_table.OWN_NETWORK)
+    if inventory.setting("cluster_kube_proxy"):
+        pki_kinds.append("kube_proxy")
+    else:
+        node_kinds.append(_component_table.OWN_PROXY)
+    if policy == "enforce" or (policy == "auto" and inventory.scale.policies and not is_own):
+        node_kinds.append(POLICY)
+        components.append(_component_table.POLICY_ENGINE)
+    if store:
+        pki_kinds.append(f"{plugin_name}_{store}")
+    package_directories = [binaries[name] for name in ("cni_plugins", *plugin.packages)]
+
     return Network(
-        plugin=plugin,
-        is_own=plugin == NONE,
+        plugin=plugin_name,
+        is_own=is_own,
         store=store,
-        components=[*_component_table.of_role(plugin), *[_component_table.POLICY_ENGINE] * kinds[POLICY]],
-        pki_kinds=[*["kube_proxy"] * (not kinds[_component_table.OWN_PROXY]), *[f"{plugin}_{store}"] * bool(store)],
-        cni_directories=[*(binaries[name] for name in ("cni_plugins", *PLUGINS[plugin].packages)), CNI_FOLDER],
-        ready_path=PLUGINS[plugin].ready_path,
-        pods=list(map(str, pods)),
-        services=list(map(str, services)),
-        dns=[str(one[DNS_INDEX]) for one in services],
+        components=components,
+        pki_kinds=pki_kinds,
+        cni_directories=[*package_directories, CNI_FOLDER],
+        ready_path=plugin.ready_path,
+        pods=[str(cidr) for cidr in pods],
+        services=[str(cidr) for cidr in services],
+        dns=[str(cidr[DNS_INDEX]) for cidr in services],
         proxy_mode="nftables" if inventory.scale.nftables else "iptables",
         plugin_mode="nftables" if inventory.scale.flannel_nftables else "iptables",
         policy=policy,
         policy_fails_open=inventory.setting("cluster_network_policy_failure") == "open",
-        node_kinds=[kind for kind, applies in kinds.items() if applies],
+        node_kinds=node_kinds,
     )
 
 
-def fixed_settings(inventory: Inventory, chosen: Network) -> dict[str, str]:
+def _parse_networks(inventory: Inventory, *variables: str) -> list[ipaddress.IPv4Network | ipaddress.IPv6Network]:
+    texts = [inventory.setting(variable) for variable in variables]
+    return [ipaddress.ip_network(text) for text in texts if text]
+
+
+def fixed_settings(inventory: Inventory, cluster_network: Network) -> dict[str, str]:
+    """Return the network settings that nodes record, because they cannot change in an existing cluster."""
     values = {
-        "cluster_network": chosen["plugin"],
-        PODS_IPV6: "".join(chosen["pods"][1:]),
-        SERVICES_IPV6: "".join(chosen["services"][1:]),
+        "cluster_network": cluster_network["plugin"],
+        PODS_IPV6: "".join(cluster_network["pods"][1:]),
+        SERVICES_IPV6: "".join(cluster_network["services"][1:]),
     }
-    return {name: value for name, value in values.items() if value != UNRECORDED[name]} | PLUGINS[
-        chosen["plugin"]
-    ].fixed_settings(inventory)
+    settings = {name: value for name, value in values.items() if value != UNRECORDED[name]}
+    settings.update(PLUGINS[cluster_network["plugin"]].collect_fixed_settings(inventory))
+    return settings
 
 
-def kinds(inventory: Inventory, node: str, chosen: Network) -> list[str]:
-    """The kinds of a master or worker."""
-    found = [kind for kind in chosen["node_kinds"] if kind != POLICY or not _ignores_policy(inventory, node)]
+def kinds(inventory: Inventory, node: str, cluster_network: Network) -> list[str]:
+    """Return the kinds of a master or worker."""
+    node_kinds = [
+        kind for kind in cluster_network["node_kinds"] if kind != POLICY or not _ignores_policy(inventory, node)
+    ]
     if node in inventory.masters:
-        found += ["etcd_balancer"] * _prefers_local_etcd(inventory, node)
-        found += ["virtual_address"] * bool(inventory.of(node, "cluster_api_virtual_address", ""))
-    return found
+        if _prefers_local_etcd(inventory, node):
+            node_kinds.append("etcd_balancer")
+        if inventory.of(node, "cluster_api_virtual_address", ""):
+            node_kinds.append("virtual_address")
+    return node_kinds
 
 
-def abilities(inventory: Inventory, node: str, chosen: Network) -> dict[str, bool]:
-    """What the kernel of a node is asked for, and whether the node needs it. The other answers decide the defaults of a new cluster."""
-    mode = inventory.of(node, "workers_kube_proxy_config", {}).get("mode") or inventory.of(
-        node, "workers_kube_proxy_mode", "auto"
-    )
+def abilities(inventory: Inventory, node: str, cluster_network: Network) -> dict[str, bool]:
+    """Return the kernel features to probe on a node, each with whether the node needs it.
+
+    The features that it does not need decide the defaults of a new cluster.
+    """
+    proxy_config = inventory.of(node, "workers_kube_proxy_config", {})
+    mode = proxy_config.get("mode") or inventory.of(node, "workers_kube_proxy_mode", "auto")
     if mode == "auto" and inventory.is_new and inventory.asks_for_iptables:
         mode = "iptables"
-    needed = PLUGINS[chosen["plugin"]].abilities(inventory, node, by_default=chosen["plugin_mode"])
-    if _component_table.OWN_PROXY not in chosen["node_kinds"]:
+    needed = PLUGINS[cluster_network["plugin"]].list_kernel_requirements(
+        inventory, node, by_default=cluster_network["plugin_mode"]
+    )
+    if _component_table.OWN_PROXY not in cluster_network["node_kinds"]:
         possible = (_abilities.IPTABLES, _abilities.NFTABLES) if mode == "auto" else (mode,)
-        needed |= {one: one in (mode, chosen["proxy_mode"]) for one in _abilities.PROXY_MODES if one in possible}
-    if not _ignores_policy(inventory, node) and chosen["policy"] in ("auto", "enforce"):
-        needed[_abilities.POLICIES] = POLICY in chosen["node_kinds"]
+        for proxy_mode in _abilities.PROXY_MODES:
+            if proxy_mode in possible:
+                needed[proxy_mode] = proxy_mode in (mode, cluster_network["proxy_mode"])
+    if not _ignores_policy(inventory, node) and cluster_network["policy"] in ("auto", "enforce"):
+        needed[_abilities.POLICIES] = POLICY in cluster_network["node_kinds"]
     return {name: needs for name, needs in needed.items() if needs or inventory.is_new}
 
 
@@ -106,11 +136,12 @@ def _ignores_policy(inventory: Inventory, node: str) -> bool:
 
 
 def _prefers_local_etcd(inventory: Inventory, master: str) -> bool:
+    """Return whether the API server of a master prefers the etcd member on its own host."""
+    if master not in inventory.etcd or len(inventory.etcd) < 2:
+        return False
+    if "etcd-servers" in inventory.of(master, "masters_api_server_flags", {}):
+        return False
     preference = inventory.of(master, "cluster_etcd_preference", "auto")
-    by_default = inventory.scale.local_etcd and inventory.of(master, "cluster_api_balanced", True)
-    has_choice = (
-        master in inventory.etcd
-        and len(inventory.etcd) > 1
-        and "etcd-servers" not in inventory.of(master, "masters_api_server_flags", {})
-    )
-    return has_choice and bool(preference == "local" or (preference == "auto" and by_default))
+    if preference == "auto":
+        return bool(inventory.scale.local_etcd and inventory.of(master, "cluster_api_balanced", True))
+    return bool(preference == "local")

@@ -29,8 +29,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._net
 SUGGESTED = {PODS_IPV6: "fd00:10:244::/52", SERVICES_IPV6: "fd00:10:96::/112"}
 UNICAST = (ipaddress.IPv6Network("2000::/3"), ipaddress.IPv6Network("fc00::/7"))
 SERVICE_PREFIXES = range(64, 125)
-NODE_PREFIX, MOST_NODE_BITS = 64, 16  # of the controller manager
-CONTROLLERS, VIRTUAL = "masters_controller_manager_flags", "cluster_api_virtual_address"
+# The default and the limit of the controller manager.
+NODE_PREFIX = 64
+MOST_NODE_BITS = 16
+CONTROLLERS = "masters_controller_manager_flags"
+VIRTUAL = "cluster_api_virtual_address"
 DUAL_STACK = f"For dual stack, give a new cluster {PODS_IPV6} and {SERVICES_IPV6}, and no flags for it"
 
 FLAGS_WITH_BOTH_FAMILIES = {
@@ -41,65 +44,76 @@ FLAGS_WITH_BOTH_FAMILIES = {
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
-    """All errors in these settings."""
-    given = {name: inventory.setting(name) for name in SUGGESTED}
-    plugin = plugin_of(inventory)
-    found = [
-        *_choice(inventory),
-        *plugin.cluster_problems(inventory),
-        *_virtual_address(inventory),
-        *(_dual_stack(inventory, given) if any(given.values()) else ()),
-    ]
-    yield from (Problem(place="all hosts", what=what, remedy=remedy) for what, remedy in found)
-    networks = {name: parsed for name, text in given.items() if (parsed := ipv6_network(text))}
-    owners: dict[ipaddress.IPv6Address, str] = {}
-    for node in inventory.nodes if networks else ():
-        found = [
-            *_node_address(inventory, node, networks=networks, owners=owners),
-            *_node_settings(inventory, node, services=networks.get(SERVICES_IPV6)),
-        ]
-        found += plugin.dual_stack_problems(inventory, node)
-        yield from (Problem(hosts=(node,), what=what, remedy=remedy) for what, remedy in found)
+    """Yield all errors in these settings."""
+    ipv6_settings = {name: inventory.setting(name) for name in (PODS_IPV6, SERVICES_IPV6)}
+    findings = list(_check_plugin_choice(inventory))
+    findings += plugin_of(inventory).check_cluster(inventory)
+    findings += _check_virtual_address(inventory)
+    if any(ipv6_settings.values()):
+        findings += _check_dual_stack(inventory, ipv6_settings)
+    for what, remedy in findings:
+        yield Problem(place="all hosts", what=what, remedy=remedy)
+    yield from _check_dual_stack_nodes(inventory, ipv6_settings)
     if inventory.is_new:
-        yield from (Problem(hosts=(node,), what=what, remedy=DUAL_STACK) for node, what in _ipv6_by_flags(inventory))
+        for node, what in _find_unmanaged_ipv6(inventory):
+            yield Problem(hosts=(node,), what=what, remedy=DUAL_STACK)
+
+
+def _check_dual_stack_nodes(inventory: Inventory, ipv6_settings: Mapping[str, str]) -> Iterator[Problem]:
+    parsed = {name: ipv6_network(text) for name, text in ipv6_settings.items()}
+    networks = {name: cidr for name, cidr in parsed.items() if cidr}
+    if not networks:
+        return
+    plugin = plugin_of(inventory)
+    owners: dict[ipaddress.IPv6Address, str] = {}
+    for node in inventory.nodes:
+        findings = list(_check_node_address(inventory, node, networks=networks, owners=owners))
+        findings += _check_node_flags(inventory, node, services=networks.get(SERVICES_IPV6))
+        findings += plugin.check_dual_stack(inventory, node)
+        for what, remedy in findings:
+            yield Problem(hosts=(node,), what=what, remedy=remedy)
 
 
 def warnings(inventory: Inventory) -> list[str]:
-    """Settings that have no effect without another one. A running cluster may have dual stack by flags alone, and cannot change that."""
-    found = (
-        []
-        if inventory.is_new
-        else sorted({f"{what}. The collection does not manage it." for _node, what in _ipv6_by_flags(inventory)})
-    )
-    if not inventory.setting(PODS_IPV6) and (
-        nodes := [node for node in inventory.nodes if inventory.of(node, "node_address_ipv6", "")]
-    ):
-        found.append(
+    """Warn about settings that have no effect without another one."""
+    messages = []
+    if not inventory.is_new:
+        # A running cluster may have dual stack by flags alone, and cannot change that.
+        messages = sorted(
+            {f"{what}. The collection does not manage it." for _node, what in _find_unmanaged_ipv6(inventory)}
+        )
+    nodes = [node for node in inventory.nodes if inventory.of(node, "node_address_ipv6", "")]
+    if nodes and not inventory.setting(PODS_IPV6):
+        messages.append(
             f"node_address_ipv6 of {show_hosts(nodes)} has no effect, because the cluster has only IPv4. {DUAL_STACK}."
         )
     if inventory.setting("cluster_api_virtual_router_id") and not inventory.setting(VIRTUAL):
-        found.append(f"cluster_api_virtual_router_id has no effect, because {VIRTUAL} is not set.")
-    return found
+        messages.append(f"cluster_api_virtual_router_id has no effect, because {VIRTUAL} is not set.")
+    return messages
 
 
-def _flags_with_networks(inventory: Inventory, node: str) -> Iterator[tuple[str, str, list[str]]]:
-    """The variable, the name and the values of each flag of a node that has one value for each family."""
+def _list_network_flags(inventory: Inventory, node: str) -> Iterator[tuple[str, str, list[str]]]:
+    """Yield the variable, the name and the values of each flag of a node that has one value for each family."""
     for variable, names in FLAGS_WITH_BOTH_FAMILIES.items():
         flags = inventory.flags(node, variable)
-        yield from (
-            (variable, name, [one.strip() for one in scalar(flags[name]).split(",")]) for name in names if name in flags
-        )
+        for name in names:
+            if name in flags:
+                yield variable, name, [value.strip() for value in scalar(flags[name]).split(",")]
 
 
-def _ipv6_by_flags(inventory: Inventory) -> Iterator[tuple[str, str]]:
-    for node in () if any(map(inventory.setting, SUGGESTED)) else inventory.nodes:
-        for variable, name, values in _flags_with_networks(inventory, node):
+def _find_unmanaged_ipv6(inventory: Inventory) -> Iterator[tuple[str, str]]:
+    """Yield the nodes whose flags have IPv6 in a cluster without IPv6 networks, each with a message."""
+    if inventory.setting(PODS_IPV6) or inventory.setting(SERVICES_IPV6):
+        return
+    for node in inventory.nodes:
+        for variable, name, values in _list_network_flags(inventory, node):
             if any(":" in value for value in values):
                 yield node, f"{name} in {variable} has IPv6, but {PODS_IPV6} is not set"
 
 
-def _choice(inventory: Inventory) -> Findings:
-    if (plugin := inventory.setting("cluster_network")) == NONE:
+def _check_plugin_choice(inventory: Inventory) -> Findings:
+    plugin = inventory.setting("cluster_network")
+    if plugin == NONE:
         return
     remedy = "For a CNI of your own, set cluster_network: none. Otherwise remove"
     if not inventory.setting("cluster_kube_proxy"):
@@ -112,8 +126,9 @@ def _choice(inventory: Inventory) -> Findings:
             yield f"{name} would have no effect, because cluster_network is {plugin}", f"{remedy} {name}"
 
 
-def _virtual_address(inventory: Inventory) -> Findings:
-    if not (text := inventory.setting(VIRTUAL)):
+def _check_virtual_address(inventory: Inventory) -> Findings:
+    text = inventory.setting(VIRTUAL)
+    if not text:
         return
     remedy = "Choose a free address on the link of the masters, without a prefix or port"
     if reason := address_problem(text):
@@ -123,20 +138,23 @@ def _virtual_address(inventory: Inventory) -> Findings:
         if text in (inventory.address(host), inventory.connection(host)):
             yield f"{VIRTUAL} {text} is the address of {host}", remedy
     for name in ("cluster_pod_network", "cluster_service_network"):
-        if address(text) in (network(inventory.setting(name)) or ()):
+        cidr = network(inventory.setting(name))
+        if cidr and address(text) in cidr:
             yield f"{VIRTUAL} {text} lies in {name}", remedy
 
 
-def _dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
+def _check_dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
     for name, text in given.items():
-        parsed, remedy = ipv6_network(text), f"Set {name} to a network such as {SUGGESTED[name]}"
+        parsed = ipv6_network(text)
+        remedy = f"Set {name} to a network such as {SUGGESTED[name]}"
         if not text:
             yield f"{name} is empty, but dual stack needs IPv6 networks for both pods and Services", remedy
         elif network(text):
             yield f"{name} {text} is an IPv4 network, which belongs in {name.removesuffix('_ipv6')}", remedy
-        elif parsed is None or not any(map(parsed.subnet_of, UNICAST)):
+        elif parsed is None or not any(parsed.subnet_of(cidr) for cidr in UNICAST):
             yield f"{name} {show(text)} is no global or unique local IPv6 network (the host bits must be zero)", remedy
-    pods, services = map(ipv6_network, given.values())
+    pods = ipv6_network(given[PODS_IPV6])
+    services = ipv6_network(given[SERVICES_IPV6])
     if services and services.prefixlen not in SERVICE_PREFIXES:
         yield (
             f"{SERVICES_IPV6} {services} needs a prefix from /{SERVICE_PREFIXES[0]} to /{SERVICE_PREFIXES[-1]}",
@@ -145,7 +163,7 @@ def _dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
     if pods and services and pods.overlaps(services):
         yield f"{PODS_IPV6} {pods} overlaps {SERVICES_IPV6} {services}", "Choose two networks that do not overlap"
     if pods and inventory.masters:
-        yield from _room(inventory, pods)
+        yield from _check_ipv6_capacity(inventory, pods)
     if inventory.setting("cluster_pools"):
         yield (
             "cluster_pools is set, but the nodes of pools get no IPv6 address",
@@ -153,58 +171,54 @@ def _dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
         )
 
 
-def _room(inventory: Inventory, pods: ipaddress.IPv6Network) -> Findings:
+def _check_ipv6_capacity(inventory: Inventory, pods: ipaddress.IPv6Network) -> Findings:
     prefix = str(inventory.flags(inventory.masters[0], CONTROLLERS).get("node-cidr-mask-size-ipv6") or NODE_PREFIX)
     if not re.fullmatch(r"[0-9]{1,3}", prefix):
         return
-    bits, remedy = (
-        int(prefix) - pods.prefixlen,
-        f"Use a /{int(prefix) - 12}, or set node-cidr-mask-size-ipv6 in {CONTROLLERS}",
-    )
+    bits = int(prefix) - pods.prefixlen
+    room = int(2**bits)
+    remedy = f"Use a /{int(prefix) - 12}, or set node-cidr-mask-size-ipv6 in {CONTROLLERS}"
     if bits > MOST_NODE_BITS:
         yield (
             f"{PODS_IPV6} {pods} is too large: the controller manager divides at most a /{int(prefix) - MOST_NODE_BITS} into subnets /{prefix}",
             remedy,
         )
-    elif (room := int(2**bits)) < len(inventory.nodes):
+    elif room < len(inventory.nodes):
         yield (
             f"{PODS_IPV6} {pods} has room for {room} nodes, each of which gets a /{prefix} of it, but there are {len(inventory.nodes)}",
             remedy,
         )
 
 
-def _node_address(
+def _check_node_address(
     inventory: Inventory,
     node: str,
     *,
     networks: Mapping[str, ipaddress.IPv6Network],
     owners: dict[ipaddress.IPv6Address, str],
 ) -> Findings:
+    """Check the IPv6 address of a node, and add it to C(owners), which has those of the nodes before it."""
     text = inventory.of(node, "node_address_ipv6", "")
-    own, remedy = (
-        ipv6_address(text),
-        "Set node_address_ipv6 to the address by which the other nodes reach this one, without a prefix",
-    )
-    if own is None or not any(own in one for one in UNICAST):
-        yield (
-            f"node_address_ipv6 {f'{show(text)} is no global or unique local IPv6 address' if text else 'is not set, but the cluster is dual-stack'}",
-            remedy,
-        )
+    remedy = "Set node_address_ipv6 to the address by which the other nodes reach this one, without a prefix"
+    if not text:
+        yield "node_address_ipv6 is not set, but the cluster is dual-stack", remedy
         return
-    if owners.setdefault(own, node) != node:
-        yield f"node_address_ipv6 {own} is also that of {owners[own]}", remedy
-    yield from (
-        (f"node_address_ipv6 lies in {name} {one}", f"Choose another {name}")
-        for name, one in networks.items()
-        if own in one
-    )
-    accepted = inventory.of(node, "node_firewall_networks", [])
-    if accepted and not any(own in (ipv6_network(one) or ()) for one in accepted):
+    node_address = ipv6_address(text)
+    if node_address is None or not any(node_address in cidr for cidr in UNICAST):
+        yield f"node_address_ipv6 {show(text)} is no global or unique local IPv6 address", remedy
+        return
+    if owners.setdefault(node_address, node) != node:
+        yield f"node_address_ipv6 {node_address} is also that of {owners[node_address]}", remedy
+    for name, cidr in networks.items():
+        if node_address in cidr:
+            yield f"node_address_ipv6 lies in {name} {cidr}", f"Choose another {name}"
+    allowed_networks = [ipv6_network(entry) for entry in inventory.of(node, "node_firewall_networks", [])]
+    if allowed_networks and not any(allowed and node_address in allowed for allowed in allowed_networks):
         yield "node_address_ipv6 is in none of node_firewall_networks", "Add the IPv6 network of the nodes there"
 
 
-def _node_settings(inventory: Inventory, node: str, *, services: ipaddress.IPv6Network | None) -> Findings:
-    for variable, name, values in _flags_with_networks(inventory, node):
+def _check_node_flags(inventory: Inventory, node: str, *, services: ipaddress.IPv6Network | None) -> Findings:
+    for variable, name, values in _list_network_flags(inventory, node):
         given = ipv6_network(values[-1]) if name == "service-cluster-ip-range" else None
         if not any(":" in value for value in values):
             yield f"{name} in {variable} lacks IPv6, but the cluster is dual-stack", "Remove the flag"

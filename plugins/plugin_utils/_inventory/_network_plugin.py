@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what the control node asks of a value of cluster_network."""
+"""Private to quorate.kubernetes: the interface that each value of cluster_network implements on the control node."""
 
 from __future__ import annotations
 
@@ -31,12 +31,12 @@ class Subnets:
 
 
 class Plugin:
-    """A pod network. These are the answers for a CNI of the user, of which the collection knows nothing.
+    """The base class of pod networks. It also stands for a CNI of the user, of which the collection knows nothing.
 
     Attributes:
         packages: its packages with plugins of CNI.
         ready_path: the file that shows that it works on a node.
-        contents: the files of a node that C(change_problems) reads.
+        contents: the files of a node that C(check_changes) reads.
         flags: its variables with flags.
         common: its variables that a pool cannot set for itself.
     """
@@ -47,43 +47,49 @@ class Plugin:
     flags: tuple[str, ...] = ()
     common: tuple[str, ...] = ()
 
-    def store(self, inventory: Inventory) -> str:
-        """Who assigns the subnets of nodes: C(kubernetes), the network itself in C(etcd), or empty if that is unknown."""
+    def get_store(self, inventory: Inventory) -> str:
+        """Return who assigns the subnets of nodes: C(kubernetes), the plugin in C(etcd), or empty if unknown."""
         return ""
 
-    def subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> Subnets | None:
-        """The subnets with the store C(etcd). None if the settings do not tell."""
+    def compute_subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> Subnets | None:
+        """Return the subnets with the store C(etcd). None if the settings do not tell."""
         return None
 
-    def fixed_settings(self, inventory: Inventory) -> dict[str, str]:
-        """Its settings that cannot change in an existing cluster."""
+    def collect_fixed_settings(self, inventory: Inventory) -> dict[str, str]:
+        """Return its settings that cannot change in an existing cluster."""
         return {}
 
-    def abilities(self, inventory: Inventory, node: str, *, by_default: str) -> dict[str, bool]:
-        """What it may need of the kernel of a node, and whether it does. C(by_default) is the mode that auto means."""
+    def list_kernel_requirements(self, inventory: Inventory, node: str, *, by_default: str) -> dict[str, bool]:
+        """Return the kernel features to probe on a node, each with whether it is needed.
+
+        C(by_default) is the mode that auto means.
+        """
         return {}
 
-    def moved_ports(self, inventory: Inventory, host: str) -> set[int]:
-        """Its usual ports that a host does not need."""
+    def list_moved_ports(self, inventory: Inventory, host: str) -> set[int]:
+        """Return its usual ports that a host does not need."""
         return set()
 
-    def cluster_problems(self, inventory: Inventory) -> Findings:
+    def check_cluster(self, inventory: Inventory) -> Findings:
+        """Report settings on which the nodes would have to agree."""
         return ()
 
-    def dual_stack_problems(self, inventory: Inventory, node: str) -> Findings:
+    def check_dual_stack(self, inventory: Inventory, node: str) -> Findings:
+        """Report settings of a node that do not work with IPv6."""
         return ()
 
-    def pool_problems(self, inventory: Inventory) -> Findings:
+    def check_pools(self, inventory: Inventory) -> Findings:
+        """Report settings that do not work with pools."""
         return ()
 
-    def value_problems(self, together: Together, *, pods: str) -> Iterable[Problem]:
-        """Values of its variables with which it would not start."""
+    def check_values(self, select_variables: Together, *, pods: str) -> Iterable[Problem]:
+        """Report values of its variables with which it would not start."""
         return ()
 
-    def change_problems(self, wanted: Mapping[str, Any], contents: Mapping[str, str | None]) -> Iterable[str]:
-        """Changes of its configuration that the pods of a node would not survive."""
+    def check_changes(self, wanted: Mapping[str, Any], contents: Mapping[str, str | None]) -> Iterable[str]:
+        """Report changes of its configuration that the pods of a node would not survive."""
         return ()
 
-    def cni_problems(self, first: Cni) -> Iterable[str]:
-        """Why pods would not use it on a node where this is the first configuration of CNI."""
+    def check_cni(self, first: Cni) -> Iterable[str]:
+        """Return why pods would not use it on a node where this is the first configuration of CNI."""
         return ()

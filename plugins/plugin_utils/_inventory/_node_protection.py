@@ -1,12 +1,16 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the defaults of kubelet that protect a host and its pods. Each gives way to a setting of the user."""
+"""Private to quorate.kubernetes: the defaults of kubelet that protect a host and its pods.
+
+Each gives way to a setting of the user.
+"""
 
 # Defaults of Talos and kubeadm that are left out:
 #
 # Reserved ephemeral-storage  kubelet already evicts pods when a tenth of the disk is left.
-# protectKernelDefaults       kubelet would exit where it can repair a kernel setting. The role node sets the same values.
+# protectKernelDefaults       kubelet would exit where it can repair a kernel setting. The role node sets the same
+# values.
 # serializeImagePulls: false  Parallel pulls compete with etcd for the disk.
 # rotateCertificates          No master has the key of the CA. The playbooks and the agent of a pool renew certificates.
 
@@ -40,7 +44,7 @@ def build_settings(
 
 
 def find_reserved(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> set[str]:
-    """The names of the resources that the user reserves."""
+    """Return the names of the resources that the user reserves."""
     flags = _go_flags.normalize(flags)
     values = [
         config.get("kubeReserved"),
@@ -57,13 +61,20 @@ def find_reserved(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> set
 
 
 def _choose_key(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> str:
-    """The flag would replace all of kubeReserved. With a cgroup, its amounts could become the limits of the user's services."""
+    """Choose the key of the configuration that gets the reservation.
+
+    The flag would replace all of kubeReserved. With a cgroup, its amounts could become the limits of the user's
+    services.
+    """
     is_taken = flags.get("kube-reserved") or flags.get("kube-reserved-cgroup") or config.get("kubeReservedCgroup")
     return "systemReserved" if is_taken else "kubeReserved"
 
 
 def _decides_shutdown(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> bool:
-    """kubelet refuses grace periods that contradict each other, or whose feature gate is off."""
+    """Return whether the user has configured graceful shutdown.
+
+    The kubelet refuses grace periods that contradict each other, or whose feature gate is off.
+    """
     if any(str(key).startswith("shutdownGracePeriod") for key in config):
         return True
     gates = scalar([config.get("featureGates"), flags.get("feature-gates")])

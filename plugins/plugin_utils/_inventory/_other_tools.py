@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the names that Kubespray, k3s-ansible, kubeasz and kubeadm have for our groups and settings."""
+"""Private to quorate.kubernetes: recognizes the groups and settings of Kubespray, k3s-ansible, kubeasz and kubeadm."""
 
 from __future__ import annotations
 
@@ -13,11 +13,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 
-def _by_name(table: Mapping[str, str]) -> dict[str, str]:
-    return {name: ours for ours, names in table.items() for name in names.split()}
+def _invert(table: Mapping[str, str]) -> dict[str, str]:
+    """Turn C({"a": "x y"}) into C({"x": "a", "y": "a"})."""
+    inverted = {}
+    for key, names in table.items():
+        for name in names.split():
+            inverted[name] = key
+    return inverted
 
 
-GROUPS = _by_name(
+GROUPS = _invert(
     {
         "masters": "control_plane controlplane kube_control_plane kube_master kube_masters",
         "workers": "kube_node kube_nodes",
@@ -26,7 +31,7 @@ GROUPS = _by_name(
 )
 """Groups that mean one of ours in every inventory."""
 
-COMMON_GROUPS = _by_name(
+COMMON_GROUPS = _invert(
     {
         "masters": "control_planes controller controllers cp k3s_server k8s_control_plane k8s_master k8s_masters master_nodes server servers",
         "workers": "agent agents k3s_agent k8s_node k8s_nodes k8s_worker k8s_workers kube_worker kube_workers minions node nodes worker_nodes",
@@ -34,7 +39,7 @@ COMMON_GROUPS = _by_name(
 )
 """Groups that mean one of ours only if that one is empty. Inventories have them for other hosts too."""
 
-VARIABLES = _by_name(
+VARIABLES = _invert(
     {
         "cluster_api_endpoint": "apiserver_endpoint apiserver_loadbalancer_domain_name control_plane_endpoint loadbalancer_apiserver",
         "cluster_api_names": "MASTER_CERT_HOSTS apiserver_cert_extra_sans supplementary_addresses_in_ssl_keys",
@@ -67,7 +72,7 @@ VARIABLES = _by_name(
         "workers_kubelet_flags": "agent_config_yaml extra_agent_args kubelet_custom_flags kubelet_extra_args",
     }
 )
-COMMON_VARIABLES = _by_name(
+COMMON_VARIABLES = _invert(
     {
         "cluster_api_endpoint": "api_endpoint",
         "cluster_api_port": "api_port",
@@ -75,17 +80,20 @@ COMMON_VARIABLES = _by_name(
         "cluster_versions": "containerd_version etcd_version flannel_version",
     }
 )
-"""Variables that mean one of ours only on a host in one of C(INSTALLER_GROUPS). Other inventories have them for other things."""
+"""Variables that mean one of ours only on a host in one of C(INSTALLER_GROUPS).
+
+Other inventories have them for other things.
+"""
 INSTALLER_GROUPS = frozenset(("k3s_cluster", "kube_control_plane", "kube_master", "kube_node"))
 
-FIXED = _by_name(
+FIXED = _invert(
     {
         "a node is named after its host in the inventory": "k8s_nodename kube_override_hostname",
     }
 )
 """Settings that the collection does not have, each with what it does instead."""
 
-HARMLESS = _by_name(
+HARMLESS = _invert(
     {
         "110": "MAX_PODS kubelet_max_pods",
         "24": "NODE_CIDR_LEN kube_network_node_prefix",
@@ -104,53 +112,71 @@ KEEP = "If it belongs to something else, add it to cluster_foreign_variables"
 
 
 def is_setting(name: str, *, groups: Collection[str]) -> bool:
-    """Whether a variable of a host in these groups is a setting of another installer."""
+    """Return whether a variable of a host in these groups is a setting of another installer."""
     return name in NAMES or (name in COMMON_VARIABLES and not INSTALLER_GROUPS.isdisjoint(groups))
 
 
 def problems(
     inventory: Inventory, *, found: Mapping[str, Mapping[str, Any]], given: Mapping[str, Collection[str]]
 ) -> Iterator[Problem]:
-    """Settings of other tools that ask for another cluster than the one that would be built.
+    """Report settings of other installers that ask for another cluster than the one that would be built.
 
     Args:
         inventory: the inventory.
         found: for each host, its settings of other installers.
-        given: for each host, the names of our variables that it sets. Whoever sets ours, for any host, knows about the other one.
+        given: for each host, the names of our variables that it sets. Whoever sets ours, for any host, knows about the
+            other one.
     """
-    chosen = {name for names in given.values() for name in names}
+    configured: set[str] = set()
+    for names in given.values():
+        configured.update(names)
     for host in inventory.hosts:
         for name, value in found.get(host, {}).items():
-            if name not in ADDRESSES:
-                ours = VARIABLES.get(name) or COMMON_VARIABLES.get(name, "")
-                if (
-                    ours not in chosen
-                    and value not in (None, "", [], {})
-                    and not _is_harmless(inventory, host, name=name, value=value)
-                ):
-                    what = f"{name} is a setting of another installer and would have no effect{'' if ours else ': ' + FIXED[name]}"
-                    yield Problem(
-                        hosts=(host,), what=what, remedy=f"Set {ours} instead. {KEEP}" if ours else f"Remove it. {KEEP}"
-                    )
-            elif "node_address" not in given[host] and address(str(value)) and value != inventory.address(host):
-                yield Problem(
-                    hosts=(host,),
-                    what=f"{name} is {show(value)} and would have no effect: the node could get another address",
-                    remedy=f'Set node_address to the address that the other nodes use, such as node_address: "{{{{ {name} }}}}". {KEEP}',
-                )
+            if name in ADDRESSES:
+                if "node_address" not in given[host]:
+                    yield from _check_address(inventory, host, name=name, value=value)
+            elif _find_equivalent(name) not in configured:
+                yield from _check_setting(inventory, host, name=name, value=value)
 
 
 def asks_for_iptables(found: Mapping[str, Mapping[str, Any]]) -> bool:
-    """Whether a host has this mode of kube-proxy in the setting of another installer. A new cluster then gets it."""
-    return any(
-        VARIABLES.get(name) == "workers_kube_proxy_mode" and value == "iptables"
-        for own in found.values()
-        for name, value in own.items()
-    )
+    """Return whether a host has this mode of kube-proxy in the setting of another installer.
+
+    A new cluster then gets it.
+    """
+    for settings in found.values():
+        for name, value in settings.items():
+            if VARIABLES.get(name) == "workers_kube_proxy_mode" and value == "iptables":
+                return True
+    return False
+
+
+def _find_equivalent(name: str) -> str:
+    """Return the variable of this collection for a setting of another installer; empty if there is none."""
+    return VARIABLES.get(name) or COMMON_VARIABLES.get(name, "")
+
+
+def _check_address(inventory: Inventory, host: str, *, name: str, value: Any) -> Iterator[Problem]:
+    if address(str(value)) and value != inventory.address(host):
+        yield Problem(
+            hosts=(host,),
+            what=f"{name} is {show(value)} and would have no effect: the node could get another address",
+            remedy=f'Set node_address to the address that the other nodes use, such as node_address: "{{{{ {name} }}}}". {KEEP}',
+        )
+
+
+def _check_setting(inventory: Inventory, host: str, *, name: str, value: Any) -> Iterator[Problem]:
+    if value in (None, "", [], {}) or _is_harmless(inventory, host, name=name, value=value):
+        return
+    what = f"{name} is a setting of another installer and would have no effect"
+    if equivalent := _find_equivalent(name):
+        yield Problem(hosts=(host,), what=what, remedy=f"Set {equivalent} instead. {KEEP}")
+    else:
+        yield Problem(hosts=(host,), what=f"{what}: {FIXED[name]}", remedy=f"Remove it. {KEEP}")
 
 
 def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> bool:
-    """Whether the cluster is as this setting asks."""
+    """Return whether the cluster is as this setting asks."""
     if name in ("k8s_nodename", "kube_override_hostname"):
         return node_name(str(value)) == node_name(host)
     if name == "kube_vip_address":
@@ -159,11 +185,11 @@ def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> b
         return any(
             value in (master, inventory.connection(master), inventory.address(master)) for master in inventory.masters
         )
-    ours = VARIABLES.get(name) or COMMON_VARIABLES.get(name, "")
-    if ours == "workers_kube_proxy_mode":
+    equivalent = _find_equivalent(name)
+    if equivalent == "workers_kube_proxy_mode":
         return str(value) == ("nftables" if inventory.scale.nftables else "iptables")
-    default = inventory.defaults.get(ours, inventory.host_defaults.get(ours))
+    default = inventory.defaults.get(equivalent, inventory.host_defaults.get(equivalent))
     # A version may start with v, and a domain may end with a dot.
-    return str(value).lower().removeprefix("v").removesuffix(".") in (HARMLESS.get(name), str(default)) or default == {
-        "Type": value
-    }
+    normalized = str(value).lower().removeprefix("v").removesuffix(".")
+    is_default_backend = default == {"Type": value}
+    return normalized in (HARMLESS.get(name), str(default)) or is_default_backend

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import json
 import re
 from collections.abc import Iterator, Mapping
@@ -22,33 +23,37 @@ NAMES = re.compile(r"[a-z0-9.*-]+")
 OWN_LABELS = "node-restriction.kubernetes.io/quorate-"
 
 
-def _given(inventory: Inventory) -> Mapping[str, Any]:
+def _get_entries(inventory: Inventory) -> Mapping[str, Any]:
     return inventory.setting(VARIABLE) if VARIABLE in inventory.defaults else {}
 
 
 def _make_pool(name: str, entry: Mapping[str, Any]) -> Pool:
     given = {key: value for key, value in entry.items() if key != "settings" and value != []}
-    return Pool(**{"names": f"{name}-*", **given})
+    given.setdefault("names", f"{name}-*")
+    return Pool(**given)
 
 
 def pools(inventory: Inventory) -> dict[str, Pool]:
-    """The pools of an inventory that has no errors."""
-    return {name: _make_pool(name, entry) for name, entry in sorted(_given(inventory).items())}
+    """Return the pools of an inventory that has no errors."""
+    return {name: _make_pool(name, entry) for name, entry in sorted(_get_entries(inventory).items())}
 
 
 def settings(given: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
-    """The settings of each pool in the value of the variable. They may have secrets, so they are not in the topology."""
+    """Return the settings of each pool in the value of the variable.
+
+    They may have secrets, so they are not in the topology.
+    """
     return {name: values.get("settings", {}) for name, values in given.items()}
 
 
 def networks(inventory: Inventory) -> dict[str, str]:
-    """The network of each pool, as the inventory has it."""
-    return {name: values["network"] for name, values in _given(inventory).items()}
+    """Return the network of each pool, as the inventory has it."""
+    return {name: values["network"] for name, values in _get_entries(inventory).items()}
 
 
 def maximum(inventory: Inventory) -> int:
-    """How many nodes all pools may have together."""
-    return sum(max(0, values["maximum"]) for values in _given(inventory).values())
+    """Return how many nodes all pools may have together."""
+    return sum(max(0, values["maximum"]) for values in _get_entries(inventory).values())
 
 
 def problem(pool: str, what: str, remedy: str) -> Problem:
@@ -56,44 +61,71 @@ def problem(pool: str, what: str, remedy: str) -> Problem:
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
-    """All errors in the pools, except in their settings."""
-    for name, entry in _given(inventory).items():
+    """Yield all errors in the pools, except in their settings."""
+    for name, entry in _get_entries(inventory).items():
         if not is_label(name):
             yield problem(
                 name, "its name is not up to 63 lower-case letters, digits and dashes", "Name it like web or gpu-large"
             )
             continue
-        yield from (problem(name, *found) for found in _problems(_make_pool(name, entry), inventory))
+        for what, remedy in _check_pool(_make_pool(name, entry), inventory):
+            yield problem(name, what, remedy)
 
 
 def warnings(inventory: Inventory) -> Iterator[str]:
-    """Networks that a firewall would block. They are no errors, because rules of the user may accept them."""
-    pooled = {f"the pool {name}": network(text) for name, text in networks(inventory).items()}
-    if not pooled:
+    """Warn about networks that a firewall would block.
+
+    They are no errors, because rules of the user may accept them.
+    """
+    peers = {f"the pool {name}": network(text) for name, text in networks(inventory).items()}
+    if not peers:
         return
-    of_hosts = [(show_hosts(hosts), json.loads(value), pooled) for value, hosts in inventory.values(FIREWALL).items()]
-    everyone = {**pooled, **{show_hosts([host]): network(f"{inventory.address(host)}/32") for host in inventory.hosts}}
-    of_pools = [
-        (f"the pool {name}", _text_values.as_list(own.get(FIREWALL)), everyone)
-        for name, own in settings(_given(inventory)).items()
-    ]
-    for owner, texts, peers in (*of_hosts, *of_pools):
-        accepted = [parsed for text in texts if (parsed := network(str(text)))] if isinstance(texts, list) else []
-        blocked = next(
-            (f"{name} ({peer})" for name, peer in peers.items() if peer and not any(map(peer.subnet_of, accepted))), ""
-        )
-        if accepted and blocked:
-            yield f"{FIREWALL} of {owner} lacks {blocked}, so firewalld or ufw would block the traffic between their pods. Add this network."
+    for value, hosts in inventory.values(FIREWALL).items():
+        yield from _check_firewall(show_hosts(hosts), json.loads(value), peers=peers)
+    # The machines of a pool have to accept the hosts too.
+    for host in inventory.hosts:
+        peers[show_hosts([host])] = network(f"{inventory.address(host)}/32")
+    for name, pool_settings in settings(_get_entries(inventory)).items():
+        yield from _check_firewall(f"the pool {name}", _text_values.as_list(pool_settings.get(FIREWALL)), peers=peers)
 
 
-def _problems(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]]:
-    yield from _network.plugin_of(inventory).pool_problems(inventory)
+def _check_firewall(owner: str, value: Any, *, peers: Mapping[str, ipaddress.IPv4Network | None]) -> Iterator[str]:
+    """Warn about the first peer that this value of node_firewall_networks leaves out."""
+    if not isinstance(value, list):
+        return
+    parsed = [network(str(text)) for text in value]
+    allowed = [cidr for cidr in parsed if cidr]
+    if not allowed:
+        return
+    for name, peer in peers.items():
+        if peer and not any(peer.subnet_of(cidr) for cidr in allowed):
+            yield f"{FIREWALL} of {owner} lacks {name} ({peer}), so firewalld or ufw would block the traffic between their pods. Add this network."
+            return
+
+
+def _check_pool(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]]:
+    yield from _network.plugin_of(inventory).check_pools(inventory)
+    yield from _check_name_pattern(pool, inventory)
+    yield from _check_network(pool, inventory)
+    for key, number in (("maximum", pool.maximum), ("token_version", pool.token_version)):
+        if number < 0:
+            yield f"{key} is {number}, but a number from 0 on is needed", f"Write it like {key}: 2"
+    for what in _label_checks.reasons(pool.labels, pool.taints, prefix=""):
+        yield what, "Write them like labels: {gpu: 'true'} and taints: [gpu=true:NoSchedule]"
+    for key in pool.labels:
+        if key.startswith(OWN_LABELS):
+            yield f"the label {key} belongs to the collection", "Remove it"
+
+
+def _check_name_pattern(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]]:
+    # A name cannot end with a dot or a dash, so a star after one stands for at least one character.
+    shortest_name = re.sub(r"(?<=[.-])\*$", "0", pool.names).replace("*", "")
     if not NAMES.fullmatch(pool.names):
         yield (
             f"names is {show(pool.names)}, but lower-case letters, digits, dots, dashes and * are needed",
             "Write it like web-*",
         )
-    elif len(re.sub(r"(?<=[.-])\*$", "0", pool.names).replace("*", "")) > NAME_LENGTH:
+    elif len(shortest_name) > NAME_LENGTH:
         what = f"no machine could join as {pool.names}, because the name of a node has at most {NAME_LENGTH} characters"
         yield what, "Set names to a shorter pattern, such as web-*"
     elif matching := [host for host in inventory.hosts if pool.has_name(node_name(host))]:
@@ -101,23 +133,20 @@ def _problems(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]]:
             f"names {pool.names} also matches {show_hosts(matching)}, whose kubelet could then not register",
             "Use a narrower pattern",
         )
-    own = network(pool.network)
-    if own is None:
+
+
+def _check_network(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]]:
+    pool_network = network(pool.network)
+    if pool_network is None:
         yield (
             f"network {show(pool.network)} is no IPv4 network (the host bits must be zero)",
             "Write it like 10.0.1.0/24",
         )
+        return
     for variable in ("cluster_pod_network", "cluster_service_network"):
-        if own and (other := network(inventory.setting(variable))) and own.overlaps(other):
+        other = network(inventory.setting(variable))
+        if other and pool_network.overlaps(other):
             yield (
-                f"network {own} overlaps {variable} {other}, so a node could take the address of a pod or Service",
+                f"network {pool_network} overlaps {variable} {other}, so a node could take the address of a pod or Service",
                 "Choose networks that do not overlap",
             )
-    for key, number in (("maximum", pool.maximum), ("token_version", pool.token_version)):
-        if number < 0:
-            yield f"{key} is {number}, but a number from 0 on is needed", f"Write it like {key}: 2"
-    form = "Write them like labels: {gpu: 'true'} and taints: [gpu=true:NoSchedule]"
-    yield from ((what, form) for what in _label_checks.reasons(pool.labels, pool.taints, prefix=""))
-    yield from (
-        (f"the label {key} belongs to the collection", "Remove it") for key in pool.labels if key.startswith(OWN_LABELS)
-    )

@@ -15,7 +15,7 @@ class RecordError(Exception):
 
 
 def parse(text: str, pattern: re.Pattern[str], *, file: str, example: str) -> list[tuple[str, ...]]:
-    """The groups of the pattern for each line. Comments and empty lines are ignored.
+    """Return the groups of the pattern for each line. Comments and empty lines are ignored.
 
     Args:
         text: content of the file.
@@ -23,7 +23,7 @@ def parse(text: str, pattern: re.Pattern[str], *, file: str, example: str) -> li
         file: name of the file, for the error.
         example: a correct line, for the error.
     """
-    found = []
+    rows = []
     for number, line in enumerate(text.splitlines(), start=1):
         content = " ".join(line.partition("#")[0].split())
         if not content:
@@ -32,13 +32,13 @@ def parse(text: str, pattern: re.Pattern[str], *, file: str, example: str) -> li
         match = pattern.fullmatch(content) if content.isprintable() else None
         if not match:
             raise RecordError(f"Line {number} of {file} cannot be read: {show(content)}. Write it as: {example}")
-        found.append(match.groups())
-    return found
+        rows.append(match.groups())
+    return rows
 
 
 def with_comments(text: str, *, of: str) -> str:
-    """The new text of a record, below those comments of its former text that it lacks."""
-    lines = text.splitlines()
-    return (
-        "".join(f"{line}\n" for line in of.splitlines() if line.lstrip().startswith("#") and line not in lines) + text
-    )
+    """Put the comments of a record's former text, C(of), above its new text, unless that has them already."""
+    new_lines = text.splitlines()
+    comments = [line for line in of.splitlines() if line.lstrip().startswith("#")]
+    missing_comments = [f"{line}\n" for line in comments if line not in new_lines]
+    return "".join(missing_comments) + text

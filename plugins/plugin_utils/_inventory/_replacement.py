@@ -1,10 +1,12 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the record of members of etcd that healing has replaced by spares. It is a file beside the inventory.
+"""Private to quorate.kubernetes: the record of members of etcd that healing has replaced by spares.
 
-Healing does not change the inventory, because that belongs to the user. Instead the record overrides it: the spare counts as a member, and the replaced
-host does not. Once the user has updated the inventory, the entry has no effect.
+It is a file beside the inventory.
+
+Healing does not change the inventory, because that belongs to the user. Instead the record overrides it: the spare
+counts as a member, and the replaced host does not. Once the user has updated the inventory, the entry has no effect.
 """
 
 from __future__ import annotations
@@ -22,7 +24,10 @@ HEADING = (
     "# A line has no effect once the spare is in the group etcd of the inventory, and the member is not.\n"
 )
 SETTLED = "# The inventory has it: "
-"""Begins the line of a replacement that has no effect any more. Control nodes with an older inventory then keep theirs."""
+"""Begins the line of a replacement that has no effect any more.
+
+Control nodes with an older inventory then keep theirs.
+"""
 LINE = re.compile(r"(\S+) replaced by (\S+) at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)")
 
 
@@ -60,79 +65,85 @@ def parse(text: str) -> list[Replacement]:
 
 
 def render(replacements: Iterable[Replacement], *, settled: Iterable[Replacement] = ()) -> str:
-    return HEADING + "".join(f"{SETTLED}{one}\n" for one in settled) + "".join(f"{one}\n" for one in replacements)
+    """Format the record. The C(settled) replacements, which the inventory has already, become comments."""
+    comments = [f"{SETTLED}{entry}\n" for entry in settled]
+    lines = [f"{entry}\n" for entry in replacements]
+    return HEADING + "".join(comments + lines)
 
 
 def settled(text: str) -> list[str]:
-    """The settled replacements of a record, without those whose member has come back as a spare."""
-    found = [
-        Replacement(*match.groups())
-        for line in text.splitlines()
-        if (match := LINE.fullmatch(line.removeprefix(SETTLED)))
-    ]
-    back = {one for one in found if any(later.spare == one.member and later.time > one.time for later in found)}
-    return [str(one) for one in found if one not in back and f"{SETTLED}{one}" in text]
+    """Return the settled replacements of a record, without those whose member has come back as a spare."""
+    matches = [LINE.fullmatch(line.removeprefix(SETTLED)) for line in text.splitlines()]
+    entries = [Replacement(*match.groups()) for match in matches if match]
+    lines = []
+    for entry in entries:
+        has_come_back = any(later.spare == entry.member and later.time > entry.time for later in entries)
+        if not has_come_back and f"{SETTLED}{entry}" in text:
+            lines.append(str(entry))
+    return lines
 
 
 def effective(*, members: Iterable[str], spares: Iterable[str], replacements: Iterable[Replacement]) -> Effective:
     """Apply the replacements that are not in the inventory yet, in their order."""
-    current_members, unused_spares, replaced = set(members), set(spares), {}
-    for one in replacements:
-        if one.member in current_members and one.spare in unused_spares:
-            current_members = current_members - {one.member} | {one.spare}
-            unused_spares = unused_spares - {one.spare}
-            replaced[one.member] = one.spare
+    current_members = set(members)
+    unused_spares = set(spares)
+    replaced = {}
+    for entry in replacements:
+        if entry.member in current_members and entry.spare in unused_spares:
+            current_members.remove(entry.member)
+            current_members.add(entry.spare)
+            unused_spares.remove(entry.spare)
+            replaced[entry.member] = entry.spare
     return Effective(members=tuple(sorted(current_members)), spares=tuple(sorted(unused_spares)), replaced=replaced)
 
 
 def remaining(*, members: Collection[str], replacements: Sequence[Replacement]) -> list[Replacement]:
-    """The replacements that are not in the inventory yet.
+    """Return the replacements that are not in the inventory yet.
 
-    The others have to be deleted from the record. They would take effect again if the inventory ever named the same hosts as before.
+    The others have to be deleted from the record. They would take effect again if the inventory ever named the same
+    hosts as before.
     """
-    after = {one.member: one.spare for one in replacements}
+    spare_by_member = {entry.member: entry.spare for entry in replacements}
 
-    def last(spare: str) -> str:
+    def find_final_spare(spare: str) -> str:
         seen: set[str] = set()
-        while spare in after and spare not in members and spare not in seen:
+        while spare in spare_by_member and spare not in members and spare not in seen:
             seen.add(spare)
-            spare = after[spare]
+            spare = spare_by_member[spare]
         return spare
 
-    return [one for one in replacements if one.member in members or last(one.spare) not in members]
+    return [entry for entry in replacements if entry.member in members or find_final_spare(entry.spare) not in members]
 
 
 def problems(
     *, members: Collection[str], spares: Collection[str], replacements: Sequence[Replacement]
 ) -> Iterator[Problem]:
     """Report an inventory that contains only a part of a replacement."""
-    known = effective(members=members, spares=spares, replacements=replacements)
-    for one in replacements:
-        if one.member in known.replaced or any(later.member == one.spare for later in replacements):
+    membership = effective(members=members, spares=spares, replacements=replacements)
+    for entry in replacements:
+        if entry.member in membership.replaced or any(later.member == entry.spare for later in replacements):
             continue
-        if one.member in members and one.spare in members:
+        if entry.member in members and entry.spare in members:
             yield Problem(
-                hosts=(one.member,),
-                what=f"it is an etcd member in the inventory, but {one.spare}, which is one too, has taken its place on {one.time}",
+                hosts=(entry.member,),
+                what=f"it is an etcd member in the inventory, but {entry.spare}, which is one too, has taken its place on {entry.time}",
                 remedy=f"Take it out of the group etcd; or, if it is to be a member again, remove its line from {FILE}",
             )
-        if one.member not in members and one.spare in spares:
+        if entry.member not in members and entry.spare in spares:
             yield Problem(
-                hosts=(one.spare,),
-                what=f"it has taken the place of {one.member} in etcd on {one.time}, but is still in the group etcd_spares",
+                hosts=(entry.spare,),
+                what=f"it has taken the place of {entry.member} in etcd on {entry.time}, but is still in the group etcd_spares",
                 remedy=f"Put it into the group etcd instead; or, if it is no member any more, remove its line from {FILE}",
             )
 
 
-def advice(known: Effective, *, own_group: bool) -> list[str]:
-    """Changes that the user should make in the inventory, a line each."""
-    gone = [name for name in known.replaced if name not in known.replaced.values()]
-    joined = [name for name in known.replaced.values() if name in known.members]
+def advice(membership: Effective, *, own_group: bool) -> list[str]:
+    """Return the changes that the user should make in the inventory, a line each."""
+    gone = [name for name in membership.replaced if name not in membership.replaced.values()]
+    joined = [name for name in membership.replaced.values() if name in membership.members]
     if not joined:
         return []
-    group = (
-        f"in the group etcd: remove {', '.join(gone)}, add {', '.join(joined)}"
-        if own_group
-        else f"make a group etcd of {', '.join(known.members)}"
-    )
-    return [group, f"in the group etcd_spares: remove {', '.join(sorted(known.replaced.values()))}"]
+    spares_change = f"in the group etcd_spares: remove {', '.join(sorted(membership.replaced.values()))}"
+    if own_group:
+        return [f"in the group etcd: remove {', '.join(gone)}, add {', '.join(joined)}", spares_change]
+    return [f"make a group etcd of {', '.join(membership.members)}", spares_change]

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what a cluster is laid out for, and the record of it.
+"""Private to quorate.kubernetes: the record of a cluster's size, and of the defaults that it was built with.
 
-The record is in the folder of the CAs, because no run can change a cluster without that folder.
+The record is in the directory of the CAs, because no run can change a cluster without that directory.
 """
 
 from __future__ import annotations
@@ -20,7 +20,9 @@ FILE = "scale.json"
 WIDE_POD_NETWORK = "10.244.0.0/14"
 """The default of new clusters. It has room for 1,024 nodes, and contains the default of the others."""
 
-DNS_PORT, FORMER_DNS_PORT = DNS_PORTS = (53, 1053)
+DNS_PORT = 53
+FORMER_DNS_PORT = 1053
+DNS_PORTS = (DNS_PORT, FORMER_DNS_PORT)
 
 CHOICES = {
     "events_by_size": "the size decides where Events are stored",
@@ -38,21 +40,27 @@ CHOICES = {
 
 @dataclasses.dataclass(frozen=True)
 class Scale:
-    """The defaults are those of a cluster without a record.
+    """The content of scale.json. The defaults are those of a cluster without a record.
 
     Attributes:
-        size: the largest size that the cluster has had. It does not shrink by itself, because the data of etcd may exceed a lower quota.
+        size: the largest size that the cluster has had. It does not shrink by itself, because the data of etcd may
+            exceed a lower quota.
         without_pools: likewise, for the nodes of the inventory alone.
         pod_network: the default of cluster_pod_network that the cluster was built with; empty for that of the role.
-        events_by_size: whether the size decides where Events are stored. Older clusters may lack the ports, disk or memory for a second etcd.
+        events_by_size: whether the size decides where Events are stored. Older clusters may lack the ports, disk or
+            memory for a second etcd.
         snapshots: whether members save daily snapshots by default. Older clusters may lack the space.
-        local_etcd: whether API servers prefer the member on their own host by default. Older clusters may lack the ports.
+        local_etcd: whether API servers prefer the member on their own host by default. Older clusters may lack the
+            ports.
         merged_eviction: whether a partial evictionHard keeps the other thresholds. Older clusters could begin to evict.
         nftables: whether kube-proxy has this mode by default. It serves NodePorts on fewer addresses.
-        flannel_nftables: likewise for flannel and hostPorts. Older clusters may have rules of iptables that rely on theirs.
+        flannel_nftables: likewise for flannel and hostPorts. Older clusters may have rules of iptables that rely on
+            theirs.
         policies: whether NetworkPolicies are enforced by default. Those of older clusters may block what works today.
-        pool_checks: whether an unfit machine of a pool is refused. The pools of older clusters have to keep growing, so theirs only warn.
-        node_protection: whether nodes reserve resources and shut down gracefully by default. The pods of older clusters may not fit then.
+        pool_checks: whether an unfit machine of a pool is refused. The pools of older clusters have to keep growing, so
+            theirs only warn.
+        node_protection: whether nodes reserve resources and shut down gracefully by default. The pods of older clusters
+            may not fit then.
         dns_port: the port of CoreDNS that the cluster was built with. Its NetworkPolicies may name it.
     """
 
@@ -72,26 +80,26 @@ class Scale:
 
 
 def grown(former: Scale, *, nodes: int, in_pools: int, chosen: int) -> Scale:
-    """The scale for these numbers of nodes. C(chosen) is cluster_size."""
+    """Return the scale for these numbers of nodes. C(chosen) is cluster_size."""
     size = _size_table.size_of(chosen or max(former.size, nodes + in_pools))
-    return dataclasses.replace(
-        former, size=size, without_pools=min(size, _size_table.size_of(max(former.without_pools, nodes)))
-    )
+    without_pools = _size_table.size_of(max(former.without_pools, nodes))
+    return dataclasses.replace(former, size=size, without_pools=min(size, without_pools))
 
 
 def parse(content: bytes | None) -> Scale:
+    """Parse the record. C(content) is None for a cluster without one."""
     if content is None:
         return Scale()
     try:
         values = json.loads(content)
         choices = {name: values.get(name) is True for name in CHOICES}
         port = values.get("dns_port", FORMER_DNS_PORT)
-        found = Scale(values["size"], values["without_pools"], values["pod_network"], dns_port=port, **choices)
-        is_known = (
-            {found.size, found.without_pools} <= set(_size_table.SIZES) and isinstance(port, int) and port in DNS_PORTS
-        )
-        if is_known and (found.pod_network == "" or network(found.pod_network)):
-            return found
+        scale = Scale(values["size"], values["without_pools"], values["pod_network"], dns_port=port, **choices)
+        has_valid_sizes = scale.size in _size_table.SIZES and scale.without_pools in _size_table.SIZES
+        has_valid_port = isinstance(port, int) and port in DNS_PORTS
+        has_valid_network = scale.pod_network == "" or network(scale.pod_network)
+        if has_valid_sizes and has_valid_port and has_valid_network:
+            return scale
     except (AttributeError, KeyError, TypeError, ValueError):
         pass
     raise RecordError(f"{FILE} is damaged")
@@ -102,15 +110,15 @@ def render(scale: Scale) -> bytes:
 
 
 def steps(former: Scale, now: Scale) -> list[str]:
-    """What the record gains, for people."""
-    sizes = (now.size, now.without_pools) != (former.size, former.without_pools)
-    return [
-        *([f"record the pod network {now.pod_network} in {FILE}"] if now.pod_network != former.pod_network else []),
-        *([f"record in {FILE} that the settings are those for up to {now.size} nodes"] if sizes else []),
-        *([f"record in {FILE} that CoreDNS listens on port {now.dns_port}"] if now.dns_port != former.dns_port else []),
-        *(
-            f"record in {FILE} that {words}"
-            for name, words in CHOICES.items()
-            if getattr(now, name) and not getattr(former, name)
-        ),
-    ]
+    """Describe what a run adds to the record, as lines of its plan."""
+    lines = []
+    if now.pod_network != former.pod_network:
+        lines.append(f"record the pod network {now.pod_network} in {FILE}")
+    if now.size != former.size or now.without_pools != former.without_pools:
+        lines.append(f"record in {FILE} that the settings are those for up to {now.size} nodes")
+    if now.dns_port != former.dns_port:
+        lines.append(f"record in {FILE} that CoreDNS listens on port {now.dns_port}")
+    for name, description in CHOICES.items():
+        if getattr(now, name) and not getattr(former, name):
+            lines.append(f"record in {FILE} that {description}")
+    return lines

@@ -18,35 +18,42 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _partial_settings, _schema
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream._validation import Mistake, Validator
 
-POOL_VARIABLES = tuple(
-    variable
-    for program in _schema.PROGRAMS
-    for variable in (program.flags_variable, program.config_variable)
-    if variable and program.kind == "node"
-)
+
+def _list_node_variables() -> Iterator[str]:
+    for program in _schema.PROGRAMS:
+        if program.kind == "node":
+            yield program.flags_variable
+            if program.config_variable:
+                yield program.config_variable
+
+
+POOL_VARIABLES = tuple(_list_node_variables())
 
 
 def check(inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]]) -> tuple[list[Problem], list[str]]:
-    """The errors and the warnings. C(pools) has the variables of the machines of each pool."""
+    """Return the errors and the warnings. C(pools) has the variables of the machines of each pool."""
     versions = _version_checks.valid_versions(inventory)
     programs = [program for program in _schema.PROGRAMS if program.package in versions and _is_used(program, inventory)]
-    found: list[tuple[Mistake, tuple[str, ...], str]] = []
+    errors: list[Problem] = []
+    warnings: list[Problem] = []
+
+    def report(mistakes: Iterator[Mistake], *, hosts: tuple[str, ...] = (), place: str = "") -> None:
+        for mistake in mistakes:
+            problems = errors if mistake.is_error else warnings
+            problems.append(Problem(mistake.what, mistake.remedy, hosts, place))
+
     for program in programs:
         version = versions[program.package]
         for hosts in _group_hosts(program, inventory):
             mistakes = _find_mistakes(
                 program, inventory.variables.get(hosts[0], {}), version=version, inventory=inventory
             )
-            found += [(mistake, tuple(hosts), "") for mistake in mistakes]
+            report(mistakes, hosts=tuple(hosts))
         for pool, variables in pools.items():
             mistakes = _find_mistakes(program, variables, version=version, inventory=inventory)
-            found += [(mistake, (), f"pool {pool}") for mistake in mistakes]
+            report(mistakes, place=f"pool {pool}")
     for pool, variables in pools.items():
-        found += [(mistake, (), f"pool {pool}") for mistake in _flag_checks.check_pool(inventory, variables)]
-    errors: list[Problem] = []
-    warnings: list[Problem] = []
-    for mistake, affected, place in found:
-        (errors if mistake.is_error else warnings).append(Problem(mistake.what, mistake.remedy, affected, place))
+        report(_flag_checks.check_pool(inventory, variables), place=f"pool {pool}")
     return errors, [_format_warning(**entry) for entry in merge(warnings, all_hosts=inventory.hosts)]
 
 
@@ -62,7 +69,7 @@ def _is_used(program: _schema.Program, inventory: Inventory) -> bool:
 
 
 def _group_hosts(program: _schema.Program, inventory: Inventory) -> list[list[str]]:
-    """The hosts of a program, grouped by their settings. Thousands of hosts share the values of their group."""
+    """Return the hosts of a program, grouped by their settings. Thousands of hosts share the values of their group."""
     hosts = {"etcd": [*inventory.etcd, *inventory.etcd_spares], "master": inventory.masters, "node": inventory.nodes}
     groups: dict[tuple[int, int], list[str]] = {}
     for host in hosts[program.kind]:

@@ -9,7 +9,10 @@ import dataclasses
 from typing import Any
 
 SIZES = (100, 200, 600, 1000, 2000, 5000)
-"""The size of a cluster is the first of these that has room for its nodes. There are few, because a step restarts the control plane."""
+"""The size of a cluster is the first of these that has room for its nodes.
+
+There are few, because a step restarts the control plane.
+"""
 
 GIBIBYTE = 2**30
 KOPS = "scalability tests of kOps"
@@ -17,14 +20,15 @@ KOPS = "scalability tests of kOps"
 
 @dataclasses.dataclass(frozen=True)
 class Row:
-    """A setting.
+    """A setting whose default depends on the size of the cluster.
 
     Attributes:
         variable: the variable that overrides it.
         key: its key in this variable; empty if it is the whole value.
         values: its value from each size on. Below the first, the program has its own default.
         source: where the values come from.
-        counts_pools: whether the maximum of pools counts. Their machines may not exist, so they could not run what is planned for them.
+        counts_pools: whether the maximum of pools counts. Their machines may not exist, so they could not run what is
+            planned for them.
     """
 
     variable: str
@@ -64,15 +68,23 @@ ROWS = (
 
 
 def size_of(nodes: int) -> int:
+    """Return the smallest size that has room for this number of nodes, or else the largest one."""
     return next((size for size in SIZES if nodes <= size), SIZES[-1])
 
 
 def settings(*, size: int, without_pools: int, masters: int) -> dict[str, Any]:
-    """What each variable of the table defaults to, or is merged over."""
-    found: dict[str, Any] = {row.variable: {} for row in ROWS}
+    """Return what each variable of the table defaults to, or is merged over."""
+    defaults: dict[str, Any] = {row.variable: {} for row in ROWS}
     for row in ROWS:
-        reached = [value for step, value in row.values.items() if step <= (size if row.counts_pools else without_pools)]
         # A client that is sent away from the only API server gains nothing.
-        if reached and (row.key != "goaway-chance" or masters > 1):
-            found[row.variable] = {**found[row.variable], row.key: reached[-1]} if row.key else reached[-1]
-    return found
+        if row.key == "goaway-chance" and masters <= 1:
+            continue
+        effective_size = size if row.counts_pools else without_pools
+        reached = [value for threshold, value in row.values.items() if threshold <= effective_size]
+        if not reached:
+            continue
+        if row.key:
+            defaults[row.variable][row.key] = reached[-1]
+        else:
+            defaults[row.variable] = reached[-1]
+    return defaults

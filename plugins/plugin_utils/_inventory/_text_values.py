@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: parses the numbers, lists and mappings that INI files and C(-e NAME=VALUE) deliver as text."""
+"""Private to quorate.kubernetes: parses numbers, lists and mappings that INI files and C(-e) deliver as text."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _UNQUOTED = r" *[\w./-]+:(?!//)[^,{}\[\]\"']+"
 
 _MILLISECONDS = {"ms": 1, "s": 1000, "m": 60_000, "min": 60_000, "h": 3_600_000, "d": 86_400_000, "w": 604_800_000}
 # G and GB are left out: they mean powers of 1000 in Kubernetes, and powers of 1024 in systemd.
-_BYTES = {f"{prefix}i{end}": 1024**power for power, prefix in enumerate("KMGT", start=1) for end in ("", "B")}
+_BYTES = {"Ki": 2**10, "KiB": 2**10, "Mi": 2**20, "MiB": 2**20, "Gi": 2**30, "GiB": 2**30, "Ti": 2**40, "TiB": 2**40}
 _UNITS = {
     "milliseconds": (_MILLISECONDS, 1),
     "seconds": (_MILLISECONDS, _MILLISECONDS["s"]),
@@ -36,7 +36,10 @@ _AMOUNT = r"([0-9]+(?:\.[0-9]+)?) ?([A-Za-z]+) ?"
 
 
 def as_number(value: Any, *, unit: str = "") -> int | float | None:
-    """The number that a value such as C("90") or C(1m30s) stands for. It is an int if it is whole, and None if there is none."""
+    """Return the number that a value such as C("90") or C(1m30s) stands for.
+
+    It is an int if it is whole, and None if there is none.
+    """
     text = str(value).strip()
     with contextlib.suppress(ValueError):
         return int(text)
@@ -54,39 +57,56 @@ def _convert_amounts(text: str, unit: str) -> float:
 
 
 def is_truth(value: Any) -> bool:
-    """Whether the filter bool, with which roles read truth values, knows this one."""
+    """Return whether the filter bool, with which roles read truth values, knows this one."""
     return str(value).lower() in ("true", "yes", "on", "1", "false", "no", "off", "0")
 
 
 def as_list(value: Any) -> Any:
-    """The list that a text such as C([a, b]) or C(a,b) stands for. An empty value is an empty list. Everything else is returned as it is."""
+    """Return the list that a text such as C([a, b]) or C(a,b) stands for.
+
+    An empty value is an empty list. Everything else is returned as it is.
+    """
+    if value is None:
+        return []
+    if isinstance(value, tuple):
+        return list(value)
     if not isinstance(value, str):
-        return [] if value is None else list(value) if isinstance(value, tuple) else value
+        return value
     text = str(value).strip()
     if not text.startswith(("[", "{")):
         return [item.strip() for item in text.split(",") if item.strip()]
-    parsed = _parsed(text)
+    parsed = _parse_structure(text)
     if not isinstance(parsed, list) or (not size_problem(parsed) and _is_misread(parsed)):
         return value
-    # YAML would make a number of 1.10, and false of no.
-    return parsed if any(isinstance(item, (dict, list)) for item in parsed) else _yaml(text, yaml.BaseLoader) or parsed
+    if any(isinstance(item, (dict, list)) for item in parsed):
+        return parsed
+    # This loader keeps each item as text. The usual one would make a number of 1.10, and false of no.
+    return _parse_yaml(text, yaml.BaseLoader) or parsed
 
 
 def as_mapping(value: Any) -> Any:
-    """The mapping that a text such as C({a: 1}) stands for. An empty value is an empty mapping. Everything else is returned as it is."""
+    """Return the mapping that a text such as C({a: 1}) stands for.
+
+    An empty value is an empty mapping. Everything else is returned as it is.
+    """
     if not isinstance(value, str):
         return {} if value in (None, []) else value
     text = str(value).strip()
+    if not text:
+        return {}
     if re.fullmatch(rf"\{{{_UNQUOTED}(,{_UNQUOTED})*\}}", text):
         text = re.sub(r"([{,] *[\w./-]+):", r"\1: ", text)
-    parsed = _parsed(text) if text else {}
-    if (not text.startswith("{") and text) or not isinstance(parsed, dict):
+    parsed = _parse_structure(text)
+    if not text.startswith("{") or not isinstance(parsed, dict):
         return value
-    return parsed if size_problem(parsed) or not _is_misread(parsed) else value
+    # The caller reports a value that is too large. It must not be searched recursively.
+    if size_problem(parsed):
+        return parsed
+    return value if _is_misread(parsed) else parsed
 
 
 def whole_numbers(value: Any) -> Any:
-    """A value with 800 in place of each 800.0, which is what a division gives."""
+    """Return a value with 800 in place of each 800.0, which is what a division gives."""
     if isinstance(value, float):
         return int(value) if value.is_integer() else value
     if isinstance(value, dict):
@@ -97,7 +117,7 @@ def whole_numbers(value: Any) -> Any:
 
 
 def is_usable_as_written(written: Any, value: Any) -> bool:
-    """Whether roles come from what is written to this value, with no more than the filters bool, int, as_list and as_mapping."""
+    """Return whether the filters bool, int, as_list and as_mapping turn what is written into this value."""
     if isinstance(value, bool):
         return is_truth(written)
     if isinstance(value, list):
@@ -105,9 +125,10 @@ def is_usable_as_written(written: Any, value: Any) -> bool:
         return isinstance(items, list) and len(items) == len(value) and all(map(is_usable_as_written, items, value))
     if isinstance(value, dict):
         entries = as_mapping(written)
-        return isinstance(entries, dict) and is_usable_as_written(
-            [*entries.items()], [list(entry) for entry in value.items()]
-        )
+        if not isinstance(entries, dict):
+            return False
+        pairs = [list(entry) for entry in value.items()]
+        return is_usable_as_written(list(entries.items()), pairs)
     if isinstance(value, (int, float)):
         with contextlib.suppress(ValueError):
             return type(value)(str(written)) == value
@@ -115,23 +136,26 @@ def is_usable_as_written(written: Any, value: Any) -> bool:
 
 
 def _is_misread(value: Any) -> bool:
-    """Whether YAML has read C({a=1}) or C({a:1}) as a name without a value, at any depth."""
+    """Return whether YAML has read C({a=1}) or C({a:1}) as a name without a value, at any depth."""
     if isinstance(value, dict):
-        return any(_is_misread(item) or (item is None and {"=", ":"} & set(str(name))) for name, item in value.items())
+        names_without_value = [str(name) for name, item in value.items() if item is None]
+        if any("=" in name or ":" in name for name in names_without_value):
+            return True
+        return any(_is_misread(item) for item in value.values())
     return isinstance(value, list) and any(map(_is_misread, value))
 
 
-def _parsed(text: str) -> Any:
-    """JSON, a literal of Python or YAML. None if the text is none of them."""
+def _parse_structure(text: str) -> Any:
+    """Parse JSON, a literal of Python or YAML. Return None if the text is none of them."""
     for parse in (json.loads, ast.literal_eval):
         try:
             return parse(text)
         except (ValueError, TypeError, SyntaxError, RecursionError, MemoryError):
             continue
-    return _yaml(text, yaml.SafeLoader)
+    return _parse_yaml(text, yaml.SafeLoader)
 
 
-def _yaml(text: str, loader: Any) -> Any:
+def _parse_yaml(text: str, loader: Any) -> Any:
     try:
         return yaml.load(text, loader)  # noqa: S506 - safe loaders
     except (yaml.YAMLError, ValueError, RecursionError):
@@ -139,16 +163,17 @@ def _yaml(text: str, loader: Any) -> Any:
 
 
 def size_problem(value: Any) -> str:
-    """Why a value is beyond the limits; empty if it is not. It uses no recursion, so it can be asked first."""
-    level, count = [value], 0
+    """Return why a value is beyond the limits; empty if it is not. It uses no recursion, so it can be asked first."""
+    level = [value]
+    count = 0
     for _depth in range(DEEPEST + 1):
-        containers = [
-            one.values() if isinstance(one, dict) else one for one in level if isinstance(one, (dict, list, tuple))
-        ]
+        containers = [item for item in level if isinstance(item, (dict, list, tuple))]
         if not containers:
             return ""
-        count += sum(len(one) for one in containers)
+        count += sum(len(container) for container in containers)
         if count > MOST_ITEMS:
             return f"has more than {MOST_ITEMS:,} items"
-        level = [item for one in containers for item in one]
+        level = []
+        for container in containers:
+            level.extend(container.values() if isinstance(container, dict) else container)
     return f"is nested more than {DEEPEST} levels deep"

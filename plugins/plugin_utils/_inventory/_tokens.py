@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the record of the tokens of pools that were replaced or deleted.
 
-A token follows from its version. So an older inventory would make it valid again, also where no master is left to say so.
+A token follows from its version. So an older inventory would make it valid again, also where no master is left to say
+so.
 """
 
 from __future__ import annotations
@@ -19,16 +20,17 @@ LINE = re.compile(r"(\S+)\s+needs token_version\s+(\d{1,18})")
 
 
 def parse(text: str) -> dict[str, int]:
-    """The lowest version of each pool that may be used."""
-    return {
-        pool: int(version)
-        for pool, version in _record.parse(text, LINE, file=FILE, example="POOL needs token_version 2")
-    }
+    """Return the lowest version of each pool that may be used."""
+    rows = _record.parse(text, LINE, file=FILE, example="POOL needs token_version 2")
+    return {pool: int(version) for pool, version in rows}
 
 
 def raised(text: str, versions: Mapping[str, int]) -> str:
-    """The record with at least these versions. Pools that have had only one token get no line."""
-    known = parse(text)
-    higher = {pool: version for pool, version in versions.items() if version > known.get(pool, 1)}
-    lines = (f"{pool} needs token_version {version}\n" for pool, version in sorted({**known, **higher}.items()))
-    return HEADING + "".join(lines) if higher else text
+    """Return the record with at least these versions. Pools that have had only one token get no line."""
+    recorded = parse(text)
+    higher = {pool: version for pool, version in versions.items() if version > recorded.get(pool, 1)}
+    if not higher:
+        return text
+    recorded.update(higher)
+    lines = [f"{pool} needs token_version {version}\n" for pool, version in sorted(recorded.items())]
+    return HEADING + "".join(lines)

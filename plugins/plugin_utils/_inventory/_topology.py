@@ -66,7 +66,7 @@ CIPHER_SUITES = (
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
-    """All errors in an inventory."""
+    """Yield all errors in an inventory."""
     yield from _group_checks.problems(inventory)
     yield from _host_checks.problems(inventory)
     yield from _expulsion.problems(inventory.hosts, inventory.expulsions)
@@ -86,30 +86,41 @@ def topology(
     remote: Remote | None = None,
     pool_kinds: Sequence[Sequence[str]] = (),
 ) -> Topology:
-    """The topology of an inventory that has no errors. C(pool_kinds) follow from the settings of each pool.
+    """Return the topology of an inventory that has no errors. C(pool_kinds) follow from the settings of each pool.
 
     The other arguments become the fields of their names.
     """
     services = ipaddress.IPv4Network(inventory.setting("cluster_service_network"))
     versions = _version.packages(_version.parse(inventory.setting("cluster_version")), inventory.versions)
-    programs = inventory.setting("cluster_binaries_directory")
-    masters, etcd = inventory.masters, inventory.etcd
+    binaries_directory = inventory.setting("cluster_binaries_directory")
+    masters = inventory.masters
+    etcd = inventory.etcd
     unused_spares = set(inventory.etcd_spares).difference(masters, inventory.workers, etcd)
     chosen = inventory.setting("cluster_size")
     scale = _scale.grown(
         inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.maximum(inventory), chosen=chosen
     )
     by_size = _size_table.settings(size=scale.size, without_pools=scale.without_pools, masters=len(masters))
-    events = etcd if _separates_events(inventory, by_size) else ()
+    events = etcd if _has_events_store(inventory, by_size) else ()
     without_binaries = {*_version.IMAGES, *_component_table.on_control_node()}
     binaries = {
-        name: f"{programs}/{name}/{version}" for name, version in versions.items() if name not in without_binaries
+        name: f"{binaries_directory}/{name}/{version}"
+        for name, version in versions.items()
+        if name not in without_binaries
     }
     network = _network.network(inventory, binaries=binaries)
     hosts = {
-        host: _host(inventory, host, programs=programs, network=network, events=host in events)
+        host: _build_host(
+            inventory, host, binaries_directory=binaries_directory, network=network, events=host in events
+        )
         for host in inventory.hosts
     }
+    machine_kinds = [host["kinds"] for host in hosts.values()]
+    machine_kinds += [[*kinds, *network["node_kinds"]] for kinds in pool_kinds]
+    leaving = {}
+    for host, lost_kinds in inventory.leaving.items():
+        leaving[host] = _build_host(inventory, host, binaries_directory=binaries_directory, network=network)
+        leaving[host]["kinds"] = list(lost_kinds)
     return Topology(
         run=run,
         directory=directory,
@@ -128,14 +139,9 @@ def topology(
         recorded_versions=dict(inventory.choice.recorded),
         upgrade_versions={**versions, **inventory.choice.by_upgrade},
         upgrade_only=list(inventory.choice.only),
-        packages=_versions.used(
-            [*(host["kinds"] for host in hosts.values()), *([*own, *network["node_kinds"]] for own in pool_kinds)]
-        ),
+        packages=_versions.used(machine_kinds),
         binaries=binaries,
-        images={
-            name: image.references(versions[name], inventory.image_digests.get((name, versions[name]), ""))
-            for name, image in _version.IMAGES.items()
-        },
+        images=_build_image_references(inventory, versions),
         further_images=_further_images.packages(_further_images.references(inventory)),
         components=[component.name for component in _component_table.components()],
         addons=_addon_table.recorded(inventory),
@@ -147,7 +153,7 @@ def topology(
             "cluster_pod_network": inventory.setting("cluster_pod_network"),
             "cluster_service_network": str(services),
             **_network.fixed_settings(inventory, network),
-            "etcd-prefix in masters_api_server_flags": _etcd_prefix(inventory),
+            "etcd-prefix in masters_api_server_flags": _get_etcd_prefix(inventory),
         },
         has_cloud_provider=inventory.setting("cluster_cloud_provider") == "external",
         hooks={name: path for name, path in inventory.setting("cluster_hooks").items() if path},
@@ -160,22 +166,21 @@ def topology(
         pools={name: plain(dataclasses.asdict(pool)) for name, pool in _pool_checks.pools(inventory).items()},
         networks={"pods": inventory.setting("cluster_pod_network"), "services": str(services)},
         services={"api": str(services[1]), "dns": network["dns"][0]},
-        api=_api(inventory, service=str(services[1])),
+        api=_build_api(inventory, service=str(services[1])),
         hosts=hosts,
         network=network,
-        leaving={
-            host: {**_host(inventory, host, programs=programs, network=network), "kinds": list(kinds)}
-            for host, kinds in inventory.leaving.items()
-        },
+        leaving=leaving,
         in_use=[host for host in inventory.hosts if host not in unused_spares],
         etcd=list(etcd),
-        etcd_urls={host: _url(inventory, host, _ports.ETCD_CLIENT) for host in etcd},
-        etcd_initial_cluster=",".join(f"{host}={_url(inventory, host, _ports.ETCD_PEER)}" for host in etcd),
-        etcd_events_urls={host: _url(inventory, host, _ports.EVENTS_CLIENT) for host in events},
-        etcd_events_initial_cluster=",".join(f"{host}={_url(inventory, host, _ports.EVENTS_PEER)}" for host in events),
+        etcd_urls={host: _format_url(inventory, host, _ports.ETCD_CLIENT) for host in etcd},
+        etcd_initial_cluster=",".join(f"{host}={_format_url(inventory, host, _ports.ETCD_PEER)}" for host in etcd),
+        etcd_events_urls={host: _format_url(inventory, host, _ports.EVENTS_CLIENT) for host in events},
+        etcd_events_initial_cluster=",".join(
+            f"{host}={_format_url(inventory, host, _ports.EVENTS_PEER)}" for host in events
+        ),
         etcd_spares=list(inventory.etcd_spares),
         etcd_replaced=dict(inventory.etcd_replaced),
-        expelled={one.host: str(one) for one in inventory.expulsions},
+        expelled={expulsion.host: str(expulsion) for expulsion in inventory.expulsions},
         has_found_addresses=bool(inventory.found_addresses),
         masters=list(masters),
         workers=list(inventory.workers),
@@ -183,16 +188,24 @@ def topology(
     )
 
 
-def _separates_events(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
-    """Whether the hosts of etcd run a second one for Events."""
+def _build_image_references(inventory: Inventory, versions: Mapping[str, str]) -> dict[str, dict[str, str]]:
+    references = {}
+    for name, image in _version.IMAGES.items():
+        pinned_digest = inventory.image_digests.get((name, versions[name]), "")
+        references[name] = image.references(versions[name], pinned_digest)
+    return references
+
+
+def _has_events_store(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
+    """Return whether the hosts of etcd run a second one for Events."""
     chosen: str = inventory.setting("cluster_events_store")
     if chosen == "auto" and inventory.scale.events_by_size and not _cluster_checks.masters_with_overrides(inventory):
         chosen = by_size["cluster_events_store"]
     return chosen == "separate"
 
 
-def _etcd_prefix(inventory: Inventory) -> str:
-    """Where etcd has the objects. With another prefix, the cluster would look empty."""
+def _get_etcd_prefix(inventory: Inventory) -> str:
+    """Return where etcd has the objects. With another prefix, the cluster would look empty."""
     prefixes = {
         inventory.of(host, "masters_api_server_flags", {}).get("etcd-prefix") or "/registry"
         for host in inventory.masters
@@ -200,117 +213,161 @@ def _etcd_prefix(inventory: Inventory) -> str:
     return ", ".join(sorted(map(str, prefixes)))
 
 
-def _outside(inventory: Inventory, host: str) -> str:
-    """The public address or DNS name of a host. A name without a dot is taken as an alias that only SSH knows."""
+def _find_public_name(inventory: Inventory, host: str) -> str:
+    """Return the public address or DNS name of a host.
+
+    A name without a dot is taken as an alias that only SSH knows.
+    """
     connection = inventory.connection(host).lower()
     usable = not address_problem(connection) or (is_domain(connection) and "." in connection)
     return connection if usable and connection != inventory.address(host) else ""
 
 
-def _api(inventory: Inventory, *, service: str) -> Api:
+def _build_api(inventory: Inventory, *, service: str) -> Api:
     port = inventory.setting("cluster_api_port")
     balanced = inventory.setting("cluster_api_balanced")
-    virtual = inventory.setting("cluster_api_virtual_address")
-    text = inventory.setting("cluster_api_endpoint") or (virtual and f"{virtual}:{port}")
-    parsed = endpoint(text)
-    outside = [name for host in inventory.masters if (name := _outside(inventory, host))]
-    extra_names = [
-        *inventory.setting("cluster_api_names"),
-        *([parsed[0]] if parsed else []),
-        *outside,
-        *([virtual] if virtual else []),
-    ]
-    cluster = (
+    virtual_address = inventory.setting("cluster_api_virtual_address")
+    own_endpoint = inventory.setting("cluster_api_endpoint")
+    if virtual_address and not own_endpoint:
+        own_endpoint = f"{virtual_address}:{port}"
+    first_master = inventory.masters[0]
+    master_address = _find_public_name(inventory, first_master) or inventory.address(first_master)
+    public_endpoint = own_endpoint or f"{master_address}:{port}"
+    local_endpoint = f"{LOOPBACK}:{inventory.setting('cluster_api_local_port')}" if balanced else own_endpoint
+
+    alt_names = _collect_api_alt_names(inventory)
+    alt_names.add(service)
+    if host_and_port := endpoint(own_endpoint):
+        alt_names.add(host_and_port[0])
+    if virtual_address:
+        alt_names.add(virtual_address)
+    addresses = {name for name in alt_names if address(name)}
+    return Api(
+        port=port,
+        local=f"https://{local_endpoint}",
+        balanced=balanced,
+        endpoint=f"https://{public_endpoint}",
+        has_own_endpoint=bool(own_endpoint),
+        virtual_address=virtual_address,
+        virtual_router_id=inventory.setting("cluster_api_virtual_router_id") or _derive_router_id(virtual_address),
+        servers={host: _format_url(inventory, host, port) for host in inventory.masters},
+        names=sorted(alt_names - addresses),
+        addresses=sorted(addresses, key=ipaddress.IPv4Address),
+    )
+
+
+def _collect_api_alt_names(inventory: Inventory) -> set[str]:
+    """Return the subject alternative names of API servers: the usual ones, the user's and the masters'."""
+    names = {
         "kubernetes",
         "kubernetes.default",
         "kubernetes.default.svc",
         f"kubernetes.default.svc.{inventory.setting('cluster_domain')}",
-    )
-    first = inventory.masters[0]
-    public_endpoint = text or f"{_outside(inventory, first) or inventory.address(first)}:{port}"
-    return Api(
-        port=port,
-        local=f"https://{LOOPBACK}:{inventory.setting('cluster_api_local_port')}" if balanced else f"https://{text}",
-        balanced=balanced,
-        endpoint=f"https://{public_endpoint}",
-        has_own_endpoint=bool(text),
-        virtual_address=virtual,
-        virtual_router_id=inventory.setting("cluster_api_virtual_router_id")
-        or int(virtual.rpartition(".")[2] or 0)
-        or 255,
-        servers={host: f"https://{inventory.address(host)}:{port}" for host in inventory.masters},
-        names=sorted({*cluster, "localhost", *(name for name in extra_names if not address(name))}),
-        addresses=sorted(
-            {LOOPBACK, service, *(name for name in extra_names if address(name))}, key=ipaddress.IPv4Address
-        ),
-    )
+        "localhost",
+        LOOPBACK,
+    }
+    names.update(inventory.setting("cluster_api_names"))
+    for host in inventory.masters:
+        if public_name := _find_public_name(inventory, host):
+            names.add(public_name)
+    return names
 
 
-def _url(inventory: Inventory, host: str, port: int) -> str:
+def _derive_router_id(virtual_address: str) -> int:
+    """Return the last byte of the address. VRRP has no router ID 0, so 255 replaces it."""
+    last_byte = int(virtual_address.rpartition(".")[2] or 0)
+    return last_byte or 255
+
+
+def _format_url(inventory: Inventory, host: str, port: int) -> str:
     return f"https://{inventory.address(host)}:{port}"
 
 
-def _host(inventory: Inventory, host: str, *, programs: str, network: Network, events: bool = False) -> Host:
-    member, master, worker = host in inventory.etcd, host in inventory.masters, inventory.is_worker(host)
-    kinds = {
-        "etcd": member,
-        "etcd_events": events,
-        "etcd_spare": host in inventory.etcd_spares,
-        "master": master,
-        "node": master or worker,
-        "worker": worker,
-        **{
-            option: (master or worker or member) and bool(inventory.of(host, option, False))
-            for option in _component_table.options()
-        },
-        "metrics_server": master and bool(inventory.of(host, "addons_metrics_server", False)),
-        **dict.fromkeys(_addon_table.kinds(inventory), master or worker),
-        "pool_approver": master and bool(inventory.of(host, "cluster_pools", {})),
-        **{
-            name: (master or worker) and inventory.option(host, "container_runtime_name") == name
-            for name in _component_table.RUNTIMES
-        },
-        _component_table.STATIC_CONTAINERD: (master or worker)
-        and bool(inventory.of(host, "container_runtime_static", False)),
-        **dict.fromkeys(_network.kinds(inventory, host, network), master or worker),
-    }
+def _build_host(
+    inventory: Inventory, host: str, *, binaries_directory: str, network: Network, events: bool = False
+) -> Host:
+    is_master = host in inventory.masters
+    is_worker = inventory.is_worker(host)
     taints = list(inventory.of(host, "node_taints", []))
-    if master and not worker and CONTROL_PLANE_TAINT not in taints:
+    if is_master and not is_worker and CONTROL_PLANE_TAINT not in taints:
         taints.append(CONTROL_PLANE_TAINT)
+    is_dual_stack = len(network["pods"]) > 1
+    ipv6 = ipv6_address(inventory.of(host, "node_address_ipv6", "")) if is_dual_stack else None
     return Host(
         name=node_name(host),
         address=inventory.address(host),
-        address_ipv6=str(ipv6_address(inventory.of(host, "node_address_ipv6", "")) or "")
-        if network["pods"][1:]
-        else "",
+        address_ipv6=str(ipv6) if ipv6 else "",
         address_is_set=bool(inventory.of(host, "node_address", "")),
-        outside=_outside(inventory, host),
-        peer_url=_url(inventory, host, _ports.ETCD_PEER),
-        kinds=[kind for kind, applies in kinds.items() if applies],
+        outside=_find_public_name(inventory, host),
+        peer_url=_format_url(inventory, host, _ports.ETCD_PEER),
+        kinds=_list_kinds(inventory, host, network=network, events=events),
         zone=inventory.of(host, "node_zone", ""),
         region=inventory.of(host, "node_region", ""),
         labels=dict(inventory.of(host, "node_labels", {})),
         taints=taints,
-        requirements=Requirements(
-            clock_skew=inventory.option(host, "node_clock_skew"),
-            free_space=inventory.option(host, "node_free_space"),
-            features=list(inventory.option(host, "node_features") or ()),
-            cgroup_v1=(inventory.option(host, "workers_kubelet_config") or {}).get("failCgroupV1") is False,
-            firewall_configured=inventory.option(host, "node_firewall_networks") is not None,
-            allows_selinux=inventory.of(host, "node_allow_selinux_enforcing", False),
-        ),
-        expects=Expectations(
-            modules=list(inventory.option(host, "node_modules") or ()) if master or worker else [],
-            programs_directory=programs,
-            abilities=_network.abilities(inventory, host, network) if master or worker else {},
-            moved_ports=_moved_ports(inventory, host, network),
-            own_resolver="resolvConf" in inventory.of(host, "workers_kubelet_config", {}),
-            own_programs=inventory.of(host, "artifacts_source", "") == "directory"
-            or "containerd" in inventory.of(host, "artifacts_extra", {}),
-        ),
+        requirements=_build_requirements(inventory, host),
+        expects=_build_expectations(inventory, host, binaries_directory=binaries_directory, network=network),
     )
 
 
-def _moved_ports(inventory: Inventory, host: str, network: Network) -> list[int]:
+def _list_kinds(inventory: Inventory, host: str, *, network: Network, events: bool) -> list[str]:
+    """Return the kinds of a host, which decide its components. The type C(Host) explains them."""
+    is_member = host in inventory.etcd
+    is_master = host in inventory.masters
+    is_worker = inventory.is_worker(host)
+    is_node = is_master or is_worker
+
+    def is_enabled(variable: str) -> bool:
+        return bool(inventory.of(host, variable, False))
+
+    has_kind = {
+        "etcd": is_member,
+        "etcd_events": events,
+        "etcd_spare": host in inventory.etcd_spares,
+        "master": is_master,
+        "node": is_node,
+        "worker": is_worker,
+    }
+    for option in _component_table.options():
+        has_kind[option] = (is_node or is_member) and is_enabled(option)
+    has_kind["metrics_server"] = is_master and is_enabled("addons_metrics_server")
+    for kind in _addon_table.kinds(inventory):
+        has_kind[kind] = is_node
+    has_kind["pool_approver"] = is_master and is_enabled("cluster_pools")
+    for runtime in _component_table.RUNTIMES:
+        has_kind[runtime] = is_node and inventory.option(host, "container_runtime_name") == runtime
+    has_kind[_component_table.STATIC_CONTAINERD] = is_node and is_enabled("container_runtime_static")
+    for kind in _network.kinds(inventory, host, network):
+        has_kind[kind] = is_node
+    return [kind for kind, applies in has_kind.items() if applies]
+
+
+def _build_requirements(inventory: Inventory, host: str) -> Requirements:
+    kubelet_config = inventory.option(host, "workers_kubelet_config") or {}
+    return Requirements(
+        clock_skew=inventory.option(host, "node_clock_skew"),
+        free_space=inventory.option(host, "node_free_space"),
+        features=list(inventory.option(host, "node_features") or ()),
+        cgroup_v1=kubelet_config.get("failCgroupV1") is False,
+        firewall_configured=inventory.option(host, "node_firewall_networks") is not None,
+        allows_selinux=inventory.of(host, "node_allow_selinux_enforcing", False),
+    )
+
+
+def _build_expectations(inventory: Inventory, host: str, *, binaries_directory: str, network: Network) -> Expectations:
+    is_node = host in inventory.masters or inventory.is_worker(host)
+    installs_from_directory = inventory.of(host, "artifacts_source", "") == "directory"
+    replaces_containerd = "containerd" in inventory.of(host, "artifacts_extra", {})
+    return Expectations(
+        modules=list(inventory.option(host, "node_modules") or ()) if is_node else [],
+        programs_directory=binaries_directory,
+        abilities=_network.abilities(inventory, host, network) if is_node else {},
+        moved_ports=_list_moved_ports(inventory, host, network),
+        own_resolver="resolvConf" in inventory.of(host, "workers_kubelet_config", {}),
+        own_programs=installs_from_directory or replaces_containerd,
+    )
+
+
+def _list_moved_ports(inventory: Inventory, host: str, network: Network) -> list[int]:
     moved = {port for port, (variable, key) in _ports.MOVABLE.items() if key in inventory.of(host, variable, {})}
-    return sorted(moved | _network.PLUGINS[network["plugin"]].moved_ports(inventory, host))
+    return sorted(moved | _network.PLUGINS[network["plugin"]].list_moved_ports(inventory, host))

@@ -66,11 +66,14 @@ class VariableError(Exception):
 
 
 def read(value: Any, spec: Spec, *, place: str) -> Any:
-    """Convert a value to its type. C(place) is what messages call it. A result can be read again, and stays the same."""
+    """Convert a value to its type.
+
+    C(place) is what messages call it. A result can be read again, and stays the same.
+    """
     if value is None:
         if spec.get("default") is None and not spec.get("required"):
             return None
-        raise _refuse(f"{place} has no value (null)", spec)
+        raise _make_error(f"{place} has no value (null)", spec)
     kind = spec.get("type", "str")
     if kind not in _READERS:
         return value
@@ -84,7 +87,7 @@ def read(value: Any, spec: Spec, *, place: str) -> Any:
 
 
 def show_form(spec: Spec) -> str:
-    """The remedy that shows a valid value."""
+    """Return the remedy that shows a valid value."""
     if "example" in spec:
         example = spec["example"]
     elif "unit" in spec:
@@ -98,7 +101,7 @@ def show_form(spec: Spec) -> str:
     return f"Write it like {example}"
 
 
-def _refuse(what: str, spec: Spec) -> VariableError:
+def _make_error(what: str, spec: Spec) -> VariableError:
     return VariableError(Problem(what=what, remedy=show_form(spec)))
 
 
@@ -106,7 +109,7 @@ def _show(value: Any, spec: Spec) -> str:
     return "(secret)" if spec.get("no_log") else show(value)
 
 
-def _refuse_type(value: Any, spec: Spec, place: str) -> VariableError:
+def _make_type_error(value: Any, spec: Spec, place: str) -> VariableError:
     kind = spec.get("type", "str")
     remedy = show_form(spec)
     if kind in ("list", "dict") and isinstance(value, str):
@@ -122,34 +125,34 @@ def _read_choice(value: Any, spec: Spec, place: str) -> Any:
         if str(choice).lower() == written:
             return choice
     choices = ", ".join(map(str, spec["choices"]))
-    raise _refuse(f"{place} is {_show(value, spec)}, but only {choices} are possible", spec)
+    raise _make_error(f"{place} is {_show(value, spec)}, but only {choices} are possible", spec)
 
 
 def _read_text(value: Any, spec: Spec, place: str) -> str:
     is_misread = isinstance(value, bool) or (isinstance(value, float) and spec.get("exact"))
     if is_misread or not isinstance(value, (str, int, float)):
-        raise _refuse_type(value, spec, place)
+        raise _make_type_error(value, spec, place)
     return str(value)
 
 
 def _read_boolean(value: Any, spec: Spec, place: str) -> bool:
     text = str(value).strip().lower()
     if text not in BOOLEANS:
-        raise _refuse_type(value, spec, place)
+        raise _make_type_error(value, spec, place)
     return bool(boolean(text))
 
 
 def _read_number(value: Any, spec: Spec, place: str) -> int | float:
     number = _text_values.as_number(value, unit=spec.get("unit", ""))
     if number is None or (spec["type"] == "int" and not isinstance(number, int)):
-        raise _refuse_type(value, spec, place)
+        raise _make_type_error(value, spec, place)
     return number if spec["type"] == "int" else float(str(number))
 
 
 def _parse_text(value: Any, parse: Callable[[Any], Any], spec: Spec, place: str) -> Any:
     parsed = parse(value)
     if isinstance(value, str) and (reason := _text_values.size_problem(parsed)):
-        raise _refuse(f"{place} {reason}", spec)
+        raise _make_error(f"{place} {reason}", spec)
     return parsed
 
 
@@ -173,7 +176,7 @@ def _read_list(value: Any, spec: Spec, place: str) -> list[Any]:
     if kind == "dict" and isinstance(items, Mapping):
         items = [items] if items else []
     if not isinstance(items, list):
-        raise _refuse_type(value, spec, place)
+        raise _make_type_error(value, spec, place)
     if kind == "path" and any(isinstance(item, str) and "\n" in item for item in items):
         raise VariableError(
             Problem(what=f"{place} has something other than a path", remedy="Name the file, and not its content")
@@ -190,7 +193,7 @@ def _read_list(value: Any, spec: Spec, place: str) -> list[Any]:
 def _read_mapping(value: Any, spec: Spec, place: str) -> dict[str, Any]:
     parsed = _parse_text(value, _text_values.as_mapping, spec, place)
     if not isinstance(parsed, Mapping):
-        raise _refuse_type(value, spec, place)
+        raise _make_type_error(value, spec, place)
     given = {str(key): item for key, item in parsed.items()}
     if "entries" in spec:
         return _read_entries(given, spec, place)
@@ -216,16 +219,16 @@ def _read_options(given: Mapping[str, Any], spec: Spec, place: str) -> dict[str,
             if not _read_boolean(given[spec["switch"]], options[spec["switch"]], place):
                 return {spec["switch"]: False}
     if unknown := [key for key in given if key not in options]:
-        raise VariableError(
-            *(Problem(f"{place} has an unknown key {show(key)}", _advise(key, given, spec)) for key in unknown)
-        )
+        problems = [Problem(f"{place} has an unknown key {show(key)}", _advise(key, given, spec)) for key in unknown]
+        raise VariableError(*problems)
     filled = {key: item for key, item in given.items() if not is_empty(item)}
     for key, option in options.items():
         if key in filled:
             continue
         if option.get("required"):
-            raise _refuse(f"{place} has no {key}", spec)
-        if key in given and (None if given[key] is None else "") in option.get("refuses", ()):
+            raise _make_error(f"{place} has no {key}", spec)
+        empty_value = None if given.get(key) is None else ""
+        if key in given and empty_value in option.get("refuses", ()):
             what = f"{place}.{key} is empty, as from an environment variable that is not set"
             raise VariableError(Problem(what=what, remedy=f"{show_form(option)}, or remove the key"))
     parts = [(item, options[key], f"{place}.{key}") for key, item in filled.items()]
@@ -233,14 +236,14 @@ def _read_options(given: Mapping[str, Any], spec: Spec, place: str) -> dict[str,
 
 
 def _advise(key: str, given: Mapping[str, Any], spec: Spec) -> str:
-    """What to do with an unknown key. Its meaning counts before its spelling."""
+    """Return what to do with an unknown key. Its meaning counts before its spelling."""
     written = re.sub(r"(?<=[a-z])(?=[A-Z])|-", "_", key).lower()
     for advice, keys in spec.get("hints", {}).items():
         if written in keys.split():
             return str(advice)
     unused = [option for option in spec["options"] if option not in given]
-    if meant := closest(written, unused):
-        return f"Did you mean {meant}?"
+    if intended := closest(written, unused):
+        return f"Did you mean {intended}?"
     return f"Remove it. The keys are {', '.join(spec['options'])}"
 
 

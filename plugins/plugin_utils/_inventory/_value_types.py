@@ -16,14 +16,18 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values, _variable_rules
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._empty_values import Spec
 
-# The programs that get these settings refuse 800.0 for a whole number. Kubernetes accepts it in its configuration files.
+# The programs that get these settings refuse 800.0 for a whole number. Kubernetes accepts it in its configuration
+# files.
 NEED_WHOLE_NUMBERS = re.compile(
     r"container_runtime_config|flannel_(backend|network|cni_config)|node_(sysctls|journald_config)"
 )
 
 
 def _strip_slashes(value: Any) -> Any:
-    """A shell completes a directory with a slash, and a path that is built from it has two."""
+    """Remove trailing and doubled slashes.
+
+    A shell completes a directory with a slash, and a path that is built from it has two.
+    """
     if isinstance(value, list):
         return [_strip_slashes(item) for item in value]
     if not isinstance(value, str):
@@ -36,7 +40,7 @@ def _strip_slashes_of_list(value: Any) -> Any:
 
 
 def _split_names(value: Any) -> Any:
-    """Each item of a list may have several names. An INI file delivers a name of digits as a number."""
+    """Flatten a list whose items may have several names. An INI file delivers a name of digits as a number."""
     items = value if isinstance(value, (list, tuple)) else [value]
     names = []
     for item in items:
@@ -46,7 +50,7 @@ def _split_names(value: Any) -> Any:
 
 
 def _parse_labels(value: Any) -> Any:
-    """Labels as kubectl and kubelet take them: KEY=VALUE."""
+    """Convert labels in the notation of kubectl, KEY=VALUE, to a mapping."""
     items = _text_values.as_list(value)
     if isinstance(items, list) and all(isinstance(item, str) and "=" in item for item in items):
         return dict(item.split("=", 1) for item in items)
@@ -54,7 +58,7 @@ def _parse_labels(value: Any) -> Any:
 
 
 def _format_taints(value: Any) -> Any:
-    """Taints as a Node has them: mappings with key, value and effect."""
+    """Convert taints in the notation of a Node, mappings with key, value and effect, to texts."""
     items = [value] if isinstance(value, Mapping) else _text_values.as_list(value)
     return [_format_taint(item) for item in items] if isinstance(items, list) else value
 
@@ -71,7 +75,7 @@ def _format_taint(taint: Any) -> Any:
 
 
 def _lower_flags(value: Any) -> Any:
-    """Traefik ignores the case of flags. Only one spelling replaces a flag of the template."""
+    """Normalize the flags of Traefik, which ignores their case. Only one spelling replaces a flag of the template."""
     flags = _text_values.as_mapping(value)
     if not isinstance(flags, Mapping):
         return value
@@ -260,7 +264,7 @@ STRUCTURES: Mapping[str, Spec] = {
 
 
 def complete(name: str, spec: Spec) -> Spec:
-    """The argument specification of a variable, with all else that is known of its type."""
+    """Return the argument specification of a variable, with all else that is known of its type."""
     if name in STRUCTURES:
         return {**spec, **STRUCTURES[name]}
     if name in _variable_rules.HOST_PATHS or name == "flannel_etcd_prefix":

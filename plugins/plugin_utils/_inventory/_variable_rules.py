@@ -37,7 +37,7 @@ HOST_PATHS = (
 )
 MAY_BE_EMPTY = ("etcd_log_directory", "node_firewall_networks", "workers_network_ready_path")
 
-_LARGEST = 2**63 - 1
+_MAX_NUMBER = 2**63 - 1
 _WEEK = 7 * 24 * 3600
 _BATCH_SIZE = re.compile(r"[1-9]\d*|(?:[1-9]\d?|100)%", re.ASCII)
 _KERNEL_MODULE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_-]*")
@@ -61,27 +61,26 @@ class Rule:
     """A rule for the value of a variable.
 
     Attributes:
-        words: description of a valid value.
-        fits: checks a value.
-        each: whether the rule applies to each item of a list or mapping, and not to the whole value.
+        description: what a valid value is, for messages.
+        is_valid: checks a value.
+        per_item: whether the rule applies to each item of a list or mapping, and not to the whole value.
         secret: whether messages must not contain the value.
     """
 
-    words: str
-    fits: Callable[[Any], bool]
-    each: bool = True
+    description: str
+    is_valid: Callable[[Any], bool]
+    per_item: bool = True
     secret: bool = False
 
 
-def _numbers(words: str, least: float, most: float = _LARGEST) -> Rule:
+def _require_range(description: str, minimum: float, maximum: float = _MAX_NUMBER) -> Rule:
+    upper_bound = "on" if maximum == _MAX_NUMBER else f"to {maximum}"
     # This also rejects NaN, which YAML allows.
-    return Rule(
-        f"{words} from {least} {'on' if most == _LARGEST else f'to {most}'}", lambda value: least <= value <= most
-    )
+    return Rule(f"{description} from {minimum} {upper_bound}", lambda value: minimum <= value <= maximum)
 
 
-def _texts(words: str, pattern: re.Pattern[str]) -> Rule:
-    return Rule(words, lambda value: pattern.fullmatch(value) is not None)
+def _require_pattern(description: str, pattern: re.Pattern[str]) -> Rule:
+    return Rule(description, lambda value: pattern.fullmatch(value) is not None)
 
 
 def _is_batch_size(value: Any) -> bool:
@@ -89,7 +88,7 @@ def _is_batch_size(value: Any) -> bool:
 
 
 def _is_sysctl(item: Mapping[str, Any]) -> bool:
-    """Whether a name and its value are a valid line of sysctl.d. Without a value no line is written."""
+    """Return whether a name and its value are a valid line of sysctl.d. Without a value no line is written."""
     [(name, value)] = item.items()
     return _SYSCTL.fullmatch(name) is not None and (value is None or _is_line(value))
 
@@ -111,11 +110,11 @@ def _is_traefik_flag(item: Mapping[str, Any]) -> bool:
 
 def _are_renewable(value: Any) -> bool:
     names = [name.strip() for name in str(value).split(",")]
-    return {*names} <= {"", _pki_model.ALL, *_pki_model.COMPONENTS}
+    return set(names) <= {"", _pki_model.ALL, *_pki_model.COMPONENTS}
 
 
 def _is_release(value: str) -> bool:
-    """These words would seem to accept every package, and accept none."""
+    """Refuse the words that would seem to accept every package, and accept none."""
     return value.lower() not in ("true", "yes", "on", "1", "all", "*")
 
 
@@ -125,52 +124,57 @@ def _is_line(value: Any) -> bool:
     )
 
 
-_WAIT = _numbers("a number of seconds", 1, _WEEK)
-_SECONDS = _numbers("a number of seconds", 0)
-_KEPT = _numbers("a number (0 keeps all)", 0)
-_BYTES = _numbers("a number of bytes", 0)
-_DAYS = _numbers("a number of days", 1, _pki_model.LONGEST_DAYS)
+_TIMEOUT = _require_range("a number of seconds", 1, _WEEK)
+_SECONDS = _require_range("a number of seconds", 0)
+_RETENTION = _require_range("a number (0 keeps all)", 0)
+_BYTES = _require_range("a number of bytes", 0)
+_DAYS = _require_range("a number of days", 1, _pki_model.LONGEST_DAYS)
 # Ansible treats 0 as all hosts at once.
-_BATCH = Rule("a number of hosts from 1 on, or a percentage from 1% to 100%,", _is_batch_size, each=False)
+_BATCH = Rule("a number of hosts from 1 on, or a percentage from 1% to 100%,", _is_batch_size, per_item=False)
 
-# Long passphrases prevent brute-force attacks on a copy of the file, because ansible-vault uses only 10,000 rounds of key derivation.
+# Long passphrases prevent brute-force attacks on a copy of the file, because ansible-vault uses only 10,000 rounds of
+# key derivation.
 _PASSPHRASE = Rule("a text of at least 16 characters", lambda value: value == "" or len(value) >= 16, secret=True)
 
 RULES: Mapping[str, Rule] = {
-    "addons_coredns_replicas": _numbers("a number of pods", 1),
+    "addons_coredns_replicas": _require_range("a number of pods", 1),
     "addons_ingress_certificate": Rule(
         "the name of a Secret in kube-system", lambda value: value == "" or is_domain(value)
     ),
     "addons_ingress_flags": Rule("a flag, such as log.level, with a value or a list", _is_traefik_flag),
-    "addons_ingress_replicas": _numbers("a number of pods", 1),
+    "addons_ingress_replicas": _require_range("a number of pods", 1),
     "artifacts_accept_unpinned": Rule("PACKAGE or PACKAGE=VERSION, such as flannel,", _is_release),
-    "bundle_architectures": Rule("a list with amd64, arm64 or both", bool, each=False),
-    "bundle_control_architecture": _texts("amd64 or arm64", re.compile(r"|amd64|arm64")),
-    "bundle_images": _texts("an image with a tag, as NAME:TAG or NAME:TAG@DIGEST,", _further_images.REFERENCE),
-    "bundle_python": _texts('a version of Python from 3.11 on, such as "3.13",', re.compile(r"|3\.(1[1-9]|[2-9]\d)")),
-    "bundle_versions": _texts(
+    "bundle_architectures": Rule("a list with amd64, arm64 or both", bool, per_item=False),
+    "bundle_control_architecture": _require_pattern("amd64 or arm64", re.compile(r"|amd64|arm64")),
+    "bundle_images": _require_pattern(
+        "an image with a tag, as NAME:TAG or NAME:TAG@DIGEST,", _further_images.REFERENCE
+    ),
+    "bundle_python": _require_pattern(
+        'a version of Python from 3.11 on, such as "3.13",', re.compile(r"|3\.(1[1-9]|[2-9]\d)")
+    ),
+    "bundle_versions": _require_pattern(
         "a version of Kubernetes, as MAJOR.MINOR.PATCH,", re.compile(f"v?{_version.PATTERN.pattern}")
     ),
-    "cluster_accept_unsupported": _texts(
+    "cluster_accept_unsupported": _require_pattern(
         "kubernetes or etcd with one minor version, such as kubernetes=1.38,", _MINOR_VERSION
     ),
-    "cluster_api_virtual_router_id": _numbers("a number", 0, 255),
-    "cluster_history_length": _numbers("a number of runs", 1),
-    "cluster_remote_keep": _KEPT,
-    "cluster_size": _numbers("a number of nodes", 0),
-    "addons_metrics_server_replicas": _numbers("a number of pods", 1),
-    "addons_ready_timeout": _WAIT,
-    "adopt_timeout": _WAIT,
-    "diagnose_lines": _numbers("a number of lines", 1, 10_000),
+    "cluster_api_virtual_router_id": _require_range("a number", 0, 255),
+    "cluster_history_length": _require_range("a number of runs", 1),
+    "cluster_remote_keep": _RETENTION,
+    "cluster_size": _require_range("a number of nodes", 0),
+    "addons_metrics_server_replicas": _require_range("a number of pods", 1),
+    "addons_ready_timeout": _TIMEOUT,
+    "adopt_timeout": _TIMEOUT,
+    "diagnose_lines": _require_range("a number of lines", 1, 10_000),
     "drill_schedule": Rule("a systemd OnCalendar expression, such as weekly,", is_calendar),
-    "drill_snapshot": _texts("latest, or the path of a snapshot,", _LINE),
-    "drill_timeout": _WAIT,
-    "drill_unit": _texts("a name of a unit, such as quorate-drill,", _UNIT),
+    "drill_snapshot": _require_pattern("latest, or the path of a snapshot,", _LINE),
+    "drill_timeout": _TIMEOUT,
+    "drill_unit": _require_pattern("a name of a unit, such as quorate-drill,", _UNIT),
     "etcd_defragment_minimum": _BYTES,
-    "etcd_defragment_threshold": _numbers("a percentage", 1, 100),
-    "etcd_ready_timeout": _WAIT,
-    "etcd_snapshot_destination_keep": _KEPT,
-    "etcd_snapshot_keep": _KEPT,
+    "etcd_defragment_threshold": _require_range("a percentage", 1, 100),
+    "etcd_ready_timeout": _TIMEOUT,
+    "etcd_snapshot_destination_keep": _RETENTION,
+    "etcd_snapshot_keep": _RETENTION,
     "etcd_snapshot_schedule": Rule(
         "a systemd OnCalendar expression, such as daily or *-*-* 02:00,",
         lambda value: value == "" or is_calendar(value),
@@ -179,13 +183,13 @@ RULES: Mapping[str, Rule] = {
     "etcd_snapshot_spread": _SECONDS,
     "flannel_etcd_prefix": Rule("a path of plain names, such as /coreos.com/network,", is_path),
     "heal_after": _SECONDS,
-    "heal_every": _numbers("a number of seconds", 1),
+    "heal_every": _require_range("a number of seconds", 1),
     "heal_cooldown": _SECONDS,
     "heal_pause": _SECONDS,
-    "heal_per_day": _numbers("a number (0 is any)", 0),
-    "heal_watcher_unit": _texts("a name of a unit, such as quorate-watch,", _UNIT),
-    "load_balancer_check_interval": _numbers("a number of milliseconds", 1, 60000),
-    "log_shipper_endpoint": _texts(
+    "heal_per_day": _require_range("a number (0 is any)", 0),
+    "heal_watcher_unit": _require_pattern("a name of a unit, such as quorate-watch,", _UNIT),
+    "load_balancer_check_interval": _require_range("a number of milliseconds", 1, 60000),
+    "log_shipper_endpoint": _require_pattern(
         "https://HOST:PORT or http://HOST:PORT (OTLP), or syslog+tls://HOST:PORT or syslog+tcp://HOST:PORT",
         _LOG_ENDPOINT,
     ),
@@ -193,89 +197,95 @@ RULES: Mapping[str, Rule] = {
     "masters_admission_config": Rule(
         "the name of an admission plugin and a mapping of its settings", _is_plugin_config
     ),
-    "masters_admission_plugins": _texts("a name of an admission plugin, such as AlwaysPullImages,", _ADMISSION_PLUGIN),
-    "masters_pod_security_exempt_namespaces": _texts("a name of a namespace", _NAMESPACE),
-    "masters_ready_timeout": _WAIT,
-    "masters_shutdown_delay": _texts("a duration, such as 3s or 1m30s,", _duration.PATTERN),
-    "node_answer_timeout": _numbers("a number of seconds", 1),
-    "node_package_lock_timeout": _numbers("a number of seconds", 1),
-    "node_clock_skew": _numbers("a number of seconds", 0.1),
+    "masters_admission_plugins": _require_pattern(
+        "a name of an admission plugin, such as AlwaysPullImages,", _ADMISSION_PLUGIN
+    ),
+    "masters_pod_security_exempt_namespaces": _require_pattern("a name of a namespace", _NAMESPACE),
+    "masters_ready_timeout": _TIMEOUT,
+    "masters_shutdown_delay": _require_pattern("a duration, such as 3s or 1m30s,", _duration.PATTERN),
+    "node_answer_timeout": _require_range("a number of seconds", 1),
+    "node_package_lock_timeout": _require_range("a number of seconds", 1),
+    "node_clock_skew": _require_range("a number of seconds", 0.1),
     "node_firewall_networks": Rule(
         "an IPv4 network, such as 192.0.2.0/24, or an IPv6 network",
         lambda value: bool(network(value) or ipv6_network(value)),
     ),
     "node_free_space": _BYTES,
     "node_journald_config": Rule("a name of a setting of journald and its value on one line", _is_journald_setting),
-    "node_modules": _texts("a name of a kernel module, such as br_netfilter,", _KERNEL_MODULE),
+    "node_modules": _require_pattern("a name of a kernel module, such as br_netfilter,", _KERNEL_MODULE),
     "node_sysctls": Rule("a name of a kernel setting and a text or a number on one line", _is_sysctl),
-    "pki_admin_groups": _texts("a text of 1 to 64 characters", _SUBJECT),
-    "pki_admin_name": _texts("a text of 1 to 64 characters", _SUBJECT),
-    "pki_archive_keep": _KEPT,
+    "pki_admin_groups": _require_pattern("a text of 1 to 64 characters", _SUBJECT),
+    "pki_admin_name": _require_pattern("a text of 1 to 64 characters", _SUBJECT),
+    "pki_archive_keep": _RETENTION,
     "pki_archive_passphrase": _PASSPHRASE,
-    "pki_authority_days": _numbers("a number of days", _pki_model.SHORTEST_AUTHORITY_DAYS, _pki_model.LONGEST_DAYS),
+    "pki_authority_days": _require_range(
+        "a number of days", _pki_model.SHORTEST_AUTHORITY_DAYS, _pki_model.LONGEST_DAYS
+    ),
     "pki_backup_schedule": Rule("a systemd OnCalendar expression, such as daily,", is_calendar),
-    "pki_backup_unit": _texts("a name of a unit, such as quorate-backup,", _UNIT),
+    "pki_backup_unit": _require_pattern("a name of a unit, such as quorate-backup,", _UNIT),
     "pki_certificate_days": _DAYS,
     "pki_passphrase": _PASSPHRASE,
     "pki_renew": Rule(f"{_pki_model.ALL}, or one or more of {', '.join(_pki_model.COMPONENTS)}", _are_renewable),
     "pki_renew_before_days": _DAYS,
     "pki_renewal_schedule": Rule("a systemd OnCalendar expression, such as weekly,", is_calendar),
-    "pki_renewal_unit": _texts("a name of a unit, such as quorate-renew,", _UNIT),
-    "pki_user": _texts("a name of letters, digits and .@_-", _USER),
+    "pki_renewal_unit": _require_pattern("a name of a unit, such as quorate-renew,", _UNIT),
+    "pki_user": _require_pattern("a name of letters, digits and .@_-", _USER),
     "pki_user_days": _DAYS,
     "pools_batch": _BATCH,
-    "pools_certificate_days": _numbers("a number of days", 1, 365),
+    "pools_certificate_days": _require_range("a number of days", 1, 365),
     "pools_forget_after": Rule(
-        "0, or a number of seconds from 30 on,", lambda value: value == 0 or 30 <= value <= _LARGEST
+        "0, or a number of seconds from 30 on,", lambda value: value == 0 or 30 <= value <= _MAX_NUMBER
     ),
-    "pools_ready_timeout": _WAIT,
-    "reboot_timeout": _WAIT,
-    "remove_drain_timeout": _WAIT,
-    "reset_grace_period": _numbers("a number of seconds", 0, _WEEK),
+    "pools_ready_timeout": _TIMEOUT,
+    "reboot_timeout": _TIMEOUT,
+    "remove_drain_timeout": _TIMEOUT,
+    "reset_grace_period": _require_range("a number of seconds", 0, _WEEK),
     "rotate_token_seconds": _SECONDS,
-    "smoke_test_sample": _numbers("a number of nodes", 2),
-    "smoke_test_timeout": _WAIT,
-    "status_backup_days": _numbers("a number of days", 1),
-    "status_drill_days": _numbers("a number of days (0 is never)", 0),
+    "smoke_test_sample": _require_range("a number of nodes", 2),
+    "smoke_test_timeout": _TIMEOUT,
+    "status_backup_days": _require_range("a number of days", 1),
+    "status_drill_days": _require_range("a number of days (0 is never)", 0),
     "status_wait": _SECONDS,
     "upgrade_batch": _BATCH,
-    "upgrade_max_failures": _numbers("a number of nodes", 0),
+    "upgrade_max_failures": _require_range("a number of nodes", 0),
     "workers_batch": _BATCH,
-    "workers_drain_timeout": _WAIT,
-    "workers_ready_timeout": _WAIT,
+    "workers_drain_timeout": _TIMEOUT,
+    "workers_ready_timeout": _TIMEOUT,
 }
 
 
 def find_unit(name: str) -> str:
-    """What a variable counts, as its rule or its name says. Empty unless that is a time or a size."""
-    words = RULES[name].words if name in RULES else ""
-    found = re.search(r"number of (seconds|milliseconds|days|bytes)", words) or re.search(r"_(bytes)$", name)
-    return found[1] if found else ""
+    """Return what a variable counts, as its rule or its name says. Empty unless that is a time or a size."""
+    description = RULES[name].description if name in RULES else ""
+    match = re.search(r"number of (seconds|milliseconds|days|bytes)", description) or re.search(r"_(bytes)$", name)
+    return match[1] if match else ""
 
 
 def reasons(name: str, value: Any, *, default: Any = None) -> Iterator[str]:
-    """Errors in a value, one for each wrong part of it. Messages about a path use `default` as an example."""
+    """Yield the errors in a value, one for each wrong part of it. Messages about a path use `default` as an example."""
     if name in MAY_BE_EMPTY and value in ("", None):
         return
     rule = RULES.get(name)
     if rule is None and name in HOST_PATHS and value is not None:
         example = default if isinstance(default, str) and default else "/srv/data"
         rule = Rule(f"an absolute path of plain names, such as {example},", is_path)
-    if rule is not None:
+    if rule is None:
+        return
+    parts = _split_value(value) if rule.per_item else [(" is", value)]
+    for place, part in parts:
         # Every other variable with a rule needs a value, so None is an error.
-        parts = _parts(value) if rule.each else [(" is", value)]
-        wrong = [
-            (place, "(secret)" if rule.secret else show(part))
-            for place, part in parts
-            if part is None or not rule.fits(part)
-        ]
-        yield from (f"{place} {shown}, but {rule.words} is needed" for place, shown in wrong)
+        if part is None or not rule.is_valid(part):
+            shown = "(secret)" if rule.secret else show(part)
+            yield f"{place} {shown}, but {rule.description} is needed"
 
 
-def _parts(value: Any) -> Iterator[tuple[str, Any]]:
+def _split_value(value: Any) -> Iterator[tuple[str, Any]]:
+    """Yield the items of a value, each after the words that follow the name of its variable in a message."""
     if isinstance(value, list):
-        yield from ((f"[{number}] is", item) for number, item in enumerate(value))
+        for index, item in enumerate(value):
+            yield f"[{index}] is", item
     elif isinstance(value, Mapping):
-        yield from ((" has", {name: item}) for name, item in value.items())
+        for name, item in value.items():
+            yield " has", {name: item}
     else:
         yield " is", value

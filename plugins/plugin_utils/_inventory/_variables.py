@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: checks the variables of an inventory against the argument specifications of the roles.
 
-Ansible checks the arguments of a role only when the role runs. It stops at the first host, and ignores misspelt names. This check covers all variables
-of all hosts before anything runs.
+Ansible checks the arguments of a role only when the role runs. It stops at the first host, and ignores misspelt names.
+This check covers all variables of all hosts before anything runs.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import distance
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_within_edits
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _empty_values,
@@ -62,7 +62,7 @@ SYNONYMS = {
 }
 
 
-_UNFIT = object()
+_INVALID = object()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -80,7 +80,10 @@ class Declared:
         return self.specs[name].get("default")
 
     def means_default(self, name: str, value: Any) -> bool:
-        """Whether a value is empty, and so stands for the default. An empty text is a value of its own where the specification says so."""
+        """Return whether a value is empty, and so stands for the default.
+
+        An empty text is a value of its own where the specification says so.
+        """
         if name not in self.specs or not _empty_values.is_empty(value):
             return False
         spec = self.specs[name]
@@ -88,15 +91,16 @@ class Declared:
             return name not in NULL_IS_NONE
         if name.startswith("cluster_") or spec.get("type", "str") not in ("str", "path", "raw"):
             return True
-        return spec.get("default") not in ("", []) and (
-            bool(value) or not _empty_values.says(spec, _empty_values.HAS_MEANING)
-        )
+        if spec.get("default") in ("", []):
+            return False
+        is_meaningful = value == "" and _empty_values.says(spec, _empty_values.HAS_MEANING)
+        return not is_meaningful
 
     def type_of(self, name: str) -> _empty_values.Spec:
         return _value_types.complete(name, self.specs[name])
 
     def read(self, name: str, value: Any) -> Any:
-        """A value as the roles have to get it. Raises C(VariableError)."""
+        """Return a value as the roles have to get it. Raises C(VariableError)."""
         if _empty_values.is_off(value, self.specs[name]):
             return ""
         try:
@@ -107,7 +111,7 @@ class Declared:
             raise
 
     def read_structure(self, name: str, value: Any) -> Any:
-        """A list or mapping with all its entries, at the place where it is used. Null is an empty one."""
+        """Return a list or mapping with all its entries, at the place where it is used. Null is an empty one."""
         return _value_reader.read("" if value is None else value, self.type_of(name), place=name)
 
 
@@ -140,24 +144,24 @@ def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked
     problems: list[Problem] = []
     # Hosts share the values of their groups, so each is checked once.
     results: dict[tuple[str, int], tuple[Any, list[Problem]]] = {}
-    others: dict[tuple[str, tuple[str, ...]], list[str]] = {}
+    hosts_by_unknown_name: dict[tuple[str, tuple[str, ...]], list[str]] = {}
     samples: dict[str, Any] = {}
     for host, variables in hosts.items():
-        fitting = values.setdefault(host, {})
+        valid_values = values.setdefault(host, {})
         foreign = foreign_patterns(variables, known=known)
         for name, value in variables.items():
             if name not in known.specs:
-                others.setdefault((name, foreign), []).append(host)
+                hosts_by_unknown_name.setdefault((name, foreign), []).append(host)
                 samples[name] = value
                 continue
             if (name, id(value)) not in results:
-                results[name, id(value)] = _checked(name, value, known=known)
-            result, found = results[name, id(value)]
-            if result is not _UNFIT:
-                fitting[name] = result
-            problems += [dataclasses.replace(problem, hosts=(host,)) for problem in found]
+                results[name, id(value)] = _check_value(name, value, known=known)
+            result, value_problems = results[name, id(value)]
+            if result is not _INVALID:
+                valid_values[name] = result
+            problems += [dataclasses.replace(problem, hosts=(host,)) for problem in value_problems]
     doubtful = set()
-    for (name, foreign), names in others.items():
+    for (name, foreign), names in hosts_by_unknown_name.items():
         if problem := unknown(name, known=known, foreign=foreign, value=samples[name]):
             problems.append(dataclasses.replace(problem, hosts=tuple(names)))
         elif not is_foreign(name, foreign) and (name.startswith(known.prefixes) or resembled(name, known=known)):
@@ -165,11 +169,11 @@ def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked
     return Checked(values=values, problems=tuple(problems), doubtful=tuple(sorted(doubtful)))
 
 
-def _checked(name: str, value: Any, *, known: Declared) -> tuple[Any, list[Problem]]:
+def _check_value(name: str, value: Any, *, known: Declared) -> tuple[Any, list[Problem]]:
     try:
         result = known.read(name, value)
     except VariableError as error:
-        return _UNFIT, list(error.problems)
+        return _INVALID, list(error.problems)
     spec = known.type_of(name)
     has_example = "example" in spec or (spec.get("default") and "{{" not in str(spec["default"]))
     # The words of a rule show the form too.
@@ -179,10 +183,13 @@ def _checked(name: str, value: Any, *, known: Declared) -> tuple[Any, list[Probl
 
 
 def foreign_patterns(variables: Mapping[str, Any], *, known: Declared) -> tuple[str, ...]:
-    """The patterns of the variables that belong to something else. Those of a host add to the default."""
+    """Return the patterns of the variables that belong to something else. Those of a host add to the default."""
     given = _text_values.as_list(variables.get(FOREIGN))
     default = known.default(FOREIGN) if FOREIGN in known.specs else ()
-    return tuple(str(item) for item in (*default, *(given if isinstance(given, (list, tuple)) else ())))
+    patterns = list(default)
+    if isinstance(given, (list, tuple)):
+        patterns.extend(given)
+    return tuple(str(pattern) for pattern in patterns)
 
 
 def is_foreign(name: str, patterns: Iterable[str]) -> bool:
@@ -190,26 +197,38 @@ def is_foreign(name: str, patterns: Iterable[str]) -> bool:
 
 
 def unknown(name: str, *, known: Declared, foreign: Iterable[str] = (), value: Any = None) -> Optional[Problem]:
-    """The problem with a variable that no role declares. None unless it is likely a misspelling of one that they do."""
-    meant = "" if is_foreign(name, foreign) else resembled(name, known=known)
-    if not meant or _has_own_prefix(name, meant) or _has_other_type(value, spec=known.type_of(meant)):
+    """Return the problem with a variable that no role declares.
+
+    None unless it is likely a misspelling of one that they do.
+    """
+    intended = "" if is_foreign(name, foreign) else resembled(name, known=known)
+    if not intended or _has_own_prefix(name, intended) or _has_other_type(value, spec=known.type_of(intended)):
         return None
     return Problem(
         what=f"{show(name)[1:-1]} is no variable of quorate.kubernetes and would have no effect",
-        remedy=f"Did you mean {meant}? If it belongs to something else, add it to {FOREIGN}",
+        remedy=f"Did you mean {intended}? If it belongs to something else, add it to {FOREIGN}",
     )
 
 
-def _has_own_prefix(name: str, meant: str) -> bool:
-    """Whether a short name starts with a word of its own, as remote_hosts and worker_batch do. Most letters make another word of a short one."""
-    first, *rest = _words(name)
-    ours = _words(meant)[0]
-    is_word = len(ours) < 6 or first in WORDS or first.rstrip("sd") == ours.rstrip("sd")
-    return len(rest) < 2 and is_word and sorted(first) != sorted(ours)
+def _has_own_prefix(name: str, intended: str) -> bool:
+    """Return whether a short name starts with a word of its own, as remote_hosts and worker_batch do.
+
+    Most letters make another word of a short one.
+    """
+    words = _split_words(name)
+    prefix = words[0]
+    role_prefix = _split_words(intended)[0]
+    has_same_letters = sorted(prefix) == sorted(role_prefix)
+    if len(words) > 2 or has_same_letters:
+        return False
+    return len(role_prefix) < 6 or prefix in WORDS or prefix.rstrip("sd") == role_prefix.rstrip("sd")
 
 
 def _has_other_type(value: Any, *, spec: Mapping[str, Any]) -> bool:
-    """Whether a value cannot be meant for a number or a switch. So cluster_site: paris is no misspelling of cluster_size."""
+    """Return whether a value cannot be meant for a number or a switch.
+
+    So cluster_site: paris is no misspelling of cluster_size.
+    """
     if value is None or spec.get("type") not in ("int", "float", "bool"):
         return False
     try:
@@ -219,50 +238,59 @@ def _has_other_type(value: Any, *, spec: Mapping[str, Any]) -> bool:
     return False
 
 
-def _words(name: str) -> list[str]:
+def _split_words(name: str) -> list[str]:
     return name.lower().replace("-", "_").split("_")
 
 
 def resembled(name: str, *, known: Declared) -> str:
-    """The variable of the roles that another name resembles; empty if there is none."""
-    words = _words(name)
-    if not any(
-        distance(words[0], role.split("_")[0]) <= 1
-        for role in known.roles
-        if abs(len(words[0]) - len(role.split("_")[0])) <= 1
-    ):
+    """Return the variable of the roles that another name resembles; empty if there is none."""
+    words = _split_words(name)
+    role_prefixes = [role.split("_")[0] for role in known.roles]
+    if not find_within_edits(words[0], role_prefixes, max_edits=1):
         return ""
-    written = "_".join(words)
+    normalized = "_".join(words)
     # Two letters make another word of a short one: node_role is no misspelling of node_zone.
-    allowed = 1 if len(written) - len(words[0]) < 10 else 2
-    near = [(distance(written, other), other) for other in known.specs if abs(len(written) - len(other)) <= allowed]
-    if near and min(near)[0] <= allowed:
-        return min(near)[1]
-    return next((other for other in sorted(known.specs) if _abbreviates(words, other.split("_"))), "")
+    max_edits = 1 if len(normalized) - len(words[0]) < 10 else 2
+    if similar := find_within_edits(normalized, known.specs, max_edits=max_edits):
+        return similar
+    for candidate in sorted(known.specs):
+        if _has_same_words(words, candidate.split("_")):
+            return candidate
+    return ""
 
 
-def _abbreviates(words: list[str], ours: list[str]) -> bool:
-    """Whether these are our words in another order, or their beginnings, as in pki_dir. A time is no timeout."""
-    return sorted(words) == sorted(ours) or (
-        len(words) == len(ours)
-        and all(
-            word == our or (len(word) > 2 and word != "time" and our.startswith(word)) for word, our in zip(words, ours)
-        )
-    )
+def _has_same_words(words: list[str], declared_words: list[str]) -> bool:
+    """Return whether these are the declared words in another order, or their beginnings, as in pki_dir."""
+    if len(words) != len(declared_words):
+        return False
+    if sorted(words) == sorted(declared_words):
+        return True
+    return all(_is_short_for(word, full_word) for word, full_word in zip(words, declared_words))
+
+
+def _is_short_for(word: str, full_word: str) -> bool:
+    if word == full_word:
+        return True
+    # A time is no timeout.
+    return len(word) > 2 and word != "time" and full_word.startswith(word)
 
 
 def suggest(name: str, *, known: Declared) -> str:
-    """The variable that an unknown name may stand for: by its spelling, or else by its words. Empty if there is none."""
-    if meant := resembled(name, known=known):
-        return meant
-    written = "_".join(_words(name))
-    translated = re.sub(rf"(?<=_)({'|'.join(SYNONYMS)})(?=_|$)", lambda found: SYNONYMS[found[1]], written)
-    role, *rest = _words(translated)
+    """Return the variable that an unknown name may stand for: by its spelling, or else by its words.
+
+    Empty if there is none.
+    """
+    if intended := resembled(name, known=known):
+        return intended
+    normalized = "_".join(_split_words(name))
+    translated = re.sub(rf"(?<=_)({'|'.join(SYNONYMS)})(?=_|$)", lambda match: SYNONYMS[match[1]], normalized)
+    role, *rest = _split_words(translated)
     words = set(rest) - {"enable", "enabled", "install"}
     if not words:
         return ""
-    longer = [other for other in known.specs if {role, *words} <= set(_words(other))]
-    of_other_role = [other for other in known.specs if set(_words(other)[1:]) == words]
-    candidates = longer or (of_other_role if len(of_other_role) == 1 else [])
-    # Of names with as many words, a role declares the main one first.
-    return min(candidates, key=lambda other: other.count("_"), default="")
+    with_all_words = [candidate for candidate in known.specs if {role, *words} <= set(_split_words(candidate))]
+    if with_all_words:
+        # Of names with as many words, a role declares the main one first.
+        return min(with_all_words, key=lambda candidate: candidate.count("_"))
+    in_other_roles = [candidate for candidate in known.specs if set(_split_words(candidate)[1:]) == words]
+    return in_other_roles[0] if len(in_other_roles) == 1 else ""

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: checks the versions of a cluster. The next minor version of Kubernetes or etcd needs the consent of the user."""
+"""Private to quorate.kubernetes: checks the versions of a cluster.
+
+The next minor version of Kubernetes or etcd needs the consent of the user.
+"""
 
 from __future__ import annotations
 
@@ -21,37 +24,44 @@ VARIABLES = {"kubernetes": "cluster_version", "etcd": "etcd in cluster_versions"
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
-    """All errors in cluster_version and cluster_versions, and in the flags that depend on them."""
+    """Yield all errors in cluster_version and cluster_versions, and in the flags that depend on them."""
     text = inventory.setting("cluster_version")
     try:
         _version.release(_version.parse(text))
     except _version.VersionError as error:
         remedy = f"Choose a known version (the newest tested is {_version.NEWEST.kubernetes}), quoted"
-        yield _of_record(inventory, "kubernetes", str(error)) or _problem(
-            f"cluster_version {show(text)}: {error}", remedy=remedy
-        )
+        if _is_from_record(inventory, "kubernetes"):
+            yield _make_record_problem(inventory, "kubernetes", str(error))
+        else:
+            yield _make_problem(f"cluster_version {show(text)}: {error}", remedy=remedy)
     for package, version in sorted(inventory.versions.items()):
-        if reason := _package_problem(package, version):
-            yield _problem(f"cluster_versions {reason}", remedy="Correct cluster_versions, in group_vars/all.yml")
-    if not (versions := valid_versions(inventory)):
+        if reason := _check_package(package, version):
+            yield _make_problem(f"cluster_versions {reason}", remedy="Correct cluster_versions, in group_vars/all.yml")
+    versions = valid_versions(inventory)
+    if not versions:
         return
-    yield from _consent_problems(inventory, versions)
+    yield from _check_consent(inventory, versions)
     if "etcd" not in versions:
         return
-    kubernetes, etcd = _version.parse(versions["kubernetes"]), _version.parse(versions["etcd"])
+    kubernetes = _version.parse(versions["kubernetes"])
+    etcd = _version.parse(versions["etcd"])
     if reason := _version.etcd_problem(kubernetes=kubernetes, etcd=etcd):
         remedy = f"Leave etcd out, for {_version.release(kubernetes).etcd}, or choose another"
-        yield _of_record(inventory, "etcd", reason) or _problem(
-            f"cluster_versions says etcd {etcd}: {reason}", remedy=remedy
-        )
-    yield from _etcd_flag_problems(inventory, etcd)
+        if _is_from_record(inventory, "etcd"):
+            yield _make_record_problem(inventory, "etcd", reason)
+        else:
+            yield _make_problem(f"cluster_versions says etcd {etcd}: {reason}", remedy=remedy)
+    yield from _check_etcd_flags(inventory, etcd)
 
 
 def name_problems(inventory: Inventory, *, addons: Collection[str]) -> Iterator[Problem]:
-    """Packages of the user that would replace one of these add-ons."""
-    for host in inventory.nodes if addons else ():
+    """Report packages of the user that would replace one of these add-ons."""
+    if not addons:
+        return
+    for host in inventory.nodes:
         for name in _component_table.namesakes(inventory.of(host, "artifacts_extra", {})):
-            if (kind := _component_table.of_addons()[name]) in addons:
+            kind = _component_table.of_addons()[name]
+            if kind in addons:
                 what = f"artifacts_extra has its own package {name}, but addons_{kind} needs this name"
                 yield Problem(
                     hosts=(host,),
@@ -61,8 +71,9 @@ def name_problems(inventory: Inventory, *, addons: Collection[str]) -> Iterator[
 
 
 def warnings(inventory: Inventory) -> list[str]:
-    """A warning for each accepted version that is not supported."""
-    versions, accepted = valid_versions(inventory), inventory.setting(ACCEPTED)
+    """Return a warning for each accepted version that is not supported."""
+    versions = valid_versions(inventory)
+    accepted = inventory.setting(ACCEPTED)
     return [
         f"{TITLES[package]} {versions[package]} is not supported by this collection. {ACCEPTED} allows it. Do not use it in production."
         for package, minor in _version.unsupported(versions).items()
@@ -71,7 +82,10 @@ def warnings(inventory: Inventory) -> list[str]:
 
 
 def valid_versions(inventory: Inventory) -> dict[str, str]:
-    """The version of each package, without those that are no version. Empty if the version of Kubernetes is not known."""
+    """Return the version of each package, without those that are no version.
+
+    Empty if the version of Kubernetes is not known.
+    """
     try:
         versions = _version.packages(_version.parse(inventory.setting("cluster_version")), inventory.versions)
     except _version.VersionError:
@@ -79,37 +93,38 @@ def valid_versions(inventory: Inventory) -> dict[str, str]:
     return {
         package: version
         for package, version in versions.items()
-        if package == "kubernetes" or not _package_problem(package, version)
+        if package == "kubernetes" or not _check_package(package, version)
     }
 
 
-def _problem(what: str, *, remedy: str) -> Problem:
+def _make_problem(what: str, *, remedy: str) -> Problem:
     return Problem(place="all hosts", what=what, remedy=remedy)
 
 
-def _of_record(inventory: Inventory, package: str, reason: str) -> Problem | None:
-    """The problem with a version that is not from the inventory; None if it is."""
-    if package in inventory.choice.named or package not in inventory.choice.recorded:
-        return None
-    return _problem(
+def _is_from_record(inventory: Inventory, package: str) -> bool:
+    """Return whether the version of a package comes from the record, and not from the inventory."""
+    return package in inventory.choice.recorded and package not in inventory.choice.named
+
+
+def _make_record_problem(inventory: Inventory, package: str, reason: str) -> Problem:
+    return _make_problem(
         f"the cluster has {TITLES[package]} {inventory.choice.recorded[package]}, as {_versions.FILE} says: {reason}",
         remedy=f"Use a version of the collection that supports it, or set {VARIABLES[package]} and run the playbook upgrade",
     )
 
 
-def _consent_problems(inventory: Inventory, versions: Mapping[str, str]) -> Iterator[Problem]:
+def _check_consent(inventory: Inventory, versions: Mapping[str, str]) -> Iterator[Problem]:
     for package, minor in _version.unsupported(versions).items():
         if f"{package}={minor}" not in inventory.setting(ACCEPTED):
             supported = ", ".join(_version.SUPPORTED[package])
-            is_kept = package in inventory.choice.recorded and package not in inventory.choice.named
-            source = f"{package} in {_versions.FILE}" if is_kept else VARIABLES[package]
-            yield _problem(
+            source = f"{package} in {_versions.FILE}" if _is_from_record(inventory, package) else VARIABLES[package]
+            yield _make_problem(
                 f"{source} is {show(versions[package])}, but this collection supports only {TITLES[package]} {supported}",
                 remedy=f"Choose one of these, or update the collection. To try it on a test cluster, add {package}={minor} to {ACCEPTED}",
             )
 
 
-def _etcd_flag_problems(inventory: Inventory, etcd: _version.Version) -> Iterator[Problem]:
+def _check_etcd_flags(inventory: Inventory, etcd: _version.Version) -> Iterator[Problem]:
     for host in sorted({*inventory.etcd, *inventory.etcd_spares}):
         for problem in _etcd_flags.problems(inventory.of(host, "etcd_flags", {}), (etcd.major, etcd.minor)):
             yield Problem(hosts=(host,), what=f"etcd_flags: {problem}", remedy="Correct etcd_flags")
@@ -117,13 +132,14 @@ def _etcd_flag_problems(inventory: Inventory, etcd: _version.Version) -> Iterato
             yield Problem(hosts=(host,), what=f"etcd_quota_bytes {reason}", remedy="Correct etcd_quota_bytes")
 
 
-def _package_problem(package: str, version: Any) -> str:
+def _check_package(package: str, version: Any) -> str:
     if package == "kubernetes":
         return "names kubernetes, whose version is cluster_version"
     if package not in _version.PACKAGES:
         others = [name for name in _version.PACKAGES if name != "kubernetes"]
-        meant = closest(package, others)
-        return f"names {show(package)}; " + (f"did you mean {meant}?" if meant else f"known are {', '.join(others)}")
+        intended = closest(package, others)
+        hint = f"did you mean {intended}?" if intended else f"known are {', '.join(others)}"
+        return f"names {show(package)}; {hint}"
     if not isinstance(version, str):
         return f"says {package} is {show(version)}, which is no text: quote it"
     if package == "etcd":

@@ -1,15 +1,17 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: decides the version of each package, and has the format of the record of the versions in force.
+"""Private to quorate.kubernetes: chooses the version of each package, and parses and formats the record of them.
 
-The inventory wins over the record, and the record over the defaults. So an update of the collection changes no version by itself.
+The inventory wins over the record, and the record over the defaults. So an update of the collection changes no version
+by itself.
 """
 
 from __future__ import annotations
 
 import contextlib
 import dataclasses
+import itertools
 import re
 from collections.abc import Collection, Iterable, Mapping
 
@@ -22,33 +24,31 @@ HEADING = (
 )
 LINE = re.compile(r"(\w+) (\S+)")
 
-KUBERNETES, ETCD = "kubernetes", "etcd"
+KUBERNETES = "kubernetes"
+ETCD = "etcd"
 BY_MINOR = frozenset(package.name for package in _component_table.PACKAGES if not isinstance(package.version, str))
 """Packages whose default depends on the minor version of Kubernetes."""
 SAME_MINOR = frozenset({"crio"})
 """Those of them that work with no other one."""
 
+_LEGACY_COMMON = {
+    "cni_plugins": "1.9.1",
+    "containerd": "2.4.2",
+    "cri_dockerd": "0.4.11",
+    "docker": "29.8.1",
+    "flannel": "0.28.10",
+    "flannel_cni": "1.9.1-flannel1",
+    "kube_network_policies": "1.1.1",
+    "metrics_server": "0.9.0",
+    "node_exporter": "1.13.1",
+    "otelcol_contrib": "0.166.0",
+    "pause": "3.10",
+    "runc": "1.5.2",
+}
 UNRECORDED: Mapping[str, Mapping[str, str]] = {
-    minor: {
-        **dict(zip((KUBERNETES, ETCD, "coredns", "crio"), versions, strict=True)),
-        "cni_plugins": "1.9.1",
-        "containerd": "2.4.2",
-        "cri_dockerd": "0.4.11",
-        "docker": "29.8.1",
-        "flannel": "0.28.10",
-        "flannel_cni": "1.9.1-flannel1",
-        "kube_network_policies": "1.1.1",
-        "metrics_server": "0.9.0",
-        "node_exporter": "1.13.1",
-        "otelcol_contrib": "0.166.0",
-        "pause": "3.10",
-        "runc": "1.5.2",
-    }
-    for minor, versions in {
-        "1.35": ("1.35.4", "3.6.16", "1.13.1", "1.35.10"),
-        "1.36": ("1.36.4", "3.6.16", "1.14.7", "1.36.7"),
-        "1.37": ("1.37.1", "3.7.3", "1.15.0", "1.37.2"),
-    }.items()
+    "1.35": {KUBERNETES: "1.35.4", ETCD: "3.6.16", "coredns": "1.13.1", "crio": "1.35.10", **_LEGACY_COMMON},
+    "1.36": {KUBERNETES: "1.36.4", ETCD: "3.6.16", "coredns": "1.14.7", "crio": "1.36.7", **_LEGACY_COMMON},
+    "1.37": {KUBERNETES: "1.37.1", ETCD: "3.7.3", "coredns": "1.15.0", "crio": "1.37.2", **_LEGACY_COMMON},
 }
 """The defaults of the last release that wrote no record. They never change."""
 
@@ -73,14 +73,14 @@ class Choice:
 
 
 def parse(text: str) -> dict[str, str]:
-    """It may have packages of a later version of the collection."""
-    found: dict[str, str] = {}
+    """Parse the record. It may have packages of a later version of the collection."""
+    versions: dict[str, str] = {}
     for package, version in _record.parse(text, LINE, file=FILE, example="PACKAGE VERSION"):
         if not is_valid(package, version):
             raise _record.RecordError(f"{FILE} says {package} {version}, which is no version")
-        if found.setdefault(package, version) != version:
-            raise _record.RecordError(f"{FILE} has two versions of {package}: {found[package]} and {version}")
-    return found
+        if versions.setdefault(package, version) != version:
+            raise _record.RecordError(f"{FILE} has two versions of {package}: {versions[package]} and {version}")
+    return versions
 
 
 def render(versions: Mapping[str, str]) -> str:
@@ -88,99 +88,121 @@ def render(versions: Mapping[str, str]) -> str:
 
 
 def is_valid(package: str, version: str) -> bool:
-    return bool((_version.PATTERN if package in (KUBERNETES, ETCD) else _version.PACKAGE).fullmatch(version))
+    pattern = _version.PATTERN if package in (KUBERNETES, ETCD) else _version.PACKAGE
+    return pattern.fullmatch(version) is not None
 
 
 def order(version: str) -> tuple[list[int], bool, list[tuple[int, str]]]:
-    """The key by which versions of any package sort. A release follows its candidates, and precedes builds such as 1.9.1-flannel1."""
+    """Return the key by which versions of any package sort.
+
+    A release follows its candidates, and precedes builds such as 1.9.1-flannel1.
+    """
     release, suffix = re.findall(r"(?s)([0-9.]*)(.*)", version)[0]
     parts = [(int(number or 0), word) for number, word in re.findall(r"([0-9]{1,18})|([A-Za-z]+)", suffix)]
-    return (
-        [int(number) for number in re.findall(r"[0-9]{1,18}", release)],
-        not re.match(r"[-~](alpha|beta|rc)", suffix),
-        parts,
-    )
+    numbers = [int(number) for number in re.findall(r"[0-9]{1,18}", release)]
+    is_final = not re.match(r"[-~](alpha|beta|rc)", suffix)
+    return numbers, is_final, parts
 
 
 def minor(version: str) -> list[int]:
+    """Return the major and the minor number of a version."""
     return order(version)[0][:2]
 
 
 def choose(*, named: Mapping[str, str], recorded: Mapping[str, str], renewed: Collection[str] = ()) -> dict[str, str]:
-    """The version of each package. The C(renewed) ones get their default if that is newer, so Kubernetes stays within its minor version."""
+    """Return the version of each package.
+
+    The C(renewed) ones get their default if that is newer, so Kubernetes stays within its minor version.
+    """
     kubernetes = named.get(KUBERNETES) or recorded.get(KUBERNETES) or _version.NEWEST.kubernetes
     defaults: Mapping[str, str] = {}
     with contextlib.suppress(_version.VersionError):  # the checks of the inventory report it
         defaults = _version.release(_version.parse(kubernetes)).packages
-    now, before = minor(kubernetes), minor(recorded.get(KUBERNETES, kubernetes))
-    # To go back is to give up an upgrade, with what it has brought.
-    following = BY_MINOR if now < before else SAME_MINOR if now > before else frozenset()
-    kept = {
-        package: version
-        for package, version in recorded.items()
-        if package in _version.PACKAGES and package not in following
-    }
-    newer = {
-        package: max(kept[package], defaults[package], key=order)
-        for package in renewed
-        if package in kept and package in defaults
-    }
-    return {**defaults, **kept, **newer, **named}
+    wanted_minor = minor(kubernetes)
+    recorded_minor = minor(recorded.get(KUBERNETES, kubernetes))
+    keepable = set(_version.PACKAGES)
+    if wanted_minor < recorded_minor:
+        # Going back abandons an upgrade, and the versions that it has brought.
+        keepable -= BY_MINOR
+    elif wanted_minor > recorded_minor:
+        keepable -= SAME_MINOR
+    kept = {package: version for package, version in recorded.items() if package in keepable}
+    for package in renewed:
+        if package in kept and package in defaults:
+            kept[package] = max(kept[package], defaults[package], key=order)
+    return {**defaults, **kept, **named}
 
 
 def in_force(
     recorded: Mapping[str, str], chosen: Mapping[str, str], *, masters: Collection[bool], members: Collection[bool]
 ) -> dict[str, str]:
-    """The record after a run that has passed its checks. C(masters) and C(members) say for each of these hosts whether it is in the run.
+    """Return the record after a run that has passed its checks.
 
-    The checks have seen only the hosts of the run. So a new worker with another kubelet does not decide what masters get next.
+    C(masters) and C(members) say for each of these hosts whether it is in the run.
+
+    The checks have seen only the hosts of the run. So a new worker with another kubelet does not decide what masters
+    get next.
     """
     has_other_minor = minor(recorded.get(KUBERNETES, chosen[KUBERNETES])) != minor(chosen[KUBERNETES])
-    unproven = {
-        *(BY_MINOR if has_other_minor and not all(masters) else ()),
-        *(() if any(masters) else recorded.keys() - {ETCD}),
-        *(() if any(members) else (ETCD,)),
-    }
-    return {**recorded, **chosen, **{package: recorded[package] for package in unproven if package in recorded}}
+    unchecked: set[str] = set()
+    if has_other_minor and not all(masters):
+        unchecked.update(BY_MINOR)
+    if not any(masters):
+        unchecked.update(recorded.keys() - {ETCD})
+    if not any(members):
+        unchecked.add(ETCD)
+    kept = {package: recorded[package] for package in unchecked if package in recorded}
+    return {**recorded, **chosen, **kept}
 
 
 def of_checksums(files: Iterable[str]) -> dict[str, str]:
-    """The binaries that a release without the record has installed last, by the files in its checksum file. Later ones are only pinned."""
-    last = UNRECORDED[max(UNRECORDED)]
+    """Infer from the checksum file which binaries a release without the record has installed last.
+
+    Versions newer than the defaults of that release are only pinned.
+    """
+    last_defaults = UNRECORDED[max(UNRECORDED)]
     # These releases agree on the others. An image has a line only if it came from an archive.
-    packages = last.keys() - BY_MINOR - _version.IMAGES.keys()
-    pinned = [(parts[0], parts[1]) for name in files if len(parts := name.split("/")) > 2 and parts[0] in packages]
-    return _newest((package, version) for package, version in pinned if order(version) <= order(last[package]))
+    packages = last_defaults.keys() - BY_MINOR - _version.IMAGES.keys()
+    installed = []
+    for path in files:
+        parts = path.split("/")
+        if len(parts) < 3:
+            continue
+        package, version = parts[:2]
+        if package in packages and order(version) <= order(last_defaults[package]):
+            installed.append((package, version))
+    return _select_newest(installed)
 
 
-def of_hosts(said: Iterable[tuple[str, str]], *, kubernetes: str) -> dict[str, str]:
-    """The versions of a cluster without a record: what is known of each package, and otherwise what its release has installed.
+def of_hosts(reported: Iterable[tuple[str, str]], *, kubernetes: str) -> dict[str, str]:
+    """Infer the versions of a cluster without a record from those that hosts report.
+
+    Other packages have the default of the release that built the cluster.
 
     C(kubernetes) is the version in the inventory, if it has one.
     """
-    found = _newest(said)
-    running = minor(found.get(KUBERNETES) or kubernetes or max(UNRECORDED))
-    return {**UNRECORDED.get(".".join(map(str, running)), {}), **found}
+    versions = _select_newest(reported)
+    running = minor(versions.get(KUBERNETES) or kubernetes or max(UNRECORDED))
+    minor_version = ".".join(str(number) for number in running)
+    return {**UNRECORDED.get(minor_version, {}), **versions}
 
 
-def _newest(releases: Iterable[tuple[str, str]]) -> dict[str, str]:
+def _select_newest(releases: Iterable[tuple[str, str]]) -> dict[str, str]:
     valid = [
         (package, version)
         for package, version in releases
         if package in _version.PACKAGES and is_valid(package, version)
     ]
-    return dict(sorted(valid, key=lambda one: order(one[1])))
+    return dict(sorted(valid, key=lambda release: order(release[1])))
 
 
 def used(kinds: Iterable[Collection[str]]) -> list[str]:
-    """The packages that hosts need. Each entry has the kinds of one host."""
-    distinct = {frozenset(own) for own in kinds}
-    return [
-        name
-        for name, package in _component_table.artifacts().items()
-        if any(
-            own.intersection(file["kinds"]) and file.get("unless") not in own
-            for file in package["files"].values()
-            for own in distinct
-        )
-    ]
+    """Return the packages that hosts need. Each entry has the kinds of one host."""
+    distinct_kinds = {frozenset(host_kinds) for host_kinds in kinds}
+    names = []
+    for name, package in _component_table.artifacts().items():
+        for file, host_kinds in itertools.product(package["files"].values(), distinct_kinds):
+            if host_kinds.intersection(file["kinds"]) and file.get("unless") not in host_kinds:
+                names.append(name)
+                break
+    return names

@@ -45,21 +45,39 @@ CHECKS: tuple[Check, ...] = (
 
 
 def findings(facts: Facts) -> list[Finding]:
-    return [finding for check in CHECKS for finding in check(facts)]
+    """Run all checks."""
+    return _collect_findings(CHECKS, facts)
 
 
 def of_hosts(facts: Facts) -> list[Finding]:
-    """Without those that compare the inventory with what an earlier run has set up."""
-    return [finding for check in CHECKS if check is not _immutable.check_settings for finding in check(facts)]
+    """Run all checks but the one that compares the inventory with the settings that the cluster was built with."""
+    checks = [check for check in CHECKS if check is not _immutable.check_settings]
+    return _collect_findings(checks, facts)
 
 
-def lines(found: Iterable[Finding], severity: Severity) -> list[str]:
-    """The findings of one severity. Hosts with the same one share a line. If each of many hosts has its own, they would not fit on a screen."""
-    chosen = [one for one in found if one.severity is severity]
-    hosts: dict[str, list[str]] = {}
-    for one in chosen:
-        if one.hosts:
-            hosts.setdefault(one.text, []).extend(one.hosts)
-    shown = [f"{show_hosts(names)}: {text}" for text, names in [*hosts.items()][:MOST_LINES]]
-    more = [f"... and {len(hosts) - MOST_LINES} more."] if len(hosts) > MOST_LINES else []
-    return [*shown, *more, *(one.text for one in chosen if not one.hosts)]
+def _collect_findings(checks: Iterable[Check], facts: Facts) -> list[Finding]:
+    collected: list[Finding] = []
+    for check in checks:
+        collected.extend(check(facts))
+    return collected
+
+
+def lines(all_findings: Iterable[Finding], severity: Severity) -> list[str]:
+    """Format the findings of one severity.
+
+    Hosts with the same finding share a line. The number of these lines is limited, so that they fit on a screen.
+    """
+    hosts_by_text: dict[str, list[str]] = {}
+    cluster_lines = []
+    for finding in all_findings:
+        if finding.severity is not severity:
+            continue
+        if finding.hosts:
+            hosts_by_text.setdefault(finding.text, []).extend(finding.hosts)
+        else:
+            cluster_lines.append(finding.text)
+    shown = list(hosts_by_text.items())[:MOST_LINES]
+    host_lines = [f"{show_hosts(hosts)}: {text}" for text, hosts in shown]
+    if len(hosts_by_text) > MOST_LINES:
+        host_lines.append(f"... and {len(hosts_by_text) - MOST_LINES} more.")
+    return host_lines + cluster_lines

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds what the inventory would change about a host or a cluster, although that cannot change in place."""
+"""Private to quorate.kubernetes: refuses changes to those settings of a host or cluster that cannot change in place."""
 
 from __future__ import annotations
 
@@ -18,8 +18,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._mod
 
 
 def check_identity(facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
-    """The name of a host, and the directories of its member. A restore gives etcd new data."""
-    name, etcd = _identity.of(observation).name, observation["etcd"]
+    """Check that a host keeps its name and its etcd directories. A restore may change the directories."""
+    name = _identity.of(observation).name
+    etcd = observation["etcd"]
     if name and name != host["name"]:
         yield Finding(
             f"It was built as {show_name(name)}, and a name cannot change. Give it that name in the inventory again, or correct its ansible_host. "
@@ -35,16 +36,23 @@ def check_identity(facts: Facts, host: Host, observation: Observation) -> Iterat
 
 
 def check_settings(facts: Facts) -> Iterator[Finding]:
-    """A new host has no settings to compare. If the limit has only such hosts, the witness has them."""
-    files = {**facts.witnesses, **{name: observation["contents"] for name, observation in facts.observations.items()}}
-    for name, contents in files.items():
-        yield from (Finding(printable(text), ERROR, (name,)) for text in _setting_problems(facts, contents))
+    """Compare the inventory with the settings that the cluster was built with.
+
+    A new host has none. If the limit has only such hosts, the reports of the masters have them.
+    """
+    files_by_host: dict[str, Mapping[str, str | None]] = dict(facts.witnesses)
+    for name, observation in facts.observations.items():
+        files_by_host[name] = observation["contents"]
+    for name, contents in files_by_host.items():
+        for text in _compare_settings(facts, contents):
+            yield Finding(printable(text), ERROR, (name,))
 
 
-def _setting_problems(facts: Facts, contents: Mapping[str, str | None]) -> Iterator[str]:
+def _compare_settings(facts: Facts, contents: Mapping[str, str | None]) -> Iterator[str]:
     fixed = facts.topology["fixed_settings"]
     if facts.topology["is_new"]:
-        # If a host belongs to a cluster, the CAs are lost, and the pod network with them. The module authorities reports that.
+        # If a host belongs to a cluster, the CAs are lost, and the pod network with them. The module authorities
+        # reports that.
         fixed = {name: value for name, value in fixed.items() if name != "cluster_pod_network"}
     if changes := setting_changes(fixed, recorded=contents.get(SETTINGS) or ""):
         yield (
@@ -53,11 +61,11 @@ def _setting_problems(facts: Facts, contents: Mapping[str, str | None]) -> Itera
         )
     if not facts.topology["is_new"]:
         plugin = _network.PLUGINS[facts.topology["network"]["plugin"]]
-        yield from plugin.change_problems(facts.flannel_network, contents)
+        yield from plugin.check_changes(facts.flannel_network, contents)
 
 
 def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
-    """How the settings differ from the recorded ones.
+    """Return how the settings differ from the recorded ones.
 
     Args:
         settings: the wanted settings.
@@ -70,7 +78,8 @@ def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
     if not isinstance(former, dict):
         return []
     if former:
-        former, settings = {**_network.UNRECORDED, **former}, {**_network.UNRECORDED, **settings}
+        former = {**_network.UNRECORDED, **former}
+        settings = {**_network.UNRECORDED, **settings}
     return [
         f"{name} from {former[name] or 'empty'} to {value or 'empty'}"
         for name, value in settings.items()

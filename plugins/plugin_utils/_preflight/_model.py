@@ -21,12 +21,17 @@ class Severity(enum.Enum):
     NOTE = enum.auto()
 
 
-ERROR, WARNING, NOTE = Severity.ERROR, Severity.WARNING, Severity.NOTE
+ERROR = Severity.ERROR
+WARNING = Severity.WARNING
+NOTE = Severity.NOTE
 
 
 @dataclasses.dataclass(frozen=True)
 class Finding:
-    """A line for the user, with the remedy. It is printed after the names of its hosts. A finding about the whole cluster has none."""
+    """A line for the user, with the remedy.
+
+    It is printed after the names of its hosts. A finding about the whole cluster has none.
+    """
 
     text: str
     severity: Severity
@@ -52,14 +57,15 @@ class VersionChange:
 
 @dataclasses.dataclass(frozen=True)
 class Facts:
-    """What the checks judge.
+    """The input of all checks of the preflight.
 
     Attributes:
         topology: the cluster that the inventory describes.
         observations: those of the hosts of the play.
         flannel_network: the wanted configuration of flannel.
         restores: whether the run restores a snapshot.
-        applies_inventory: whether the playbook is site or upgrade, whose success says that the hosts run as the inventory has it.
+        applies_inventory: whether the playbook is site or upgrade, whose success says that the hosts run as the
+            inventory has it.
         upgrades: whether it is the playbook upgrade.
         version_change: None if all hosts run the wanted versions.
         witnesses: the files with fixed settings of each master that the run has asked, also outside its limit.
@@ -78,19 +84,18 @@ class Facts:
 Check = Callable[[Facts], Iterable[Finding]]
 
 HostCheck = Callable[[Facts, Host, Observation], Iterable[Finding]]
-"""Judges one host. L(on_each_host) makes a check of it."""
+"""Checks one host. L(combine_host_checks) makes a check of the cluster from it."""
 
 
 def on_each_host(*checks: HostCheck) -> Check:
-    """A check that runs these for each observed host, and names the host in their findings."""
+    """Yield a check that runs these for each observed host, and names the host in their findings."""
 
     def check_hosts(facts: Facts) -> Iterator[Finding]:
         for name, observation in facts.observations.items():
             host = facts.topology["hosts"][name]
             for check in checks:
-                # The texts quote what the host has returned.
-                yield from (
-                    Finding(printable(one.text), one.severity, (name,)) for one in check(facts, host, observation)
-                )
+                for finding in check(facts, host, observation):
+                    # The texts quote what the host has returned.
+                    yield Finding(printable(finding.text), finding.severity, (name,))
 
     return check_hosts

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: judges from the observations whether the hosts can have the network that the inventory chooses."""
+"""Private to quorate.kubernetes: checks whether the observed hosts can have the network that the inventory chooses."""
 
 from __future__ import annotations
 
@@ -28,26 +28,28 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._mod
 )
 
 
-def _network(observation: Observation) -> Network:
+def _get_network(observation: Observation) -> Network:
     return observation.get("network") or {"abilities": {}}
 
 
 def common_abilities(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
-    """What all kernels that were asked can do."""
+    """Return the features that all probed kernels have."""
     answers: dict[str, set[str | None]] = {}
-    for name, one in observations.items():
+    for name, observation in observations.items():
         for ability in topology["hosts"][name]["expects"]["abilities"]:
-            answers.setdefault(ability, set()).add(_network(one)["abilities"].get(ability))
+            answers.setdefault(ability, set()).add(_get_network(observation)["abilities"].get(ability))
     return sorted(ability for ability, reasons in answers.items() if reasons == {""})
 
 
 def check_kernel(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+    """Check that the kernel has the features that the network needs."""
     for ability, needed in host["expects"]["abilities"].items():
-        if needed and (reason := _network(observation)["abilities"].get(ability)):
+        if needed and (reason := _get_network(observation)["abilities"].get(ability)):
             yield Finding(_abilities.problem(ability, one_line(reason)), ERROR)
 
 
 def check_proxy(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+    """Refuse to take kube-proxy away from a running node."""
     if OWN_PROXY in host["kinds"] and "kube-proxy" in observation["components"]:
         yield Finding(
             "It runs kube-proxy, and open connections to Services depend on its rules. Restore cluster_kube_proxy: true, or build another cluster "
@@ -57,6 +59,7 @@ def check_proxy(_facts: Facts, host: Host, observation: Observation) -> Iterator
 
 
 def check_engine(facts: Facts, _host: Host, observation: Observation) -> Iterator[Finding]:
+    """Refuse to stop enforcing NetworkPolicies, unless the inventory asks for that."""
     network = facts.topology["network"]
     if (
         POLICY_ENGINE in observation["components"]
@@ -69,31 +72,33 @@ def check_engine(facts: Facts, _host: Host, observation: Observation) -> Iterato
         )
 
 
-def _interface(host: Host, observation: Observation) -> str:
+def _find_interface(host: Host, observation: Observation) -> str:
     return observation["system"]["addresses"].get(host["address"], "").partition(":")[0]
 
 
 def check_ipv6(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
-    if "node" not in host["kinds"] or not (found := _network(observation).get("ipv6")):
+    """Check the IPv6 address and the routes of a dual-stack node."""
+    probe = _get_network(observation).get("ipv6")
+    if "node" not in host["kinds"] or not probe:
         return
-    wanted, is_new = host["address_ipv6"], "kubelet" not in observation["components"]
-    if wanted not in found["addresses"]:
-        has = (
-            one_line(
-                ", ".join(one for one, interface in found["addresses"].items() if not VIRTUAL.fullmatch(interface))
-            )
-            or "no global IPv6 address"
-        )
+    wanted = host["address_ipv6"]
+    is_new = "kubelet" not in observation["components"]
+    if wanted not in probe["addresses"]:
+        usable = [address for address, interface in probe["addresses"].items() if not VIRTUAL.fullmatch(interface)]
+        present = one_line(", ".join(usable)) or "no global IPv6 address"
         yield Finding(
-            f"None of its interfaces has its node_address_ipv6 {wanted}. It has {has}. Correct the variable, or add the address.",
+            f"None of its interfaces has its node_address_ipv6 {wanted}. It has {present}. Correct the variable, or add the address.",
             ERROR,
         )
-    elif OWN_NETWORK not in host["kinds"] and _interface(host, observation) not in ("", found["addresses"][wanted]):
+    elif OWN_NETWORK not in host["kinds"] and _find_interface(host, observation) not in (
+        "",
+        probe["addresses"][wanted],
+    ):
         yield Finding(
             f"The pod network needs {host['address']} and {wanted} on the same interface. Choose another node_address_ipv6.",
             ERROR,
         )
-    for name in map(show_name, found["advertised"]):
+    for name in map(show_name, probe["advertised"]):
         yield Finding(
             f"It would lose the IPv6 routes of {name}, because a kernel that forwards packets ignores router advertisements. Set "
             f"net.ipv6.conf.{name}.accept_ra = 2 in its network configuration, or give it a static route.",
@@ -102,91 +107,104 @@ def check_ipv6(_facts: Facts, host: Host, observation: Observation) -> Iterator[
 
 
 def check_virtual_address(facts: Facts) -> Iterator[Finding]:
+    """Check that the virtual address is free, and on the link of each master."""
     topology = facts.topology
-    if not (address := topology["api"]["virtual_address"]):
+    address = topology["api"]["virtual_address"]
+    if not address:
         return
     masters = {name: facts.observations[name] for name in topology["masters"] if name in facts.observations}
-    answers = {name: found for name, one in masters.items() if (found := _network(one).get("virtual_address"))}
-    is_ours = any(found["managed"] for found in answers.values())
+    answers = {}
+    for name, observation in masters.items():
+        if probe := _get_network(observation).get("virtual_address"):
+            answers[name] = probe
+    is_ours = any(probe["managed"] for probe in answers.values())
     absent = set(topology["masters"]) - masters.keys()
-    for name, found in answers.items():
-        interface = _interface(topology["hosts"][name], masters[name])
-        if interface and (interface not in found["links"] or not re.fullmatch(r"[\w.-]+", interface)):
+    for name, probe in answers.items():
+        interface = _find_interface(topology["hosts"][name], masters[name])
+        if interface and (interface not in probe["links"] or not re.fullmatch(r"[\w.-]+", interface)):
             text = (
                 f"cluster_api_virtual_address {address} is not on the Ethernet link of its interface {show_name(interface)}. Choose a free address in "
                 "a network that all masters share. If there is none, set cluster_api_endpoint to an external load balancer instead."
             )
-        elif not found["managed"] and address in masters[name]["system"]["addresses"]:
+        elif not probe["managed"] and address in masters[name]["system"]["addresses"]:
             text = f"cluster_api_virtual_address {address} is in use: another program has put it on this host. Stop that, or choose a free address."
-        elif found["owner"] and not is_ours:
+        elif probe["owner"] and not is_ours:
             limit = f" If that is {show_hosts(absent)}, add it to the run." if absent else ""
-            text = f"cluster_api_virtual_address {address} is in use by the machine {one_line(found['owner'])}. Choose a free address.{limit}"
+            text = f"cluster_api_virtual_address {address} is in use by the machine {one_line(probe['owner'])}. Choose a free address.{limit}"
         else:
             continue
         yield Finding(text, ERROR, (name,))
 
 
 def policies(observation: Observation) -> list[str]:
-    """The NetworkPolicies that a master has listed."""
-    return [one_line(name) for name in _network(observation).get("policies") or ()]
+    """Return the NetworkPolicies that a master has listed."""
+    return [one_line(name) for name in _get_network(observation).get("policies") or ()]
 
 
 def unenforced(topology: Topology, names: Sequence[str]) -> str:
-    """Says which of these NetworkPolicies have no effect; empty if all have. A CNI of the user may enforce them."""
-    ignoring = [name for name in topology["nodes"] if POLICY not in topology["hosts"][name]["kinds"]] if names else []
+    """Say which of these NetworkPolicies have no effect; empty if all have. A CNI of the user may enforce them."""
+    if not names:
+        return ""
+    ignoring = [name for name in topology["nodes"] if POLICY not in topology["hosts"][name]["kinds"]]
     network = topology["network"]
     has_engine = POLICY in network["node_kinds"]
     if not ignoring or (not has_engine and (network["is_own"] or network["policy"] == "external")):
         return ""
     where = f" on {show_hosts(ignoring)}, because of node_ignores_network_policy" if has_engine else ""
-    return f"nothing enforces the NetworkPolicies {', '.join(names[:3])}{f' and {len(names) - 3} more' if names[3:] else ''}{where}"
+    more = f" and {len(names) - 3} more" if len(names) > 3 else ""
+    return f"nothing enforces the NetworkPolicies {', '.join(names[:3])}{more}{where}"
 
 
 def check_policies(facts: Facts) -> Iterator[Finding]:
-    """Warns of NetworkPolicies without effect, and notes what this run does with them."""
-    topology, observations = facts.topology, facts.observations
-    names = sorted({policy for name in topology["masters"] for policy in policies(observations.get(name, {}))})
+    """Warn of NetworkPolicies without effect, and note what this run does with them."""
+    topology = facts.topology
+    observations = facts.observations
+    listed_policies: set[str] = set()
+    for master in topology["masters"]:
+        listed_policies.update(policies(observations.get(master, {})))
+    names = sorted(listed_policies)
     if problem := unenforced(topology, names):
         yield Finding(f"{problem[0].upper()}{problem[1:]}. See docs/network.md#enforce-networkpolicies.", WARNING)
-    beginning = [
-        name
-        for name, one in observations.items()
-        if POLICY in topology["hosts"][name]["kinds"]
-        and "kubelet" in one["components"]
-        and POLICY_ENGINE not in one["components"]
-    ]
-    notes = (
-        _beginning(topology, observations, hosts=beginning, names=names)
-        if beginning
-        else _default(topology, observations)
-    )
-    yield from (Finding(text, NOTE) for text in notes)
+    starting_nodes = []
+    for name, observation in observations.items():
+        runs_without_engine = (
+            "kubelet" in observation.get("components", ()) and POLICY_ENGINE not in observation["components"]
+        )
+        if POLICY in topology["hosts"][name]["kinds"] and runs_without_engine:
+            starting_nodes.append(name)
+    if starting_nodes:
+        notes = _announce_enforcement(topology, observations, hosts=starting_nodes, names=names)
+    else:
+        notes = _explain_missing_enforcement(topology, observations)
+    for text in notes:
+        yield Finding(text, NOTE)
 
 
-def _beginning(
+def _announce_enforcement(
     topology: Topology, observations: Mapping[str, Observation], *, hosts: Sequence[str], names: Sequence[str]
 ) -> list[str]:
     start = f"NetworkPolicies begin to be enforced on {show_hosts(hosts)}"
     if names:
-        return [f"{start}:", *(f"  {name}" for name in names)]
-    is_known = any(_network(observations.get(name, {})).get("policies") is not None for name in topology["masters"])
-    return [
-        f"{start}. {'The cluster has none.' if is_known else 'No master of this run could list them: kubectl get networkpolicies -A'}"
-    ]
+        return [f"{start}:"] + [f"  {name}" for name in names]
+    is_known = any(_get_network(observations.get(name, {})).get("policies") is not None for name in topology["masters"])
+    if is_known:
+        return [f"{start}. The cluster has none."]
+    return [f"{start}. No master of this run could list them: kubectl get networkpolicies -A"]
 
 
-def _default(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
-    """Why a new cluster does not enforce them."""
+def _explain_missing_enforcement(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
+    """Return why a new cluster does not enforce NetworkPolicies."""
     if not topology["is_new"] or topology["network"]["is_own"] or POLICY in topology["network"]["node_kinds"]:
         return []
-    answers = {name: _network(one)["abilities"].get(_abilities.POLICIES, "") for name, one in observations.items()}
+    answers = {
+        name: _get_network(observation)["abilities"].get(_abilities.POLICIES, "")
+        for name, observation in observations.items()
+    }
     reasons = {
         name: one_line(reason or "its configuration cannot be read") for name, reason in answers.items() if reason != ""
     }
-    return (
-        [
-            f"This cluster will not enforce NetworkPolicies, because of the kernel of {show_hosts(reasons)}: {min(reasons.values())}."
-        ]
-        if reasons
-        else []
-    )
+    if not reasons:
+        return []
+    return [
+        f"This cluster will not enforce NetworkPolicies, because of the kernel of {show_hosts(reasons)}: {min(reasons.values())}."
+    ]

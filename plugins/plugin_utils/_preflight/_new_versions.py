@@ -9,24 +9,29 @@ from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import NOTE, Facts, Finding
 
+FROM_INVENTORY = "the inventory"
+FROM_DEFAULTS = "the defaults of the collection"
+
 
 def check(facts: Facts) -> Iterator[Finding]:
+    """Note the versions that change, and the newer defaults that a limited upgrade leaves out."""
     topology = facts.topology
-    before, versions, packages = (
-        topology.get("recorded_versions", {}),
-        topology["versions"],
-        topology.get("packages", []),
-    )
-    changed = [package for package in packages if before.get(package, versions[package]) != versions[package]]
-    for source, is_named in (("the inventory", True), ("the defaults of the collection", False)):
-        if steps := [
-            f"{one} {before[one]} -> {versions[one]}"
-            for one in changed
-            if (one in topology["named_versions"]) == is_named
-        ]:
-            yield Finding(f"New versions from {source}: {', '.join(steps)}.", NOTE)
-    if facts.upgrades and (held := [one for one in packages if topology["upgrade_versions"][one] != versions[one]]):
-        listed = ", ".join(f"{one} {topology['upgrade_versions'][one]}" for one in held)
+    recorded = topology.get("recorded_versions", {})
+    versions = topology["versions"]
+    packages = topology.get("packages", [])
+    changes_by_source: dict[str, list[str]] = {FROM_INVENTORY: [], FROM_DEFAULTS: []}
+    for package in packages:
+        if package in recorded and recorded[package] != versions[package]:
+            source = FROM_INVENTORY if package in topology["named_versions"] else FROM_DEFAULTS
+            changes_by_source[source].append(f"{package} {recorded[package]} -> {versions[package]}")
+    for source, changes in changes_by_source.items():
+        if changes:
+            yield Finding(f"New versions from {source}: {', '.join(changes)}.", NOTE)
+    if not facts.upgrades:
+        return
+    held_back = [package for package in packages if topology["upgrade_versions"][package] != versions[package]]
+    if held_back:
+        listed = ", ".join(f"{package} {topology['upgrade_versions'][package]}" for package in held_back)
         yield Finding(
             f"The limit leaves out masters or etcd members, so the run does not take the newer defaults {listed}.",
             NOTE,

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: checks whether a cluster may be upgraded, or downgraded, from the running versions to the wanted ones.
+"""Private to quorate.kubernetes: checks whether a cluster may change from the running versions to the wanted ones.
 
 The rules are those of Kubernetes' version skew policy and of etcd's upgrade guides.
 """
@@ -37,42 +37,46 @@ PROGRAM = re.compile(r"/(?P<version>[^/]+)/[^/]+$")
 
 
 def check(facts: Facts) -> Iterator[Finding]:
-    """Judges the change from the running versions to the wanted ones. The texts name their hosts."""
-    if not (change := facts.version_change):
+    """Check the change from the running versions to the wanted ones. The texts name their hosts."""
+    change = facts.version_change
+    if not change:
         return
-    topology, observations, etcd = facts.topology, change.observations, change.etcd
-    seen = {name: running_versions(one) for name, one in observations.items()}
+    topology = facts.topology
+    observations = change.observations
+    etcd = change.etcd
+    observed_versions = {name: running_versions(observation) for name, observation in observations.items()}
     wanted = {"kubernetes": topology["versions"]["kubernetes"], "etcd": topology["versions"]["etcd"]}
-    cluster = _with_host_names(change.cluster, topology)
-    running = all_running_versions(seen, cluster=cluster, etcd=etcd)
-    upgrades = any(differs(versions, wanted) for versions in seen.values())
+    cluster = _translate_node_names(change.cluster, topology)
+    running = all_running_versions(observed_versions, cluster=cluster, etcd=etcd)
+    upgrades = any(differs(versions, wanted) for versions in observed_versions.values())
     is_repair = repairs_api(cluster, observations, wants_events=bool(topology.get("etcd_events_urls")))
-    reasons = [
-        # If only components change that do not depend on other hosts, the versions of hosts outside the run do not matter.
-        *(problems(running, absent=set(running) - set(observations), **wanted) if upgrades else ()),
-        *health_problems(cluster={} if is_repair else cluster, etcd=etcd, observations=observations, upgrades=upgrades),
-        *downgrade_problems(running, etcd=wanted["etcd"], observations=observations),
-    ]
-    yield from (
-        Finding(text, ERROR) for text in errors(reasons, [] if change.minor else other_minors(seen, **wanted), **wanted)
+    reasons = []
+    # If only components change that do not depend on other hosts, the versions of hosts outside the run do not matter.
+    if upgrades:
+        reasons += problems(running, absent=set(running) - set(observations), **wanted)
+    reasons += health_problems(
+        cluster={} if is_repair else cluster, etcd=etcd, observations=observations, upgrades=upgrades
     )
-    yield from (Finding(text, NOTE) for text in warnings(running, cluster=cluster, hosts=set(observations), **wanted))
+    reasons += downgrade_problems(running, etcd=wanted["etcd"], observations=observations)
+    refused_minor_changes = [] if change.minor else other_minors(observed_versions, **wanted)
+    for text in errors(reasons, refused_minor_changes, **wanted):
+        yield Finding(text, ERROR)
+    for text in warnings(running, cluster=cluster, hosts=set(observations), **wanted):
+        yield Finding(text, NOTE)
 
 
-def _with_host_names(cluster: Mapping[str, Any], topology: Topology) -> dict[str, Any]:
-    """The result of cluster_info, with the name in the inventory in place of that of each Node."""
+def _translate_node_names(cluster: Mapping[str, Any], topology: Topology) -> dict[str, Any]:
+    """Return the result of cluster_info, with the name in the inventory in place of that of each Node."""
     hosts = by_node_name(topology["hosts"])
-    keys = {"nodes": "name", "blocked_pods": "node"}
-    renamed = {
-        part: [{**one, key: hosts.get(one[key], one[key])} for one in cluster[part]]
-        for part, key in keys.items()
-        if cluster.get(part)
-    }
-    return {**cluster, **renamed}
+    translated = dict(cluster)
+    for section, key in (("nodes", "name"), ("blocked_pods", "node")):
+        if cluster.get(section):
+            translated[section] = [{**entry, key: hosts.get(entry[key], entry[key])} for entry in cluster[section]]
+    return translated
 
 
 def running_versions(observation: Observation) -> dict[str, str]:
-    """Version of each component of a host, read from the path of its program."""
+    """Read the version of each component of a host from the path of its binary."""
     versions = {}
     for name, component in (observation.get("components") or {}).items():
         match = PROGRAM.search(component.get("unit", {}).get("program", ""))
@@ -81,50 +85,64 @@ def running_versions(observation: Observation) -> dict[str, str]:
     return versions
 
 
-def _wanted(*, kubernetes: str, etcd: str) -> dict[str, str]:
-    """The wanted version of each component."""
+def _map_wanted_versions(*, kubernetes: str, etcd: str) -> dict[str, str]:
+    """Return the wanted version of each component."""
     return {**dict.fromkeys(KUBERNETES, kubernetes), **dict.fromkeys(MEMBERS, etcd)}
 
 
 def differs(running: Mapping[str, str], versions: Mapping[str, str]) -> bool:
-    """Whether a host runs a component in another version than the wanted one. Packages without a wanted version are ignored."""
-    return any(versions.get(PACKAGES.get(name, ""), version) != version for name, version in running.items())
+    """Return whether a host runs a component in another version than the wanted one.
+
+    Packages without a wanted version are ignored.
+    """
+    for component, version in running.items():
+        package = PACKAGES.get(component, "")
+        if package in versions and versions[package] != version:
+            return True
+    return False
 
 
 def other_minors(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str) -> list[str]:
-    """Components that run in another minor version than the wanted one: a sentence each, with the hosts."""
-    wanted = _wanted(kubernetes=kubernetes, etcd=etcd)
-    found: dict[str, list[str]] = {}
+    """Describe the components that run in another minor version than the wanted one, with their hosts."""
+    wanted = _map_wanted_versions(kubernetes=kubernetes, etcd=etcd)
+    messages: dict[str, list[str]] = {}
     for host, versions in sorted(running.items()):
         for name, version in versions.items():
             if name in wanted and _version.parse(version).minor_version != _version.parse(wanted[name]).minor_version:
-                found.setdefault(f"{name} {version} runs, {wanted[name]} is wanted", []).append(host)
-    return [f"{what} (on {show_hosts(hosts)})." for what, hosts in sorted(found.items())]
+                messages.setdefault(f"{name} {version} runs, {wanted[name]} is wanted", []).append(host)
+    return [f"{what} (on {show_hosts(hosts)})." for what, hosts in sorted(messages.items())]
 
 
 def errors(problems: Sequence[str], minor_changes: Sequence[str], *, kubernetes: str, etcd: str) -> list[str]:
-    """The error message of a refused run, in lines; empty if there is no error.
+    """Return the error message of a refused run, in lines; empty if there is no error.
 
     Args:
         problems: reasons to refuse the run, a sentence each.
-        minor_changes: changes of a minor version, a sentence each, if this playbook does not allow any. Only the playbook upgrade does: it checks the whole
+        minor_changes: changes of a minor version, a sentence each, if this playbook does not allow any. Only the
+            playbook upgrade does: it checks the whole
             cluster, saves a snapshot and drains nodes.
         kubernetes: the wanted version of Kubernetes.
         etcd: the wanted version of etcd.
     """
-    reasons = [f"The versions cannot change to Kubernetes {kubernetes} and etcd {etcd}:", *problems] if problems else []
-    minor_lines = [
-        "The inventory wants another minor version than the running one, or an upgrade has not finished. Run the playbook upgrade, or set "
-        "cluster_version and cluster_versions to the running versions.",
-        *minor_changes,
-    ]
-    return [*reasons, *(minor_lines if minor_changes else [])]
+    lines = []
+    if problems:
+        lines.append(f"The versions cannot change to Kubernetes {kubernetes} and etcd {etcd}:")
+        lines += problems
+    if minor_changes:
+        lines.append(
+            "The inventory wants another minor version than the running one, or an upgrade has not finished. Run the playbook upgrade, or set "
+            "cluster_version and cluster_versions to the running versions."
+        )
+        lines += minor_changes
+    return lines
 
 
 def all_running_versions(
     running: Mapping[str, Mapping[str, str]], *, cluster: Mapping[str, Any], etcd: Mapping[str, Any]
 ) -> dict[str, dict[str, str]]:
-    """Running versions on each host. For hosts outside of this run they come from the Kubernetes API and etcd.
+    """Return the running versions on each host.
+
+    For hosts outside of this run they come from the Kubernetes API and etcd.
 
     Args:
         running: for each host of the run, the version of each component on it.
@@ -134,18 +152,18 @@ def all_running_versions(
     reported = [(name, "kube-apiserver", server["version"]) for name, server in (cluster.get("servers") or {}).items()]
     reported += [(node["name"], "kubelet", node["version"]) for node in cluster.get("nodes") or []]
     reported += [(member["name"], "etcd", member["version"]) for member in etcd.get("members") or []]
-    found = {host: dict(versions) for host, versions in running.items()}
+    versions_by_host = {host: dict(versions) for host, versions in running.items()}
     for host, component, version in reported:
         text = str(version or "").lstrip("v")
         if host and _version.PATTERN.fullmatch(text):
-            found.setdefault(str(host), {}).setdefault(component, text)
-    return found
+            versions_by_host.setdefault(str(host), {}).setdefault(component, text)
+    return versions_by_host
 
 
 def problems(
     running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str, absent: Collection[str] = ()
 ) -> list[str]:
-    """Rules for version changes that this change would break: a sentence each, with the hosts.
+    """Return the rules that this change of versions would break: a sentence each, with the hosts.
 
     Args:
         running: for each host, the version of each component on it.
@@ -154,28 +172,29 @@ def problems(
         absent: hosts among them that are not part of the run, and so are not changed.
     """
     target = _version.parse(kubernetes)
-    found: dict[str, list[str]] = {}
+    messages: dict[str, list[str]] = {}
     for host, versions in sorted(running.items()):
         parsed = {name: _version.parse(version) for name, version in versions.items()}
-        for reason in filter(None, _broken_rules(parsed, target=target, etcd=_version.parse(etcd))):
-            found.setdefault(reason, []).append(host)
+        for reason in filter(None, _check_host_versions(parsed, target=target, etcd=_version.parse(etcd))):
+            messages.setdefault(reason, []).append(host)
     servers = {
         host: _version.parse(versions["kube-apiserver"])
         for host, versions in running.items()
         if "kube-apiserver" in versions
     }
     mixed = _version.api_servers_problem([*servers.values(), target])
-    if mixed and not found:
-        found[mixed] = sorted(servers)
+    if mixed and not messages:
+        messages[mixed] = sorted(servers)
     older = sorted(host for host, version in servers.items() if host in absent and target.minors_ahead_of(version) > 0)
     if older and any("kubelet" in versions for host, versions in running.items() if host not in absent):
-        found[
+        reason = (
             f"kubelets {kubernetes} would be newer than API servers that this run leaves out: upgrade all masters first"
-        ] = older
-    return [f"{reason} (on {show_hosts(hosts)})." for reason, hosts in found.items()]
+        )
+        messages[reason] = older
+    return [f"{reason} (on {show_hosts(hosts)})." for reason, hosts in messages.items()]
 
 
-def _broken_rules(versions: Mapping[str, Version], *, target: Version, etcd: Version) -> list[str]:
+def _check_host_versions(versions: Mapping[str, Version], *, target: Version, etcd: Version) -> list[str]:
     reasons = []
     if "kube-apiserver" in versions:
         reasons.append(_version.upgrade_problem(current=versions["kube-apiserver"], target=target))
@@ -185,12 +204,11 @@ def _broken_rules(versions: Mapping[str, Version], *, target: Version, etcd: Ver
             reasons.append(
                 _version.proxy_problem(proxy=versions["kube-proxy"], kubelet=versions["kubelet"], api_servers=[target])
             )
-    reasons += [
-        _version.controller_problem(name, version=versions[name], api_servers=[target])
-        for name in _cluster_state.CONTROLLERS
+    for name in _cluster_state.CONTROLLERS:
         # A component that is newer than the target is downgraded together with its API server.
-        if name in versions and target.minors_ahead_of(versions[name]) > 1
-    ]
+        is_too_old = name in versions and target.minors_ahead_of(versions[name]) > 1
+        if is_too_old:
+            reasons.append(_version.controller_problem(name, version=versions[name], api_servers=[target]))
     if "etcd" in versions:
         # The check of the inventory has refused a next minor version that the user has not accepted.
         reasons.append(_version.etcd_upgrade_problem(current=versions["etcd"], target=etcd, accepts_next=True))
@@ -200,7 +218,7 @@ def _broken_rules(versions: Mapping[str, Version], *, target: Version, etcd: Ver
 def health_problems(
     *, cluster: Mapping[str, Any], etcd: Mapping[str, Any], observations: Mapping[str, Observation], upgrades: bool
 ) -> list[str]:
-    """Health problems that prevent a version change because the run itself does not repair them: a sentence each.
+    """Return the health problems that prevent a version change, because the run does not repair them.
 
     The run does repair what an interrupted run left behind: components that are stopped, or still have to be restarted.
 
@@ -208,14 +226,16 @@ def health_problems(
         cluster: the result of the module cluster_info; empty if it did not run.
         etcd: the result of the module etcd_info; empty if it did not run.
         observations: the observation of each host of the run.
-        upgrades: whether the version of Kubernetes or etcd changes. If only the container runtime or network changes and no node of the run is ready, the nodes
+        upgrades: whether the version of Kubernetes or etcd changes. If only the container runtime or network changes
+            and no node of the run is ready, the nodes
             may be changed: no ready node is put at risk, and the new version may repair them.
     """
-    found = []
+    messages = []
     not_ready = {name: server["cause"] for name, server in (cluster.get("servers") or {}).items() if server["cause"]}
     for name, cause in sorted(not_ready.items()):
-        if len(not_ready) > 1 or not any(_is_repaired(observations.get(name), one) for one in SERVING):
-            found.append(f"The API server of {name} is not ready: {cause}")
+        will_be_repaired = any(_is_repaired(observations.get(name), component) for component in SERVING)
+        if len(not_ready) > 1 or not will_be_repaired:
+            messages.append(f"The API server of {name} is not ready: {cause}")
     nodes = [node for node in cluster.get("nodes") or [] if node["name"] in observations]
     nodes_must_be_ready = upgrades or any(node["ready"] for node in nodes)
     for node in nodes:
@@ -223,29 +243,29 @@ def health_problems(
         repaired = any(_is_repaired(observations[name], component) for component in NODE)
         if nodes_must_be_ready and not node["ready"] and not repaired:
             # A run that changes the minor version needs all masters.
-            others = (
-                ""
-                if "kube-apiserver" in observations[name]["components"]
-                else f" Or leave it out with --limit 'all:!{name}'."
+            is_master = "kube-apiserver" in observations[name]["components"]
+            alternative = "" if is_master else f" Or leave it out with --limit 'all:!{name}'."
+            messages.append(
+                f"The node {name} is not ready: {node['reason']}. Repair it first: run with --limit {name} if the inventory has the correction.{alternative}"
             )
-            found.append(
-                f"The node {name} is not ready: {node['reason']}. Repair it first: run with --limit {name} if the inventory has the correction.{others}"
-            )
-    found += [
+    messages += [
         f"The etcd member {member['name'] or member['id']} is not healthy: {member['cause']}"
         for member in etcd.get("members") or []
         if not member["healthy"] and not _is_repaired(observations.get(member["name"]), "etcd")
     ]
-    found += [f"etcd has the alarm {alarm['alarm']} (member {alarm['member']})." for alarm in etcd.get("alarms") or []]
-    return found
+    messages += [
+        f"etcd has the alarm {alarm['alarm']} (member {alarm['member']})." for alarm in etcd.get("alarms") or []
+    ]
+    return messages
 
 
 def downgrade_problems(
     running: Mapping[str, Mapping[str, str]], *, etcd: str, observations: Mapping[str, Observation]
 ) -> list[str]:
-    """Stopped members that prevent a downgrade of etcd by a minor version: a sentence each.
+    """Report stopped members that prevent a downgrade of etcd by a minor version: a sentence each.
 
-    All members have to run while etcd converts their data to the older format. A member that is repaired later would get a program that cannot read its data.
+    All members have to run while etcd converts their data to the older format. A member that is repaired later would
+    get a program that cannot read its data.
 
     Args:
         running: for each host, the version of each component on it.
@@ -253,35 +273,40 @@ def downgrade_problems(
         observations: the observation of each host of the run.
     """
     target = _version.parse(etcd)
-    members = [versions[member] for versions in running.values() for member in MEMBERS if member in versions]
-    newer = [version for version in members if _version.parse(version).minors_ahead_of(target) > 0]
-    stopped = [
-        (member, name) for name, one in sorted(observations.items()) for member in MEMBERS if _is_stopped(one, member)
-    ]
-    advice = f"and etcd can be downgraded to {target.minor_version} only while all members run. Run the playbook site first, with etcd {max(newer, default='')}"
-    return [f"The {member} member on {name} does not run, {advice}." for member, name in stopped if newer]
+    member_versions = []
+    for versions in running.values():
+        member_versions += [versions[member] for member in MEMBERS if member in versions]
+    newer = [version for version in member_versions if _version.parse(version).minors_ahead_of(target) > 0]
+    if not newer:
+        return []
+    advice = f"and etcd can be downgraded to {target.minor_version} only while all members run. Run the playbook site first, with etcd {max(newer)}"
+    messages = []
+    for name, observation in sorted(observations.items()):
+        stopped = [member for member in MEMBERS if _is_stopped(observation, member)]
+        messages += [f"The {member} member on {name} does not run, {advice}." for member in stopped]
+    return messages
 
 
 def repairs_api(cluster: Mapping[str, Any], observations: Mapping[str, Observation], *, wants_events: bool) -> bool:
-    """Whether no API server is ready, and the run starts or gives up the etcd for Events, which they all need."""
-    members = [one for one in observations.values() if _component(one, "etcd-events")]
+    """Return whether no API server is ready, and the run starts or removes the etcd for Events, which they need."""
+    members = [observation for observation in observations.values() if _find_component(observation, "etcd-events")]
     is_down = all(server["cause"] for server in (cluster.get("servers") or {}).values())
-    return is_down and any(not wants_events or _is_stopped(one, "etcd-events") for one in members)
+    return is_down and any(not wants_events or _is_stopped(observation, "etcd-events") for observation in members)
 
 
 def _is_repaired(observation: Optional[Observation], component: str) -> bool:
-    """Whether this run will start the component, or finish a restart that was interrupted."""
-    installed = _component(observation, component)
+    """Return whether this run will start the component, or finish a restart that was interrupted."""
+    installed = _find_component(observation, component)
     return _is_stopped(observation, component) or bool(installed and installed.get("replaced"))
 
 
 def _is_stopped(observation: Optional[Observation], component: str) -> bool:
-    """Whether a component is installed on a host, but does not run."""
-    installed = _component(observation, component)
+    """Return whether a component is installed on a host, but does not run."""
+    installed = _find_component(observation, component)
     return bool(installed and installed.get("unit", {}).get("active") != "active")
 
 
-def _component(observation: Optional[Observation], component: str) -> Optional[Component]:
+def _find_component(observation: Optional[Observation], component: str) -> Optional[Component]:
     return observation.get("components", {}).get(component) if observation else None
 
 
@@ -293,7 +318,7 @@ def warnings(
     cluster: Mapping[str, Any],
     hosts: Collection[str],
 ) -> list[str]:
-    """Warnings that do not prevent the version change: a sentence each.
+    """Return the warnings that do not prevent the version change: a sentence each.
 
     Args:
         running: for each host, the version of each component on it.
@@ -302,34 +327,32 @@ def warnings(
         cluster: the result of the module cluster_info; empty if it did not run.
         hosts: hosts of the run.
     """
-    found = []
-    target, etcd_target = _version.parse(kubernetes), _version.parse(etcd)
+    messages = []
+    target = _version.parse(kubernetes)
+    etcd_target = _version.parse(etcd)
     newest = _version.release(target).kubernetes
     if target < _version.parse(newest):
-        found.append(f"Kubernetes {target} is older than {newest}, the default patch version of this collection.")
+        messages.append(f"Kubernetes {target} is older than {newest}, the default patch version of this collection.")
     members = {_version.parse(versions["etcd"]) for versions in running.values() if "etcd" in versions}
-    found += sorted(
-        filter(None, (_version.etcd_upgrade_advice(current=member, target=etcd_target) for member in members))
-    )
+    advice = [_version.etcd_upgrade_advice(current=member, target=etcd_target) for member in members]
+    messages += sorted(text for text in advice if text)
     for entry in cluster.get("deprecated") or []:
         removed = entry["removed_release"]
-        removed_by_target = bool(removed) and _minor(removed) <= (target.major, target.minor)
-        status = (
-            f"which {target.minor_version} no longer has"
-            if removed_by_target
-            else f"which will be removed in {removed}"
-            if removed
-            else "which is deprecated"
-        )
-        found.append(f"Clients use the API {entry['api']}, {status}.")
-    found += [
+        if not removed:
+            status = "which is deprecated"
+        elif _parse_minor(removed) <= (target.major, target.minor):
+            status = f"which {target.minor_version} no longer has"
+        else:
+            status = f"which will be removed in {removed}"
+        messages.append(f"Clients use the API {entry['api']}, {status}.")
+    messages += [
         f"API requests fail while the webhook {webhook} does not answer." for webhook in cluster.get("webhooks") or []
     ]
     blocked = [entry for entry in cluster.get("blocked_pods") or [] if entry["node"] in hosts]
-    found += [f"Pod {entry['pod']} on {entry['node']} cannot be evicted now: {entry['cause']}." for entry in blocked]
-    return found + [f"Could not be checked: {line}" for line in cluster.get("unread") or []]
+    messages += [f"Pod {entry['pod']} on {entry['node']} cannot be evicted now: {entry['cause']}." for entry in blocked]
+    return messages + [f"Could not be checked: {line}" for line in cluster.get("unread") or []]
 
 
-def _minor(text: str) -> tuple[int, int]:
+def _parse_minor(text: str) -> tuple[int, int]:
     major, _dot, minor = text.partition(".")
     return (int(major), int(minor)) if major.isdigit() and minor.isdigit() else (0, 0)

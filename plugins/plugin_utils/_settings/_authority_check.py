@@ -11,18 +11,19 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 
 
 def store_of(settings: _value_checks.Settings, *, folder: str) -> _authority.AuthorityStore | None:
-    """The CAs of the cluster. None if a mistake in the inventory hides where they are."""
+    """Return the CAs of the cluster. None if a mistake in the inventory hides where they are."""
     names = ("pki_directory", "pki_passphrase")
     host = next(iter(settings.values), "")
-    own = settings.values.get(host, {})
-    if not folder or any(name in settings.given.get(host, ()) and name not in own for name in names):
+    values = settings.values.get(host, {})
+    if not folder or any(name in settings.given.get(host, ()) and name not in values for name in names):
         return None
-    return _authority.AuthorityStore(own.get("pki_directory") or f"{folder}/pki", own.get("pki_passphrase") or "")
+    return _authority.AuthorityStore(values.get("pki_directory") or f"{folder}/pki", values.get("pki_passphrase") or "")
 
 
 def problems(settings: _value_checks.Settings, *, folder: str) -> list[Problem]:
-    """CAs and keys that cannot be used, for example because the passphrase is wrong."""
-    if (store := store_of(settings, folder=folder)) is None:
+    """Report CAs and keys that cannot be used, for example because the passphrase is wrong."""
+    store = store_of(settings, folder=folder)
+    if store is None:
         return []
     remedy = "Correct pki_passphrase or the file, or restore the directory from a backup"
     return [Problem(place=store.directory, what=what.rstrip("."), remedy=remedy) for what in store.problems()]

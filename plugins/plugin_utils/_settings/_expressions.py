@@ -27,7 +27,8 @@ OMIT = "__quorate_omit__"
 # ansible-core 2.18 could evaluate such a text, also if a host has chosen it. The header #jinja2: sets other delimiters.
 EXPRESSION = re.compile(r"\{[{%#]|#jinja2:")
 
-DEFAULTS, INTERNAL = "defaults/main.yml", "vars/**/*.yml"
+DEFAULTS = "defaults/main.yml"
+INTERNAL = "vars/**/*.yml"
 
 STATE_DIRECTORY = (
     "((cluster_state_directory | ansible.builtin.expanduser) if cluster_state_directory else inventory_dir)"
@@ -46,86 +47,105 @@ class Value:
     differs: bool = False
 
 
-def _load(path: Path) -> Any:
+def _load_yaml(path: Path) -> Any:
     return yaml.load(path.read_text("utf-8"), getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # noqa: S506 - safe loaders
 
 
 @functools.cache
 def known() -> _variables.Declared:
-    """The variables that the roles declare."""
-    return _variables.declared({path.parents[1].name: _load(path) for path in ROLES.glob("*/meta/argument_specs.yml")})
+    """Return the variables that the roles declare."""
+    return _variables.declared(
+        {path.parents[1].name: _load_yaml(path) for path in ROLES.glob("*/meta/argument_specs.yml")}
+    )
 
 
 @functools.cache
-def _loaded(pattern: str) -> dict[str, dict[str, Any]]:
-    """The variables in some files of each role."""
-    return {
-        role.name: {name: value for path in sorted(role.glob(pattern)) for name, value in (_load(path) or {}).items()}
-        for role in ROLES.iterdir()
-    }
+def _load_by_role(pattern: str) -> dict[str, dict[str, Any]]:
+    """Load the variables from the files of each role that match this pattern."""
+    variables_by_role: dict[str, dict[str, Any]] = {}
+    for role in ROLES.iterdir():
+        variables_by_role[role.name] = {}
+        for path in sorted(role.glob(pattern)):
+            variables_by_role[role.name].update(_load_yaml(path) or {})
+    return variables_by_role
 
 
 @functools.cache
 def role_defaults() -> dict[str, Any]:
-    """The defaults of all roles. A specification lacks most of those that are expressions."""
-    return {name: value for own in _loaded(DEFAULTS).values() for name, value in own.items()}
+    """Return the defaults of all roles. A specification lacks most of those that are expressions."""
+    defaults = {}
+    for variables in _load_by_role(DEFAULTS).values():
+        defaults.update(variables)
+    return defaults
 
 
 @functools.cache
 def of_role(role: str) -> dict[str, Any]:
-    """The defaults of a role, and the internal variables that they are computed from, as Ansible would load them."""
-    return {name: _trusted(value) for name, value in {**_loaded(INTERNAL)[role], **_loaded(DEFAULTS)[role]}.items()}
+    """Return the defaults of a role, and the internal variables that they use, as Ansible would load them."""
+    variables = {**_load_by_role(INTERNAL)[role], **_load_by_role(DEFAULTS)[role]}
+    return {name: _prepare_templates(value) for name, value in variables.items()}
 
 
 @functools.cache
-def _of_roles() -> dict[str, Any]:
-    return {name: value for role in _loaded(DEFAULTS) for name, value in of_role(role).items()}
+def _load_all_role_variables() -> dict[str, Any]:
+    variables = {}
+    for role in _load_by_role(DEFAULTS):
+        variables.update(of_role(role))
+    return variables
 
 
 def internal_names() -> frozenset[str]:
-    """The variables of the roles that are no settings."""
-    return frozenset(_of_roles()).difference(role_defaults())
+    """Return the variables of the roles that are no settings."""
+    return frozenset(_load_all_role_variables()).difference(role_defaults())
 
 
 @functools.cache
 def own_flags(variable: str) -> frozenset[str]:
-    """The flags that a role sets in every cluster, and that this variable is merged over."""
-    layers = (_of_roles().get(name, {}) for name in (f"__{variable}", f"__{variable.partition('_')[0]}_tls_flags"))
-    return frozenset(name for layer in layers for name, value in layer.items() if " else " not in str(value))
+    """Return the flags that a role sets in every cluster, and that this variable is merged over."""
+    role = variable.partition("_")[0]
+    names: set[str] = set()
+    for internal_variable in (f"__{variable}", f"__{role}_tls_flags"):
+        flags = _load_all_role_variables().get(internal_variable, {})
+        # A flag with a conditional expression is set only in some clusters.
+        names.update(name for name, value in flags.items() if " else " not in str(value))
+    return frozenset(names)
 
 
 def read_roles() -> None:
-    """For the top of an action plugin. Ansible imports it before it forks, so the roles are then read once, and not in each task."""
+    """Read the roles into the caches.
+
+    Call this at the top of an action plugin. Ansible imports it before it forks, so the roles are then read once, and
+    not in each task.
+    """
     known()
-    _of_roles()
+    _load_all_role_variables()
 
 
 def tasks(path: str) -> list[dict[str, Any]]:
-    """The tasks of a file below the folder roles, not yet evaluated."""
-    return list(_trusted(_load(ROLES / path)))
+    """Return the tasks of a file below the directory roles, not yet evaluated."""
+    return list(_prepare_templates(_load_yaml(ROLES / path)))
 
 
 def task_arguments(path: str, module: str) -> dict[str, Any]:
-    """The arguments of a module of the collection in such a file."""
+    """Return the arguments of the first task in such a file that calls this module of the collection."""
     name = f"quorate.kubernetes.{module}"
     return dict(next(task[name] for task in tasks(path) if name in task))
 
 
-def _trusted(value: Any) -> Any:
+def _prepare_templates(value: Any) -> Any:
+    """Mark all texts in a value from a role as templates that may be evaluated."""
     if isinstance(value, dict):
-        return {key: _trusted(item) for key, item in value.items()}
+        return {key: _prepare_templates(item) for key, item in value.items()}
     if isinstance(value, list):
-        return [_trusted(item) for item in value]
-    # The topology does not exist yet, but its folder is known.
-    return (
-        _ansible.trusted(value.replace("cluster_topology.directory", STATE_DIRECTORY))
-        if isinstance(value, str)
-        else value
-    )
+        return [_prepare_templates(item) for item in value]
+    if not isinstance(value, str):
+        return value
+    # The topology does not exist yet, but its directory is known.
+    return _ansible.trusted(value.replace("cluster_topology.directory", STATE_DIRECTORY))
 
 
 def is_plain(value: Any) -> bool:
-    """Whether a value needs no templating and no decryption."""
+    """Return whether a value needs no templating and no decryption."""
     if isinstance(value, str):
         return not EXPRESSION.search(value)
     if isinstance(value, Mapping):
@@ -135,11 +155,11 @@ def is_plain(value: Any) -> bool:
     return value is None or isinstance(value, (bool, int, float))
 
 
-def _without_omitted(value: Any) -> Any:
+def _drop_omitted(value: Any) -> Any:
     if isinstance(value, dict):
-        return {key: _without_omitted(item) for key, item in value.items() if item != OMIT}
+        return {key: _drop_omitted(item) for key, item in value.items() if item != OMIT}
     if isinstance(value, list):
-        return [_without_omitted(item) for item in value if item != OMIT]
+        return [_drop_omitted(item) for item in value if item != OMIT]
     return value
 
 
@@ -151,21 +171,23 @@ class Evaluator:
         self._variables = variables
 
     @functools.cached_property
-    def _own(self) -> dict[str, Any]:
-        own = {name: value for name, value in self._variables.items() if not known().means_default(name, value)}
-        return {**own, "omit": OMIT}
+    def _host_variables(self) -> dict[str, Any]:
+        non_empty = {name: value for name, value in self._variables.items() if not known().means_default(name, value)}
+        return {**non_empty, "omit": OMIT}
 
     @functools.cached_property
-    def _without_defaults(self) -> Any:
-        return _ansible.templar_with(self._templar, available_variables=self._own)
+    def _templar_without_defaults(self) -> Any:
+        return _ansible.templar_with(self._templar, available_variables=self._host_variables)
 
     @functools.cached_property
-    def _with_defaults(self) -> Any:
-        return _ansible.templar_with(self._templar, available_variables={**_of_roles(), **self._own})
+    def _templar_with_defaults(self) -> Any:
+        return _ansible.templar_with(
+            self._templar, available_variables={**_load_all_role_variables(), **self._host_variables}
+        )
 
     def given(self) -> Mapping[str, Any]:
-        """The variables that are not empty."""
-        return self._own
+        """Return the variables that are not empty."""
+        return self._host_variables
 
     def settle(self, names: Iterable[str]) -> None:
         """Replace these variables by their values, one after the other. Ansible evaluates a variable again at each use.
@@ -174,27 +196,36 @@ class Evaluator:
         """
         for name in names:
             with contextlib.suppress(ExpressionError):
-                if is_plain(value := self._render(self._without_defaults, self._own[name])):
-                    self._own[name] = value
+                value = self._render(self._templar_without_defaults, self._host_variables[name])
+                if is_plain(value):
+                    self._host_variables[name] = value
 
     def as_in_roles(self, converted: Iterable[str]) -> dict[str, Any]:
-        """All variables that a task of the roles would have, with these converted as by L(for_roles)."""
-        return {**_of_roles(), **self._own, **{name: self.for_roles(name) for name in converted}}
+        """Return all variables that a task of the roles would have, with these converted as by L(for_roles)."""
+        variables = {**_load_all_role_variables(), **self._host_variables}
+        for name in converted:
+            variables[name] = self.for_roles(name)
+        return variables
 
     def evaluate(self, expression: Any) -> Value:
-        """The value of an expression, or C(OMIT). The defaults are tried second, so that the filter C(default) keeps its meaning."""
+        """Return the value of an expression, or C(OMIT).
+
+        The defaults are tried second, so that the filter C(default) keeps its meaning.
+        """
         try:
-            value, differs = self._render(self._without_defaults, expression), False
+            value = self._render(self._templar_without_defaults, expression)
+            needs_defaults = False
         except ExpressionError:
-            value, differs = self._render(self._with_defaults, expression), True
-        cleaned = _without_omitted(value)
-        return Value(cleaned, differs or cleaned != value)
+            value = self._render(self._templar_with_defaults, expression)
+            needs_defaults = True
+        cleaned = _drop_omitted(value)
+        return Value(cleaned, differs=needs_defaults or cleaned != value)
 
     def for_roles(self, name: str) -> Any:
-        """The value of a variable as the roles need it: converted to its type, or the default if it is empty."""
+        """Return the value of a variable as the roles need it: converted to its type, or the default if it is empty."""
         value = self.evaluate(self._variables.get(name)).value
         if value == OMIT or known().means_default(name, value):
-            value = self._render(self._with_defaults, _of_roles()[name])
+            value = self._render(self._templar_with_defaults, _load_all_role_variables()[name])
             # A default may be another variable, which may have a unit.
             if not isinstance(value, str) or "unit" not in known().type_of(name):
                 return value

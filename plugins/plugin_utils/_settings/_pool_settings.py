@@ -1,12 +1,16 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the variables of the machines of a pool. They are those of the group all, and the settings of the pool."""
+"""Private to quorate.kubernetes: the variables of the machines of a pool.
+
+They are those of the group all, and the settings of the pool.
+"""
 
 from __future__ import annotations
 
 import contextlib
 import dataclasses
+import itertools
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
@@ -28,6 +32,10 @@ OF_MACHINES = re.compile(
     rf"(artifacts|container_runtime|load_balancer|log_shipper|node|workers|{'|'.join(_network.PLUGINS)})_\w+"
 )
 
+_SET_FOR_ALL_NODES = "Set it in group_vars/all.yml, for all nodes"
+_NETWORK_WIDE = tuple(itertools.chain.from_iterable(plugin.common for plugin in _network.PLUGINS.values()))
+
+# Variables of workers that a pool cannot set, each with the remedy.
 NOT_FOR_POOLS = {
     **dict.fromkeys(("node_labels", "node_zone", "node_region"), "Use labels of the pool"),
     "node_taints": "Use taints of the pool",
@@ -35,19 +43,16 @@ NOT_FOR_POOLS = {
     "node_address_ipv6": "Pools have no IPv6",
     "node_ignores_network_policy": "Use an image whose kernel can enforce policies",
     "node_metrics": "Run a DaemonSet for the metrics of its machines",
-    **{
-        name: "Set it in group_vars/all.yml, for all nodes"
-        for plugin in _network.PLUGINS.values()
-        for name in plugin.common
-    },
-    **dict.fromkeys(
-        ("workers_batch", "workers_drain", "workers_drain_timeout"), "Set it in group_vars/all.yml, for all nodes"
-    ),
+    **dict.fromkeys(_NETWORK_WIDE, _SET_FOR_ALL_NODES),
+    **dict.fromkeys(("workers_batch", "workers_drain", "workers_drain_timeout"), _SET_FOR_ALL_NODES),
 }
 
 
 def evaluator(templar: Any, task_vars: Mapping[str, Any], own: Mapping[str, Any]) -> _expressions.Evaluator:
-    """Evaluates expressions for a machine with these variables of its own. The implicit localhost has the variables of the group all."""
+    """Create an evaluator for a machine with these variables of its own.
+
+    The implicit localhost has the variables of the group all.
+    """
     hostvars = task_vars["hostvars"]
     common = _ansible.raw_variables(hostvars, "localhost")
     extra = {name: common[name] for name in _ansible.extra_names(hostvars) if name in common}
@@ -55,37 +60,44 @@ def evaluator(templar: Any, task_vars: Mapping[str, Any], own: Mapping[str, Any]
 
 
 def of_pools(templar: Any, task_vars: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
-    """The settings of each pool."""
+    """Return the settings of each pool."""
     given = _expressions.Evaluator(templar, task_vars).for_roles(_pool_checks.VARIABLE)
     return _pool_checks.settings(plain(given))
 
 
-def kinds_of_pools(inventory: Inventory, *, templar: Any, task_vars: Mapping[str, Any], folder: str) -> list[list[str]]:
-    """A pool is left out if its kinds can be computed only later."""
-    found = []
+def _list_pools(
+    inventory: Inventory, *, templar: Any, task_vars: Mapping[str, Any], folder: str
+) -> Iterator[tuple[str, Mapping[str, Any], _expressions.Evaluator]]:
+    """Yield the name and the settings of each pool, and an evaluator for its machines."""
     for pool, settings in _pool_checks.settings(inventory.setting(_pool_checks.VARIABLE)).items():
+        variables = {**settings, "inventory_dir": folder, "inventory_hostname": pool}
+        yield pool, settings, evaluator(templar, task_vars, variables)
+
+
+def kinds_of_pools(inventory: Inventory, *, templar: Any, task_vars: Mapping[str, Any], folder: str) -> list[list[str]]:
+    """Return the kinds of the machines of each pool. A pool is left out if its kinds can be computed only later."""
+    pool_kinds = []
+    for _pool, _settings, machine in _list_pools(inventory, templar=templar, task_vars=task_vars, folder=folder):
         with contextlib.suppress(_expressions.ExpressionError):
-            found.append(
-                kinds(
-                    evaluator(templar, task_vars, {**settings, "inventory_dir": folder, "inventory_hostname": pool}), ()
-                )
-            )
-    return found
+            pool_kinds.append(kinds(machine, ()))
+    return pool_kinds
 
 
 def read_mappings(
     inventory: Inventory, names: Sequence[str], *, templar: Any, task_vars: Mapping[str, Any], folder: str
 ) -> dict[str, dict[str, Any]]:
-    """For each pool, those of these variables that are set, and that can be computed before a machine exists."""
-    found: dict[str, dict[str, Any]] = {}
-    for pool, settings in _pool_checks.settings(inventory.setting(_pool_checks.VARIABLE)).items():
-        machine = evaluator(templar, task_vars, {**settings, "inventory_dir": folder, "inventory_hostname": pool})
-        found[pool] = {}
+    """Return for each pool, those of these variables that are set, and that can be computed before a machine exists."""
+    mappings: dict[str, dict[str, Any]] = {}
+    for pool, _settings, machine in _list_pools(inventory, templar=templar, task_vars=task_vars, folder=folder):
+        mappings[pool] = {}
         for name in names:
+            if name not in machine.given():
+                continue
             with contextlib.suppress(_expressions.ExpressionError):
-                if name in machine.given() and isinstance(value := machine.for_roles(name), Mapping):
-                    found[pool][name] = value
-    return found
+                value = machine.for_roles(name)
+                if isinstance(value, Mapping):
+                    mappings[pool][name] = value
+    return mappings
 
 
 def problems(
@@ -96,51 +108,47 @@ def problems(
     folder: str,
     check: Callable[[_value_checks.Settings], Iterator[Problem]],
 ) -> Iterator[Problem]:
-    """The errors in the variables of each pool. C(check) finds those that a host with them would have."""
+    """Yield the errors in the variables of each pool. C(check) finds those that a host with them would have."""
     known = _expressions.known()
-    for pool, settings in _pool_checks.settings(inventory.setting(_pool_checks.VARIABLE)).items():
-        if wrong := list(_misplaced(settings)):
-            yield from (_pool_checks.problem(pool, *found) for found in wrong)
+    for pool, settings, machine in _list_pools(inventory, templar=templar, task_vars=task_vars, folder=folder):
+        if misplaced := list(_check_setting_names(settings)):
+            for what, remedy in misplaced:
+                yield _pool_checks.problem(pool, what, remedy)
             continue
-        values, unknown = _values(
-            evaluator(templar, task_vars, {**settings, "inventory_dir": folder, "inventory_hostname": pool})
-        )
+        values, errors = _evaluate_variables(machine)
         checked = _variables.check({pool: values}, known=known)
-        own = checked.values[pool]
-        found = [
-            *checked.problems,
-            *check(_value_checks.Settings(values=checked.values, given={pool: set(values)}, known=known)),
-        ]
-        yield from (dataclasses.replace(one, hosts=(), place=f"pool {pool}") for one in found)
-        for name, reason in unknown.items():
+        as_host = _value_checks.Settings(values=checked.values, given={pool: set(values)}, known=known)
+        for problem in [*checked.problems, *check(as_host)]:
+            yield dataclasses.replace(problem, hosts=(), place=f"pool {pool}")
+        for name, reason in errors.items():
             yield _pool_checks.problem(
                 pool, f"{name} cannot be computed for its machines: {reason}", "Give it a value in settings of the pool"
             )
-        has_mirror = str(own.get("artifacts_mirror", "")).startswith(("http://", "https://"))
-        if own.get("artifacts_bundle") and not has_mirror:
-            what = "artifacts_bundle is set, but its machines download their binaries themselves"
-            yield _pool_checks.problem(
-                pool, what, "Serve the directory artifacts of the bundle by HTTP, and set artifacts_mirror to its URL"
-            )
-        elif own.get("artifacts_source") == "directory" and not has_mirror:
-            what = "artifacts_source is directory, but its machines download their binaries themselves"
-            yield _pool_checks.problem(
-                pool, what, "Serve artifacts_directory by HTTP, and set artifacts_mirror to its URL"
-            )
-        if own.get("node_logs") and not own.get("log_shipper_endpoint"):
-            yield _pool_checks.problem(
-                pool, "node_logs is true, but log_shipper_endpoint is empty", "Set log_shipper_endpoint"
-            )
+        for what, remedy in _check_required_urls(checked.values[pool]):
+            yield _pool_checks.problem(pool, what, remedy)
 
 
-def _misplaced(settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def _check_required_urls(values: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    """Check that the machines have a source for their binaries, and a destination for their logs."""
+    has_mirror = str(values.get("artifacts_mirror", "")).startswith(("http://", "https://"))
+    if values.get("artifacts_bundle") and not has_mirror:
+        what = "artifacts_bundle is set, but its machines download their binaries themselves"
+        yield what, "Serve the directory artifacts of the bundle by HTTP, and set artifacts_mirror to its URL"
+    elif values.get("artifacts_source") == "directory" and not has_mirror:
+        what = "artifacts_source is directory, but its machines download their binaries themselves"
+        yield what, "Serve artifacts_directory by HTTP, and set artifacts_mirror to its URL"
+    if values.get("node_logs") and not values.get("log_shipper_endpoint"):
+        yield "node_logs is true, but log_shipper_endpoint is empty", "Set log_shipper_endpoint"
+
+
+def _check_setting_names(settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     known = _expressions.known()
     for name, value in settings.items():
         if name not in known.specs:
-            meant = _variables.suggest(name, known=known)
+            intended = _variables.suggest(name, known=known)
             yield (
                 f"settings has {show(name)}, which is no variable of quorate.kubernetes",
-                f"Did you mean {meant}?" if meant else "Use variables of workers, such as workers_kubelet_config",
+                f"Did you mean {intended}?" if intended else "Use variables of workers, such as workers_kubelet_config",
             )
         elif name in NOT_FOR_POOLS or not OF_MACHINES.fullmatch(name):
             yield (
@@ -152,32 +160,32 @@ def _misplaced(settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
 
 
 def kinds(machine: _expressions.Evaluator, of_cluster: Sequence[str]) -> list[str]:
-    """The kinds of a machine, like those of a host in the topology."""
+    """Return the kinds of a machine, like those of a host in the topology."""
     options = [name for name in _component_table.options() if name not in NOT_FOR_POOLS and machine.for_roles(name)]
-    options += [_component_table.STATIC_CONTAINERD] if machine.for_roles("container_runtime_static") else []
+    if machine.for_roles("container_runtime_static"):
+        options.append(_component_table.STATIC_CONTAINERD)
     return ["node", "worker", machine.for_roles("container_runtime_name"), *options, *of_cluster]
 
 
 def given_names(machine: _expressions.Evaluator) -> list[str]:
-    """The variables of the roles of a worker that are set for a machine."""
+    """Return the variables of the roles of a worker that are set for a machine."""
     specs = _expressions.known().specs
     return [
         name for name in machine.given() if name in specs and OF_MACHINES.fullmatch(name) and name not in NOT_FOR_POOLS
     ]
 
 
-def _values(machine: _expressions.Evaluator) -> tuple[dict[str, Any], dict[str, str]]:
-    """Their values, and why others cannot be computed."""
-    values, unknown = {}, {}
+def _evaluate_variables(machine: _expressions.Evaluator) -> tuple[dict[str, Any], dict[str, str]]:
+    """Return the values of a machine's variables that are not empty, and why others cannot be computed."""
+    values = {}
+    errors = {}
     for name in given_names(machine):
         try:
-            values[name] = machine.evaluate(machine.given()[name]).value
+            value = machine.evaluate(machine.given()[name]).value
         except _expressions.ExpressionError as error:
             if not any(fact in str(error) for fact in ("cluster_topology", "host_observation")):
-                unknown[name] = str(error)
-    empty = {
-        name
-        for name, value in values.items()
-        if value == _expressions.OMIT or _expressions.known().means_default(name, value)
-    }
-    return {name: value for name, value in values.items() if name not in empty}, unknown
+                errors[name] = str(error)
+            continue
+        if value != _expressions.OMIT and not _expressions.known().means_default(name, value):
+            values[name] = value
+    return values, errors

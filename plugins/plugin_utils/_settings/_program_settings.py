@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds values in flags and configurations that a program would refuse, or that would turn a guard off."""
+"""Private to quorate.kubernetes: finds flags and settings that a component would refuse, or that turn a guard off."""
 
 from __future__ import annotations
 
@@ -27,14 +27,20 @@ DURATION_FLAG = re.compile(
 )
 DURATION_KEY = re.compile(r"\w+(Deadline|Duration|Frequency|GCAge|Interval|Period|PeriodCriticalPods|TTL|Timeout)")
 NO_DURATIONS = (
-    *("auth-token-ttl", "election-timeout", "heartbeat-interval"),
-    *(
-        "disable-force-detach-on-timeout",
-        "eviction-max-pod-grace-period",
-        "eviction-soft-grace-period",
-        "min-request-timeout",
-    ),
-    *("args", "evictionMaxPodGracePeriod", "featureGates", "flushFrequency"),
+    # Flags of etcd
+    "auth-token-ttl",
+    "election-timeout",
+    "heartbeat-interval",
+    # Flags of Kubernetes
+    "disable-force-detach-on-timeout",
+    "eviction-max-pod-grace-period",
+    "eviction-soft-grace-period",
+    "min-request-timeout",
+    # Keys of configuration files
+    "args",
+    "evictionMaxPodGracePeriod",
+    "featureGates",
+    "flushFrequency",
 )
 
 
@@ -43,16 +49,16 @@ def is_duration_flag(name: str) -> bool:
 
 
 def problems(variable: str, value: Any) -> Findings:
-    """The errors in the value of a variable that has its type."""
+    """Yield the errors in the value of a variable that has its type."""
     if variable.endswith("_flags"):
-        yield from _flags(variable, value)
+        yield from _check_flags(variable, value)
     elif variable in CONFIGURATIONS:
-        yield from _configuration(variable, value)
+        yield from _check_configuration(variable, value)
     elif variable == "artifacts_extra":
-        yield from _verification(variable, value)
+        yield from _check_official(variable, value)
 
 
-def _flags(variable: str, flags: Mapping[str, Any]) -> Findings:
+def _check_flags(variable: str, flags: Mapping[str, Any]) -> Findings:
     for name, value in flags.items():
         place = f"{name} in {variable}"
         if value is None:
@@ -66,36 +72,39 @@ def _flags(variable: str, flags: Mapping[str, Any]) -> Findings:
                     "Give it a value. To remove it, write null",
                 )
         elif is_duration_flag(name):
-            yield from _duration_problem(place, flag_value(value))
+            yield from _check_duration(place, flag_value(value))
 
 
-def _configuration(place: str, value: Any, *, is_duration: bool = False) -> Findings:
+def _check_configuration(place: str, value: Any, *, is_duration: bool = False) -> Findings:
     if isinstance(value, Mapping):
         for key, item in value.items():
             if key not in NO_DURATIONS:
-                yield from _configuration(
-                    f"{place}.{key}", item, is_duration=is_duration or bool(DURATION_KEY.fullmatch(str(key)))
-                )
+                is_duration_key = DURATION_KEY.fullmatch(str(key)) is not None
+                yield from _check_configuration(f"{place}.{key}", item, is_duration=is_duration or is_duration_key)
     elif isinstance(value, list):
         for number, item in enumerate(value):
-            yield from _configuration(f"{place}[{number}]", item)
+            yield from _check_configuration(f"{place}[{number}]", item)
     elif is_duration and value is not None:
-        yield from _duration_problem(place, value)
+        yield from _check_duration(place, value)
 
 
-def _duration_problem(place: str, value: Any) -> Findings:
+def _check_duration(place: str, value: Any) -> Findings:
     if not (isinstance(value, str) and _duration.PATTERN.fullmatch(re.sub(r"^[+-]", "", value))):
-        example = f"{text}s" if (text := flag_value(value)).isdigit() else "1h30m"
+        text = flag_value(value)
+        example = f"{text}s" if text.isdigit() else "1h30m"
         yield (
             f"{place} is {show(value)}, but a duration with a unit is needed",
             f"Write it with ms, s, m or h, such as {example}",
         )
 
 
-def _verification(place: str, entries: Mapping[str, Any]) -> Findings:
-    """Any value of C(official) that Python takes for false turns the check of the official digest off."""
+def _check_official(place: str, entries: Mapping[str, Any]) -> Findings:
+    """Check that each C(official) is a boolean.
+
+    Any value that Python takes for false turns the check of the official digest off.
+    """
     for key, value in entries.items():
         if isinstance(value, Mapping):
-            yield from _verification(f"{place}.{key}", value)
+            yield from _check_official(f"{place}.{key}", value)
         elif key == "official" and not isinstance(value, bool):
             yield f"{place}.{key} is {show(value)}, but true or false is needed", "Write it out, without quotes"

@@ -35,7 +35,8 @@ class Scope:
     once: bool = False
 
 
-# The first match counts. Each host reads its own value of any other variable. Those of the role cluster must not differ at all.
+# The first match counts. Each host reads its own value of any other variable. Those of the role cluster must not differ
+# at all.
 SCOPES = (
     Scope(r"heal_(every|watcher.*)|pki_(renewal|backup)_.*|monitoring_(directory|runbook_url)", CONTROL_NODE),
     Scope(r"drill_(timer|schedule|unit|user|arguments|failure_unit)", CONTROL_NODE),
@@ -61,14 +62,14 @@ def is_read_by_control_node(name: str) -> bool:
 def find_ignored(
     inventory: Inventory, *, written: Mapping[str, Mapping[str, Any]], common: Mapping[str, Any]
 ) -> Iterator[str]:
-    """A warning for each such variable. None shows a value, which may be a secret.
+    """Yield a warning for each such variable. None shows a value, which may be a secret.
 
     Args:
         inventory: has the values.
         written: the variables of each host, not evaluated. Hosts share the objects of their groups.
         common: likewise those of the group all.
     """
-    hosts_of = {
+    hosts_by_reader = {
         CONTROL_NODE: [],
         MASTERS: inventory.masters,
         MEMBERS: [*inventory.etcd, *inventory.etcd_spares],
@@ -84,10 +85,10 @@ def find_ignored(
         scope = find_scope(name)
         if scope is None:
             continue
-        readers = hosts_of[scope.readers]
-        values = [inventory.option(host, name) for host in readers] or [
-            common.get(name, inventory.host_defaults.get(name))
-        ]
+        readers = hosts_by_reader[scope.readers]
+        values = [inventory.option(host, name) for host in readers]
+        if not readers:
+            values = [common.get(name, inventory.host_defaults.get(name))]
         # One expression may give each host another value.
         sources = {id(written[host].get(name)) for host in readers}
         ignored = [

@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds facts that shadow variables of a run.
 
-By default Ansible makes each fact a variable, which wins over the inventory and over the defaults of roles. A host chooses the names of its facts.
-The tasks of the collection drop them. But hooks, earlier plays and fact caches can bring any fact.
+By default Ansible makes each fact a variable, which wins over the inventory and over the defaults of roles. A host
+chooses the names of its facts. The tasks of the collection drop them. But hooks, earlier plays and fact caches can
+bring any fact.
 """
 
 from __future__ import annotations
@@ -37,66 +38,73 @@ REMEDY = (
 
 
 def injected(hostvars: Mapping[str, Any], host: str) -> frozenset[str]:
-    """The variables of a host whose value is a fact."""
+    """Return the variables of a host whose value is a fact."""
     return _ansible.fact_names(hostvars, host) if _ansible.setting("INJECT_FACTS_AS_VARS") else frozenset()
 
 
 def problems(hostvars: Mapping[str, Any], hosts: Iterable[str]) -> list[Problem]:
-    """One problem for each fact that replaces a variable which the run reads."""
-    return [
-        Problem(what=f"the fact {show(name)} shadows the variable of the same name", remedy=REMEDY, hosts=(host,))
-        for host in hosts
-        for name in _shadowing(hostvars, host)
-    ]
+    """Report each fact that replaces a variable which the run reads."""
+    reported = []
+    for host in hosts:
+        for name in _find_shadowing(hostvars, host):
+            what = f"the fact {show(name)} shadows the variable of the same name"
+            reported.append(Problem(what=what, remedy=REMEDY, hosts=(host,)))
+    return reported
 
 
-def _shadowing(hostvars: Mapping[str, Any], host: str) -> list[str]:
+def _find_shadowing(hostvars: Mapping[str, Any], host: str) -> list[str]:
     names = injected(hostvars, host).difference(OWN_FACTS)
-    found = {name for name in names if OF_ANSIBLE.fullmatch(name) or _is_ours(name)}
+    shadowing = {name for name in names if OF_ANSIBLE.fullmatch(name) or _is_collection_variable(name)}
     # An expression that names a fact of the module setup means this fact.
-    others = {name for name in names - found if not name.startswith(("ansible_", "discovered_interpreter_"))}
+    others = {name for name in names - shadowing if not name.startswith(("ansible_", "discovered_interpreter_"))}
     if others:
-        found |= others & _used_by_settings(_ansible.raw_variables(hostvars, host), facts=names)
-    return sorted(found)
+        shadowing |= others & _find_dependencies(_ansible.raw_variables(hostvars, host), facts=names)
+    return sorted(shadowing)
 
 
-def _is_ours(name: str) -> bool:
-    return name.startswith(_prefixes()) and name in _words()
-
-
-@functools.cache
-def _prefixes() -> tuple[str, ...]:
-    return ("__", *(f"{role.name}_" for role in (COLLECTION / "roles").iterdir()))
+def _is_collection_variable(name: str) -> bool:
+    return name.startswith(_list_prefixes()) and name in _collect_words()
 
 
 @functools.cache
-def _words() -> frozenset[str]:
-    """The words of all roles and playbooks. Besides the documented variables, they have the internal ones and the registered results."""
-    paths = [
-        path
-        for pattern in ("roles/**/[!.]*.yml", "roles/**/[!.]*.j2", "playbooks/**/[!.]*.yml")
-        for path in COLLECTION.glob(pattern)
+def _list_prefixes() -> tuple[str, ...]:
+    role_prefixes = [f"{role.name}_" for role in (COLLECTION / "roles").iterdir()]
+    return ("__", *role_prefixes)
+
+
+@functools.cache
+def _collect_words() -> frozenset[str]:
+    """Return the words of all roles and playbooks.
+
+    Besides the documented variables, they have the internal ones and the registered results.
+    """
+    words: set[str] = set()
+    for pattern in ("roles/**/[!.]*.yml", "roles/**/[!.]*.j2", "playbooks/**/[!.]*.yml"):
+        for path in COLLECTION.glob(pattern):
+            words.update(re.findall(r"\w+", path.read_text(encoding="utf-8")))
+    return frozenset(words)
+
+
+def _find_dependencies(variables: Mapping[str, Any], *, facts: frozenset[str]) -> set[str]:
+    """Return the variables that the settings of the collection and of the connection use, directly or not."""
+    pending = [
+        name for name in variables if name.startswith((*_list_prefixes(), "ansible_")) and name != "ansible_facts"
     ]
-    return frozenset(word for path in paths for word in re.findall(r"\w+", path.read_text(encoding="utf-8")))
-
-
-def _used_by_settings(variables: Mapping[str, Any], *, facts: frozenset[str]) -> set[str]:
-    """The variables that the settings of the collection and of the connection are computed from, also through other variables."""
-    waiting = [name for name in variables if name.startswith((*_prefixes(), "ansible_")) and name != "ansible_facts"]
     used: set[str] = set()
-    while waiting:
-        name = waiting.pop()
+    while pending:
+        name = pending.pop()
         if name not in facts and name not in OWN_FACTS:
-            new = set(_names_in(variables.get(name))) - used - {"ansible_facts"}
+            new = set(_find_referenced_names(variables.get(name))) - used - {"ansible_facts"}
             used |= new
-            waiting += new
+            pending += new
     return used
 
 
-def _names_in(value: Any) -> Iterator[str]:
+def _find_referenced_names(value: Any) -> Iterator[str]:
     if isinstance(value, (Mapping, list, tuple)):
-        for item in value.values() if isinstance(value, Mapping) else value:
-            yield from _names_in(item)
+        items = value.values() if isinstance(value, Mapping) else value
+        for item in items:
+            yield from _find_referenced_names(item)
     elif isinstance(value, str) and "{" in value:
         try:
             # It is only parsed, and never rendered.

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds the one folder for the CAs, the lock, the records and the kubeconfig of a cluster."""
+"""Private to quorate.kubernetes: finds the one directory for a cluster's CAs, lock, records and kubeconfig."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
 
-# What runs leave in the folder of a cluster.
+# What runs leave in the directory of a cluster.
 STATE = ("pki", "admin.kubeconfig", *_revision.SUBJECTS, ".quorate-run")
 
 VARIABLE = "cluster_state_directory"
@@ -26,43 +26,41 @@ ONE_EACH = "Give each cluster an inventory directory of its own, and pass only o
 
 
 def of_host(variables: Mapping[str, Any], *, templar: Any) -> str:
-    """The folder of the file that names a host. Empty for a host from C(add_host), from C(-i HOST,) or from a pipe."""
+    """Return the directory of the file that names a host.
+
+    Empty for a host from C(add_host), from C(-i HOST,) or from a pipe.
+    """
     value = variables.get("inventory_dir") or ""
-    folder = str(
-        value
-        if _expressions.is_plain(value)
-        else _ansible.templar_with(templar, available_variables=variables).template(value)
-    )
-    return "" if folder == "None" or folder.startswith(("/dev/fd", "/proc/")) or folder == "/dev" else folder
+    if not _expressions.is_plain(value):
+        value = _ansible.templar_with(templar, available_variables=variables).template(value)
+    directory = str(value)
+    is_pipe = directory == "/dev" or directory.startswith(("/dev/fd", "/proc/"))
+    return "" if is_pipe or directory == "None" else directory
 
 
 def find(
     folders: Mapping[str, str], *, groups: Mapping[str, Sequence[str]], sources: Sequence[str]
 ) -> tuple[str, list[Problem]]:
-    """The folder of the cluster, from the folder of each host. Empty if no host has one."""
+    """Return the directory of the cluster, from the directory of each host. Empty if no host has one."""
     hosts: dict[str, set[str]] = {}
     for host, folder in folders.items():
         if folder:
             hosts.setdefault(folder, set()).add(host)
     if len(hosts) < 2:
         return next(iter(hosts), ""), []
-    given = [os.path.abspath(source) for source in sources if os.path.isdir(source)]
-    root = next((source for source in given if all(Path(folder).is_relative_to(source) for folder in hosts)), "")
-    # A cluster keeps its folder when hosts are added in another one.
-    used = [
-        folder for folder in sorted({*hosts, root or min(hosts)}) if any(Path(folder, name).exists() for name in STATE)
-    ]
-    whole = [
-        folder
-        for folder in hosts
-        if all(hosts[folder].intersection(groups.get(name, ())) for name in ("masters", "workers"))
+    root = _find_common_source(sources, list(hosts))
+    candidates = {*hosts, root} if root else set(hosts)
+    # A cluster keeps its directory when hosts are added in another one.
+    used = [directory for directory in sorted(candidates) if _list_state_files(directory)]
+    masters = groups.get("masters", ())
+    workers = groups.get("workers", ())
+    complete_clusters = [
+        names for names in hosts.values() if names.intersection(masters) and names.intersection(workers)
     ]
     shown = "; ".join(f"{show_hosts(hosts[folder])}: {folder}" for folder in sorted(hosts))
-    if len(whole) > 1:
-        what, remedy = (
-            f"the hosts look like several clusters, because several directories have masters and workers ({shown})",
-            ONE_EACH,
-        )
+    if len(complete_clusters) > 1:
+        what = f"the hosts look like several clusters, because several directories have masters and workers ({shown})"
+        remedy = ONE_EACH
     elif not root:
         what = f"the hosts come from files in different directories ({shown})"
         remedy = "Put these files into one directory, and pass each with -i"
@@ -74,89 +72,107 @@ def find(
     return min(hosts), [Problem(place="all hosts", what=what, remedy=remedy)]
 
 
+def _find_common_source(sources: Sequence[str], directories: Sequence[str]) -> str:
+    """Return the first directory after C(-i) that contains all these directories; empty if there is none."""
+    for source in sources:
+        root = os.path.abspath(source)
+        if os.path.isdir(source) and all(Path(directory).is_relative_to(root) for directory in directories):
+            return root
+    return ""
+
+
+def _list_state_files(directory: str) -> list[str]:
+    return [os.path.join(directory, name) for name in STATE if Path(directory, name).exists()]
+
+
 def from_settings(settings: _value_checks.Settings) -> tuple[str, list[Problem]]:
-    """The folder of a cluster whose hosts come from no file: C(cluster_state_directory), or the one that has C(pki_directory)."""
-    if state := _chosen(settings, VARIABLE):
+    """Derive the directory of a cluster whose hosts come from no file.
+
+    It is C(cluster_state_directory), or the parent of C(pki_directory).
+    """
+    if state := _get_path_setting(settings, VARIABLE):
         return state, []
-    chosen = _chosen(settings, "pki_directory")
-    if not settings.values or os.path.isabs(chosen):
-        return os.path.dirname(os.path.normpath(chosen)), []
+    configured = _get_path_setting(settings, "pki_directory")
+    if not settings.values or os.path.isabs(configured):
+        return os.path.dirname(os.path.normpath(configured)), []
     what = "no host comes from an inventory file, so there is no directory for the CAs, the records and the kubeconfig of the cluster"
     remedy = "Set pki_directory to an absolute path, such as /srv/cluster/pki. The other files are kept beside it"
     return "", [Problem(place="all hosts", what=what, remedy=remedy)]
 
 
 def of_state(settings: _value_checks.Settings, *, folder: str) -> tuple[str, list[Problem]]:
-    """The folder for all that runs write. C(folder) is that of the inventory."""
-    chosen = _chosen(settings, VARIABLE)
-    if not chosen:
+    """Return the directory for all that runs write. C(folder) is that of the inventory."""
+    configured = _get_path_setting(settings, VARIABLE)
+    if not configured:
         return folder, []
-    if not (os.path.isabs(chosen) and os.path.isdir(chosen)):
-        what = f"{VARIABLE} is {chosen}, which is not the absolute path of a directory"
+    if not (os.path.isabs(configured) and os.path.isdir(configured)):
+        what = f"{VARIABLE} is {configured}, which is not the absolute path of a directory"
         return folder, [Problem(place="all hosts", what=what, remedy="Correct it, or create or mount this directory")]
-    names = [name for name in ("pki", *_revision.SUBJECTS) if not _chosen(settings, OWN_PLACES.get(name, ""))]
-    left = [name for name in names if Path(folder, name).exists() and not os.path.samefile(folder, chosen)]
-    if left:
-        what = f"{VARIABLE} is {chosen}, but {folder} still has {', '.join(left)}, which no run would read"
-        both = [name for name in left if Path(chosen, name).exists()]
-        move = f"Move them: {shlex.join(['mv', *(os.path.join(folder, name) for name in left), chosen])}"
-        remedy = (
-            f"Both directories have {', '.join(both)}. Keep what is right in {chosen}, and move the rest away"
-            if both
-            else move
-        )
-        return folder, [Problem(place="all hosts", what=what, remedy=remedy)]
-    if not _passes_link(chosen):
-        return os.path.normpath(chosen), []
-    real, former = os.path.realpath(chosen), os.path.normpath(chosen)
-    if used := [os.path.join(former, name) for name in STATE if Path(former, name).exists()]:
-        what = (
-            f"{VARIABLE} is {chosen}, which is {real} because of a symbolic link, but earlier runs have used {former}"
-        )
-        return folder, [
-            Problem(
-                place="all hosts",
-                what=what,
-                remedy=f"Set it to {former}, or move the files: {shlex.join(['mv', *used, real])}",
+    names = [name for name in ("pki", *_revision.SUBJECTS) if not _get_path_setting(settings, OWN_PLACES.get(name, ""))]
+    left_behind = [name for name in names if Path(folder, name).exists() and not os.path.samefile(folder, configured)]
+    if left_behind:
+        what = f"{VARIABLE} is {configured}, but {folder} still has {', '.join(left_behind)}, which no run would read"
+        both = [name for name in left_behind if Path(configured, name).exists()]
+        if both:
+            remedy = (
+                f"Both directories have {', '.join(both)}. Keep what is right in {configured}, and move the rest away"
             )
-        ]
+        else:
+            paths = [os.path.join(folder, name) for name in left_behind]
+            remedy = f"Move them: {shlex.join(['mv', *paths, configured])}"
+        return folder, [Problem(place="all hosts", what=what, remedy=remedy)]
+    if not _has_dots_after_link(configured):
+        return os.path.normpath(configured), []
+    real = os.path.realpath(configured)
+    former = os.path.normpath(configured)
+    if used := _list_state_files(former):
+        what = f"{VARIABLE} is {configured}, which is {real} because of a symbolic link, but earlier runs have used {former}"
+        remedy = f"Set it to {former}, or move the files: {shlex.join(['mv', *used, real])}"
+        return folder, [Problem(place="all hosts", what=what, remedy=remedy)]
     return real, []
 
 
 def checksum_file(settings: _value_checks.Settings, *, folder: str) -> str:
-    """The path of the checksum file. Empty if there is none."""
+    """Return the path of the checksum file. Empty if there is none."""
     variable = OWN_PLACES[_revision.PINS]
-    if variable in next(iter(settings.values.values()), {}):
-        return _chosen(settings, variable)
+    if variable in _get_first_host_values(settings):
+        return _get_path_setting(settings, variable)
     return os.path.join(folder, _revision.PINS) if folder else ""
 
 
-def _passes_link(path: str) -> bool:
-    """Whether two dots follow a symbolic link in a path. Then the kernel finds another file than a program that shortens the path."""
+def _has_dots_after_link(path: str) -> bool:
+    """Return whether two dots follow a symbolic link in a path.
+
+    Then the kernel finds another file than a program that shortens the path.
+    """
     return ".." in Path(path).parts and os.path.realpath(path) != os.path.realpath(os.path.normpath(path))
 
 
 def link_problems(settings: _value_checks.Settings) -> list[Problem]:
-    """Paths of keys that could mean two places."""
-    return [
-        Problem(
-            place="all hosts",
-            what=f"{name} is {path}, whose .. follows a symbolic link. So it could be {os.path.abspath(path)} or {os.path.realpath(path)}",
-            remedy="Write the path without .., and choose the one that has the files",
-        )
-        for name in ("pki_directory", "pki_archive_directory", "pki_admin_kubeconfig")
-        if _passes_link(path := _chosen(settings, name))
-    ]
+    """Report paths of keys that could mean two places."""
+    problems = []
+    for name in ("pki_directory", "pki_archive_directory", "pki_admin_kubeconfig"):
+        path = _get_path_setting(settings, name)
+        if _has_dots_after_link(path):
+            what = f"{name} is {path}, whose .. follows a symbolic link. So it could be {os.path.abspath(path)} or {os.path.realpath(path)}"
+            remedy = "Write the path without .., and choose the one that has the files"
+            problems.append(Problem(place="all hosts", what=what, remedy=remedy))
+    return problems
 
 
-def _chosen(settings: _value_checks.Settings, variable: str) -> str:
-    return os.path.expanduser(str(next(iter(settings.values.values()), {}).get(variable) or ""))
+def _get_first_host_values(settings: _value_checks.Settings) -> Mapping[str, Any]:
+    return next(iter(settings.values.values()), {})
+
+
+def _get_path_setting(settings: _value_checks.Settings, variable: str) -> str:
+    path = _get_first_host_values(settings).get(variable) or ""
+    return os.path.expanduser(str(path))
 
 
 def authority_problems(settings: _value_checks.Settings, *, folder: str) -> list[Problem]:
-    """All hosts need the same C(pki_directory). Otherwise a run would look for CAs in several places."""
+    """Check that all hosts have the same C(pki_directory). Otherwise a run would look for CAs in several places."""
     hosts: dict[str, list[str]] = {}
-    for host, values in settings.together(("pki_directory",)):
+    for host, values in settings.select_variables(("pki_directory",)):
         hosts.setdefault(os.path.realpath(os.path.expanduser(values["pki_directory"])), []).append(host)
     if others := [host for host, given in settings.given.items() if "pki_directory" not in given]:
         hosts.setdefault(os.path.realpath(f"{folder}/pki"), []).extend(others)

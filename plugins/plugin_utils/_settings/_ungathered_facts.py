@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds the facts that a variable asks for, and that the host does not have. The filter default would hide that."""
+"""Private to quorate.kubernetes: finds the facts that a variable asks for, and that the host does not have.
+
+The filter default would hide that.
+"""
 
 from __future__ import annotations
 
@@ -21,31 +24,33 @@ OF_THE_COLLECTION = ("host_observation", "pki_authorities")
 
 
 def missing(value: Any, *, variables: Mapping[str, Any]) -> list[str]:
-    """The facts in the expressions of a value, and in those of the variables that they use."""
+    """Return the missing facts in the expressions of a value, and in those of the variables that they use."""
     gathered = variables.get("ansible_facts") or {}
-    found: set[str] = set()
+    missing_facts: set[str] = set()
     seen: set[str] = set()
-    texts = list(_texts(value))
+    texts = list(_list_texts(value))
     while texts:
-        in_facts, injected, words = _names(texts.pop())
-        found |= {f"ansible_facts.{name}" for name in in_facts if name not in gathered} | {
-            name for name in injected if name not in variables
-        }
-        texts += [text for word in words - seen if isinstance(text := variables.get(word), str)]
+        in_facts, injected, words = _extract_names(texts.pop())
+        missing_facts.update(f"ansible_facts.{name}" for name in in_facts if name not in gathered)
+        missing_facts.update(name for name in injected if name not in variables)
+        referenced_values = [variables.get(word) for word in words - seen]
+        texts += [text for text in referenced_values if isinstance(text, str)]
         seen |= words
-    return sorted(found)
+    return sorted(missing_facts)
 
 
-def _texts(value: Any) -> Iterator[str]:
+def _list_texts(value: Any) -> Iterator[str]:
     if isinstance(value, str):
         yield value
     elif isinstance(value, (dict, list)):
-        for item in value.values() if isinstance(value, dict) else value:
-            yield from _texts(item)
+        items = value.values() if isinstance(value, dict) else value
+        for item in items:
+            yield from _list_texts(item)
 
 
 @functools.cache  # hosts share the expressions of their groups
-def _names(text: str) -> tuple[set[str], set[str], set[str]]:
+def _extract_names(text: str) -> tuple[set[str], set[str], set[str]]:
+    """Return the keys of C(ansible_facts), the facts that are read as variables, and all words in the expressions."""
     code = " ".join(EXPRESSION.findall(text))
     return (
         set(IN_FACTS.findall(code)).difference(OF_THE_COLLECTION),

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import os
 import re
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
@@ -25,9 +25,8 @@ UNIT_TEMPLATES = "node_unit_templates"
 HOOKS = "cluster_hooks"
 BUNDLE = "artifacts_bundle"
 ARTIFACTS = ("artifacts_source", "artifacts_mirror", "artifacts_directory", "artifacts_delivery")
-RESOURCE = re.compile(
-    r"[a-z][a-z0-9]*(\.[a-z0-9.-]+)?|\*\.([a-z0-9.-]+|\*)?"
-)  # RESOURCE, RESOURCE.GROUP, *.GROUP, *. and *.*
+# RESOURCE, RESOURCE.GROUP, *.GROUP, *. and *.*
+RESOURCE = re.compile(r"[a-z][a-z0-9]*(\.[a-z0-9.-]+)?|\*\.([a-z0-9.-]+|\*)?")
 ENCRYPTION_FLAG = "encryption-provider-config"
 RUNTIME = (
     "container_runtime_name",
@@ -44,7 +43,8 @@ class Settings:
 
     Attributes:
         values: for each host, its checked variables.
-        given: for each host, the names of all variables that it sets. If a name has no value, it is invalid or can be computed only later.
+        given: for each host, the names of all variables that it sets. If a name has no value, it is invalid or can be
+            computed only later.
         known: the variables that the roles declare.
     """
 
@@ -52,13 +52,13 @@ class Settings:
     given: Mapping[str, Collection[str]]
     known: Declared
 
-    def together(self, names: Collection[str]) -> Iterator[tuple[str, dict[str, Any]]]:
-        """Each host that sets at least one of these variables, with the values or defaults of all of them."""
+    def select_variables(self, names: Collection[str]) -> Iterator[tuple[str, dict[str, Any]]]:
+        """Yield each host that sets at least one of these variables, with the values or defaults of all of them."""
         for host, given in self.given.items():
-            own = self.values.get(host, {})
-            some = [name for name in names if name in given]
-            if some and all(name in own for name in some):
-                yield host, {name: own.get(name, self.known.default(name)) for name in names}
+            host_values = self.values.get(host, {})
+            set_names = [name for name in names if name in given]
+            if set_names and all(name in host_values for name in set_names):
+                yield host, {name: host_values.get(name, self.known.default(name)) for name in names}
 
 
 def problems(
@@ -70,7 +70,7 @@ def problems(
     has_template: Callable[[str], bool],
     tasks_problem: Callable[[str], str],
 ) -> Iterator[Problem]:
-    """Settings that would make the run fail later.
+    """Report settings that would make the run fail later.
 
     Args:
         settings: the variables of all hosts.
@@ -80,105 +80,121 @@ def problems(
         has_template: returns whether a template with this name exists.
         tasks_problem: returns why a path is no tasks file; empty if it is one.
     """
-    yield from _template_problems(settings, has_template)
-    yield from _hook_problems(settings, tasks_problem)
-    yield from _unit_problems(settings)
-    yield from _program_problems(settings)
+    yield from _check_templates(settings, has_template)
+    yield from _check_hooks(settings, tasks_problem)
+    yield from _check_unit_names(settings)
+    yield from _check_component_settings(settings)
     for plugin in _network.PLUGINS.values():
-        yield from plugin.value_problems(settings.together, pods=pods)
-    for host, values in settings.together(RUNTIME):
-        name, registries, proxy, classes = values.values()
-        found = _container_runtime.problems(
-            name,
-            registries=registries,
-            proxy=proxy,
-            classes=classes,
+        yield from plugin.check_values(settings.select_variables, pods=pods)
+    yield from _check_container_runtime(settings, versions)
+    yield from _check_encryption(settings)
+    yield from _check_artifact_source(settings, installs=installs)
+
+
+def _make_problems(host: str, findings: Iterable[tuple[str, str]]) -> Iterator[Problem]:
+    for what, remedy in findings:
+        yield Problem(what=what, remedy=remedy, hosts=(host,))
+
+
+def _check_container_runtime(settings: Settings, versions: Mapping[str, str]) -> Iterator[Problem]:
+    for host, values in settings.select_variables(RUNTIME):
+        findings = _container_runtime.problems(
+            values["container_runtime_name"],
+            registries=values["container_runtime_registries"],
+            proxy=values["container_runtime_proxy"],
+            classes=values["container_runtime_classes"],
             imports_archives=_imports_archives(settings, host),
         )
-        yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
-    for host, values in settings.together(("container_runtime_name",)):
-        found = _container_runtime.version_problems(values["container_runtime_name"], versions)
-        yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
-    for host, values in settings.together(("masters_encrypted_resources",)):
-        what = _resources_problem(values["masters_encrypted_resources"])
+        yield from _make_problems(host, findings)
+    for host, values in settings.select_variables(("container_runtime_name",)):
+        findings = _container_runtime.version_problems(values["container_runtime_name"], versions)
+        yield from _make_problems(host, findings)
+
+
+def _check_encryption(settings: Settings) -> Iterator[Problem]:
+    for host, values in settings.select_variables(("masters_encrypted_resources",)):
+        what = _check_encrypted_resources(values["masters_encrypted_resources"])
         if what:
             yield Problem(
                 what=what, remedy="Name resources, such as secrets or configmaps. Use *.* for all", hosts=(host,)
             )
-    for host, values in settings.together(("masters_api_server_flags",)):
+    for host, values in settings.select_variables(("masters_api_server_flags",)):
         if values["masters_api_server_flags"].get(ENCRYPTION_FLAG, True) in (None, False, [], {}):
             yield Problem(
                 what=f"masters_api_server_flags removes {ENCRYPTION_FLAG}, but without it API servers cannot read encrypted Secrets",
                 remedy="Keep the flag. To stop encrypting, set masters_encryption to false",
                 hosts=(host,),
             )
-    yield from _source_problems(settings, installs=installs)
 
 
-def _source_problems(settings: Settings, *, installs: bool) -> Iterator[Problem]:
+def _check_artifact_source(settings: Settings, *, installs: bool) -> Iterator[Problem]:
     bundles = {host: values[BUNDLE] for host, values in settings.values.items() if values.get(BUNDLE)}
-    for host, bundle in bundles.items() if installs else ():
-        if not os.path.isfile(os.path.join(os.path.expanduser(os.path.expandvars(bundle)), _standalone.MANIFEST)):
+    for host, bundle in bundles.items():
+        manifest = os.path.join(os.path.expanduser(os.path.expandvars(bundle)), _standalone.MANIFEST)
+        if installs and not os.path.isfile(manifest):
             what = f"{BUNDLE} {show(bundle)} is no unpacked bundle on the control node"
             yield Problem(
                 what=what,
                 remedy=f"Unpack the archive, and name the directory with its {_standalone.MANIFEST}",
                 hosts=(host,),
             )
-    for host, values in settings.together(ARTIFACTS):
+    for host, values in settings.select_variables(ARTIFACTS):
         source = {name.partition("_")[2]: value for name, value in values.items()}
         directory = os.path.expanduser(os.path.expandvars(source["directory"]))
-        found = _artifacts_plan.source_problems(
+        findings = _artifacts_plan.source_problems(
             source, is_folder=not installs or host in bundles or os.path.isdir(directory)
         )
-        yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
+        yield from _make_problems(host, findings)
 
 
-def _program_problems(settings: Settings) -> Iterator[Problem]:
+def _check_component_settings(settings: Settings) -> Iterator[Problem]:
     # Hosts share the values of their groups, so each is checked once.
-    found: dict[tuple[str, int], list[tuple[str, str]]] = {}
+    findings: dict[tuple[str, int], list[tuple[str, str]]] = {}
     for host, values in settings.values.items():
         for name, value in values.items():
             if isinstance(value, Mapping):
-                if (name, id(value)) not in found:
-                    found[name, id(value)] = list(_program_settings.problems(name, value))
-                yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found[name, id(value)])
+                if (name, id(value)) not in findings:
+                    findings[name, id(value)] = list(_program_settings.problems(name, value))
+                yield from _make_problems(host, findings[name, id(value)])
 
 
 def _imports_archives(settings: Settings, host: str) -> bool:
-    """Whether the unit of the collection imports the images of the cluster on this host. The default of artifacts_images depends on the source."""
-    own = settings.values[host]
-    images = own.get(
-        "artifacts_images", "archives" if own.get(BUNDLE) or own.get("artifacts_source") == "directory" else "registry"
-    )
-    return images == "archives" and IMAGE_IMPORTS not in own
+    """Return whether the unit of the collection imports the images of the cluster on this host.
+
+    The default of artifacts_images depends on the source.
+    """
+    host_values = settings.values[host]
+    has_local_source = host_values.get(BUNDLE) or host_values.get("artifacts_source") == "directory"
+    images = host_values.get("artifacts_images", "archives" if has_local_source else "registry")
+    return images == "archives" and IMAGE_IMPORTS not in host_values
 
 
-def _resources_problem(resources: list[str]) -> str:
-    """Why API servers would reject these resources. A running one would silently keep its old configuration."""
+def _check_encrypted_resources(resources: list[str]) -> str:
+    """Return why API servers would reject these resources. A running one would silently keep its old configuration."""
     if not resources:
         return "masters_encrypted_resources is empty, but API servers encrypt at least one resource"
     wrong = [name for name in resources if not RESOURCE.fullmatch(name)]
     if wrong:
         return f"masters_encrypted_resources names {', '.join(map(show, wrong))}, which is no resource"
-    repeated = [
-        name for index, name in enumerate(resources) if _including(name) & {*resources[:index], *resources[index + 1 :]}
-    ]
+    repeated = []
+    for index, name in enumerate(resources):
+        others = resources[:index] + resources[index + 1 :]
+        if _list_matching_entries(name).intersection(others):
+            repeated.append(name)
     return f"masters_encrypted_resources includes {', '.join(map(show, repeated))} more than once" if repeated else ""
 
 
-def _including(resource: str) -> set[str]:
-    """All entries that include a resource."""
+def _list_matching_entries(resource: str) -> set[str]:
+    """Return all entries that include a resource."""
     return {resource, f"*.{resource.partition('.')[2]}", "*.*"}
 
 
-def _unit_problems(settings: Settings) -> Iterator[Problem]:
-    known = [
-        name
-        for one in _component_table.components()
-        if not one.role
-        for name in (one.name, *(f"{one.name}.{file}" for file in one.files))
-    ]
+def _check_unit_names(settings: Settings) -> Iterator[Problem]:
+    known = []
+    for component in _component_table.components():
+        if not component.role:
+            known.append(component.name)
+            known += [f"{component.name}.{file}" for file in component.files]
     for host, values in settings.values.items():
         unknown = [unit for unit in values.get(UNIT_TEMPLATES, {}) if unit not in known]
         if unknown:
@@ -192,7 +208,7 @@ def _unit_problems(settings: Settings) -> Iterator[Problem]:
             )
 
 
-def _hook_problems(settings: Settings, tasks_problem: Callable[[str], str]) -> Iterator[Problem]:
+def _check_hooks(settings: Settings, tasks_problem: Callable[[str], str]) -> Iterator[Problem]:
     known: dict[str, str] = {}
     for host, values in settings.values.items():
         for name, path in values.get(HOOKS, {}).items():
@@ -203,17 +219,16 @@ def _hook_problems(settings: Settings, tasks_problem: Callable[[str], str]) -> I
                 yield Problem(what=f"{HOOKS}.{name} is {show(path)}, but {known[path]}", remedy=remedy, hosts=(host,))
 
 
-def _template_problems(settings: Settings, has_template: Callable[[str], bool]) -> Iterator[Problem]:
-    there: dict[str, bool] = {}
+def _check_templates(settings: Settings, has_template: Callable[[str], bool]) -> Iterator[Problem]:
+    exists: dict[str, bool] = {}
     for host, values in settings.values.items():
-        units = {f"{UNIT_TEMPLATES}.{unit}": path for unit, path in values.get(UNIT_TEMPLATES, {}).items()}
-        for name, value in {
-            **{name: value for name, value in values.items() if name.endswith(TEMPLATE)},
-            **units,
-        }.items():
-            if value not in there:
-                there[value] = has_template(value)
-            if not there[value]:
+        templates = {name: value for name, value in values.items() if name.endswith(TEMPLATE)}
+        for unit, path in values.get(UNIT_TEMPLATES, {}).items():
+            templates[f"{UNIT_TEMPLATES}.{unit}"] = path
+        for name, value in templates.items():
+            if value not in exists:
+                exists[value] = has_template(value)
+            if not exists[value]:
                 yield Problem(
                     what=f"{name} is {show(value)}, but there is no such template on the control node",
                     remedy="Use the name of a template of the role, or the absolute path of your own, such as one that starts with inventory_dir",

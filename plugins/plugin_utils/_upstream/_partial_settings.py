@@ -46,15 +46,14 @@ ETCD_GATES = ("CompactHashCheck", "InitialCorruptCheck")
 
 
 def check_kubelet(flags: Mapping[str, Any], config: Mapping[str, Any], *, merges_eviction: bool) -> Iterator[Mistake]:
+    """Warn about flags and eviction thresholds that silently replace other settings of kubelet."""
     flags = _go_flags.normalize(flags)
     defaults = {"evictionHard": dict.fromkeys(DEFAULT_THRESHOLDS, "")}
     in_file = merge(defaults, config)
     for flag, key in REPLACED_BY_FLAGS.items():
-        if (
-            flags.get(flag)
-            and isinstance(in_file.get(key), Mapping)
-            and (lost := _find_lost(in_file[key], flags[flag]))
-        ):
+        if not flags.get(flag) or not isinstance(in_file.get(key), Mapping):
+            continue
+        if lost := _find_lost(in_file[key], flags[flag]):
             yield Mistake(
                 f"{flag} in {FLAGS} replaces all of {key}, and so turns off {lost}",
                 f"Name them in the flag too, or move its values to {key} in {CONFIG}",
@@ -64,8 +63,11 @@ def check_kubelet(flags: Mapping[str, Any], config: Mapping[str, Any], *, merges
 
 
 def check_etcd(flags: Mapping[str, Any]) -> Iterator[Mistake]:
+    """Warn if the feature gates of the user replace those of the collection."""
     gates = flags.get("feature-gates")
-    if gates and not isinstance(gates, Mapping) and (lost := _find_lost(ETCD_GATES, gates)):
+    if not gates or isinstance(gates, Mapping):
+        return
+    if lost := _find_lost(ETCD_GATES, gates):
         yield Mistake(
             f"feature-gates in etcd_flags replaces the gates of the collection, and so turns off {lost}",
             "Write a mapping, which is merged with them: {NAME: true}",
@@ -88,6 +90,6 @@ def _check_thresholds(config: Mapping[str, Any], *, merges_eviction: bool) -> It
 
 
 def _find_lost(names: Iterable[Any], flag: Any) -> str:
-    """Those of the names that the value of a flag lacks, for a message."""
+    """Return those of the names that the value of a flag lacks, for a message."""
     given = {re.split("[=<]", item)[0].strip() for item in flag_value(flag).split(",")}
     return ", ".join(show_name(str(name)) for name in names if name not in given)

@@ -72,7 +72,7 @@ def path_of(package: str, version: str) -> Path:
 
 @functools.cache
 def load(package: str, version: str) -> Schema:
-    """The schema of this minor version. If there is none, that of the nearest one."""
+    """Return the schema of this minor version. If there is none, that of the nearest one."""
     wanted = _version.parse(version)
 
     def distance(path: Path) -> tuple[int, int]:

@@ -37,7 +37,7 @@ def check_flag(text: str, expected: str) -> str:
 
 
 def check_config(value: Any, expected: Any) -> str:
-    """It does not look at the items of a list or a mapping."""
+    """Check a value of a configuration file, but not the items of a list or a mapping."""
     if isinstance(expected, Mapping):
         return "" if isinstance(value, Mapping) else "a mapping"
     if isinstance(expected, list):
@@ -62,7 +62,7 @@ def check_config(value: Any, expected: Any) -> str:
 def _check_integer(number: int | None, expected: str) -> str:
     if number is None:
         return "a whole number"
-    unsigned, _, size = expected.partition("int")
+    unsigned, _int, size = expected.partition("int")
     count = 2 ** int(size or 64)
     lowest = 0 if unsigned else -count // 2
     highest = lowest + count - 1

@@ -78,7 +78,7 @@ class Validator:
 
     def _validate_gates_flag(self, text: str, *, place: str) -> Iterator[Mistake]:
         for item in filter(None, text.split(",")):
-            name, _, value = item.partition("=")
+            name, _equals, value = item.partition("=")
             is_on = _go_flags.parse_bool(value.strip())
             if is_on is None:
                 yield self._report_type(place, "true or false for each gate", remedy="Write a mapping: {NAME: true}")
@@ -164,7 +164,7 @@ def _fold(name: str) -> str:
 
 
 def _find_respelled(name: str, known: Iterable[str]) -> str:
-    """The known name that differs only in case and separators."""
+    """Return the known name that differs only in case and separators."""
     return next((candidate for candidate in known if _fold(candidate) == _fold(name)), "")
 
 
@@ -186,7 +186,7 @@ def _show_path(path: tuple[str, ...]) -> str:
 
 
 def _show_form(value: Any, expected: Any) -> str:
-    """How to write a value whose meaning is clear."""
+    """Return how to write a value whose meaning is clear."""
     if isinstance(expected, list):
         return "Write it as [FIRST, SECOND], also if it has one item"
     if isinstance(expected, Mapping):

@@ -193,7 +193,7 @@ def test_valid_values(name: str, value: Any) -> None:
 )
 def test_invalid_values(name: str, value: Any) -> None:
     [reason] = reasons(name, value)
-    assert reason.endswith(f", but {_variable_rules.RULES[name].words} is needed")
+    assert reason.endswith(f", but {_variable_rules.RULES[name].description} is needed")
 
 
 @pytest.mark.parametrize(
