@@ -229,7 +229,7 @@ WAIT_POLL_SECONDS = 0.25
 
 
 class Manifests:
-    """Objects in a cluster."""
+    """Plans, applies and waits for the objects of one task."""
 
     def __init__(
         self,
@@ -242,11 +242,13 @@ class Manifests:
         replace: bool = False,
     ) -> None:
         self._client = client
-        self._shared, self._lost_nodes = shared, lost_nodes
+        self._shared = shared
+        self._tolerates_lost_nodes = lost_nodes
         self.warnings: dict[_manifests_plan.Identity, str] = {}
         self._manager = manager
         self._replace = replace
-        self._objects = _manifests_plan.in_order(map(_manifests_plan.without_origin, _manifests_plan.checked(objects)))
+        portable_objects = [_manifests_plan.without_origin(manifest) for manifest in _manifests_plan.checked(objects)]
+        self._objects = _manifests_plan.in_order(portable_objects)
         self._defined = _manifests_plan.defined_kinds(self._objects)
         self._live: dict[_manifests_plan.Identity, Mapping[str, Any]] = {}
 
@@ -256,25 +258,33 @@ class Manifests:
         rejected: list[str] = []
         for wanted in self._objects:
             try:
-                steps.append(self._plan_one(self._located(wanted), _manifests_plan.new_namespaces(steps)))
+                steps.append(
+                    self._plan_object(self._add_default_namespace(wanted), _manifests_plan.new_namespaces(steps))
+                )
             except _client.KubernetesError as error:
                 if after_changes and error.status == 404:
                     steps.append(_manifests_plan.plan_present(wanted, live=None, result=None, manager=self._manager))
                     continue
-                rejected.append(
-                    f"{_manifests_plan.identity(wanted)}: {_object_text.without_secrets(str(error), wanted)}"
-                )
+                cause = _object_text.without_secrets(str(error), wanted)
+                rejected.append(f"{_manifests_plan.identity(wanted)}: {cause}")
         if rejected:
             raise _client.KubernetesError("Nothing was changed, because the API server refuses: " + "; ".join(rejected))
         return steps
 
     def plan_absent(self) -> list[_manifests_plan.ObjectStep]:
-        """Plan to delete the objects in reverse order. If the API does not serve the kind of an object, the object does not exist."""
+        """Plan to delete the objects in reverse order.
+
+        If the API does not serve the kind of an object, the object does not exist.
+        """
         steps = []
-        for thing in reversed(self._objects):
-            served = self._client.resource(thing["apiVersion"], thing["kind"])
-            name = _manifests_plan.identity(self._located(thing) if served else thing)
-            steps.append(_manifests_plan.plan_absent(name, live=self._client.get(self._path(name)) if served else None))
+        for manifest in reversed(self._objects):
+            if self._client.resource(manifest["apiVersion"], manifest["kind"]):
+                name = _manifests_plan.identity(self._add_default_namespace(manifest))
+                live = self._client.get(self._build_path(name))
+            else:
+                name = _manifests_plan.identity(manifest)
+                live = None
+            steps.append(_manifests_plan.plan_absent(name, live=live))
         return steps
 
     def apply(self, steps: list[_manifests_plan.ObjectStep]) -> None:
@@ -284,7 +294,7 @@ class Manifests:
             if step.action == _manifests_plan.UNCHANGED:
                 continue
             try:
-                self._apply_one(step)
+                self._apply_step(step)
             except _client.KubernetesError as error:
                 before = f" Done before: {', '.join(done)}." if done else ""
                 cause = _object_text.without_secrets(str(error), step.wanted)
@@ -295,47 +305,54 @@ class Manifests:
 
     def remember(self, record: str, objects: list[dict[str, Any]]) -> None:
         """Write a record of the wanted objects and their current state."""
-        _object_record.remember(
-            record,
-            wanted=_object_record.wanted_digest(objects, manager=self._manager),
-            manager=self._manager,
-            objects={(self._path(name).rpartition("/")[0], name.name): live for name, live in self._live.items()},
-        )
+        digest = _object_record.wanted_digest(objects, manager=self._manager)
+        live_objects = {}
+        for name, live in self._live.items():
+            collection_path = self._build_path(name).rpartition("/")[0]
+            live_objects[collection_path, name.name] = live
+        _object_record.remember(record, wanted=digest, manager=self._manager, objects=live_objects)
 
-    def pending(self, steps: list[_manifests_plan.ObjectStep]) -> _manifests_plan.Pending:
-        """Objects that are not ready, or not deleted yet, with the cause."""
-        causes, terminal = [], False
+    def find_pending(self, steps: list[_manifests_plan.ObjectStep]) -> _manifests_plan.Pending:
+        """Return the objects that are not ready, or not deleted yet, with the cause."""
+        causes = []
+        terminal = False
         for step in steps:
             is_deleted = step.wanted is None
-            if (
-                (step.action == _manifests_plan.UNCHANGED)
-                if is_deleted
-                else not _readiness.is_waited_for(step.identity.kind)
-            ):
+            if is_deleted and step.action == _manifests_plan.UNCHANGED:
                 continue
-            live = self._client.get(self._path(step.identity))
+            if not is_deleted and not _readiness.is_waited_for(step.identity.kind):
+                continue
+            live = self._client.get(self._build_path(step.identity))
             if live is not None:
                 self._live[step.identity] = live
             state = _readiness.deletion_status(live) if is_deleted else _readiness.readiness(live or {})
-            if not state.ready and self._lost_nodes and live and _readiness.lacking_pods(live) <= self._not_ready_nodes:
+            if state.ready:
+                continue
+            if self._tolerates_lost_nodes and live and _readiness.lacking_pods(live) <= self._lost_node_count:
                 self.warnings[step.identity] = f"{state.reason}. The run goes on, because nodes are NotReady."
-            elif not state.ready:
-                causes.append(
-                    f"{step.identity}: " + "; ".join([state.reason, *_readiness.pod_problems(self._pods(live))])
-                )
-                terminal = terminal or state.terminal
+                continue
+            reasons = [state.reason, *_readiness.pod_problems(self._list_pods(live))]
+            causes.append(f"{step.identity}: " + "; ".join(reasons))
+            if state.terminal:
+                terminal = True
         return _manifests_plan.Pending(tuple(causes), terminal)
 
     @functools.cached_property
-    def _not_ready_nodes(self) -> int:
-        nodes = (node for page in _client.pages(self._client, _client.NODES.path(), size=500) for node in page["items"])
-        return sum(_readiness.condition(node, "Ready").get("status") == "Unknown" for node in nodes)
+    def _lost_node_count(self) -> int:
+        """The number of nodes whose kubelet no longer reports."""
+        count = 0
+        for page in _client.pages(self._client, _client.NODES.path(), size=500):
+            for node in page["items"]:
+                if _readiness.condition(node, "Ready").get("status") == "Unknown":
+                    count += 1
+        return count
 
-    def _plan_one(self, wanted: Mapping[str, Any], new_namespaces: set[str]) -> _manifests_plan.ObjectStep:
+    def _plan_object(self, wanted: Mapping[str, Any], new_namespaces: set[str]) -> _manifests_plan.ObjectStep:
         name = _manifests_plan.identity(wanted)
-        live = result = None
+        live = None
+        result = None
         if self._client.resource(name.api_version, name.kind) and name.namespace not in new_namespaces:
-            live = self._client.get(self._path(name))
+            live = self._client.get(self._build_path(name))
             if live is not None:
                 self._live[name] = live
                 if name.name in self._shared and not _manifests_plan.owned_fields(live, self._manager):
@@ -357,8 +374,9 @@ class Manifests:
         problem = f"no update can change {fields}: {refusal}."
         if not self._replace or not self._was_applied_before:
             raise _client.KubernetesError(f"{problem} {_replacement.advise(name)}")
-        resource = self._resource(name.api_version, name.kind)
-        if obstacle := _replacement.find_obstacle(self._client, resource, wanted=wanted, live=live):
+        resource = self._find_resource(name.api_version, name.kind)
+        obstacle = _replacement.find_obstacle(self._client, resource, wanted=wanted, live=live)
+        if obstacle:
             raise _client.KubernetesError(
                 f"{problem} It is not replaced, because {obstacle}. Resolve that, and run again."
             )
@@ -367,24 +385,24 @@ class Manifests:
 
     @functools.cached_property
     def _was_applied_before(self) -> bool:
-        """If the field manager has none of the objects, somebody else has installed the same software."""
+        """Whether the field manager has any of the objects. If not, somebody else has installed the same software."""
         for wanted in self._objects:
             if self._client.resource(wanted["apiVersion"], wanted["kind"]):
-                live = self._client.get(self._path(_manifests_plan.identity(self._located(wanted))))
+                live = self._client.get(self._build_path(_manifests_plan.identity(self._add_default_namespace(wanted))))
                 if live and _manifests_plan.owned_fields(live, self._manager):
                     return True
         return False
 
     def _dry_run(self, name: _manifests_plan.Identity, wanted: Mapping[str, Any]) -> Optional[dict[str, Any]]:
         try:
-            return self._client.apply(self._path(name), wanted, manager=self._manager, dry_run=True)
+            return self._client.apply(self._build_path(name), wanted, manager=self._manager, dry_run=True)
         except _client.KubernetesError as error:
             if "does not support dry run" in str(error):
                 return None
             raise
 
-    def _apply_one(self, step: _manifests_plan.ObjectStep) -> None:
-        path = self._path(step.identity)
+    def _apply_step(self, step: _manifests_plan.ObjectStep) -> None:
+        path = self._build_path(step.identity)
         if step.wanted is None:
             self._client.delete(path)
             return
@@ -398,24 +416,26 @@ class Manifests:
     def _wait_served(self, path: _client.ApiPath, definition: Mapping[str, Any]) -> None:
         kinds = _manifests_plan.defined_kinds([definition])
 
-        def served() -> bool:
+        def is_served() -> bool:
             for version, _kind in kinds:
                 self._client.forget(version)
-            return _readiness.readiness(self._client.get(path) or {}).ready and all(
-                self._client.resource(*kind) for kind in kinds
-            )
+            state = _readiness.readiness(self._client.get(path) or {})
+            return state.ready and all(self._client.resource(version, kind) for version, kind in kinds)
 
-        if not _host.wait_until(served, timeout=DEFINED_SECONDS):
+        if not _host.wait_until(is_served, timeout=DEFINED_SECONDS):
             state = _readiness.readiness(self._client.get(path) or {})
             raise _client.KubernetesError(f"its kinds are not served after {DEFINED_SECONDS:g} s. {state.reason}")
 
-    def _located(self, wanted: Mapping[str, Any]) -> Mapping[str, Any]:
-        """The object with its namespace. The default namespace is added if it names none."""
-        if wanted["metadata"].get("namespace") or not self._resource(wanted["apiVersion"], wanted["kind"]).namespaced:
+    def _add_default_namespace(self, wanted: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the object with its namespace. The default namespace is added if it names none."""
+        if (
+            wanted["metadata"].get("namespace")
+            or not self._find_resource(wanted["apiVersion"], wanted["kind"]).namespaced
+        ):
             return wanted
         return {**wanted, "metadata": {**wanted["metadata"], "namespace": "default"}}
 
-    def _resource(self, version: str, kind: str) -> _client.Resource:
+    def _find_resource(self, version: str, kind: str) -> _client.Resource:
         served = self._client.resource(version, kind)
         if served:
             return served
@@ -423,14 +443,15 @@ class Manifests:
             plural, namespaced = self._defined[version, kind]
             return _client.Resource(_client.group_prefix(version), plural, namespaced)
         raise _client.KubernetesError(
-            f"this cluster knows no kind {kind} of {version}. Is the version right, or is a custom resource definition missing?",
+            f"this cluster knows no kind {kind} of {version}. "
+            "Is the version right, or is a custom resource definition missing?",
             status=404,
         )
 
-    def _path(self, name: _manifests_plan.Identity) -> _client.ApiPath:
-        return self._resource(name.api_version, name.kind).path(name=name.name, namespace=name.namespace)
+    def _build_path(self, name: _manifests_plan.Identity) -> _client.ApiPath:
+        return self._find_resource(name.api_version, name.kind).path(name=name.name, namespace=name.namespace)
 
-    def _pods(self, owner: Optional[Mapping[str, Any]]) -> list[dict[str, Any]]:
+    def _list_pods(self, owner: Optional[Mapping[str, Any]]) -> list[dict[str, Any]]:
         selector = _readiness.pod_selector(owner or {})
         if not owner or not selector:
             return []
@@ -440,12 +461,18 @@ class Manifests:
 
 def wait(manifests: Manifests, steps: list[_manifests_plan.ObjectStep], *, timeout: float) -> _manifests_plan.Pending:
     """Wait until nothing is pending, a terminal failure occurs, or the time is over."""
-    end = time.monotonic() + timeout
+    deadline = time.monotonic() + timeout
     while True:
-        pending = manifests.pending(steps)
-        if not pending.causes or pending.terminal or time.monotonic() >= end:
+        pending = manifests.find_pending(steps)
+        if not pending.causes or pending.terminal or time.monotonic() >= deadline:
             return pending
         time.sleep(WAIT_POLL_SECONDS)
+
+
+def _hide_secrets(message: str, objects: list[dict[str, Any]]) -> str:
+    for manifest in objects:
+        message = _object_text.without_secrets(message, manifest)
+    return message
 
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
@@ -468,13 +495,10 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
             "msg": f"No API server answers at {parameters['server']} yet: everything is new.",
         }
     client.wait_ready(0 if check_mode else START_SECONDS)
-    steps = (
-        manifests.plan_present(after_changes=check_mode and parameters["after_changes"])
-        if present
-        else manifests.plan_absent()
-    )
+    after_changes = check_mode and parameters["after_changes"]
+    steps = manifests.plan_present(after_changes=after_changes) if present else manifests.plan_absent()
     pending = _manifests_plan.Pending()
-    seconds, last = _client.wait_part(parameters)
+    seconds, is_last_call = _client.wait_part(parameters)
     if not check_mode:
         manifests.apply(steps)
         if parameters["wait"]:
@@ -482,13 +506,10 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
         # Without a record, the next run checks the objects and waits for them again.
         if present and parameters["record"] and not pending.causes:
             manifests.remember(parameters["record"], objects)
-    result = {
-        **_manifests_plan.report(steps),
-        "waiting": list(pending.causes),
-        "warnings": [functools.reduce(_object_text.without_secrets, objects, warning) for warning in client.warnings],
-    }
-    result["warnings"] += [f"{name}: {text}" for name, text in manifests.warnings.items()]
-    if pending.causes and (last or pending.terminal):
+    warnings = [_hide_secrets(warning, objects) for warning in client.warnings]
+    warnings += [f"{name}: {text}" for name, text in manifests.warnings.items()]
+    result = {**_manifests_plan.report(steps), "waiting": list(pending.causes), "warnings": warnings}
+    if pending.causes and (is_last_call or pending.terminal):
         result["failed"] = True
         result["msg"] = _manifests_plan.waiting_failed(pending, present=present, seconds=parameters["wait_timeout"])
     return result

@@ -11,7 +11,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 
 
 def stop_problem(causes: Mapping[str, str]) -> str:
-    """Why no further API server may be stopped; empty if one may.
+    """Return why no further API server may be stopped; empty if one may.
 
     Args:
         causes: for each of the other API servers, why it is not ready; empty if it is ready.
@@ -23,13 +23,14 @@ def stop_problem(causes: Mapping[str, str]) -> str:
     ready = len(causes) - len(down)
     return (
         f"{len(down)} of the {len(causes)} other API servers {'is' if len(down) == 1 else 'are'} not ready ({listed}), "
-        f"so only {ready} would be left while this one is changed. At most one is ever taken down: bring the others back, "
+        f"so only {ready} would be left while this one is changed. "
+        "At most one is ever taken down: bring the others back, "
         "or take them out of the inventory, and run again."
     )
 
 
 def node_version_problem(versions: Mapping[str, str], *, wanted: str) -> str:
-    """Why kubelet and kube-proxy may not get the wanted version beside these API servers; empty if they may.
+    """Return why kubelet and kube-proxy may not get the wanted version beside these API servers; empty if they may.
 
     Args:
         versions: the version of each API server that answered.

@@ -30,13 +30,17 @@ MERGE = "application/merge-patch+json"
 RETRY_STATUSES = (0, 429, 503, 504)
 RETRY_SECONDS = 0.25
 TRANSIENT_STATUSES = (*RETRY_STATUSES, 408, 500, 502)
-"""For callers that wait anyway. The API server answers 500 while a webhook is down, and a proxy answers 502 while the API server is."""
+"""For callers that wait anyway.
+
+The API server answers 500 while a webhook is down, and a proxy answers 502 while the API server is.
+"""
 UNSENT = "Unsent"
 """The reason of an error that kept the client from sending a request."""
 
 EXEC_PROTOCOL = "v5.channel.k8s.io"
 """The WebSocket protocol of kubectl exec. The first byte of each message is its channel."""
-STDOUT, STATUS = b"\x01", b"\x03"
+STDOUT = b"\x01"
+STATUS = b"\x03"
 LONGEST_MESSAGE = 2**20
 
 
@@ -89,38 +93,39 @@ class Identity:
 class ApiPath(str):
     """The path of a request, made of quoted segments. C(path / name) appends one.
 
-    The client takes no other type. Formatting or adding text gives a plain string, so mypy finds a name that was not quoted.
+    The client takes no other type. Formatting or adding text gives a plain string, so mypy finds a name that was not
+    quoted.
     """
 
     __slots__ = ()
 
     def __new__(cls, *segments: str) -> ApiPath:
         for segment in segments:
-            # The API server decodes a path before it splits it. So quoting would not keep these from naming another object.
+            # The API server decodes a path before it splits it. So quoting would not keep these from naming another
+            # object.
             if segment in ("", ".", "..") or "/" in segment:
                 problem = (
                     f"{show(segment)} is no name in the Kubernetes API, which allows neither a slash nor only dots."
                 )
                 raise KubernetesError(problem, reason=UNSENT)
-        return super().__new__(
-            cls, "".join(f"/{urllib.parse.quote(one, safe='', errors='replace')}" for one in segments)
-        )
+        quoted_segments = [urllib.parse.quote(segment, safe="", errors="replace") for segment in segments]
+        return super().__new__(cls, "".join(f"/{segment}" for segment in quoted_segments))
 
     @classmethod
     def parse(cls, text: str) -> ApiPath:
-        """The path for a text whose slashes all separate segments, such as C(/apis/apps/v1)."""
+        """Return the path for a text whose slashes all separate segments, such as C(/apis/apps/v1)."""
         return cls(*text.removeprefix("/").split("/"))
 
     def __truediv__(self, segment: str) -> ApiPath:
         return str.__new__(ApiPath, self + ApiPath(segment))
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """A copy must not be quoted again."""
+        """Copy the path without quoting it again."""
         return str.__new__, (ApiPath, str(self))
 
 
 def with_field(field: str, value: str) -> dict[str, str]:
-    """The query for the objects whose field has a value. The value cannot add a condition."""
+    """Return the query for the objects whose field has a value. The value cannot add a condition."""
     return {"fieldSelector": field + "=" + re.sub(r"([\\,=])", r"\\\1", value)}
 
 
@@ -139,10 +144,12 @@ class Resource:
     namespaced: bool
 
     def path(self, *, name: str = "", namespace: str = "") -> ApiPath:
-        """Path of one object, or of the collection if there is no name."""
-        group = ApiPath.parse(self.prefix)
-        collection = (group / "namespaces" / namespace if self.namespaced and namespace else group) / self.plural
-        return collection / name if name else collection
+        """Return the path of one object, or of the collection if there is no name."""
+        path = ApiPath.parse(self.prefix)
+        if self.namespaced and namespace:
+            path = path / "namespaces" / namespace
+        path = path / self.plural
+        return path / name if name else path
 
 
 NODES = Resource("/api/v1", "nodes", namespaced=False)
@@ -161,35 +168,44 @@ READY = ApiPath("readyz")
 
 
 def group_prefix(api_version: str) -> str:
-    """Path of an API group and version. The core group has no name, and a path of its own."""
+    """Return the path of an API group and version. The core group has no name, and a path of its own."""
     return f"/apis/{api_version}" if "/" in api_version else f"/api/{api_version}"
 
 
 def encoded(body: Mapping[str, Any]) -> bytes:
-    """JSON that is the same as YAML, which server-side apply parses. YAML refuses an emoji as two escapes, and folds some characters without one."""
+    """Encode an object as JSON that means the same as YAML, which server-side apply parses.
+
+    YAML refuses an emoji as two escapes, and folds some characters without one.
+    """
     text = json.dumps(body, ensure_ascii=False, separators=(",", ":"))
-    return re.sub(
-        r"[\x7f-\x9f\u2028\u2029\ud800-\udfff\ufeff\ufffe\uffff]", lambda found: f"\\u{ord(found[0]):04x}", text
-    ).encode()
+    escaped = re.sub(
+        r"[\x7f-\x9f\u2028\u2029\ud800-\udfff\ufeff\ufffe\uffff]", lambda match: f"\\u{ord(match[0]):04x}", text
+    )
+    return escaped.encode()
 
 
-def _file_in_memory() -> IO[bytes]:
+def _open_memory_file() -> IO[bytes]:
     if hasattr(os, "memfd_create"):
         return os.fdopen(os.memfd_create("quorate-identity", os.MFD_CLOEXEC), "wb")
-    # A Python that was built for an old glibc, such as that of conda-forge, lacks the function. This file has no name either.
+    # A Python that was built for an old glibc, such as that of conda-forge, lacks the function. This file has no name
+    # either.
     return tempfile.TemporaryFile(dir="/dev/shm")
 
 
 def client_context(identity: Identity) -> ssl.SSLContext:
-    """TLS context with the client certificate. The key is passed in an anonymous file in memory, so it is never on a disk."""
+    """Build the TLS context with the client certificate.
+
+    The key is passed in an anonymous file in memory, so it is never on a disk.
+    """
     try:
         # Since Python 3.13 create_default_context() rejects some CA certificates that API servers and kubectl accept.
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.minimum_version = ssl.TLSVersion.TLSv1_2
         context.load_verify_locations(cadata=identity.trusted)
-        # Accept an intermediate CA without its root, which a user may have provided. Python 3.9 has no name for this flag.
+        # Accept an intermediate CA without its root, which a user may have provided. Python 3.9 has no name for this
+        # flag.
         context.verify_flags |= getattr(ssl, "VERIFY_X509_PARTIAL_CHAIN", 0x80000)
-        with _file_in_memory() as memory:
+        with _open_memory_file() as memory:
             memory.write(f"{identity.certificate.strip()}\n{identity.key.strip()}\n".encode())
             memory.flush()
             context.load_cert_chain(f"/proc/self/fd/{memory.fileno()}")
@@ -225,16 +241,18 @@ class Client:
         self._context = context
         self._timeout = timeout
         self._patience = patience
-        self._headers = {**(headers or {}), **({"Authorization": f"Bearer {token}"} if token else {})}
+        self._headers = dict(headers or {})
+        if token:
+            self._headers["Authorization"] = f"Bearer {token}"
         self.warnings: list[str] = []
         """Warnings of the API server, for example about deprecated API versions."""
         self._connection: Optional[http.client.HTTPConnection] = None
         self._served: dict[str, dict[str, Resource]] = {}
 
-    # --- objects -------------------------------------------------------------------------------------------------------
+    # --- objects ------------------------------------------------------------------------------------------------------
 
     def get(self, path: ApiPath, *, query: Optional[Mapping[str, str]] = None) -> Optional[dict[str, Any]]:
-        """An object; None if it does not exist."""
+        """Return an object; None if it does not exist."""
         try:
             return self.request("GET", path, query=query)
         except KubernetesError as error:
@@ -243,12 +261,17 @@ class Client:
             raise
 
     def collection(self, path: ApiPath, *, query: Optional[Mapping[str, str]] = None) -> list[dict[str, Any]]:
-        """The objects of a collection."""
+        """Return the objects of a collection."""
         return self.request("GET", path, query=query).get("items") or []
 
     def apply(self, path: ApiPath, wanted: Mapping[str, Any], *, manager: str, dry_run: bool = False) -> dict[str, Any]:
-        """Server-side apply. The manager owns the given fields afterwards. Fields that it owned before, and that are not given, are removed."""
-        query = {"fieldManager": manager, "force": "true", **_dry(dry_run)}
+        """Apply an object with server-side apply.
+
+        The manager owns the given fields afterwards. Fields that it owned before, and that are not given, are removed.
+        """
+        query = {"fieldManager": manager, "force": "true"}
+        if dry_run:
+            query["dryRun"] = "All"
         return self.request("PATCH", path, query=query, body=wanted, content_type=APPLY)
 
     def merge(self, path: ApiPath, patch: Mapping[str, Any], *, manager: str) -> dict[str, Any]:
@@ -260,7 +283,8 @@ class Client:
 
         Args:
             path: path of the object.
-            grace_period: seconds that a pod gets to terminate, instead of its own value. With 0 the API does not wait for the kubelet.
+            grace_period: seconds that a pod gets to terminate, instead of its own value. With 0 the API does not wait
+                for the kubelet.
             uid: UID of the object. Another one that has the same name by now is not deleted.
         """
         options: dict[str, Any] = {"apiVersion": "v1", "kind": "DeleteOptions", "propagationPolicy": "Background"}
@@ -277,16 +301,16 @@ class Client:
             raise
         return True
 
-    # --- discovery -----------------------------------------------------------------------------------------------------
+    # --- discovery ----------------------------------------------------------------------------------------------------
 
     def resource(self, api_version: str, kind: str) -> Optional[Resource]:
-        """The resource of a kind; None if the API does not serve it."""
+        """Return the resource of a kind; None if the API does not serve it."""
         if api_version not in self._served:
             prefix = group_prefix(api_version)
-            found = self.get(ApiPath.parse(prefix)) or {}
+            discovery = self.get(ApiPath.parse(prefix)) or {}
             self._served[api_version] = {
                 entry["kind"]: Resource(prefix, entry["name"], bool(entry.get("namespaced")))
-                for entry in found.get("resources") or []
+                for entry in discovery.get("resources") or []
                 if "/" not in entry["name"]
             }
         return self._served[api_version].get(kind)
@@ -295,10 +319,10 @@ class Client:
         """Discard the cached kinds of an API version, because a CustomResourceDefinition has added one."""
         self._served.pop(api_version, None)
 
-    # --- requests ------------------------------------------------------------------------------------------------------
+    # --- requests -----------------------------------------------------------------------------------------------------
 
     def reachable(self) -> bool:
-        """Whether the server answers at all. This is not retried."""
+        """Return whether the server answers at all. This is not retried."""
         try:
             return self._send("GET", READY, None, {})[0] != 0
         except KubernetesError:
@@ -306,28 +330,32 @@ class Client:
 
     def wait_ready(self, timeout: float) -> None:
         """Wait until the API server is ready to serve."""
-        end = time.monotonic() + timeout
+        deadline = time.monotonic() + timeout
         while True:
             status, text = self._send("GET", READY, None, {})
             if status == 200:
                 return
-            if time.monotonic() >= end:
+            if time.monotonic() >= deadline:
                 raise KubernetesError(
-                    f"The API server {self.server} did not get ready within {timeout:g} s: {_words(status, text)}",
+                    f"The API server {self.server} did not get ready within {timeout:g} s: "
+                    f"{_describe_response(status, text)}",
                     status=status,
                 )
             time.sleep(RETRY_SECONDS)
 
     def text(self, path: ApiPath) -> str:
-        """Text at a path that is not an object, such as C(/metrics). This is not retried."""
+        """Return the text at a path that is not an object, such as C(/metrics). This is not retried."""
         status, text = self._send("GET", path, None, {"User-Agent": "quorate.kubernetes"})
         if status != 200:
-            raise self._error(f"GET {self.server}{path}", status, text)
+            raise self._build_error(f"GET {self.server}{path}", status, text)
         return text
 
     def execute(self, pod: ApiPath, command: Sequence[str]) -> str:
-        """Run a command in the only container of the pod at this path, and return its standard output. This is not retried."""
-        tried = f"GET {self.server}{pod}/exec"
+        """Run a command in the only container of the pod at this path, and return its standard output.
+
+        This is not retried.
+        """
+        request_line = f"GET {self.server}{pod}/exec"
         query = urllib.parse.urlencode({"command": command, "stdout": "true", "stderr": "true"}, doseq=True)
         headers = {
             "Connection": "Upgrade",
@@ -344,15 +372,15 @@ class Client:
             connection.request("GET", f"{pod}/exec?{query}", headers=headers)
             with connection.getresponse() as response:
                 if response.status != 101:
-                    raise self._error(tried, response.status, response.read().decode("utf-8", "replace"))
-                output, status = _command_result(response.fp)
+                    raise self._build_error(request_line, response.status, response.read().decode("utf-8", "replace"))
+                output, status = _read_command_result(response.fp)
         except (OSError, ValueError, http.client.HTTPException) as error:
-            raise KubernetesError(f"{tried} failed: {type(error).__name__}: {error}") from error
+            raise KubernetesError(f"{request_line} failed: {type(error).__name__}: {error}") from error
         finally:
             self.close()
         if status.get("status") != "Success":
             raise KubernetesError(
-                f"{tried} failed: {status.get('message') or 'the connection ended before the command'}"
+                f"{request_line} failed: {status.get('message') or 'the connection ended before the command'}"
             )
         return output
 
@@ -365,23 +393,27 @@ class Client:
         body: Optional[Mapping[str, Any]] = None,
         content_type: str = "application/json",
     ) -> dict[str, Any]:
-        """Send a request and return the JSON response. All methods but POST are safe to retry, and are retried while the server is unavailable."""
+        """Send a request and return the JSON response.
+
+        All methods but POST are safe to retry, and are retried while the server is unavailable.
+        """
         target = path + ("?" + urllib.parse.urlencode(query) if query else "")
         content = encoded(body) if body is not None else None
         headers = {"Accept": "application/json", "Content-Type": content_type, "User-Agent": "quorate.kubernetes"}
-        end = time.monotonic() + (0 if method == "POST" else self._patience)
+        deadline = time.monotonic() + (0 if method == "POST" else self._patience)
         while True:
             status, text = self._send(method, target, content, headers)
-            if not _worth_retrying(status, text) or time.monotonic() >= end:
+            if not _is_retryable(status, text) or time.monotonic() >= deadline:
                 break
             time.sleep(RETRY_SECONDS)
         if 200 <= status < 300:
             return json.loads(text) if text else {}
-        raise self._error(f"{method} {self.server}{path}", status, text)
+        raise self._build_error(f"{method} {self.server}{path}", status, text)
 
     def await_change(self, path: ApiPath, *, query: Mapping[str, str], since: str, seconds: int) -> None:
         """Wait until an object of a collection changes after a resource version, at most for some seconds."""
-        target = f"{path}?{urllib.parse.urlencode({**query, 'watch': 'true', 'resourceVersion': since, 'timeoutSeconds': seconds})}"
+        watch_query = {**query, "watch": "true", "resourceVersion": since, "timeoutSeconds": seconds}
+        target = f"{path}?{urllib.parse.urlencode(watch_query)}"
         try:
             # A watch that is left early makes its connection useless for other requests.
             self.close()
@@ -390,7 +422,7 @@ class Client:
             connection.request("GET", target, headers={"User-Agent": "quorate.kubernetes", **self._headers})
             with connection.getresponse() as response:
                 if response.status != 200:
-                    raise self._error(
+                    raise self._build_error(
                         f"GET {self.server}{path}", response.status, response.read().decode("utf-8", "replace")
                     )
                 response.read(1)
@@ -410,7 +442,7 @@ class Client:
             self._connection = None
 
     def _send(self, method: str, target: str, content: Optional[bytes], headers: Mapping[str, str]) -> tuple[int, str]:
-        fresh = self._connection is None
+        is_new_connection = self._connection is None
         try:
             connection = self._connection or self._connect()
             connection.request(method, target, content, {**headers, **self._headers})
@@ -423,32 +455,35 @@ class Client:
             raise KubernetesError(problem, reason=UNSENT) from error
         except (OSError, http.client.HTTPException) as error:
             self.close()
-            # The server may have closed an idle connection. So retry once on a new one before this counts as unavailable.
-            if not fresh and method != "POST":
+            # The server may have closed an idle connection. So retry once on a new one before this counts as
+            # unavailable.
+            if not is_new_connection and method != "POST":
                 return self._send(method, target, content, headers)
             return 0, f"{type(error).__name__}: {error}"
 
     def _note_warnings(self, headers: Iterable[str]) -> None:
         for header in headers:
-            found = re.match(r'299 \S+ "(.*)"', header)
-            if found and found[1] not in self.warnings:
-                self.warnings.append(found[1])
+            match = re.match(r'299 \S+ "(.*)"', header)
+            if match and match[1] not in self.warnings:
+                self.warnings.append(match[1])
 
     def _connect(self) -> http.client.HTTPConnection:
         parts = urllib.parse.urlsplit(self.server)
-        host, port = parts.hostname or "", parts.port
+        host = parts.hostname or ""
+        port = parts.port
         if parts.scheme == "https":
             self._connection = http.client.HTTPSConnection(host, port, context=self._context, timeout=self._timeout)
         else:
             self._connection = http.client.HTTPConnection(host, port, timeout=self._timeout)
         return self._connection
 
-    def _error(self, tried: str, status: int, text: str) -> KubernetesError:
+    def _build_error(self, request_line: str, status: int, text: str) -> KubernetesError:
         answer: Any = {}
         with contextlib.suppress(ValueError):
             answer = json.loads(text)
-        answer = answer if isinstance(answer, dict) else {}
-        message = f"{tried} failed: {_words(status, answer.get('message') or text)}"
+        if not isinstance(answer, dict):
+            answer = {}
+        message = f"{request_line} failed: {_describe_response(status, answer.get('message') or text)}"
         return KubernetesError(
             message,
             status=status,
@@ -461,30 +496,35 @@ class Client:
 def pages(
     client: Client, path: ApiPath, *, size: int, query: Optional[Mapping[str, str]] = None
 ) -> Iterator[dict[str, Any]]:
-    """The lists of a collection, each with at most so many objects.
+    """Yield the pages of a collection, each with at most C(size) objects.
 
-    The token for the next page expires after five minutes, since etcd is compacted then. The list then continues with newer objects.
+    The token for the next page expires after five minutes, since etcd is compacted then. The list then continues with
+    newer objects.
     """
-    first = asked = {**(query or {}), "limit": str(size)}
+    page_query = {**(query or {}), "limit": str(size)}
     while True:
         try:
-            page = client.request("GET", path, query=asked)
+            page = client.request("GET", path, query=page_query)
         except KubernetesError as error:
             if not error.continue_token:
                 raise
             page = {"metadata": {"continue": error.continue_token}}
         yield page
-        following = (page.get("metadata") or {}).get("continue")
-        if not following:
+        continue_token = (page.get("metadata") or {}).get("continue")
+        if not continue_token:
             return
-        asked = {**first, "continue": following}
+        page_query = {**page_query, "continue": continue_token}
 
 
-def _command_result(stream: IO[bytes]) -> tuple[str, dict[str, Any]]:
-    """The standard output of a command, and its Status object, which comes last. That is empty if the connection ends before."""
+def _read_command_result(stream: IO[bytes]) -> tuple[str, dict[str, Any]]:
+    """Return the standard output of a command, and its Status object, which comes last.
+
+    That is empty if the connection ends before.
+    """
     output = b""
-    for message in _messages(stream):
-        channel, content = message[:1], message[1:]
+    for message in _read_messages(stream):
+        channel = message[:1]
+        content = message[1:]
         if channel == STDOUT:
             output = (output + content)[:LONGEST_MESSAGE]
         elif channel == STATUS and content:
@@ -493,11 +533,13 @@ def _command_result(stream: IO[bytes]) -> tuple[str, dict[str, Any]]:
     return "", {}
 
 
-def _messages(stream: IO[bytes]) -> Iterator[bytes]:
-    """The messages of a WebSocket server, until it closes the connection. See RFC 6455, section 5.2."""
+def _read_messages(stream: IO[bytes]) -> Iterator[bytes]:
+    """Yield the messages of a WebSocket server, until it closes the connection. See RFC 6455, section 5.2."""
     message = b""
     while len(head := stream.read(2)) == 2:
-        final, opcode, length = head[0] & 0x80, head[0] & 0x0F, head[1] & 0x7F
+        final = head[0] & 0x80
+        opcode = head[0] & 0x0F
+        length = head[1] & 0x7F
         if length >= 126:
             length = int.from_bytes(stream.read(2 if length == 126 else 8), "big")
         if len(message) + length > LONGEST_MESSAGE:
@@ -513,21 +555,19 @@ def _messages(stream: IO[bytes]) -> Iterator[bytes]:
                 message = b""
 
 
-def _worth_retrying(status: int, text: str) -> bool:
+def _is_retryable(status: int, text: str) -> bool:
     # During a leader election of etcd the API server returns an internal error.
     return status in RETRY_STATUSES or (status == 500 and "etcdserver:" in text)
 
 
-def _words(status: int, text: str) -> str:
-    words = " ".join(text.split())[:2000] or "no explanation"
-    return f"no answer ({words}). Does kube-apiserver run on this host?" if status == 0 else f"{words} (HTTP {status})"
+def _describe_response(status: int, text: str) -> str:
+    explanation = " ".join(text.split())[:2000] or "no explanation"
+    if status == 0:
+        return f"no answer ({explanation}). Does kube-apiserver run on this host?"
+    return f"{explanation} (HTTP {status})"
 
 
-def _dry(dry_run: bool) -> dict[str, str]:
-    return {"dryRun": "All"} if dry_run else {}
-
-
-# --- common options of the modules -------------------------------------------------------------------------------------
+# --- common options of the modules ------------------------------------------------------------------------------------
 
 API_OPTIONS: dict[str, dict[str, Any]] = {
     "server": {"type": "str", "default": "https://127.0.0.1:6443"},
@@ -551,11 +591,12 @@ API_OPTIONS: dict[str, dict[str, Any]] = {
 
 
 def context_of(parameters: Mapping[str, Any]) -> ssl.SSLContext:
-    """TLS context for the options of a module."""
+    """Build the TLS context for the options of a module."""
     identity = parameters["identity"]
     if not identity:
         raise KubernetesError(
-            "The client certificate is missing. The action plugin of the module creates one, unless the task sets identity."
+            "The client certificate is missing. "
+            "The action plugin of the module creates one, unless the task sets identity."
         )
     trusted = identity["trusted"]
     if parameters["ca"]:
@@ -568,11 +609,11 @@ def context_of(parameters: Mapping[str, Any]) -> ssl.SSLContext:
 
 
 def client_of(parameters: Mapping[str, Any]) -> Client:
-    """Client for the options of a module."""
+    """Return the client for the options of a module."""
     return Client(parameters["server"], context=context_of(parameters))
 
 
 def wait_part(parameters: Mapping[str, Any]) -> tuple[float, bool]:
-    """Seconds that this execution of a module may wait, and whether it is the last one of the task."""
+    """Return the seconds that this execution of a module may wait, and whether it is the last one of the task."""
     part = parameters["wait_part"] or {"seconds": parameters["wait_timeout"], "last": True}
     return float(part["seconds"]), bool(part["last"])

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: plans how nodes are handed over to a cloud controller manager.
 
-It initializes only nodes that have its taint, and a kubelet sets this only on a Node that it creates. So older nodes get the taint from here.
+It initializes only nodes that have its taint, and a kubelet sets this only on a Node that it creates. So older nodes
+get the taint from here.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ def is_tainted(taints: Iterable[Mapping[str, Any]]) -> bool:
     return any(taint.get("key") == TAINT["key"] for taint in taints)
 
 
-def _taints(node: Node) -> list[Mapping[str, Any]]:
+def _get_taints(node: Node) -> list[Mapping[str, Any]]:
     return list((node.get("spec") or {}).get("taints") or [])
 
 
@@ -36,30 +37,35 @@ def _is_marked(node: Node) -> bool:
 
 
 def hand_over_patch(node: Node) -> dict[str, Any]:
-    """Merge patch that taints a node which the cloud does not know yet, or removes the mark from one that it knows."""
-    if is_tainted(_taints(node)):
+    """Return the merge patch that taints a node which the cloud does not know yet, or removes the mark from one that it
+    knows.
+    """
+    if is_tainted(_get_taints(node)):
         return {}
     if _has_provider_id(node):
         return take_back_patch(node)
-    return {"metadata": {"annotations": {MARK: "true"}}, "spec": {"taints": [*_taints(node), TAINT]}}
+    return {"metadata": {"annotations": {MARK: "true"}}, "spec": {"taints": [*_get_taints(node), TAINT]}}
 
 
 def take_back_patch(node: Node) -> dict[str, Any]:
-    """Merge patch that undoes the hand-over, so that the node takes pods as before. The taint of a kubelet stays."""
+    """Return the merge patch that undoes the hand-over, so that the node takes pods as before.
+
+    The taint of a kubelet stays.
+    """
     if not _is_marked(node):
         return {}
-    others = [taint for taint in _taints(node) if not is_tainted([taint])]
-    return {
-        "metadata": {"annotations": {MARK: None}},
-        **({} if others == _taints(node) else {"spec": {"taints": others or None}}),
-    }
+    patch: dict[str, Any] = {"metadata": {"annotations": {MARK: None}}}
+    other_taints = [taint for taint in _get_taints(node) if not is_tainted([taint])]
+    if other_taints != _get_taints(node):
+        patch["spec"] = {"taints": other_taints or None}
+    return patch
 
 
 def uninitialized(names: Iterable[str], nodes: Mapping[str, Node]) -> list[str]:
-    """The nodes that the cloud controller manager has not initialized, a line each."""
-    left = [
+    """Return the nodes that the cloud controller manager has not initialized, a line each."""
+    waiting = [
         name
         for name in names
-        if name not in nodes or is_tainted(_taints(nodes[name])) or not _has_provider_id(nodes[name])
+        if name not in nodes or is_tainted(_get_taints(nodes[name])) or not _has_provider_id(nodes[name])
     ]
-    return [f"node {name}: not initialized" for name in left]
+    return [f"node {name}: not initialized" for name in waiting]

@@ -21,63 +21,68 @@ _LABEL = re.compile(r'(\w+)="([^"]*)"')
 
 
 def holders(leases: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
-    """The host of the leader of each component, from its Lease. Components without a leader are left out."""
-    found = {}
+    """Return the host of the leader of each component, from its Lease. Components without a leader are left out."""
+    leaders = {}
     for name, lease in leases.items():
         # The host name, an underscore, and a random ID of the process.
         identity = str((lease.get("spec") or {}).get("holderIdentity") or "")
         if identity:
-            found[name] = identity.rsplit("_", 1)[0]
-    return found
+            leaders[name] = identity.rsplit("_", 1)[0]
+    return leaders
 
 
 def deprecated_apis(metrics: str) -> list[dict[str, str]]:
-    """Deprecated APIs that clients have requested, from the metrics of an API server."""
-    found = []
+    """Return the deprecated APIs that clients have requested, from the metrics of an API server."""
+    apis = []
     for match in _DEPRECATED.finditer(metrics):
         labels = dict(_LABEL.findall(match["labels"]))
         if float(match["value"]) > 0:
-            api = "/".join(
-                part for part in (labels.get("group"), labels.get("version"), labels.get("resource")) if part
-            )
-            found.append({"api": api, "removed_release": labels.get("removed_release", "")})
-    return found
+            parts = (labels.get("group"), labels.get("version"), labels.get("resource"))
+            api = "/".join(part for part in parts if part)
+            apis.append({"api": api, "removed_release": labels.get("removed_release", "")})
+    return apis
 
 
 def fail_closed_webhooks(configurations: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Admission webhooks with the failure policy C(Fail): API requests fail while the webhook does not answer."""
-    found = [
-        f"{webhook['name']} of {configuration['metadata']['name']} ({_webhook_target(webhook.get('clientConfig') or {})})"
-        for configuration in configurations
-        for webhook in configuration.get("webhooks") or []
-        if webhook.get("failurePolicy", "Fail") == "Fail"
-    ]
-    return sorted(found)
+    """Return the admission webhooks with the failure policy C(Fail): API requests fail while the webhook does not
+    answer.
+    """
+    descriptions = []
+    for configuration in configurations:
+        for webhook in configuration.get("webhooks") or []:
+            if webhook.get("failurePolicy", "Fail") == "Fail":
+                target = _describe_target(webhook.get("clientConfig") or {})
+                descriptions.append(f"{webhook['name']} of {configuration['metadata']['name']} ({target})")
+    return sorted(descriptions)
 
 
-def _webhook_target(client: Mapping[str, Any]) -> str:
+def _describe_target(client: Mapping[str, Any]) -> str:
     service = client.get("service")
     return f"Service {service['namespace']}/{service['name']}" if service else str(client.get("url") or "nothing")
 
 
 def exhausted_namespaces(budgets: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Namespaces where a disruption budget may block an eviction: one has pods and allows no disruption, or two may cover the same pod."""
-    found, seen = set(), set()
+    """Return the namespaces where a PodDisruptionBudget may block an eviction: one has pods and allows no disruption,
+    or two may cover the same pod.
+    """
+    exhausted = set()
+    seen = set()
     for budget in budgets:
-        namespace, status = str(budget["metadata"]["namespace"]), budget.get("status") or {}
+        namespace = str(budget["metadata"]["namespace"])
+        status = budget.get("status") or {}
         if namespace in seen or (status.get("expectedPods", 0) > 0 and status.get("disruptionsAllowed", 0) == 0):
-            found.add(namespace)
+            exhausted.add(namespace)
         seen.add(namespace)
-    return sorted(found)
+    return sorted(exhausted)
 
 
 def blocked_pods(pods: Iterable[Mapping[str, Any]], budgets: Iterable[Mapping[str, Any]]) -> list[dict[str, str]]:
-    """Pods that cannot be evicted now, each with its node and the cause."""
-    known = list(budgets)
-    found = []
+    """Return the pods that cannot be evicted now, each with its node and the cause."""
+    all_budgets = list(budgets)
+    blocked = []
     for pod in pods:
-        causes = _drain_plan.blocking_budgets(pod, known)
+        causes = _drain_plan.blocking_budgets(pod, all_budgets)
         node = (pod.get("spec") or {}).get("nodeName", "")
         if causes and node and (pod.get("status") or {}).get("phase") == "Running":
-            found.append({"node": node, "pod": _drain_plan.pod_name(pod), "cause": "; ".join(causes)})
-    return found
+            blocked.append({"node": node, "pod": _drain_plan.pod_name(pod), "cause": "; ".join(causes)})
+    return blocked

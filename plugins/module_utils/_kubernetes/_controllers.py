@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: waits until a controller manager leads.
 
-After a restart of the leader, none does until its lease has expired. A pod that is evicted meanwhile stays in its Services, and is not replaced.
+After a restart of the leader, none does until its lease has expired. A pod that is evicted meanwhile stays in its
+Services, and is not replaced.
 """
 
 from __future__ import annotations
@@ -21,17 +22,23 @@ START_SECONDS = 6
 
 
 def await_leader(client: _client.Client) -> None:
-    """Return when the lease is renewed. A broken cluster has to be drained too, so this gives up after two durations of the lease."""
+    """Return when the lease is renewed.
+
+    A broken cluster has to be drained too, so this gives up after two durations of the lease.
+    """
     with contextlib.suppress(_client.KubernetesError, KeyError, ValueError):
-        first = now = client.request("GET", LEASE)["spec"]
-        age = max(0.0, time.time() - _seconds(first["renewTime"]))
-        end = time.monotonic() + 2 * first["leaseDurationSeconds"] + START_SECONDS - age
-        while time.monotonic() < end and (
-            now == first or _seconds(now["renewTime"]) - _seconds(now["acquireTime"]) < START_SECONDS
-        ):
+        first = client.request("GET", LEASE)["spec"]
+        age = max(0.0, time.time() - _parse_time(first["renewTime"]))
+        deadline = time.monotonic() + 2 * first["leaseDurationSeconds"] + START_SECONDS - age
+        current = first
+        while time.monotonic() < deadline:
+            if current != first:
+                seconds_as_leader = _parse_time(current["renewTime"]) - _parse_time(current["acquireTime"])
+                if seconds_as_leader >= START_SECONDS:
+                    return
             time.sleep(POLL_SECONDS)
-            now = client.request("GET", LEASE)["spec"]
+            current = client.request("GET", LEASE)["spec"]
 
 
-def _seconds(stamp: str) -> int:
-    return calendar.timegm(time.strptime(stamp[:19], "%Y-%m-%dT%H:%M:%S"))
+def _parse_time(timestamp: str) -> int:
+    return calendar.timegm(time.strptime(timestamp[:19], "%Y-%m-%dT%H:%M:%S"))

@@ -12,7 +12,8 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_plan, _readiness
 
-POLL_SECONDS, SLOW_POLL_SECONDS = 0.25, 1.0
+POLL_SECONDS = 0.25
+SLOW_POLL_SECONDS = 1.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,17 +41,20 @@ class Draining:
         """Pods whose eviction was accepted."""
         return sorted(self._accepted.values())
 
-    def survey(self, nodes: Sequence[Mapping[str, Any]]) -> list[_drain_plan.Decision]:
+    def decide(self, nodes: Sequence[Mapping[str, Any]]) -> list[_drain_plan.Decision]:
         """Decide what happens to each pod on the nodes."""
         if self._daemon_sets is None:
-            self._daemon_sets = frozenset(_key(entry) for entry in self._client.collection(_client.DAEMON_SETS.path()))
+            self._daemon_sets = frozenset(
+                _get_key(entry) for entry in self._client.collection(_client.DAEMON_SETS.path())
+            )
         return [
-            _drain_plan.decide(pod, options=self._options, daemon_sets=self._daemon_sets) for pod in self._pods(nodes)
+            _drain_plan.decide(pod, options=self._options, daemon_sets=self._daemon_sets)
+            for pod in self._list_pods(nodes)
         ]
 
-    def daemonset_pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[str]:
-        """Ready pods of DaemonSets on the nodes. They stay there."""
-        return _drain_plan.ready_daemonset_pods(self._pods(nodes))
+    def list_daemonset_pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[str]:
+        """Return the ready pods of DaemonSets on the nodes. They stay there."""
+        return _drain_plan.ready_daemonset_pods(self._list_pods(nodes))
 
     def drain(self, nodes: Sequence[Mapping[str, Any]], *, timeout: float) -> list[_drain_plan.Decision]:
         """Evict pods until none is left, or the time is over. Returns the pods that are left.
@@ -58,67 +62,76 @@ class Draining:
         Do not wait for evicted pods on a node that is not ready: its kubelet cannot report that they have ended.
         """
         not_ready = {
-            name for name, node in _by_name(nodes).items() if not _readiness.readiness({**node, "kind": "Node"}).ready
+            name
+            for name, node in _index_by_name(nodes).items()
+            if not _readiness.readiness({**node, "kind": "Node"}).ready
         }
-        end = time.monotonic() + timeout
+        deadline = time.monotonic() + timeout
         pause = POLL_SECONDS
         while True:
-            remaining = [decision for decision in self.survey(nodes) if _remains(decision, not_ready)]
-            self._evict_all(remaining, end=end)
-            if not remaining or time.monotonic() >= end:
+            remaining = [decision for decision in self.decide(nodes) if _is_pending(decision, not_ready)]
+            self._evict_all(remaining, deadline=deadline)
+            if not remaining or time.monotonic() >= deadline:
                 return remaining
             time.sleep(pause)
             # Poll less often as time goes on, since other hosts of the batch send the same requests.
             pause = min(pause * 1.5, SLOW_POLL_SECONDS)
 
-    def blocked(self, nodes: Sequence[Mapping[str, Any]], planned: Sequence[_drain_plan.Decision]) -> list[str]:
-        """Those of the planned evictions that a disruption budget blocks now, and why, a line each."""
-        causes = self._obstacles(nodes, planned)
+    def explain_blocked(self, nodes: Sequence[Mapping[str, Any]], planned: Sequence[_drain_plan.Decision]) -> list[str]:
+        """Return those of the planned evictions that a PodDisruptionBudget blocks now, and why, a line each."""
+        causes = self._find_obstacles(nodes, planned)
         return _drain_plan.remaining_pods([decision for decision in planned if causes[decision.pod]], causes)
 
-    def why_remaining(self, nodes: Sequence[Mapping[str, Any]], remaining: Sequence[_drain_plan.Decision]) -> list[str]:
-        """Why pods are still on the nodes after a drain, a line each."""
-        causes = self._obstacles(nodes, remaining)
+    def explain_remaining(
+        self, nodes: Sequence[Mapping[str, Any]], remaining: Sequence[_drain_plan.Decision]
+    ) -> list[str]:
+        """Return why pods are still on the nodes after a drain, a line each."""
+        causes = self._find_obstacles(nodes, remaining)
         for decision in remaining:
-            error, found = self._attempts.get(decision.uid, _Attempts()).cause, causes[decision.pod]
+            error = self._attempts.get(decision.uid, _Attempts()).cause
+            pod_causes = causes[decision.pod]
             if decision.action != _drain_plan.EVICT:
-                found.insert(0, decision.reason)
+                pod_causes.insert(0, decision.reason)
             # The API server asks webhooks before it looks at budgets.
-            elif error and (not found or "webhook" in error):
-                found.insert(0, error)
-            elif not found and decision.uid not in self._accepted:
-                found.append("the evictions of other pods have taken all the time")
+            elif error and (not pod_causes or "webhook" in error):
+                pod_causes.insert(0, error)
+            elif not pod_causes and decision.uid not in self._accepted:
+                pod_causes.append("the evictions of other pods have taken all the time")
         return _drain_plan.remaining_pods(remaining, causes)
 
-    def _obstacles(
+    def _find_obstacles(
         self, nodes: Sequence[Mapping[str, Any]], decisions: Sequence[_drain_plan.Decision]
     ) -> dict[str, list[str]]:
-        """The budgets that block the eviction of each pod, or what delays its end, by its C(namespace/name)."""
+        """Return the budgets that block the eviction of each pod, or what delays its end, by its C(namespace/name)."""
         if not decisions:
             return {}
-        pods = {_key(pod): pod for pod in self._pods(nodes)}
+        pods = {_get_key(pod): pod for pod in self._list_pods(nodes)}
         budgets = self._client.collection(_client.BUDGETS.path())
-        found = {decision.pod: pods.get((decision.namespace, decision.name)) for decision in decisions}
-        return {
-            name: [*_drain_plan.blocking_budgets(pod, budgets), *_drain_plan.why_terminating(pod, now=time.time())]
-            if pod
-            else []
-            for name, pod in found.items()
-        }
+        causes: dict[str, list[str]] = {}
+        for decision in decisions:
+            causes[decision.pod] = []
+            pod = pods.get((decision.namespace, decision.name))
+            if pod:
+                causes[decision.pod] += _drain_plan.blocking_budgets(pod, budgets)
+                causes[decision.pod] += _drain_plan.why_terminating(pod, now=time.time())
+        return causes
 
-    def _evict_all(self, decisions: Iterable[_drain_plan.Decision], *, end: float) -> None:
-        """Try each eviction that is due. A webhook that hangs costs many seconds for each pod, so such a failure after C(end) is the last."""
+    def _evict_all(self, decisions: Iterable[_drain_plan.Decision], *, deadline: float) -> None:
+        """Try each eviction that is due.
+
+        A webhook that hangs costs many seconds for each pod, so such a failure after the deadline is the last.
+        """
         waiting = [
             decision
             for decision in decisions
             if decision.action == _drain_plan.EVICT and decision.uid not in self._accepted
         ]
-        for decision in sorted(waiting, key=lambda one: self._attempts.get(one.uid, _Attempts()).due):
+        for decision in sorted(waiting, key=lambda decision: self._attempts.get(decision.uid, _Attempts()).due):
             began = time.monotonic()
             if began < self._attempts.get(decision.uid, _Attempts()).due:
                 return
             self._evict(decision)
-            if decision.uid not in self._accepted and time.monotonic() >= max(end, began + SLOW_POLL_SECONDS):
+            if decision.uid not in self._accepted and time.monotonic() >= max(deadline, began + SLOW_POLL_SECONDS):
                 return
 
     def _evict(self, decision: _drain_plan.Decision) -> None:
@@ -131,34 +144,33 @@ class Draining:
                     f"Evicting the pod {decision.pod} failed: {error}", status=error.status
                 ) from error
             count = self._attempts.get(decision.uid, _Attempts()).count
-            self._attempts[decision.uid] = _Attempts(
-                count + 1, time.monotonic() + _drain_plan.backoff(count), str(error)
-            )
+            due = time.monotonic() + _drain_plan.backoff(count)
+            self._attempts[decision.uid] = _Attempts(count + 1, due, str(error))
         else:
             self._attempts.pop(decision.uid, None)
             self._accepted[decision.uid] = decision.pod
 
-    def _pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
-        return pods_on(self._client, _by_name(nodes))
+    def _list_pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
+        return pods_on(self._client, _index_by_name(nodes))
 
 
 def pods_on(client: _client.Client, names: Iterable[str]) -> list[dict[str, Any]]:
-    """The pods of some nodes."""
+    """Return the pods of some nodes."""
     pods: list[dict[str, Any]] = []
     for name in names:
         pods += client.collection(_client.PODS.path(), query=_client.with_field("spec.nodeName", name))
     return pods
 
 
-def _remains(decision: _drain_plan.Decision, not_ready: set[str]) -> bool:
-    return (
-        decision.node not in not_ready if decision.action == _drain_plan.AWAIT else decision.action != _drain_plan.LEAVE
-    )
+def _is_pending(decision: _drain_plan.Decision, not_ready: set[str]) -> bool:
+    if decision.action == _drain_plan.AWAIT:
+        return decision.node not in not_ready
+    return decision.action != _drain_plan.LEAVE
 
 
-def _key(thing: Mapping[str, Any]) -> tuple[str, str]:
-    return thing["metadata"]["namespace"], thing["metadata"]["name"]
+def _get_key(api_object: Mapping[str, Any]) -> tuple[str, str]:
+    return api_object["metadata"]["namespace"], api_object["metadata"]["name"]
 
 
-def _by_name(nodes: Sequence[Mapping[str, Any]]) -> dict[str, Mapping[str, Any]]:
+def _index_by_name(nodes: Sequence[Mapping[str, Any]]) -> dict[str, Mapping[str, Any]]:
     return {node["metadata"]["name"]: node for node in nodes}

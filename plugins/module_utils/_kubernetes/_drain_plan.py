@@ -12,8 +12,12 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 
-EVICT, LEAVE, REFUSE, AWAIT = "evict", "leave", "refuse", "await"
-RETRY, FAILED = "retry", "failed"
+EVICT = "evict"
+LEAVE = "leave"
+REFUSE = "refuse"
+AWAIT = "await"
+RETRY = "retry"
+FAILED = "failed"
 
 MIRROR = "kubernetes.io/config.mirror"
 BACKOFF_SECONDS = (0.5, 1.0, 2.0, 4.0, 5.0)
@@ -68,19 +72,21 @@ def decide(pod: Mapping[str, Any], *, options: Options, daemon_sets: frozenset[t
         daemon_sets: namespace and name of all DaemonSets of the cluster.
     """
     metadata = pod["metadata"]
-    action, reason = _verdict(pod, options, daemon_sets)
+    action, reason = _choose_action(pod, options, daemon_sets)
     node = (pod.get("spec") or {}).get("nodeName", "")
     return Decision(node, metadata["namespace"], metadata["name"], metadata.get("uid", ""), action, reason)
 
 
-def _controller(pod: Mapping[str, Any]) -> Mapping[str, Any]:
+def _find_controller(pod: Mapping[str, Any]) -> Mapping[str, Any]:
     owners = pod["metadata"].get("ownerReferences") or []
     return next((owner for owner in owners if owner.get("controller")), {})
 
 
-def _verdict(pod: Mapping[str, Any], options: Options, daemon_sets: frozenset[tuple[str, str]]) -> tuple[str, str]:
+def _choose_action(
+    pod: Mapping[str, Any], options: Options, daemon_sets: frozenset[tuple[str, str]]
+) -> tuple[str, str]:
     metadata = pod["metadata"]
-    owner = _controller(pod)
+    owner = _find_controller(pod)
     if MIRROR in (metadata.get("annotations") or {}):
         return LEAVE, "it is a static pod"
     if (pod.get("status") or {}).get("phase") in ("Succeeded", "Failed"):
@@ -97,56 +103,66 @@ def _verdict(pod: Mapping[str, Any], options: Options, daemon_sets: frozenset[tu
         return (
             REFUSE,
             f"{lack}, so nothing would recreate it; "
-            "to delete it, set workers_drain_unmanaged (remove_drain_unmanaged for the playbook remove, force for the module)",
+            "to delete it, set workers_drain_unmanaged (remove_drain_unmanaged for the playbook remove, "
+            "force for the module)",
         )
     volumes = [volume["name"] for volume in (pod.get("spec") or {}).get("volumes") or [] if "emptyDir" in volume]
     if volumes and not options.delete_emptydir_data:
         return (
             REFUSE,
             f"its emptyDir volumes ({', '.join(volumes)}) would be lost; "
-            "to accept that, set workers_drain_emptydir (remove_drain_emptydir for the playbook remove, delete_emptydir_data for the module)",
+            "to accept that, set workers_drain_emptydir (remove_drain_emptydir for the playbook remove, "
+            "delete_emptydir_data for the module)",
         )
     return EVICT, ""
 
 
 def refused(decisions: Iterable[Decision]) -> list[str]:
-    """Pods that prevent the drain, and why."""
+    """Return the pods that prevent the drain, and why."""
     return [f"pod {decision.pod}: {decision.reason}" for decision in decisions if decision.action == REFUSE]
 
 
 def ignored_pods(decisions: Iterable[Decision]) -> list[str]:
-    """Pods that stay on the node, and why."""
+    """Return the pods that stay on the node, and why."""
     return [f"pod {decision.pod}: {decision.reason}" for decision in decisions if decision.action == LEAVE]
 
 
-# --- pods that stay -----------------------------------------------------------------------------------------------------
+# --- pods that stay ---------------------------------------------------------------------------------------------------
 
 
 def ready_daemonset_pods(pods: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Ready pods of DaemonSets. They stay on a drained node, and must be ready again before the node is uncordoned."""
-    return sorted(pod_name(pod) for pod in pods if _controller(pod).get("kind") == "DaemonSet" and _is_ready(pod))
+    """Return the ready pods of DaemonSets.
+
+    They stay on a drained node, and must be ready again before the node is uncordoned.
+    """
+    return sorted(pod_name(pod) for pod in pods if _find_controller(pod).get("kind") == "DaemonSet" and _is_ready(pod))
 
 
 def not_ready_again(wanted: Iterable[str], pods: Iterable[Mapping[str, Any]], *, since: float = 0) -> list[str]:
-    """Those of some pods that still exist and are not ready, a line each. Pods that were replaced in the meantime are ignored.
+    """Return those of some pods that still exist and are not ready, a line each.
+
+    Pods that were replaced in the meantime are ignored.
 
     Args:
         wanted: names of the pods.
         pods: all pods that may be among them.
-        since: when the host was rebooted, in seconds since the epoch. Until kubelet reports the new containers, the pod has its status from before.
+        since: when the host was rebooted, in seconds since the epoch. Until kubelet reports the new containers, the pod
+            has its status from before.
     """
-    found = {pod_name(pod): pod for pod in pods}
-    rebooted = _api_time(since)
-    return [
-        f"pod {name}: it is not ready again"
-        for name in wanted
-        if name in found
-        and not (_is_ready(found[name]) and all(started >= rebooted for started in _container_starts(found[name])))
-    ]
+    by_name = {pod_name(pod): pod for pod in pods}
+    rebooted = _format_api_time(since)
+    lines = []
+    for name in wanted:
+        if name not in by_name:
+            continue
+        pod = by_name[name]
+        if not _is_ready(pod) or any(started < rebooted for started in _list_container_starts(pod)):
+            lines.append(f"pod {name}: it is not ready again")
+    return lines
 
 
-def _container_starts(pod: Mapping[str, Any]) -> list[str]:
-    """When the running containers of a pod were started, as the API writes times."""
+def _list_container_starts(pod: Mapping[str, Any]) -> list[str]:
+    """Return when the running containers of a pod were started, as the API writes times."""
     states = [status.get("state") or {} for status in (pod.get("status") or {}).get("containerStatuses") or []]
     return [str(state["running"].get("startedAt")) for state in states if state.get("running")]
 
@@ -156,27 +172,27 @@ def _is_ready(pod: Mapping[str, Any]) -> bool:
 
 
 def pod_name(pod: Mapping[str, Any]) -> str:
-    """Namespace and name of a pod, for messages."""
+    """Return the namespace and name of a pod, for messages."""
     return f"{pod['metadata']['namespace']}/{pod['metadata']['name']}"
 
 
-# --- disruption budgets ------------------------------------------------------------------------------------------------
+# --- disruption budgets -----------------------------------------------------------------------------------------------
 
 
 def blocking_budgets(pod: Mapping[str, Any], budgets: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Why disruption budgets block the eviction of a pod now, a line for each; empty if none does."""
+    """Return why PodDisruptionBudgets block the eviction of a pod now, a line for each; empty if none does."""
     status = pod.get("status") or {}
     if status.get("phase") == "Pending" or pod["metadata"].get("deletionTimestamp"):
         return []
-    found = [budget for budget in budgets if _covers(budget, pod)]
-    if len(found) > 1:
-        names = ", ".join(_name(budget) for budget in found)
+    covering = [budget for budget in budgets if _covers(budget, pod)]
+    if len(covering) > 1:
+        names = ", ".join(_format_budget_name(budget) for budget in covering)
         return [f"more than one PodDisruptionBudget covers it ({names}), so the API refuses every eviction: leave one"]
     ready = _readiness.condition(pod, "Ready").get("status") == "True"
-    return [_shortage(budget) for budget in found if not _allows(budget, ready=ready)]
+    return [_describe_shortage(budget) for budget in covering if not _allows_eviction(budget, ready=ready)]
 
 
-def _allows(budget: Mapping[str, Any], *, ready: bool) -> bool:
+def _allows_eviction(budget: Mapping[str, Any], *, ready: bool) -> bool:
     status = budget.get("status") or {}
     if not ready and (budget.get("spec") or {}).get("unhealthyPodEvictionPolicy") == "AlwaysAllow":
         return True
@@ -186,10 +202,14 @@ def _allows(budget: Mapping[str, Any], *, ready: bool) -> bool:
     return bool(status.get("disruptionsAllowed", 0) > 0 or (not ready and enough))
 
 
-def _shortage(budget: Mapping[str, Any]) -> str:
+def _describe_shortage(budget: Mapping[str, Any]) -> str:
     status = budget.get("status") or {}
-    healthy, needed = status.get("currentHealthy", 0), status.get("desiredHealthy", 0)
-    return f"PodDisruptionBudget {_name(budget)} allows no disruption: {healthy} pods are healthy, {needed} are needed"
+    healthy = status.get("currentHealthy", 0)
+    needed = status.get("desiredHealthy", 0)
+    return (
+        f"PodDisruptionBudget {_format_budget_name(budget)} allows no disruption: {healthy} pods are healthy, "
+        f"{needed} are needed"
+    )
 
 
 def _covers(budget: Mapping[str, Any], pod: Mapping[str, Any]) -> bool:
@@ -200,15 +220,15 @@ def _covers(budget: Mapping[str, Any], pod: Mapping[str, Any]) -> bool:
 
 
 def selects(selector: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
-    """Whether a label selector matches these labels. An empty selector matches everything."""
-    plain = selector.get("matchLabels") or {}
+    """Return whether a label selector matches these labels. An empty selector matches everything."""
+    match_labels = selector.get("matchLabels") or {}
     expressions = selector.get("matchExpressions") or []
-    return all(labels.get(key) == value for key, value in plain.items()) and all(
-        _holds(item, labels) for item in expressions
-    )
+    if any(labels.get(key) != value for key, value in match_labels.items()):
+        return False
+    return all(_matches_expression(expression, labels) for expression in expressions)
 
 
-def _holds(expression: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
+def _matches_expression(expression: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
     value = labels.get(expression["key"])
     values = expression.get("values") or []
     results = {
@@ -220,15 +240,15 @@ def _holds(expression: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
     return results.get(expression["operator"], False)
 
 
-def _name(budget: Mapping[str, Any]) -> str:
+def _format_budget_name(budget: Mapping[str, Any]) -> str:
     return f"{budget['metadata'].get('namespace')}/{budget['metadata']['name']}"
 
 
-# --- evictions ---------------------------------------------------------------------------------------------------------
+# --- evictions --------------------------------------------------------------------------------------------------------
 
 
 def eviction(decision: Decision, *, grace_period: Optional[int]) -> dict[str, Any]:
-    """Body of an eviction request. The UID in it prevents the eviction of a new pod with the same name."""
+    """Return the body of an eviction request. The UID in it prevents the eviction of a new pod with the same name."""
     options: dict[str, Any] = {"preconditions": {"uid": decision.uid}}
     if grace_period is not None:
         options["gracePeriodSeconds"] = grace_period
@@ -237,7 +257,9 @@ def eviction(decision: Decision, *, grace_period: Optional[int]) -> dict[str, An
 
 
 def after_eviction_error(status: int, details: Mapping[str, Any], message: str = "") -> str:
-    """What to conclude from a refused eviction: C(retry) later, or the eviction has C(failed). A retry is safe, because the request has the UID.
+    """Return what to conclude from a refused eviction: C(retry) later, or the eviction has C(failed).
+
+    A retry is safe, because the request has the UID.
 
     Args:
         status: HTTP status of the response; 0 if there was none.
@@ -246,28 +268,29 @@ def after_eviction_error(status: int, details: Mapping[str, Any], message: str =
     """
     causes = {cause.get("reason") for cause in details.get("causes") or []}
     # 429 means a budget, and 500 a webhook that is down or two budgets.
-    # 404 and 409 mostly mean that the pod is gone. But they can be about its budget too, so only the next list of pods tells.
+    # 404 and 409 mostly mean that the pod is gone. But they can be about its budget too, so only the next list of pods
+    # tells.
     if status in (0, 404, 408, 409, 429, 500, 502, 503, 504):
         return RETRY
     # A terminating namespace deletes its pods by itself. A budget forbids evictions while its controller lags behind.
-    return (
-        RETRY
-        if causes & {"NamespaceTerminating", "DisruptionBudget"} or "poddisruptionbudget.policy" in message.lower()
-        else FAILED
-    )
+    if causes & {"NamespaceTerminating", "DisruptionBudget"} or "poddisruptionbudget.policy" in message.lower():
+        return RETRY
+    return FAILED
 
 
 def why_terminating(pod: Mapping[str, Any], *, now: float) -> list[str]:
-    """What keeps a pod that is being deleted; empty for other pods."""
+    """Return what keeps a pod that is being deleted; empty for other pods."""
     metadata = pod["metadata"]
-    deadline, grace = metadata.get("deletionTimestamp"), metadata.get("deletionGracePeriodSeconds")
+    deadline = metadata.get("deletionTimestamp")
+    grace = metadata.get("deletionGracePeriodSeconds")
     causes = []
     # kubelet sets the grace period to 0 once the containers have ended.
-    if deadline and grace and deadline > _api_time(now):
+    if deadline and grace and deadline > _format_api_time(now):
         causes.append(f"its containers have a grace period of {grace} s, until {deadline}")
     elif deadline and grace:
         causes.append(
-            f"its grace period ended at {deadline}, but the kubelet of {(pod.get('spec') or {}).get('nodeName')} has not reported the end of its "
+            f"its grace period ended at {deadline}, "
+            f"but the kubelet of {(pod.get('spec') or {}).get('nodeName')} has not reported the end of its "
             "containers: check kubelet and the container runtime there"
         )
     if deadline and metadata.get("finalizers"):
@@ -277,17 +300,17 @@ def why_terminating(pod: Mapping[str, Any], *, now: float) -> list[str]:
     return causes
 
 
-def _api_time(seconds: float) -> str:
+def _format_api_time(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
 def backoff(attempt: int) -> float:
-    """Seconds until the next attempt to evict a pod. The first attempt is number 0."""
+    """Return the seconds until the next attempt to evict a pod. The first attempt is number 0."""
     return BACKOFF_SECONDS[min(attempt, len(BACKOFF_SECONDS) - 1)]
 
 
 def remaining_pods(remaining: Sequence[Decision], causes: Mapping[str, Sequence[str]]) -> list[str]:
-    """Pods that are still on the node, and why, a line each.
+    """Return the pods that are still on the node, and why, a line each.
 
     Args:
         remaining: the pods.

@@ -19,26 +19,38 @@ class ExposedSecrets:
 
 
 def exposed_by(pods: Iterable[Mapping[str, Any]]) -> ExposedSecrets:
-    """What some pods could read. The kubelet of their node can read the same."""
+    """Return what some pods could read. The kubelet of their node can read the same."""
     accounts: set[str] = set()
     secrets: set[str] = set()
     for pod in pods:
-        namespace, spec = pod["metadata"]["namespace"], pod.get("spec") or {}
+        namespace = pod["metadata"]["namespace"]
+        spec = pod.get("spec") or {}
         accounts.add(f"{namespace}/{spec.get('serviceAccountName') or 'default'}")
-        secrets.update(f"{namespace}/{name}" for name in _secrets(spec))
+        secrets.update(f"{namespace}/{name}" for name in _find_secrets(spec))
     return ExposedSecrets(tuple(sorted(accounts)), tuple(sorted(secrets)))
 
 
-def _secrets(part: Any) -> Iterator[str]:
-    """Names of the Secrets in a part of a pod spec. The name of the field differs between kinds of volumes."""
-    for key, value in part.items() if isinstance(part, Mapping) else ():
-        if key == "secretName":
-            yield str(value)
-        elif isinstance(value, Mapping) and key.lower().endswith(("secret", "secretref", "secretkeyref")):
-            yield from [str(value["name"])] if value.get("name") else _secrets(value)
-        elif key == "imagePullSecrets":
-            yield from (str(entry["name"]) for entry in value)
-        else:
-            yield from _secrets(value)
-    for entry in part if isinstance(part, (list, tuple)) else ():
-        yield from _secrets(entry)
+def _find_secrets(part: Any) -> Iterator[str]:
+    """Yield the names of the Secrets in a part of a pod spec.
+
+    The name of the field differs between kinds of volumes.
+    """
+    if isinstance(part, Mapping):
+        for key, value in part.items():
+            yield from _find_secrets_in_field(key, value)
+    elif isinstance(part, (list, tuple)):
+        for entry in part:
+            yield from _find_secrets(entry)
+
+
+def _find_secrets_in_field(key: str, value: Any) -> Iterator[str]:
+    is_reference = isinstance(value, Mapping) and key.lower().endswith(("secret", "secretref", "secretkeyref"))
+    if key == "secretName":
+        yield str(value)
+    elif is_reference and value.get("name"):
+        yield str(value["name"])
+    elif key == "imagePullSecrets":
+        for entry in value:
+            yield str(entry["name"])
+    else:
+        yield from _find_secrets(value)

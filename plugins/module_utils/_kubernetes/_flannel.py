@@ -1,7 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: checks the network configuration of flannel, and which changes are safe while pods run."""
+"""Private to quorate.kubernetes: checks the network configuration of flannel, and which changes are safe while pods
+run.
+"""
 
 from __future__ import annotations
 
@@ -16,13 +18,17 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 
 # Settings that cannot change while pods run, because running pods keep their addresses and routes.
 FIXED = (("Network",), ("IPv6Network",), ("EnableIPv4",), ("EnableIPv6",), ("Backend", "Type"))
-# More such settings if flannel assigns the subnets of nodes, which it does with etcd as its store. A node whose subnet no longer fits gets a new one.
+# More such settings if flannel assigns the subnets of nodes, which it does with etcd as its store. A node whose subnet
+# no longer fits gets a new one.
 FIXED_LEASES = (("IPv6SubnetLen",), ("IPv6SubnetMin",), ("IPv6SubnetMax",))
 DEFAULTS = {"EnableIPv4": True, "EnableIPv6": False}
 
 BACKENDS = ("alloc", "extension", "host-gw", "ipip", "ipsec", "tencent-vpc", "udp", "vxlan", "wireguard")
 # flannel does not start if a value has the wrong type, and ignores unknown keys.
-TRUTH, NUMBER, TEXT, ADDRESS = "true or false", "a whole number", "text", "an IPv4 address"
+TRUTH = "true or false"
+NUMBER = "a whole number"
+TEXT = "text"
+ADDRESS = "an IPv4 address"
 KEYS = {
     "Network": TEXT,
     "IPv6Network": TEXT,
@@ -38,7 +44,8 @@ KEYS = {
     "Backend": "a mapping of names to values",
 }
 TLS_FLAGS = ("etcd-cafile", "etcd-certfile", "etcd-keyfile")
-LONGEST = 30  # longest prefix of a node's subnet: flannel needs at least four addresses in it, and four subnets in the network
+# flannel needs at least four addresses in the subnet of a node, and four subnets in the network.
+LONGEST = 30
 
 
 class FlannelError(Exception):
@@ -46,7 +53,10 @@ class FlannelError(Exception):
 
 
 def parse(value: Optional[bytes], *, ignore_damaged: bool = False) -> Optional[dict[str, Any]]:
-    """Parse a stored configuration; None if there is none. With C(ignore_damaged) the result is also None if it cannot be read."""
+    """Parse a stored configuration; None if there is none.
+
+    With C(ignore_damaged) the result is also None if it cannot be read.
+    """
     if value is None:
         return None
     try:
@@ -57,18 +67,19 @@ def parse(value: Optional[bytes], *, ignore_damaged: bool = False) -> Optional[d
         if ignore_damaged:
             return None
         raise FlannelError(
-            "What is stored as flannel's network configuration is no JSON object. Look at it, delete the key, and run again."
+            "What is stored as flannel's network configuration is no JSON object. "
+            "Look at it, delete the key, and run again."
         )
     return stored
 
 
-# --- validation --------------------------------------------------------------------------------------------------------
+# --- validation -------------------------------------------------------------------------------------------------------
 
 
 def problems(
     *, backend: Mapping[str, Any], further: Mapping[str, Any], pods: str, leases: bool
 ) -> Iterator[tuple[str, str]]:
-    """Errors in the wanted configuration, each with a remedy.
+    """Yield the errors in the wanted configuration, each with a remedy.
 
     Args:
         backend: the variable flannel_backend.
@@ -77,7 +88,7 @@ def problems(
         leases: whether flannel assigns the subnets of nodes, as it does with etcd as its store.
     """
     wanted = _settings.merge({"Network": pods, "Backend": backend}, further)
-    yield from _backend_problems(wanted, place="flannel_network" if "Backend" in further else "flannel_backend")
+    yield from _check_backend(wanted, place="flannel_network" if "Backend" in further else "flannel_backend")
     valid = True
     for name, value in further.items():
         if value is not None and not _has_type(value, KEYS.get(name, "")):
@@ -86,11 +97,11 @@ def problems(
                 f"{name} in flannel_network is {show(value)}, but {KEYS[name]} is needed",
                 f"Correct {name} in flannel_network",
             )
-        meant = closest(name, KEYS)
-        if name not in KEYS and meant:
+        suggestion = closest(name, KEYS)
+        if name not in KEYS and suggestion:
             yield (
                 f"{show(name)} in flannel_network is no key that flannel knows",
-                f"Did you mean {meant}? If not, remove it",
+                f"Did you mean {suggestion}? If not, remove it",
             )
     if wanted.get("Network") != pods:
         yield (
@@ -98,24 +109,26 @@ def problems(
             "Take Network out of flannel_network, and set cluster_pod_network",
         )
     elif leases and valid:
-        yield from _lease_problems(wanted)
+        yield from _check_subnets(wanted)
 
 
 def flag_problems(flags: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Errors in the variable flannel_flags if flannel uses etcd as its store, each with a remedy.
+    """Yield the errors in the variable flannel_flags if flannel uses etcd as its store, each with a remedy.
 
-    Without its certificate or key flannel uses plain HTTP, and reports that only in its log. If all TLS flags are removed, this is taken as intended.
+    Without its certificate or key flannel uses plain HTTP, and reports that only in its log. If all TLS flags are
+    removed, this is taken as intended.
     """
     removed = [name for name in TLS_FLAGS if name in flags and not flags[name]]
     if removed and len(removed) < len(TLS_FLAGS):
         yield (
-            f"flannel_flags takes {' and '.join(removed)} away: flannel would ask etcd without TLS, or trust other authorities than that of etcd",
+            f"flannel_flags takes {' and '.join(removed)} away: flannel would ask etcd without TLS, "
+            "or trust other authorities than that of etcd",
             f"Take {' and '.join(removed)} out of flannel_flags",
         )
 
 
-def _backend_problems(wanted: Mapping[str, Any], *, place: str) -> Iterator[tuple[str, str]]:
-    kind = _at(wanted, ("Backend", "Type"))
+def _check_backend(wanted: Mapping[str, Any], *, place: str) -> Iterator[tuple[str, str]]:
+    kind = _get_setting(wanted, ("Backend", "Type"))
     if not isinstance(kind, str) or not kind:
         yield (
             f"with {place}, the Type of flannel's Backend is {show(kind)}, but the name of a backend is needed",
@@ -137,114 +150,140 @@ def _has_type(value: Any, kind: str) -> bool:
     return checks.get(kind, True)
 
 
-def _lease_problems(wanted: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    pods, length = network(wanted["Network"]), _length(wanted)
+def _check_subnets(wanted: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    pods = network(wanted["Network"])
+    length = _get_prefix_length(wanted)
     if pods is None or length is None:
         return
     if not pods.prefixlen + 2 <= length <= LONGEST:
         yield (
-            f"the subnets of nodes would be /{length}, but in cluster_pod_network {pods} flannel needs them from /{pods.prefixlen + 2} to /{LONGEST}",
+            f"the subnets of nodes would be /{length}, "
+            f"but in cluster_pod_network {pods} flannel needs them from /{pods.prefixlen + 2} to /{LONGEST}",
             "Set SubnetLen in flannel_network to one of these, or choose a larger cluster_pod_network",
         )
         return
     for name in ("SubnetMin", "SubnetMax"):
         bound = address(wanted.get(name))
-        if bound and (bound not in pods or int(bound) % (1 << 32 - length)):
+        if bound and (bound not in pods or int(bound) % (1 << (32 - length))):
             yield (
-                f"{name} {bound} in flannel_network is not the beginning of a subnet /{length} inside cluster_pod_network {pods}",
+                f"{name} {bound} in flannel_network is not the beginning of a subnet /{length} inside "
+                f"cluster_pod_network {pods}",
                 f"Correct {name} in flannel_network",
             )
 
 
-# --- changes while pods run --------------------------------------------------------------------------------------------
+# --- changes while pods run -------------------------------------------------------------------------------------------
 
 
 def unsafe_changes(wanted: Mapping[str, Any], stored: Mapping[str, Any], *, leases: bool = True) -> list[str]:
-    """Changes that are not possible while pods run. With C(leases) flannel has assigned the subnets of nodes."""
+    """Return the changes that are not possible while pods run.
+
+    With C(leases) flannel has assigned the subnets of nodes.
+    """
     changes = []
-    for path in (*FIXED, *(FIXED_LEASES if leases else ())):
-        before, after = _at(stored, path), _at(wanted, path)
+    paths = FIXED + FIXED_LEASES if leases else FIXED
+    for path in paths:
+        before = _get_setting(stored, path)
+        after = _get_setting(wanted, path)
         if before != after:
-            changes.append(_change(path, before, after))
-    if leases and _length(wanted) != _length(stored):
-        changes.append(_change(("SubnetLen",), _length(stored), _length(wanted)))
+            changes.append(_describe_change(path, before, after))
+    if leases and _get_prefix_length(wanted) != _get_prefix_length(stored):
+        changes.append(_describe_change(("SubnetLen",), _get_prefix_length(stored), _get_prefix_length(wanted)))
     elif leases and not changes:
-        changes = _narrowed(wanted, stored)
+        changes = _find_narrowed_bounds(wanted, stored)
     return changes
 
 
 def change_problems(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> list[str]:
-    """Why the configuration cannot replace that of a running node, which gets its subnet from Kubernetes: one sentence, or none."""
+    """Return why the configuration cannot replace that of a running node, which gets its subnet from Kubernetes: one
+    sentence, or none.
+    """
     changes = unsafe_changes(wanted, stored, leases=False) if wanted else []
     if not changes:
         return []
     return [
-        f"The pod network would change {' and '.join(changes)}. Nodes that have changed would not reach those that have not. Restore "
-        "cluster_pod_network, flannel_backend and flannel_network, or build another cluster and move your workloads there."
+        f"The pod network would change {' and '.join(changes)}. "
+        "Nodes that have changed would not reach those that have not. Restore "
+        "cluster_pod_network, flannel_backend and flannel_network, "
+        "or build another cluster and move your workloads there."
     ]
 
 
-def _narrowed(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> list[str]:
-    """Narrower bounds, which may exclude subnets that nodes already have. Wider bounds are safe."""
-    before, after = _bounds(stored), _bounds(wanted)
-    names = {"SubnetMin": after[0] > before[0], "SubnetMax": after[1] < before[1]}
-    return [_change((name,), stored.get(name), wanted.get(name)) for name, narrower in names.items() if narrower]
+def _find_narrowed_bounds(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> list[str]:
+    """Return the narrower bounds, which may exclude subnets that nodes already have. Wider bounds are safe."""
+    old_lowest, old_highest = _compute_bounds(stored)
+    new_lowest, new_highest = _compute_bounds(wanted)
+    names = []
+    if new_lowest > old_lowest:
+        names.append("SubnetMin")
+    if new_highest < old_highest:
+        names.append("SubnetMax")
+    return [_describe_change((name,), stored.get(name), wanted.get(name)) for name in names]
 
 
-def _bounds(values: Mapping[str, Any]) -> tuple[int, int]:
-    pods, length = network(str(values.get("Network"))), _length(values)
+def _compute_bounds(values: Mapping[str, Any]) -> tuple[int, int]:
+    """Return the addresses of the first and the last subnet that flannel may assign, as numbers."""
+    pods = network(str(values.get("Network")))
+    length = _get_prefix_length(values)
     if pods is None or length is None or not 0 < length <= 32:
         return 0, 0
-    size = 1 << 32 - length
+    size = 1 << (32 - length)
     # By default flannel does not use the first subnet.
-    lowest, highest = int(pods.network_address) + size, int(pods.broadcast_address) + 1 - size
+    lowest = int(pods.network_address) + size
+    highest = int(pods.broadcast_address) + 1 - size
     return int(address(values.get("SubnetMin")) or lowest), int(address(values.get("SubnetMax")) or highest)
 
 
 def free_subnets(values: Mapping[str, Any], taken: Collection[str]) -> Iterator[tuple[str, str]]:
-    """Pairs of an IPv4 and an IPv6 subnet that flannel would accept for a node of a dual-stack cluster, without those that are taken."""
-    lowest, highest = _bounds(values)
-    length = _length(values) or 32
-    ipv4 = (ipaddress.IPv4Network((start, length)) for start in range(lowest, highest + 1, 1 << 32 - length))
+    """Return the pairs of an IPv4 and an IPv6 subnet that flannel would accept for a node of a dual-stack cluster,
+    without those that are taken.
+    """
+    lowest, highest = _compute_bounds(values)
+    length = _get_prefix_length(values) or 32
+    ipv4 = (ipaddress.IPv4Network((start, length)) for start in range(lowest, highest + 1, 1 << (32 - length)))
     pods = ipaddress.IPv6Network(values["IPv6Network"])
     length_ipv6 = values.get("IPv6SubnetLen") or max(64, pods.prefixlen + 2)
-    size = 1 << 128 - length_ipv6
+    size = 1 << (128 - length_ipv6)
     first = int(ipaddress.IPv6Address(values.get("IPv6SubnetMin") or pods.network_address + size))
     last = int(ipaddress.IPv6Address(values.get("IPv6SubnetMax") or pods.broadcast_address))
     ipv6 = (ipaddress.IPv6Network((start, length_ipv6)) for start in range(first, last + 1, size))
-    return zip((str(one) for one in ipv4 if str(one) not in taken), (str(one) for one in ipv6 if str(one) not in taken))
+    free_ipv4 = (str(subnet) for subnet in ipv4 if str(subnet) not in taken)
+    free_ipv6 = (str(subnet) for subnet in ipv6 if str(subnet) not in taken)
+    return zip(free_ipv4, free_ipv6)
 
 
 def default_length(pods: ipaddress.IPv4Network) -> int:
-    """Prefix length of each node's subnet without SubnetLen."""
+    """Return the prefix length of each node's subnet without SubnetLen."""
     return max(24, pods.prefixlen + 2)
 
 
-def _length(values: Mapping[str, Any]) -> Optional[int]:
-    """Prefix length of each node's subnet: the configured one, or flannel's default."""
-    length, pods = values.get("SubnetLen"), network(str(values.get("Network")))
+def _get_prefix_length(values: Mapping[str, Any]) -> Optional[int]:
+    """Return the prefix length of each node's subnet: the configured one, or flannel's default."""
+    length = values.get("SubnetLen")
+    pods = network(str(values.get("Network")))
     if isinstance(length, int) and length:
         return length
     return None if pods is None else default_length(pods)
 
 
-def _change(path: tuple[str, ...], before: Any, after: Any) -> str:
+def _describe_change(path: tuple[str, ...], before: Any, after: Any) -> str:
     return f"{'.'.join(path)} from {json.dumps(before)} to {json.dumps(after)}"
 
 
 def refuse(changes: list[str], key: str) -> None:
     if changes:
         raise FlannelError(
-            f"{key} would change {' and '.join(changes)}. Running pods keep their addresses and routes, so this takes down time: drain all nodes and "
+            f"{key} would change {' and '.join(changes)}. "
+            "Running pods keep their addresses and routes, so this takes down time: drain all nodes and "
             "stop flannel everywhere, then run again with force, or restore the old values."
         )
 
 
-def _at(values: Mapping[str, Any], path: tuple[str, ...]) -> Any:
-    found: Any = values
+def _get_setting(values: Mapping[str, Any], path: tuple[str, ...]) -> Any:
+    value: Any = values
     for name in path:
-        found = found.get(name) if isinstance(found, Mapping) else None
-    return DEFAULTS.get(path[-1]) if found is None else found
+        value = value.get(name) if isinstance(value, Mapping) else None
+    return DEFAULTS.get(path[-1]) if value is None else value
 
 
 def printed(values: Mapping[str, Any]) -> str:

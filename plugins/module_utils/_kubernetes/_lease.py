@@ -26,7 +26,8 @@ class Lease:
         self._namespace = namespace
         self._name = name
         self._holder = f"{os.uname().nodename}_{os.urandom(8).hex()}"
-        self._seen = ("", 0.0)
+        self._seen_version = ""
+        self._seen_at = 0.0
         self._renewed = float("-inf")
 
     def is_held(self) -> bool:
@@ -38,15 +39,14 @@ class Lease:
         live = self._client.get(path)
         if live and not self._is_available(live, now=now):
             return False
-        stamp = time.strftime("%Y-%m-%dT%H:%M:%S.000000Z", time.gmtime())
-        wanted = {
-            **(live or {"metadata": {"name": self._name}}),
-            "spec": {"holderIdentity": self._holder, "leaseDurationSeconds": SECONDS, "renewTime": stamp},
-        }
+        timestamp = time.strftime("%Y-%m-%dT%H:%M:%S.000000Z", time.gmtime())
+        wanted = dict(live or {"metadata": {"name": self._name}})
+        wanted["spec"] = {"holderIdentity": self._holder, "leaseDurationSeconds": SECONDS, "renewTime": timestamp}
         try:
-            self._client.request(
-                "PUT" if live else "POST", path if live else LEASES.path(namespace=self._namespace), body=wanted
-            )
+            if live:
+                self._client.request("PUT", path, body=wanted)
+            else:
+                self._client.request("POST", LEASES.path(namespace=self._namespace), body=wanted)
         except _client.KubernetesError as error:
             if error.status == 409:
                 return False
@@ -55,6 +55,10 @@ class Lease:
         return time.monotonic() - now < SECONDS / 2
 
     def _is_available(self, live: dict[str, Any], *, now: float) -> bool:
-        if self._seen[0] != live["metadata"]["resourceVersion"]:
-            self._seen = (live["metadata"]["resourceVersion"], time.monotonic())
-        return (live.get("spec") or {}).get("holderIdentity") == self._holder or now - self._seen[1] > SECONDS
+        """Return whether this process holds the Lease, or has not seen it change for its whole duration."""
+        version = live["metadata"]["resourceVersion"]
+        if version != self._seen_version:
+            self._seen_version = version
+            self._seen_at = time.monotonic()
+        holder = (live.get("spec") or {}).get("holderIdentity")
+        return holder == self._holder or now - self._seen_at > SECONDS

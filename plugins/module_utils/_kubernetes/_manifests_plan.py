@@ -12,8 +12,9 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import object_texts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
 
-# Order in which kinds are applied: an object comes after those that it needs. Other kinds come between this list and the next one.
-_FIRST = (
+# Order in which kinds are applied: an object comes after those that it needs. Other kinds come between this list and
+# the next one.
+_FIRST_KINDS = (
     "Namespace",
     "CustomResourceDefinition",
     "PriorityClass",
@@ -37,7 +38,7 @@ _FIRST = (
     "StatefulSet",
 )
 # A webhook or an aggregated API blocks other requests until its pods run, so these come last.
-_LAST = ("APIService", "ValidatingWebhookConfiguration", "MutatingWebhookConfiguration")
+_LAST_KINDS = ("APIService", "ValidatingWebhookConfiguration", "MutatingWebhookConfiguration")
 
 # Metadata that the API server sets.
 SERVER_METADATA = (
@@ -50,7 +51,10 @@ SERVER_METADATA = (
     "deletionTimestamp",
 )
 
-CREATE, UPDATE, DELETE, UNCHANGED = "created", "updated", "deleted", "unchanged"
+CREATE = "created"
+UPDATE = "updated"
+DELETE = "deleted"
+UNCHANGED = "unchanged"
 REPLACE = "replaced"
 
 
@@ -108,49 +112,54 @@ class Pending:
     terminal: bool = False
 
 
-def identity(thing: Mapping[str, Any]) -> Identity:
-    """Key of an object that has been checked."""
-    metadata = thing["metadata"]
+def identity(manifest: Mapping[str, Any]) -> Identity:
+    """Return the key of an object that has been checked."""
+    metadata = manifest["metadata"]
     return Identity(
-        str(thing["apiVersion"]), str(thing["kind"]), str(metadata.get("namespace") or ""), str(metadata["name"])
+        str(manifest["apiVersion"]), str(manifest["kind"]), str(metadata.get("namespace") or ""), str(metadata["name"])
     )
 
 
-def identity_problem(thing: Mapping[str, Any]) -> str:
-    """Why an object has no key; empty if it has one."""
-    metadata = thing.get("metadata")
+def identity_problem(manifest: Mapping[str, Any]) -> str:
+    """Return why an object has no key; empty if it has one."""
+    metadata = manifest.get("metadata")
     parts = {
-        "apiVersion": thing.get("apiVersion"),
-        "kind": thing.get("kind"),
+        "apiVersion": manifest.get("apiVersion"),
+        "kind": manifest.get("kind"),
         "metadata.name": metadata.get("name") if isinstance(metadata, Mapping) else None,
     }
     missing = [name for name, value in parts.items() if not (value and isinstance(value, str))]
-    return (
-        f"{'the object' if 'kind' in missing else show_name(thing['kind'])} has no {', '.join(missing)}"
-        if missing
-        else ""
-    )
+    if not missing:
+        return ""
+    subject = "the object" if "kind" in missing else show_name(manifest["kind"])
+    return f"{subject} has no {', '.join(missing)}"
 
 
 def checked(objects: Sequence[Mapping[str, Any]]) -> Sequence[Mapping[str, Any]]:
-    """The objects, if each has a key. The control node has checked more, and knows their files."""
-    if problems := [
-        f"object {number}: {problem}" for number, thing in enumerate(objects, 1) if (problem := identity_problem(thing))
-    ]:
+    """Return the objects, if each has a key. The control node has checked more, and knows their files."""
+    problems = []
+    for number, manifest in enumerate(objects, 1):
+        problem = identity_problem(manifest)
+        if problem:
+            problems.append(f"object {number}: {problem}")
+    if problems:
         raise ManifestError("These objects cannot be applied: " + "; ".join(problems) + ".")
     return objects
 
 
-def without_origin(thing: Mapping[str, Any]) -> Mapping[str, Any]:
-    """An object that was exported from a cluster, without the metadata that ties it to this cluster. The API server would refuse that."""
-    if not thing["metadata"].get("creationTimestamp"):
-        return thing
-    return {**thing, "metadata": essence(thing)["metadata"]}
+def without_origin(manifest: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return an object that was exported from a cluster, without the metadata that ties it to this cluster.
+
+    The API server would refuse that.
+    """
+    if not manifest["metadata"].get("creationTimestamp"):
+        return manifest
+    return {**manifest, "metadata": essence(manifest)["metadata"]}
 
 
 def in_order(objects: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """Sort objects so that each comes after those that it needs. Otherwise the given order is kept."""
-    return sorted(objects, key=lambda thing: rank(str(thing["kind"])))
+    return sorted(objects, key=lambda manifest: rank(str(manifest["kind"])))
 
 
 def plan_present(
@@ -161,21 +170,18 @@ def plan_present(
     Args:
         wanted: the object as given.
         live: the current object; None if it does not exist.
-        result: the result of a dry run. None if that was not possible, because this run still has to create something that the object needs.
+        result: the result of a dry run. None if that was not possible, because this run still has to create something
+            that the object needs.
         manager: the field manager.
     """
     name = identity(wanted)
     if live is None:
         return ObjectStep(name, CREATE, wanted=wanted, after=essence(result if result is not None else wanted))
     if result is None:
-        return ObjectStep(
-            name,
-            UNCHANGED if contains(live, wanted) else UPDATE,
-            wanted=wanted,
-            before=essence(live),
-            after=essence(wanted),
-        )
-    before, after = essence(live), essence(result)
+        action = UNCHANGED if contains(live, wanted) else UPDATE
+        return ObjectStep(name, action, wanted=wanted, before=essence(live), after=essence(wanted))
+    before = essence(live)
+    after = essence(result)
     # The ownership of fields matters too: a later apply removes a field only if this manager owns it.
     same = before == after and owned_fields(live, manager) == owned_fields(result, manager)
     return ObjectStep(name, UNCHANGED if same else UPDATE, wanted=wanted, before=before, after=after)
@@ -195,15 +201,14 @@ def plan_absent(name: Identity, *, live: Optional[Mapping[str, Any]]) -> ObjectS
 
 def plan_without_server(objects: Iterable[Mapping[str, Any]], *, present: bool) -> list[ObjectStep]:
     """Plan for check mode, if the cluster does not run yet."""
-    things = in_order(objects)
-    return [
-        plan_present(thing, live=None, result=None, manager="") if present else plan_absent(identity(thing), live=None)
-        for thing in things
-    ]
+    manifests = in_order(objects)
+    if present:
+        return [plan_present(manifest, live=None, result=None, manager="") for manifest in manifests]
+    return [plan_absent(identity(manifest), live=None) for manifest in manifests]
 
 
 def report(steps: Sequence[ObjectStep]) -> dict[str, Any]:
-    """The result of a module for a plan: whether it changes anything, the action for each object, and the diff."""
+    """Return the result of a module for a plan: whether it changes anything, the action for each object, and the diff."""
     changes = [step for step in steps if step.action != UNCHANGED]
     diff = []
     for step in changes:
@@ -216,28 +221,25 @@ def report(steps: Sequence[ObjectStep]) -> dict[str, Any]:
 
 
 def waiting_failed(pending: Pending, *, present: bool, seconds: float) -> str:
-    """The error message if objects did not become ready, or were not deleted, in time."""
+    """Return the error message if objects did not become ready, or were not deleted, in time."""
     goal = "ready" if present else "gone"
     time_over = "and waiting longer cannot help" if pending.terminal else f"within {seconds:g} s"
-    return (
-        f"Not {goal} {time_over}: "
-        + ". ".join(pending.causes)
-        + ". What was applied stays; remove the cause and run again."
-    )
+    causes = ". ".join(pending.causes)
+    return f"Not {goal} {time_over}: {causes}. What was applied stays; remove the cause and run again."
 
 
-def essence(thing: Mapping[str, Any]) -> dict[str, Any]:
-    """An object without its status, and without metadata of the server."""
-    remaining = {key: value for key, value in thing.items() if key != "status"}
+def essence(manifest: Mapping[str, Any]) -> dict[str, Any]:
+    """Return an object without its status, and without metadata of the server."""
+    remaining = {key: value for key, value in manifest.items() if key != "status"}
     remaining["metadata"] = {
-        key: value for key, value in (thing.get("metadata") or {}).items() if key not in SERVER_METADATA
+        key: value for key, value in (manifest.get("metadata") or {}).items() if key not in SERVER_METADATA
     }
     return remaining
 
 
-def owned_fields(thing: Mapping[str, Any], manager: str) -> list[Any]:
-    """The fields of an object that this field manager has applied."""
-    entries = (thing.get("metadata") or {}).get("managedFields") or []
+def owned_fields(manifest: Mapping[str, Any], manager: str) -> list[Any]:
+    """Return the fields of an object that this field manager has applied."""
+    entries = (manifest.get("metadata") or {}).get("managedFields") or []
     return [
         [entry.get("apiVersion"), entry.get("fieldsV1")]
         for entry in entries
@@ -246,7 +248,10 @@ def owned_fields(thing: Mapping[str, Any], manager: str) -> list[Any]:
 
 
 def contains(live: Any, wanted: Any) -> bool:
-    """Whether an object already contains all wanted fields. This replaces a dry run if a webhook does not support those."""
+    """Return whether an object already contains all wanted fields.
+
+    This replaces a dry run if a webhook does not support those.
+    """
     if isinstance(wanted, Mapping):
         return isinstance(live, Mapping) and all(
             key in live and contains(live[key], value) for key, value in wanted.items()
@@ -257,11 +262,13 @@ def contains(live: Any, wanted: Any) -> bool:
 
 
 def defined_kinds(objects: Iterable[Mapping[str, Any]]) -> dict[tuple[str, str], tuple[str, bool]]:
-    """Kinds that CustomResourceDefinitions among the objects define: by API version and kind, the plural, and whether they are namespaced."""
+    """Return the kinds that CustomResourceDefinitions among the objects define: by API version and kind, the plural,
+    and whether they are namespaced.
+    """
     kinds = {}
-    for thing in objects:
-        if thing["kind"] == "CustomResourceDefinition":
-            spec = thing.get("spec") or {}
+    for manifest in objects:
+        if manifest["kind"] == "CustomResourceDefinition":
+            spec = manifest.get("spec") or {}
             for version in spec.get("versions") or []:
                 names = spec.get("names") or {}
                 key = (f"{spec.get('group')}/{version.get('name')}", str(names.get("kind")))
@@ -270,11 +277,14 @@ def defined_kinds(objects: Iterable[Mapping[str, Any]]) -> dict[tuple[str, str],
 
 
 def new_namespaces(steps: Sequence[ObjectStep]) -> set[str]:
-    """Namespaces that the steps create."""
+    """Return the namespaces that the steps create."""
     return {step.identity.name for step in steps if step.identity.kind == "Namespace" and step.action == CREATE}
 
 
 def rank(kind: str) -> int:
-    if kind in _FIRST:
-        return _FIRST.index(kind)
-    return len(_FIRST) + (1 + _LAST.index(kind) if kind in _LAST else 0)
+    """Return the position of a kind in the order in which objects are applied."""
+    if kind in _FIRST_KINDS:
+        return _FIRST_KINDS.index(kind)
+    if kind in _LAST_KINDS:
+        return len(_FIRST_KINDS) + 1 + _LAST_KINDS.index(kind)
+    return len(_FIRST_KINDS)

@@ -22,8 +22,8 @@ class Nodes:
     """Node objects of a cluster, and the changes that were made to them.
 
     Attributes:
-        client: of the API.
-        options: of the module.
+        client: the client of the API.
+        options: the options of the module.
         wanted: the nodes that the options name.
         timeout: the seconds that this call may wait. The action splits a long wait into several calls.
         is_last_call: whether the task fails if this time is over.
@@ -38,16 +38,21 @@ class Nodes:
         self.done: list[_node_plan.Change] = []
 
     def live(self) -> dict[str, dict[str, Any]]:
-        """The nodes of the task. If one is missing, all nodes, because the error names them."""
-        names = sorted({*(want.name for want in self.wanted), *self.options["wait_ready"]})
+        """Return the nodes of the task. If one is missing, all nodes, because the error names them."""
+        wanted_names = {node.name for node in self.wanted}
+        names = sorted(wanted_names.union(self.options["wait_ready"]))
         if len(names) <= FEW:
-            found = {name: node for name in names if (node := self.client.get(_client.NODES.path(name=name)))}
-            if len(found) == len(names) or self.options["state"] in ("present", "initialized", "absent"):
-                return found
+            existing = {}
+            for name in names:
+                node = self.client.get(_client.NODES.path(name=name))
+                if node:
+                    existing[name] = node
+            if len(existing) == len(names) or self.options["state"] in ("present", "initialized", "absent"):
+                return existing
         return {node["metadata"]["name"]: node for node in self.client.collection(_client.NODES.path())}
 
     def changes(self, live: Mapping[str, Mapping[str, Any]], *, state: str = "") -> list[_node_plan.Change]:
-        """What the state of the task needs, or another state."""
+        """Plan the changes for the state of the task, or for another state."""
         force = self.options["force"] and not state  # after a failed drain, remove only our own cordon
         return _node_plan.changes(
             state or self.options["state"], self.wanted, live, by=self.options["cordoned_by"], force=force
@@ -61,10 +66,9 @@ class Nodes:
                 # On a conflict, compute the change again from the current object.
                 if error.status != 409:
                     raise
-                self.apply(
-                    (again for again in self.changes(self.live(), state=state) if again.name == change.name),
-                    state=state,
-                )
+                replanned = self.changes(self.live(), state=state)
+                retries = [retry for retry in replanned if retry.name == change.name]
+                self.apply(retries, state=state)
             else:
                 self.done.append(change)
 
@@ -79,36 +83,50 @@ class Nodes:
         return live
 
     def delete(self) -> None:
-        """Delete the Node objects, and the pods that are left on them. Otherwise Kubernetes replaces these pods only a minute later."""
+        """Delete the Node objects, and the pods that are left on them.
+
+        Otherwise Kubernetes replaces these pods only a minute later.
+        """
         for change in self.changes(self.live()):
             self.client.delete(_client.NODES.path(name=change.name))
             self.done.append(change)
         # After the nodes, or DaemonSets would create new pods on them.
         for pod in _drain_apply.pods_on(self.client, [change.name for change in self.done]):
-            name, namespace, uid = (pod["metadata"][key] for key in ("name", "namespace", "uid"))
+            metadata = pod["metadata"]
             # If it fails, Kubernetes does it later.
             with contextlib.suppress(_client.KubernetesError):
-                self.client.delete(_client.PODS.path(name=name, namespace=namespace), grace_period=0, uid=uid)
+                path = _client.PODS.path(name=metadata["name"], namespace=metadata["namespace"])
+                self.client.delete(path, grace_period=0, uid=metadata["uid"])
 
     def wait(self, pending: Callable[[], list[str]], *, timeout: float | None = None) -> list[str]:
-        """Wait until nothing is pending, also through transient errors of the API. Return what still is when the time is over."""
-        end = time.monotonic() + (self.timeout if timeout is None else timeout)
-        known: list[str] = []
+        """Wait until nothing is pending, also through transient errors of the API.
+
+        Return what still is when the time is over.
+        """
+        deadline = time.monotonic() + (self.timeout if timeout is None else timeout)
+        last_known: list[str] = []
         while True:
             began = time.monotonic()
             try:
-                lines = known = self._once_authorized(pending)
+                lines = self._poll(pending)
+                last_known = lines
             except _client.KubernetesError as error:
                 if not error.is_transient:
                     raise
-                lines = [str(error), *known]
-            if not lines or time.monotonic() >= end:
+                lines = [str(error), *last_known]
+            if not lines or time.monotonic() >= deadline:
                 return lines
             # A list of thousands of nodes must not keep the API server busy.
-            time.sleep(max(POLL_SECONDS, min(2 * (time.monotonic() - began), end - time.monotonic(), LONGEST_PAUSE)))
+            poll_duration = time.monotonic() - began
+            pause = min(2 * poll_duration, deadline - time.monotonic(), LONGEST_PAUSE)
+            time.sleep(max(POLL_SECONDS, pause))
 
-    def _once_authorized(self, pending: Callable[[], list[str]]) -> list[str]:
-        """An API server that starts forbids requests until it has read the RBAC objects. So only the refusal of a ready one counts."""
+    def _poll(self, pending: Callable[[], list[str]]) -> list[str]:
+        """Return what is pending.
+
+        An API server that starts forbids requests until it has read the RBAC objects. So only the refusal of a ready
+        one counts.
+        """
         try:
             return pending()
         except _client.KubernetesError as error:
@@ -125,11 +143,11 @@ class Nodes:
     def change_patiently(self, *, state: str = "", timeout: float | None = None) -> list[str]:
         """Like L(change), but through transient errors. Return the last one when the time is over."""
 
-        def pending() -> list[str]:
+        def try_change() -> list[str]:
             self.change(state=state)
             return []
 
-        return self.wait(pending, timeout=timeout)
+        return self.wait(try_change, timeout=timeout)
 
     def result(self, waiting: Iterable[str] = ()) -> dict[str, Any]:
         return {**_node_plan.report(self.done), "waiting": list(waiting)}

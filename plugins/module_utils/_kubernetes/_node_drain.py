@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the state drained of the module node. It cordons the nodes, and C(_drain_apply) evicts their pods."""
+"""Private to quorate.kubernetes: the state drained of the module node.
+
+It cordons the nodes, and C(_drain_apply) evicts their pods.
+"""
 
 from __future__ import annotations
 
@@ -26,47 +29,50 @@ UNCORDON_SECONDS = 60.0
 
 
 def planned(nodes: _node_apply.Nodes) -> dict[str, Any]:
-    """The result in check mode."""
-    live, draining = nodes.live(), _draining(nodes)
-    chosen, decisions = _to_drain(nodes, live, draining)
+    """Return the result in check mode."""
+    live = nodes.live()
+    drainer = _build_drainer(nodes)
+    selected, decisions = _plan_drain(nodes, live, drainer)
     evicted = [decision for decision in decisions if decision.action == _drain_plan.EVICT]
     return {
         **_node_plan.report(nodes.changes(live), pods=[decision.pod for decision in evicted]),
         "left": _drain_plan.ignored_pods(decisions),
-        "daemonset_pods": draining.daemonset_pods(chosen),
-        "blocked": draining.blocked(chosen, evicted),
+        "daemonset_pods": drainer.list_daemonset_pods(selected),
+        "blocked": drainer.explain_blocked(selected, evicted),
     }
 
 
 def drained(nodes: _node_apply.Nodes) -> dict[str, Any]:
     """Cordon the nodes and evict their pods."""
     _controllers.await_leader(nodes.client)
-    draining, end = _draining(nodes), time.monotonic() + nodes.timeout
+    drainer = _build_drainer(nodes)
+    deadline = time.monotonic() + nodes.timeout
     at_start: dict[str, list[str]] = {}
 
-    def pending() -> list[str]:
+    def drain_round() -> list[str]:
         live = nodes.live()
         if not at_start:
-            chosen, decisions = _to_drain(nodes, live, draining)
-            daemonset_pods = draining.daemonset_pods(chosen)
+            selected, decisions = _plan_drain(nodes, live, drainer)
+            daemonset_pods = drainer.list_daemonset_pods(selected)
             nodes.apply(nodes.changes(live))
             at_start.update(left=_drain_plan.ignored_pods(decisions), daemonset_pods=daemonset_pods)
-        chosen = _chosen(nodes, live)
-        return draining.why_remaining(
-            chosen, draining.drain(chosen, timeout=min(end - time.monotonic(), ROUND_SECONDS))
-        )
+        selected = _select_nodes(nodes, live)
+        remaining = drainer.drain(selected, timeout=min(deadline - time.monotonic(), ROUND_SECONDS))
+        return drainer.explain_remaining(selected, remaining)
 
     try:
-        waiting = nodes.wait(pending)
+        waiting = nodes.wait(drain_round)
     except (_client.KubernetesError, _node_plan.NodeError) as error:
-        # Also after a refusal: a new pod can appear between two calls of one long wait. The node is already cordoned then.
-        if still_cordoned := _uncordon_after_failure(nodes):
+        # Also after a refusal: a new pod can appear between two calls of one long wait. The node is already cordoned
+        # then.
+        still_cordoned = _uncordon_after_failure(nodes)
+        if still_cordoned:
             raise _node_plan.NodeError(f"{error} {still_cordoned[0]}") from error
         raise
     if waiting and nodes.is_last_call:
         waiting = [*_uncordon_after_failure(nodes), *waiting]
     return {
-        **_node_plan.report(nodes.done, pods=draining.evicted),
+        **_node_plan.report(nodes.done, pods=drainer.evicted),
         "left": [],
         "daemonset_pods": [],
         **at_start,
@@ -75,7 +81,7 @@ def drained(nodes: _node_apply.Nodes) -> dict[str, Any]:
 
 
 def _uncordon_after_failure(nodes: _node_apply.Nodes) -> list[str]:
-    """Returns why that has failed too, if it has."""
+    """Uncordon the nodes if the task asks for that. Return why that has failed too, if it has."""
     if not nodes.options["uncordon_on_failure"]:
         return []
     try:
@@ -88,24 +94,25 @@ def _uncordon_after_failure(nodes: _node_apply.Nodes) -> list[str]:
     return [f"Uncordoning failed, so the nodes may still be cordoned: {problem}" for problem in problems]
 
 
-def _chosen(nodes: _node_apply.Nodes, live: Mapping[str, Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    return [live[want.name] for want in nodes.wanted if want.name in live]
+def _select_nodes(nodes: _node_apply.Nodes, live: Mapping[str, Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+    return [live[node.name] for node in nodes.wanted if node.name in live]
 
 
-def _draining(nodes: _node_apply.Nodes) -> _drain_apply.Draining:
-    options = _drain_plan.Options(
-        **{field.name: nodes.options[field.name] for field in dataclasses.fields(_drain_plan.Options)}
-    )
+def _build_drainer(nodes: _node_apply.Nodes) -> _drain_apply.Draining:
+    values = {field.name: nodes.options[field.name] for field in dataclasses.fields(_drain_plan.Options)}
+    options = _drain_plan.Options(**values)
     return _drain_apply.Draining(nodes.client, options=options, grace_period=nodes.options["grace_period"])
 
 
-def _to_drain(
-    nodes: _node_apply.Nodes, live: Mapping[str, Mapping[str, Any]], draining: _drain_apply.Draining
+def _plan_drain(
+    nodes: _node_apply.Nodes, live: Mapping[str, Mapping[str, Any]], drainer: _drain_apply.Draining
 ) -> tuple[list[Mapping[str, Any]], list[_drain_plan.Decision]]:
-    chosen = _chosen(nodes, live)
-    decisions = draining.survey(chosen)
-    if problems := _drain_plan.refused(decisions):
-        names = ", ".join(want.name for want in nodes.wanted)
-        nothing = ", and nothing was changed" if nodes.changes(live) else ""
-        raise _node_plan.NodeError(f"{names} cannot be drained{nothing}: " + "; ".join(problems) + ".")
-    return chosen, decisions
+    """Return the nodes to drain and the decisions about their pods. Refuse if a pod prevents the drain."""
+    selected = _select_nodes(nodes, live)
+    decisions = drainer.decide(selected)
+    problems = _drain_plan.refused(decisions)
+    if problems:
+        names = ", ".join(node.name for node in nodes.wanted)
+        reassurance = ", and nothing was changed" if nodes.changes(live) else ""
+        raise _node_plan.NodeError(f"{names} cannot be drained{reassurance}: " + "; ".join(problems) + ".")
+    return selected, decisions

@@ -1,7 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: records which objects were applied from this host, and checks whether they have changed since."""
+"""Private to quorate.kubernetes: records which objects were applied from this host, and checks whether they have
+changed since.
+"""
 
 from __future__ import annotations
 
@@ -17,15 +19,17 @@ RECORD = _files.STATE_DIRECTORY + "/objects.json"
 
 
 def wanted_digest(objects: Iterable[Mapping[str, Any]], *, manager: str) -> str:
-    """Digest of the wanted objects and their field manager."""
-    return _digest([manager, list(objects)])
+    """Return the digest of the wanted objects and their field manager."""
+    return _compute_digest([manager, list(objects)])
 
 
-def fingerprint(thing: Mapping[str, Any], *, manager: str) -> str:
-    """Digest of an object without its status and metadata of the server, and of the fields that the manager owns."""
+def fingerprint(live: Mapping[str, Any], *, manager: str) -> str:
+    """Return the digest of an object without its status and metadata of the server, and of the fields that the manager
+    owns.
+    """
     # Objects in a list response lack apiVersion and kind.
-    kept = {key: value for key, value in _manifests_plan.essence(thing).items() if key not in ("apiVersion", "kind")}
-    return _digest([kept, _manifests_plan.owned_fields(thing, manager)])
+    kept = {key: value for key, value in _manifests_plan.essence(live).items() if key not in ("apiVersion", "kind")}
+    return _compute_digest([kept, _manifests_plan.owned_fields(live, manager)])
 
 
 def remember(name: str, *, wanted: str, manager: str, objects: Mapping[tuple[str, str], Mapping[str, Any]]) -> None:
@@ -33,12 +37,13 @@ def remember(name: str, *, wanted: str, manager: str, objects: Mapping[tuple[str
 
     Args:
         name: name of the set, unique on this host.
-        wanted: result of L(wanted_digest) for the set.
+        wanted: result of L(compute_wanted_digest) for the set.
         manager: the field manager.
         objects: the current objects, by the path of their collection and their name.
     """
     rows = [
-        [collection, thing, fingerprint(live, manager=manager)] for (collection, thing), live in sorted(objects.items())
+        [collection, object_name, fingerprint(live, manager=manager)]
+        for (collection, object_name), live in sorted(objects.items())
     ]
     record = _read()
     entry = {"wanted": wanted, "manager": manager, "objects": rows}
@@ -47,12 +52,15 @@ def remember(name: str, *, wanted: str, manager: str, objects: Mapping[tuple[str
 
 
 def observe(client: _client.Client) -> dict[str, Optional[str]]:
-    """The wanted digest of each recorded set. It is None if an object of the set has changed, or is not available."""
+    """Return the wanted digest of each recorded set.
+
+    It is None if an object of the set has changed, or is not available.
+    """
     return {name: entry["wanted"] if _is_unchanged(entry, client) else None for name, entry in _read().items()}
 
 
 def exists() -> bool:
-    """Whether objects were ever applied from this host."""
+    """Return whether objects were ever applied from this host."""
     return bool(_read())
 
 
@@ -60,14 +68,12 @@ def _is_unchanged(entry: Mapping[str, Any], client: _client.Client) -> bool:
     for collection, name, digest in entry["objects"]:
         # List the collection instead of a get: the user of this client may list all objects, but get only a few.
         # The collection is gone if somebody has deleted its CustomResourceDefinition.
-        found = (
-            client.get(_client.ApiPath.parse(collection), query=_client.with_field("metadata.name", name)) or {}
-        ).get("items") or []
-        if (
-            len(found) != 1
-            or fingerprint(found[0], manager=entry["manager"]) != digest
-            or _readiness.is_unavailable(found[0])
-        ):
+        listing = client.get(_client.ApiPath.parse(collection), query=_client.with_field("metadata.name", name)) or {}
+        matches = listing.get("items") or []
+        if len(matches) != 1:
+            return False
+        live = matches[0]
+        if fingerprint(live, manager=entry["manager"]) != digest or _readiness.is_unavailable(live):
             return False
     return True
 
@@ -77,5 +83,5 @@ def _read() -> dict[str, Any]:
     return record if isinstance(record, dict) else {}
 
 
-def _digest(value: Any) -> str:
+def _compute_digest(value: Any) -> str:
     return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()

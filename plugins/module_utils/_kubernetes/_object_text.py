@@ -18,71 +18,88 @@ SHORTEST_HIDDEN = 4
 
 _PLAIN = re.compile(r"[A-Za-z_/][A-Za-z0-9_./:@+-]*\Z")
 # Words that YAML does not read as text.
-_WORDS = frozenset(("true", "false", "yes", "no", "on", "off", "null", "y", "n"))
+_KEYWORDS = frozenset(("true", "false", "yes", "no", "on", "off", "null", "y", "n"))
 
 
 def object_texts(before: Optional[Mapping[str, Any]], after: Optional[Mapping[str, Any]]) -> tuple[str, str]:
-    """Both sides of a diff. It hides the values of Secrets, but shows which of them change."""
-    return _text(_hidden(before, None)), _text(_hidden(after, before))
+    """Return both sides of a diff. It hides the values of Secrets, but shows which of them change."""
+    return _format_object(_hide_values(before, None)), _format_object(_hide_values(after, before))
 
 
-def without_secrets(message: str, thing: Optional[Mapping[str, Any]]) -> str:
-    """A message about an object, without its values if it is a Secret. An admission webhook or policy may quote them."""
-    if thing is None or not _is_secret(thing):
+def without_secrets(message: str, manifest: Optional[Mapping[str, Any]]) -> str:
+    """Return a message about an object, without its values if it is a Secret.
+
+    An admission webhook or policy may quote them.
+    """
+    if manifest is None or not _is_secret(manifest):
         return message
-    forms = set()
-    for field in ("data", "stringData"):
-        for value in map(str, thing[field].values() if isinstance(thing.get(field), Mapping) else ()):
-            forms |= {value, base64.b64encode(value.encode("utf-8", "replace")).decode()}
-            with contextlib.suppress(ValueError):
-                forms.add(base64.b64decode(value).decode())
-    # Shorter ones would hide the message itself.
-    lines = {
-        " ".join(line.split()) for form in forms for line in form.splitlines() if len(line.strip()) >= SHORTEST_HIDDEN
-    }
+    lines: set[str] = set()
+    for form in _collect_encodings(manifest):
+        # Shorter lines would hide the message itself.
+        long_lines = [line for line in form.splitlines() if len(line.strip()) >= SHORTEST_HIDDEN]
+        lines.update(" ".join(line.split()) for line in long_lines)
     for line in sorted(lines, key=len, reverse=True):
-        message = message.replace(line, SECRET).replace(json.dumps(line, ensure_ascii=False)[1:-1], SECRET)
+        escaped_line = json.dumps(line, ensure_ascii=False)[1:-1]
+        message = message.replace(line, SECRET).replace(escaped_line, SECRET)
     return message
 
 
-def _is_secret(thing: Mapping[str, Any]) -> bool:
-    return str(thing.get("kind")).lower() == "secret"
+def _collect_encodings(secret: Mapping[str, Any]) -> set[str]:
+    """Return each value of a Secret as it is, encoded with base64, and decoded from it."""
+    forms = set()
+    for field in ("data", "stringData"):
+        if not isinstance(secret.get(field), Mapping):
+            continue
+        for value in map(str, secret[field].values()):
+            forms.add(value)
+            forms.add(base64.b64encode(value.encode("utf-8", "replace")).decode())
+            with contextlib.suppress(ValueError):
+                forms.add(base64.b64decode(value).decode())
+    return forms
 
 
-def _text(value: Optional[Mapping[str, Any]]) -> str:
+def _is_secret(manifest: Mapping[str, Any]) -> bool:
+    return str(manifest.get("kind")).lower() == "secret"
+
+
+def _format_object(value: Optional[Mapping[str, Any]]) -> str:
     return "\n".join(yaml_lines(value)) + "\n" if value else ""
 
 
 def yaml_lines(value: Any) -> list[str]:
-    """Plain data as readable YAML, with sorted keys."""
+    """Format plain data as readable YAML, with sorted keys."""
     if isinstance(value, Mapping) and value:
         lines = []
         for key in sorted(value):
-            lines += _entry(f"{_scalar(str(key))}:", value[key])
+            lines += _format_entry(f"{_format_scalar(str(key))}:", value[key])
         return lines
     if _is_sequence(value) and value:
-        return [line for item in value for line in _item(item)]
-    return [_scalar(value)]
+        lines = []
+        for item in value:
+            lines += _format_list_item(item)
+        return lines
+    return [_format_scalar(value)]
 
 
-def _entry(head: str, value: Any) -> list[str]:
+def _format_entry(head: str, value: Any) -> list[str]:
     if isinstance(value, str) and "\n" in value.rstrip("\n"):
-        keep = "|" if value.endswith("\n") else "|-"
-        return [f"{head} {keep}", *(f"  {line}" if line else "" for line in value.rstrip("\n").split("\n"))]
+        block_style = "|" if value.endswith("\n") else "|-"
+        block = [f"  {line}" if line else "" for line in value.rstrip("\n").split("\n")]
+        return [f"{head} {block_style}", *block]
     if (isinstance(value, Mapping) or _is_sequence(value)) and value:
         return [head, *(f"  {line}" for line in yaml_lines(value))]
-    return [f"{head} {_scalar(value)}"]
+    return [f"{head} {_format_scalar(value)}"]
 
 
-def _item(value: Any) -> list[str]:
-    lines = _entry("-", value) if isinstance(value, str) else yaml_lines(value)
+def _format_list_item(value: Any) -> list[str]:
     if isinstance(value, str):
-        return lines
+        return _format_entry("-", value)
+    lines = yaml_lines(value)
     return [f"- {lines[0]}", *(f"  {line}" for line in lines[1:])]
 
 
-def _scalar(value: Any) -> str:
-    if isinstance(value, str) and _PLAIN.match(value) and value.lower() not in _WORDS and not value.endswith(":"):
+def _format_scalar(value: Any) -> str:
+    if isinstance(value, str) and _PLAIN.match(value) and value.lower() not in _KEYWORDS and not value.endswith(":"):
         return value
     return json.dumps(value, ensure_ascii=False)
 
@@ -91,18 +108,21 @@ def _is_sequence(value: Any) -> bool:
     return isinstance(value, Sequence) and not isinstance(value, (str, bytes))
 
 
-def _hidden(thing: Optional[Mapping[str, Any]], former: Optional[Mapping[str, Any]]) -> Optional[Mapping[str, Any]]:
-    if thing is None or not _is_secret(thing):
-        return thing
-    shown = dict(thing)
+def _hide_values(
+    manifest: Optional[Mapping[str, Any]], former: Optional[Mapping[str, Any]]
+) -> Optional[Mapping[str, Any]]:
+    """Replace the values of a Secret with placeholders, which tell whether they differ from C(former)."""
+    if manifest is None or not _is_secret(manifest):
+        return manifest
+    shown = dict(manifest)
     for field in ("data", "stringData"):
-        if isinstance(thing.get(field), Mapping):
-            known = (former or {}).get(field) or {}
+        if isinstance(manifest.get(field), Mapping):
+            former_values = (former or {}).get(field) or {}
             shown[field] = {
-                key: SECRET if former is None or known.get(key) == value else SECRET_CHANGED
-                for key, value in thing[field].items()
+                key: SECRET if former is None or former_values.get(key) == value else SECRET_CHANGED
+                for key, value in manifest[field].items()
             }
-    metadata = thing.get("metadata") or {}
+    metadata = manifest.get("metadata") or {}
     if metadata.get("annotations"):
         # kubectl stores a copy of the whole object in an annotation, including its data.
         kept = {key: SECRET if "last-applied" in key else value for key, value in metadata["annotations"].items()}

@@ -23,7 +23,9 @@ KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
 
 
 def node(name: str | None = None, server: str | None = None) -> tuple[Node | None, bool]:
-    """The host's Node object with the fields that the collection needs, and whether the API says that there is none."""
+    """Return the host's Node object with the fields that the collection needs, and whether the API says that there is
+    none.
+    """
     if not name or not server:
         return None, False
     answer = _http.ask(
@@ -32,8 +34,10 @@ def node(name: str | None = None, server: str | None = None) -> tuple[Node | Non
     if answer is None or answer.status != 200:
         # A proxy in front of the API may answer 404 too.
         return None, answer is not None and answer.status == 404 and '"nodes"' in answer.body
-    found = json.loads(answer.body)
-    metadata, spec, status = found["metadata"], found.get("spec", {}), found.get("status", {})
+    live = json.loads(answer.body)
+    metadata = live["metadata"]
+    spec = live.get("spec", {})
+    status = live.get("status", {})
     return {
         "metadata": {
             "name": metadata.get("name"),
@@ -51,7 +55,7 @@ def node(name: str | None = None, server: str | None = None) -> tuple[Node | Non
 
 
 def objects(server: str | None) -> dict[str, str | None] | None:
-    """Digests of the objects that were applied from this host. None if no API server responds."""
+    """Return the digests of the objects that were applied from this host. None if no API server responds."""
     if not server or not _object_record.exists() or not os.path.exists(CONTROLLER_CERTIFICATE):
         return None
     try:
@@ -61,29 +65,30 @@ def objects(server: str | None) -> dict[str, str | None] | None:
 
 
 def policies(server: str) -> list[str] | None:
-    """All NetworkPolicies, as NAMESPACE/NAME. None if no API server responds."""
+    """Return all NetworkPolicies, as NAMESPACE/NAME. None if no API server responds."""
     try:
-        found = as_controller(server).collection(_client.NETWORK_POLICIES.path())
+        items = as_controller(server).collection(_client.NETWORK_POLICIES.path())
     except (_host.HostError, _client.KubernetesError):
         return None
-    return [f"{one['metadata']['namespace']}/{one['metadata']['name']}" for one in found]
+    return [f"{policy['metadata']['namespace']}/{policy['metadata']['name']}" for policy in items]
 
 
 def node_addresses(server: str, *, selector: str, timeout: float = _http.ANSWER_SECONDS) -> dict[str, str] | None:
-    """The first internal address of each Node that a label selector matches. None if no API server responds."""
+    """Return the first internal address of each Node that a label selector matches. None if no API server responds."""
     try:
-        found = as_controller(server, timeout=timeout).collection(
-            _client.NODES.path(), query={"labelSelector": selector}
-        )
+        client = as_controller(server, timeout=timeout)
+        nodes = client.collection(_client.NODES.path(), query={"labelSelector": selector})
     except (_host.HostError, _client.KubernetesError):
         return None
-    addresses = {one["metadata"]["name"]: one.get("status", {}).get("addresses") or () for one in found}
-    return {
-        name: next((one["address"] for one in own if one["type"] == "InternalIP"), "")
-        for name, own in addresses.items()
-    }
+    by_name = {}
+    for live in nodes:
+        addresses = live.get("status", {}).get("addresses") or ()
+        internal = (entry["address"] for entry in addresses if entry["type"] == "InternalIP")
+        by_name[live["metadata"]["name"]] = next(internal, "")
+    return by_name
 
 
 def as_controller(server: str, *, timeout: float = _http.ANSWER_SECONDS) -> _client.Client:
+    """Return a client that has the certificate of this master's controller manager, and does not retry."""
     context = _http.tls_context(ca=KUBERNETES_CA, certificate=CONTROLLER_CERTIFICATE, key=CONTROLLER_KEY)
     return _client.Client(server, context=context, timeout=timeout, patience=0)

@@ -33,121 +33,135 @@ NO_NETWORK = "NetworkPluginNotReady"
 """Every container runtime gives this reason while a node has no CNI configuration."""
 
 
-def readiness(thing: Mapping[str, Any]) -> Readiness:
-    """Readiness of any object. Kinds without a useful status are ready as soon as they exist."""
-    predicate = _PREDICATES.get(str(thing.get("kind")))
-    return predicate(thing) if predicate else READY
+def readiness(live: Mapping[str, Any]) -> Readiness:
+    """Return the readiness of any object. Kinds without a useful status are ready as soon as they exist."""
+    predicate = _PREDICATES.get(str(live.get("kind")))
+    return predicate(live) if predicate else READY
 
 
-def deletion_status(thing: Optional[Mapping[str, Any]]) -> Readiness:
-    """Whether a deleted object is gone, and if not, which finalizers block that."""
-    if thing is None:
+def deletion_status(live: Optional[Mapping[str, Any]]) -> Readiness:
+    """Return whether a deleted object is gone, and if not, which finalizers block that."""
+    if live is None:
         return READY
-    finalizers = (thing["metadata"].get("finalizers") or []) + (_spec(thing).get("finalizers") or [])
+    finalizers = (live["metadata"].get("finalizers") or []) + (_get_spec(live).get("finalizers") or [])
     problems = [
-        str(entry.get("message")) for entry in _status(thing).get("conditions") or [] if entry.get("status") == "True"
+        str(entry.get("message"))
+        for entry in _get_status(live).get("conditions") or []
+        if entry.get("status") == "True"
     ]
-    status_text = (
-        f"it still exists, blocked by the finalizers {', '.join(finalizers)}" if finalizers else "it still exists"
-    )
-    return Readiness(False, ": ".join([status_text, *problems]) if thing.get("kind") == "Namespace" else status_text)
+    reason = "it still exists"
+    if finalizers:
+        reason += f", blocked by the finalizers {', '.join(finalizers)}"
+    if live.get("kind") == "Namespace":
+        reason = ": ".join([reason, *problems])
+    return Readiness(False, reason)
 
 
 def is_waited_for(kind: str) -> bool:
-    """Whether objects of this kind need time to become ready."""
+    """Return whether objects of this kind need time to become ready."""
     return kind in _PREDICATES
 
 
-def condition(thing: Mapping[str, Any], name: str) -> Mapping[str, Any]:
-    """A condition of an object's status; empty if it is not reported."""
-    for entry in _status(thing).get("conditions") or []:
+def condition(live: Mapping[str, Any], name: str) -> Mapping[str, Any]:
+    """Return a condition of an object's status; empty if it is not reported."""
+    for entry in _get_status(live).get("conditions") or []:
         if entry.get("type") == name:
             return dict(entry)
     return {}
 
 
-def is_outdated(thing: Mapping[str, Any], name: str, *, since: float) -> bool:
-    """Whether the last report of a condition is older than a time in seconds since the epoch. With 0 it never is."""
+def is_outdated(live: Mapping[str, Any], name: str, *, since: float) -> bool:
+    """Return whether the last report of a condition is older than a time in seconds since the epoch.
+
+    With 0 it never is.
+    """
     # The API truncates times to whole seconds.
-    return bool(since) and _last_reported(thing, name) < int(since)
+    return bool(since) and _get_last_heartbeat(live, name) < int(since)
 
 
-def _last_reported(thing: Mapping[str, Any], name: str) -> float:
-    """Time of the last report of a condition; 0 if unknown. A kubelet reports it when it starts, and rarely after that."""
-    text = str(condition(thing, name).get("lastHeartbeatTime") or "")
+def _get_last_heartbeat(live: Mapping[str, Any], name: str) -> float:
+    """Return the time of the last report of a condition; 0 if unknown.
+
+    A kubelet reports it when it starts, and rarely after that.
+    """
+    text = str(condition(live, name).get("lastHeartbeatTime") or "")
     try:
         return datetime.datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ").replace(tzinfo=datetime.timezone.utc).timestamp()
     except ValueError:
         return 0.0
 
 
-def condition_problem(thing: Mapping[str, Any], name: str, *, since: float = 0, needs_network: bool = True) -> str:
-    """Why a condition is not true; empty if it is.
+def condition_problem(live: Mapping[str, Any], name: str, *, since: float = 0, needs_network: bool = True) -> str:
+    """Return why a condition is not true; empty if it is.
 
     Args:
         thing: the object.
         name: type of the condition.
-        since: seconds since the epoch. The condition must have been reported since, because an unreachable node keeps its old status.
+        since: seconds since the epoch. The condition must have been reported since, because an unreachable node keeps
+            its old status.
         needs_network: whether a Node has to have its pod network.
     """
-    entry = condition(thing, name)
-    called = f"{thing.get('kind')} {(thing.get('metadata') or {}).get('name')}"
+    entry = condition(live, name)
+    subject = f"{live.get('kind')} {(live.get('metadata') or {}).get('name')}"
     if entry.get("status") != "True" and (needs_network or NO_NETWORK not in (entry.get("message") or "")):
-        return f"{called} is not {name}: {explanation(entry, absent='this is not reported')}"
-    if is_outdated(thing, name, since=since):
-        return f"{called} has not reported since"
+        return f"{subject} is not {name}: {explanation(entry, absent='this is not reported')}"
+    if is_outdated(live, name, since=since):
+        return f"{subject} has not reported since"
     return ""
 
 
-def is_unavailable(thing: Mapping[str, Any]) -> bool:
-    """Whether an object reports that it is not available, for example a Deployment whose pods do not run."""
-    return condition(thing, "Available").get("status") == "False"
+def is_unavailable(live: Mapping[str, Any]) -> bool:
+    """Return whether an object reports that it is not available, for example a Deployment whose pods do not run."""
+    return condition(live, "Available").get("status") == "False"
 
 
-def lacking_pods(thing: Mapping[str, Any]) -> float:
-    """How many pods of a Deployment or DaemonSet are not available in the newest version. Infinite if none is, and for other kinds."""
-    status = _status(thing)
-    if thing["kind"] == "DaemonSet":
+def lacking_pods(live: Mapping[str, Any]) -> float:
+    """Return how many pods of a Deployment or DaemonSet are not available in the newest version.
+
+    Infinite if none is, and for other kinds.
+    """
+    status = _get_status(live)
+    if live["kind"] == "DaemonSet":
         wanted = status.get("desiredNumberScheduled", 0)
-        good = status.get("numberAvailable", 0) - (
-            status.get("currentNumberScheduled", 0) - status.get("updatedNumberScheduled", 0)
-        )
-    elif thing["kind"] == "Deployment":
-        wanted = _replicas(thing)
-        good = status.get("availableReplicas", 0) - (status.get("replicas", 0) - status.get("updatedReplicas", 0))
+        outdated = status.get("currentNumberScheduled", 0) - status.get("updatedNumberScheduled", 0)
+        up_to_date = status.get("numberAvailable", 0) - outdated
+    elif live["kind"] == "Deployment":
+        wanted = _get_replicas(live)
+        outdated = status.get("replicas", 0) - status.get("updatedReplicas", 0)
+        up_to_date = status.get("availableReplicas", 0) - outdated
     else:
         return math.inf
-    return wanted - good if _observed(thing) and 0 < good < wanted else math.inf
+    return wanted - up_to_date if _is_generation_observed(live) and 0 < up_to_date < wanted else math.inf
 
 
 def explanation(entry: Mapping[str, Any], *, absent: str) -> str:
-    """Reason and message of a condition."""
+    """Return the reason and message of a condition."""
     if not entry:
         return absent
-    words = ": ".join(str(entry[key]) for key in ("reason", "message") if entry.get(key))
-    return words or f"{entry.get('type')} is {entry.get('status')}"
+    text = ": ".join(str(entry[key]) for key in ("reason", "message") if entry.get(key))
+    return text or f"{entry.get('type')} is {entry.get('status')}"
 
 
 def pod_selector(owner: Mapping[str, Any]) -> str:
-    """Label selector for the pods of a workload; empty if the object is not a workload."""
+    """Return the label selector for the pods of a workload; empty if the object is not a workload."""
     if owner.get("kind") not in ("Deployment", "DaemonSet", "StatefulSet", "Job"):
         return ""
-    labels = (_spec(owner).get("selector") or {}).get("matchLabels") or {}
+    labels = (_get_spec(owner).get("selector") or {}).get("matchLabels") or {}
     return ",".join(f"{key}={value}" for key, value in sorted(labels.items()))
 
 
 def pod_problems(pods: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Why pods are not ready. Each problem is listed once, with the first pod that has it."""
+    """Return why pods are not ready. Each problem is listed once, with the first pod that has it."""
     problems: dict[str, str] = {}
     for pod in pods:
-        problem = _pod_problem(pod)
+        problem = _find_pod_problem(pod)
         if problem:
             problems.setdefault(problem, f"pod {pod['metadata']['name']}: {problem}")
     return list(problems.values())
 
 
-def _pod_problem(pod: Mapping[str, Any]) -> Optional[str]:
-    status = _status(pod)
+def _find_pod_problem(pod: Mapping[str, Any]) -> Optional[str]:
+    status = _get_status(pod)
     if status.get("phase") == "Succeeded" or condition(pod, "Ready").get("status") == "True":
         return None
     for container in (status.get("initContainerStatuses") or []) + (status.get("containerStatuses") or []):
@@ -158,7 +172,10 @@ def _pod_problem(pod: Mapping[str, Any]) -> Optional[str]:
             return f"container {container['name']}: {explanation(state['waiting'], absent='waiting')}{exit_code}"
         if state.get("terminated", {}).get("exitCode"):
             ended = state["terminated"]
-            return f"container {container['name']} ended with exit code {ended['exitCode']} ({ended.get('reason', 'no reason')})"
+            return (
+                f"container {container['name']} ended with exit code {ended['exitCode']} "
+                f"({ended.get('reason', 'no reason')})"
+            )
     scheduled = condition(pod, "PodScheduled")
     if scheduled.get("status") == "False":
         return explanation(scheduled, absent="not scheduled")
@@ -167,18 +184,19 @@ def _pod_problem(pod: Mapping[str, Any]) -> Optional[str]:
     return explanation(condition(pod, "Ready"), absent=f"phase {status.get('phase', 'unknown')}")
 
 
-# --- one predicate for each kind ---------------------------------------------------------------------------------------
+# --- one predicate for each kind --------------------------------------------------------------------------------------
 
 
-def _deployment(thing: Mapping[str, Any]) -> Readiness:
-    status = _status(thing)
-    wanted = _replicas(thing)
-    progressing = condition(thing, "Progressing")
-    if not _observed(thing):
+def _check_deployment(live: Mapping[str, Any]) -> Readiness:
+    status = _get_status(live)
+    wanted = _get_replicas(live)
+    progressing = condition(live, "Progressing")
+    if not _is_generation_observed(live):
         return Readiness(False, "the controller manager has not processed it yet")
     if progressing.get("reason") == "ProgressDeadlineExceeded":
         return Readiness(False, explanation(progressing, absent=""), terminal=True)
-    updated, available = status.get("updatedReplicas", 0), status.get("availableReplicas", 0)
+    updated = status.get("updatedReplicas", 0)
+    available = status.get("availableReplicas", 0)
     if updated < wanted or available < wanted:
         return Readiness(False, f"{available} of {wanted} replicas available, {updated} of the newest version")
     if status.get("replicas", 0) > updated:
@@ -186,98 +204,101 @@ def _deployment(thing: Mapping[str, Any]) -> Readiness:
     return READY
 
 
-def _daemon_set(thing: Mapping[str, Any]) -> Readiness:
-    status = _status(thing)
-    if not _observed(thing):
+def _check_daemon_set(live: Mapping[str, Any]) -> Readiness:
+    status = _get_status(live)
+    if not _is_generation_observed(live):
         return Readiness(False, "the controller manager has not processed it yet")
     wanted = status.get("desiredNumberScheduled", 0)
-    updated, available = status.get("updatedNumberScheduled", 0), status.get("numberAvailable", 0)
-    rolled = _strategy(thing) == "OnDelete" or updated >= wanted
+    updated = status.get("updatedNumberScheduled", 0)
+    available = status.get("numberAvailable", 0)
+    rolled = _get_update_strategy(live) == "OnDelete" or updated >= wanted
     if not rolled or available < wanted:
         return Readiness(False, f"available on {available} of {wanted} nodes, the newest version on {updated}")
     return READY
 
 
-def _stateful_set(thing: Mapping[str, Any]) -> Readiness:
-    status = _status(thing)
-    wanted = _replicas(thing)
-    if not _observed(thing):
+def _check_stateful_set(live: Mapping[str, Any]) -> Readiness:
+    status = _get_status(live)
+    wanted = _get_replicas(live)
+    if not _is_generation_observed(live):
         return Readiness(False, "the controller manager has not processed it yet")
     if status.get("readyReplicas", 0) < wanted:
         return Readiness(False, f"{status.get('readyReplicas', 0)} of {wanted} replicas ready")
-    strategy = (thing.get("spec") or {}).get("updateStrategy") or {}
-    if _strategy(thing) == "OnDelete" or (strategy.get("rollingUpdate") or {}).get("partition"):
+    strategy = (live.get("spec") or {}).get("updateStrategy") or {}
+    if _get_update_strategy(live) == "OnDelete" or (strategy.get("rollingUpdate") or {}).get("partition"):
         return READY
     if status.get("currentRevision") != status.get("updateRevision"):
         return Readiness(False, f"{status.get('updatedReplicas', 0)} of {wanted} replicas of the newest version")
     return READY
 
 
-def _job(thing: Mapping[str, Any]) -> Readiness:
-    if condition(thing, "Failed").get("status") == "True":
-        return Readiness(False, explanation(condition(thing, "Failed"), absent=""), terminal=True)
-    if condition(thing, "Complete").get("status") == "True":
+def _check_job(live: Mapping[str, Any]) -> Readiness:
+    if condition(live, "Failed").get("status") == "True":
+        return Readiness(False, explanation(condition(live, "Failed"), absent=""), terminal=True)
+    if condition(live, "Complete").get("status") == "True":
         return READY
-    return Readiness(False, f"{_status(thing).get('succeeded', 0)} of {_spec(thing).get('completions', 1)} completions")
+    return Readiness(
+        False, f"{_get_status(live).get('succeeded', 0)} of {_get_spec(live).get('completions', 1)} completions"
+    )
 
 
-def _pod(thing: Mapping[str, Any]) -> Readiness:
-    problem = _pod_problem(thing)
-    return Readiness(False, problem, terminal=_status(thing).get("phase") == "Failed") if problem else READY
+def _check_pod(live: Mapping[str, Any]) -> Readiness:
+    problem = _find_pod_problem(live)
+    return Readiness(False, problem, terminal=_get_status(live).get("phase") == "Failed") if problem else READY
 
 
-def _namespace(thing: Mapping[str, Any]) -> Readiness:
-    phase = _status(thing).get("phase")
+def _check_namespace(live: Mapping[str, Any]) -> Readiness:
+    phase = _get_status(live).get("phase")
     # Waiting does not help if the namespace is being deleted. The next run can create it again.
     return READY if phase == "Active" else Readiness(False, f"its phase is {phase}", terminal=phase == "Terminating")
 
 
-def _definition(thing: Mapping[str, Any]) -> Readiness:
-    accepted = condition(thing, "NamesAccepted")
+def _check_definition(live: Mapping[str, Any]) -> Readiness:
+    accepted = condition(live, "NamesAccepted")
     if accepted.get("status") == "False":
         return Readiness(False, explanation(accepted, absent=""), terminal=True)
-    return _by_condition("Established")(thing)
+    return _build_condition_check("Established")(live)
 
 
-def _by_condition(name: str) -> Callable[[Mapping[str, Any]], Readiness]:
-    def predicate(thing: Mapping[str, Any]) -> Readiness:
-        found = condition(thing, name)
-        if found.get("status") == "True":
+def _build_condition_check(name: str) -> Callable[[Mapping[str, Any]], Readiness]:
+    def predicate(live: Mapping[str, Any]) -> Readiness:
+        entry = condition(live, name)
+        if entry.get("status") == "True":
             return READY
-        return Readiness(False, explanation(found, absent=f"{name} is not reported yet"))
+        return Readiness(False, explanation(entry, absent=f"{name} is not reported yet"))
 
     return predicate
 
 
 _PREDICATES: Mapping[str, Callable[[Mapping[str, Any]], Readiness]] = {
-    "APIService": _by_condition("Available"),
-    "CustomResourceDefinition": _definition,
-    "DaemonSet": _daemon_set,
-    "Deployment": _deployment,
-    "Job": _job,
-    "Namespace": _namespace,
-    "Node": _by_condition("Ready"),
-    "Pod": _pod,
-    "StatefulSet": _stateful_set,
+    "APIService": _build_condition_check("Available"),
+    "CustomResourceDefinition": _check_definition,
+    "DaemonSet": _check_daemon_set,
+    "Deployment": _check_deployment,
+    "Job": _check_job,
+    "Namespace": _check_namespace,
+    "Node": _build_condition_check("Ready"),
+    "Pod": _check_pod,
+    "StatefulSet": _check_stateful_set,
 }
 
 
-def _status(thing: Mapping[str, Any]) -> Mapping[str, Any]:
-    return thing.get("status") or {}
+def _get_status(live: Mapping[str, Any]) -> Mapping[str, Any]:
+    return live.get("status") or {}
 
 
-def _spec(thing: Mapping[str, Any]) -> Mapping[str, Any]:
-    return thing.get("spec") or {}
+def _get_spec(live: Mapping[str, Any]) -> Mapping[str, Any]:
+    return live.get("spec") or {}
 
 
-def _replicas(thing: Mapping[str, Any]) -> int:
-    wanted = _spec(thing).get("replicas")
+def _get_replicas(live: Mapping[str, Any]) -> int:
+    wanted = _get_spec(live).get("replicas")
     return 1 if wanted is None else int(wanted)
 
 
-def _strategy(thing: Mapping[str, Any]) -> str:
-    return str((_spec(thing).get("updateStrategy") or {}).get("type", "RollingUpdate"))
+def _get_update_strategy(live: Mapping[str, Any]) -> str:
+    return str((_get_spec(live).get("updateStrategy") or {}).get("type", "RollingUpdate"))
 
 
-def _observed(thing: Mapping[str, Any]) -> bool:
-    return bool(_status(thing).get("observedGeneration", 0) >= thing["metadata"].get("generation", 1))
+def _is_generation_observed(live: Mapping[str, Any]) -> bool:
+    return bool(_get_status(live).get("observedGeneration", 0) >= live["metadata"].get("generation", 1))

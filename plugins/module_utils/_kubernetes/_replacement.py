@@ -36,7 +36,10 @@ _IMMUTABLE = re.compile(r"immutable|(may not|cannot|can not) (be )?change|update
 
 
 def find_stuck_fields(error: _client.KubernetesError, *, kind: str) -> list[str]:
-    """The fields that an update cannot set. Empty if it has failed for another reason, such as an admission policy."""
+    """Return the fields that an update cannot set.
+
+    Empty if it has failed for another reason, such as an admission policy.
+    """
     if error.status != 422:
         return []
     causes = [cause for cause in error.details.get("causes") or [] if cause.get("field")]
@@ -53,7 +56,7 @@ def _is_stuck(message: str, *, kind: str) -> bool:
 
 
 def advise(name: _manifests_plan.Identity) -> str:
-    """What a user can do about an object that is not replaced."""
+    """Return what a user can do about an object that is not replaced."""
     if name.kind not in REPLACEABLE_KINDS:
         return (
             "Give the manifest the values of the existing object, or another name. Deleting the object may delete data."
@@ -66,7 +69,7 @@ def advise(name: _manifests_plan.Identity) -> str:
 def find_obstacle(
     client: _client.Client, resource: _client.Resource, *, wanted: Mapping[str, Any], live: Mapping[str, Any]
 ) -> str:
-    """Why an object must not be replaced; empty if it may be."""
+    """Return why an object must not be replaced; empty if it may be."""
     metadata = live["metadata"]
     if wanted["kind"] not in REPLACEABLE_KINDS:
         return "it may hold data"
@@ -84,7 +87,7 @@ def _read_manager(manifest: Mapping[str, Any]) -> str:
 
 
 def _find_taken_address(client: _client.Client, wanted: Mapping[str, Any]) -> str:
-    """A dry run does not notice that another Service has the address."""
+    """Describe the Service that has a wanted address, if there is one. A dry run does not notice that."""
     name = _manifests_plan.identity(wanted)
     spec = wanted.get("spec") or {}
     for address in filter(None, spec.get("clusterIPs") or [spec.get("clusterIP")]):
@@ -96,6 +99,7 @@ def _find_taken_address(client: _client.Client, wanted: Mapping[str, Any]) -> st
 
 
 def _rehearse(client: _client.Client, resource: _client.Resource, wanted: Mapping[str, Any]) -> str:
+    """Delete and create the object in a dry run. Return why that fails; empty if it does not."""
     name = _manifests_plan.identity(wanted)
     dry_run = {"dryRun": "All"}
     try:

@@ -14,15 +14,20 @@ SECRET_TYPE = "kubernetes.io/service-account-token"
 
 
 def key_id(token: str) -> str:
-    """ID of the key that signed a token. Empty if it cannot be read."""
+    """Return the ID of the key that signed a token. Empty if it cannot be read."""
     header = token.partition(".")[0]
     try:
-        return str(json.loads(base64.urlsafe_b64decode(header + "=" * (-len(header) % 4))).get("kid", ""))
+        padding = "=" * (-len(header) % 4)
+        fields = json.loads(base64.urlsafe_b64decode(header + padding))
+        return str(fields.get("kid", ""))
     except (ValueError, AttributeError):
         return ""
 
 
 def key_ids(bundle: str) -> list[str]:
-    """The ID of each public key in PEM: its digest, in URL-safe base64 without padding."""
-    keys = map(base64.b64decode, re.findall(r"-----BEGIN PUBLIC KEY-----([^-]+)-----", bundle))
-    return [base64.urlsafe_b64encode(hashlib.sha256(key).digest()).decode().rstrip("=") for key in keys]
+    """Return the ID of each public key in PEM: its digest, in URL-safe base64 without padding."""
+    ids = []
+    for encoded_key in re.findall(r"-----BEGIN PUBLIC KEY-----([^-]+)-----", bundle):
+        digest = hashlib.sha256(base64.b64decode(encoded_key)).digest()
+        ids.append(base64.urlsafe_b64encode(digest).decode().rstrip("="))
+    return ids

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, TypedDict
 
@@ -23,46 +24,73 @@ class Volume(TypedDict):
 
 
 def by_node(volumes: Iterable[Object], nodes: Iterable[Object]) -> dict[str, list[Volume]]:
-    """The local and hostPath volumes of each node that has some. A volume without a node affinity belongs to no node."""
+    """Return the local and hostPath volumes of each node that has some.
+
+    A volume without a node affinity belongs to no node.
+    """
     by_hostname: dict[str, list[Object]] = {}
     for node in nodes:
-        by_hostname.setdefault((node["metadata"].get("labels") or {}).get(HOSTNAME, ""), []).append(node["metadata"])
-    found: dict[str, list[Volume]] = {}
+        labels = node["metadata"].get("labels") or {}
+        by_hostname.setdefault(labels.get(HOSTNAME, ""), []).append(node["metadata"])
+    volumes_by_node: dict[str, list[Volume]] = {}
     for volume in volumes:
         spec = volume["spec"]
-        if source := spec.get("local") or spec.get("hostPath"):
-            terms = ((spec.get("nodeAffinity") or {}).get("required") or {}).get("nodeSelectorTerms") or ()
-            claim = (
-                f"{spec['claimRef'].get('namespace')}/{spec['claimRef'].get('name')}" if spec.get("claimRef") else ""
-            )
-            for name in sorted({name for term in terms for name in _selected(term, by_hostname)}):
-                found.setdefault(name, []).append(
-                    Volume(name=volume["metadata"]["name"], claim=claim, path=source["path"])
-                )
-    return found
+        source = spec.get("local") or spec.get("hostPath")
+        if not source:
+            continue
+        reference = spec.get("claimRef")
+        claim = f"{reference.get('namespace')}/{reference.get('name')}" if reference else ""
+        affinity = (spec.get("nodeAffinity") or {}).get("required") or {}
+        node_names: set[str] = set()
+        for term in affinity.get("nodeSelectorTerms") or ():
+            node_names.update(_select_nodes(term, by_hostname))
+        for name in sorted(node_names):
+            entry = Volume(name=volume["metadata"]["name"], claim=claim, path=source["path"])
+            volumes_by_node.setdefault(name, []).append(entry)
+    return volumes_by_node
 
 
-def _selected(term: Object, by_hostname: Mapping[str, list[Object]]) -> Iterator[str]:
-    """The nodes of a term. A host that the term names has the data, even if its Node is deleted or its other labels have changed."""
-    labels, fields = term.get("matchExpressions") or [], term.get("matchFields") or []
-    if names := _named(fields, "metadata.name"):
-        yield from names
-    elif names := _named(labels, HOSTNAME):
-        yield from (node["name"] for name in names for node in by_hostname.get(name, [{"name": name}]))
+def _select_nodes(term: Object, by_hostname: Mapping[str, list[Object]]) -> Iterator[str]:
+    """Yield the nodes of a term.
+
+    A host that the term names has the data, even if its Node is deleted or its other labels have changed.
+    """
+    labels = term.get("matchExpressions") or []
+    fields = term.get("matchFields") or []
+    node_names = _list_required_values(fields, "metadata.name")
+    hostnames = _list_required_values(labels, HOSTNAME)
+    if node_names:
+        yield from node_names
+    elif hostnames:
+        for hostname in hostnames:
+            for node in by_hostname.get(hostname, [{"name": hostname}]):
+                yield node["name"]
     elif labels or fields:
-        for node in (node for some in by_hostname.values() for node in some):
+        for node in itertools.chain.from_iterable(by_hostname.values()):
             values = {**(node.get("labels") or {}), "metadata.name": node["name"]}
-            if all(_may_match(one, values.get(one["key"])) for one in (*labels, *fields)):
+            if all(_may_match(requirement, values.get(requirement["key"])) for requirement in (*labels, *fields)):
                 yield node["name"]
 
 
-def _named(requirements: Iterable[Object], key: str) -> list[str]:
-    return [value for one in requirements if (one["key"], one["operator"]) == (key, "In") for value in one["values"]]
+def _list_required_values(requirements: Iterable[Object], key: str) -> list[str]:
+    values = []
+    for requirement in requirements:
+        if requirement["key"] == key and requirement["operator"] == "In":
+            values += requirement["values"]
+    return values
 
 
 def _may_match(requirement: Object, value: str | None) -> bool:
-    """Gt and Lt count as Exists, because naming one volume too many does no harm."""
+    """Return whether a value may meet a requirement.
+
+    Gt and Lt count as Exists, because naming one volume too many does no harm.
+    """
+    operator = requirement["operator"]
     is_listed = value in (requirement.get("values") or ())
-    return {"In": is_listed, "NotIn": not is_listed, "DoesNotExist": value is None}.get(
-        requirement["operator"], value is not None
-    )
+    if operator == "In":
+        return is_listed
+    if operator == "NotIn":
+        return not is_listed
+    if operator == "DoesNotExist":
+        return value is None
+    return value is not None

@@ -93,7 +93,7 @@ def test_terminating_pods_are_evicted_once(monkeypatch: pytest.MonkeyPatch) -> N
     worker = draining(api, monkeypatch)
     remaining = worker.drain([NODE], timeout=0.1)
     assert api.evictions == ["web"]
-    assert worker.why_remaining([NODE], remaining) == ["pod shop/web: it is being deleted"]
+    assert worker.explain_remaining([NODE], remaining) == ["pod shop/web: it is being deleted"]
     api.pods.clear()
     assert worker.drain([NODE], timeout=0.1) == []
 
@@ -108,7 +108,7 @@ def test_error_after_the_timeout_names_the_blocking_budget(monkeypatch: pytest.M
     api = FakeApi([pod("web")], [429] * 1000)
     worker = draining(api, monkeypatch)
     remaining = worker.drain([NODE], timeout=0.1)
-    assert worker.why_remaining([NODE], remaining) == [
+    assert worker.explain_remaining([NODE], remaining) == [
         "pod shop/web: PodDisruptionBudget shop/web allows no disruption: 1 pods are healthy, 1 are needed"
     ]
     assert worker.evicted == []
@@ -125,7 +125,7 @@ def test_new_pod_without_a_controller_is_reported_and_not_evicted(monkeypatch: p
     worker = draining(api, monkeypatch)
     remaining = worker.drain([NODE], timeout=0.05)
     assert api.evictions == []
-    assert "it has no controller" in worker.why_remaining([NODE], remaining)[0]
+    assert "it has no controller" in worker.explain_remaining([NODE], remaining)[0]
 
 
 @pytest.mark.parametrize(
@@ -143,5 +143,5 @@ def test_check_mode_lists_only_pods_that_a_budget_blocks(
     labels: dict[str, str], blocked: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     worker = draining(FakeApi([pod("web", labels=labels)], []), monkeypatch)
-    lines = worker.blocked([NODE], worker.survey([NODE]))
+    lines = worker.explain_blocked([NODE], worker.decide([NODE]))
     assert [line.partition(": 1 pods")[0] for line in lines] == blocked
