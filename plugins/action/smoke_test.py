@@ -19,7 +19,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import 
 
 
 def cluster_arguments(topology: Topology, *, master: str, hosts: list[str]) -> dict[str, Any]:
-    """The options of the module that follow from the topology and the hosts of the play. They have the names of nodes, not of hosts."""
+    """Return the options of the module that follow from the topology and the hosts of the play.
+
+    They have the names of nodes, not of hosts.
+    """
     chosen = {master, *hosts}
     names = {host: topology["hosts"][host]["name"] for host in topology["nodes"]}
     return {
@@ -48,36 +51,36 @@ class ActionModule(_api.ApiAction):
             "changed": any(outcome.changed for outcome in outcomes.values()),
             "passed": not any(outcome.findings for outcome in outcomes.values()),
             "verdict": verdict,
-            "checks": [_returned(check, outcome) for check, outcome in outcomes.items()],
+            "checks": [_serialize_outcome(check, outcome) for check, outcome in outcomes.items()],
         }
 
     def _run_checks(self, task_vars: dict[str, Any]) -> dict[str, _model.Outcome]:
         master = str(self._task.delegate_to or task_vars["inventory_hostname"])
+        topology = _cluster_topology.of(task_vars)
         arguments = {
             **self.public_arguments(),
             "identity": self.identity(task_vars),
-            **cluster_arguments(
-                _cluster_topology.of(task_vars), master=master, hosts=task_vars["ansible_play_hosts_all"]
-            ),
+            **cluster_arguments(topology, master=master, hosts=task_vars["ansible_play_hosts_all"]),
         }
         outcomes: dict[str, _model.Outcome] = {}
-        checks = _model.checks(_cluster_topology.of(task_vars)["hosts"][master]["kinds"])
+        checks = _model.checks(topology["hosts"][master]["kinds"])
         for number, (check, title) in enumerate(checks.items(), 1):
-            if reason := self._reason_to_skip(check, outcomes, nodes=arguments["nodes"]):
+            reason = self._find_reason_to_skip(check, outcomes, nodes=arguments["nodes"])
+            if reason:
                 outcomes[check] = _model.Outcome(arguments["nodes"], reason, skipped=True)
                 continue
             self._display.display(f"Check {number} of {len(checks)}: {title}")
-            returned = self._execute_module(
+            result = self._execute_module(
                 module_name="quorate.kubernetes.smoke_test",
                 module_args={**arguments, "check": check},
                 task_vars=task_vars,
             )
-            outcomes[check] = _smoke_report.parse(returned)
+            outcomes[check] = _smoke_report.parse(result)
             # A new certificate, because all checks together may take longer than one is valid.
             arguments |= {"nodes": list(outcomes[check].nodes), "identity": self.identity(task_vars)}
         return outcomes
 
-    def _reason_to_skip(self, check: str, outcomes: Mapping[str, _model.Outcome], *, nodes: list[str]) -> str:
+    def _find_reason_to_skip(self, check: str, outcomes: Mapping[str, _model.Outcome], *, nodes: list[str]) -> str:
         if check == "nodes":
             return ""
         if self._task.check_mode:
@@ -89,6 +92,6 @@ class ActionModule(_api.ApiAction):
         return "" if nodes else "an earlier check has left no node to test"
 
 
-def _returned(check: str, outcome: _model.Outcome) -> dict[str, Any]:
+def _serialize_outcome(check: str, outcome: _model.Outcome) -> dict[str, Any]:
     findings = [{**dataclasses.asdict(finding), "nodes": list(finding.nodes)} for finding in outcome.findings]
     return {"name": check, "state": outcome.state, "summary": outcome.summary, "findings": findings}

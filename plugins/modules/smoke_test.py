@@ -149,9 +149,8 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    settings = _checks.Settings(
-        **{field.name: module.params[field.name] for field in dataclasses.fields(_checks.Settings)}
-    )
+    options = {field.name: module.params[field.name] for field in dataclasses.fields(_checks.Settings)}
+    settings = _checks.Settings(**options)
     with module.failing_on(_client.KubernetesError):
         context = _client.context_of(module.params)
         checks = _checks.Checks(

@@ -20,17 +20,32 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import (
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import Finding, Outcome
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import BALANCED, READER, WRITER
 
-PROVISIONER = "The provisioner is down, or its helper pod fails. Read kubectl logs -n kube-system -l k8s-app=local-path-provisioner."
+PROVISIONER = (
+    "The provisioner is down, or its helper pod fails. "
+    "Read kubectl logs -n kube-system -l k8s-app=local-path-provisioner."
+)
 DISK = "The disk of addons_storage_directory is full or read-only, or SELinux denies the access."
-CONTROLLER = "MetalLB's controller is down, or has no IPAddressPool. Read kubectl logs -n metallb-system -l k8s-app=metallb-controller."
-SPEAKER = "No speaker of MetalLB runs, or there is no L2Advertisement. Read kubectl logs -n metallb-system -l k8s-app=metallb-speaker."
-ADDRESS = "The master has no route to this address, or its kube-proxy is down. Compare addons_load_balancer_addresses with its network."
-TRAEFIK = "Traefik is down, has not accepted the route, or does not reach the pods. Read kubectl logs -n kube-system -l k8s-app=traefik."
+CONTROLLER = (
+    "MetalLB's controller is down, or has no IPAddressPool. "
+    "Read kubectl logs -n metallb-system -l k8s-app=metallb-controller."
+)
+SPEAKER = (
+    "No speaker of MetalLB runs, or there is no L2Advertisement. "
+    "Read kubectl logs -n metallb-system -l k8s-app=metallb-speaker."
+)
+ADDRESS = (
+    "The master has no route to this address, or its kube-proxy is down. "
+    "Compare addons_load_balancer_addresses with its network."
+)
+TRAEFIK = (
+    "Traefik is down, has not accepted the route, or does not reach the pods. "
+    "Read kubectl logs -n kube-system -l k8s-app=traefik."
+)
 
 
 @dataclasses.dataclass(frozen=True)
 class AddonChecks:
-    """The checks. They leave out no node, because one add-on does not need the other.
+    """The checks of the add-ons. They leave out no node, because one add-on does not need the other.
 
     Attributes:
         cluster: the API.
@@ -44,92 +59,111 @@ class AddonChecks:
     nodes: Sequence[str]
     seconds: float
 
-    def storage(self, *, image: str, masters: Collection[str]) -> Outcome:
-        nodes = [node for node in self.nodes if node not in masters] or self.nodes
-        self.cluster.apply(self.objects.claim())
-        for part in (WRITER, READER):
-            pod = self._run(self.objects.volume_user(part, image=image, nodes=nodes))
+    def check_storage(self, *, image: str, masters: Collection[str]) -> Outcome:
+        """Write to a new volume with one pod, and read it with another. Workers are preferred."""
+        workers = [node for node in self.nodes if node not in masters]
+        nodes = workers or self.nodes
+        self.cluster.apply(self.objects.build_claim())
+        for role in (WRITER, READER):
+            pod = self._run_pod(self.objects.build_volume_pod(role, image=image, nodes=nodes))
             # At once, so that deleting the namespace of a killed run is enough.
             self.cluster.discard_volumes()
             if pod["status"]["phase"] != "Succeeded":
                 return Outcome(
-                    self.nodes, f"a claim of the class {_objects.STORAGE_CLASS}", [self._storage_finding(pod)]
+                    self.nodes, f"a claim of the class {_objects.STORAGE_CLASS}", [self._explain_storage_failure(pod)]
                 )
         return Outcome(self.nodes, f"a claim is bound, written and read on {pod['spec']['nodeName']}")
 
-    def _run(self, pod: _objects.Object) -> _objects.Object:
+    def _run_pod(self, pod: _objects.Object) -> _objects.Object:
         name = self.cluster.apply(pod)["metadata"]["name"]
         _cluster.wait(lambda: _node_verdict.has_ended(self.cluster.read("Pod", name)), seconds=self.seconds)
         return self.cluster.read("Pod", name)
 
-    def _storage_finding(self, pod: _objects.Object) -> Finding:
-        name, claim = pod["metadata"]["name"], self.objects.namespace
+    def _explain_storage_failure(self, pod: _objects.Object) -> Finding:
+        name = pod["metadata"]["name"]
+        claim = self.objects.namespace
         if self.cluster.read("PersistentVolumeClaim", claim)["status"].get("phase") != "Bound":
-            reason = self.cluster.events(claim).get("ProvisioningFailed") or self.cluster.events(name).get(
-                "FailedScheduling"
-            )
+            reason = self.cluster.read_events(claim).get("ProvisioningFailed")
+            if not reason:
+                reason = self.cluster.read_events(name).get("FailedScheduling")
             return Finding((), f"a claim is not bound: {one_line(reason or 'no volume was created')}", PROVISIONER)
         for container in pod["status"].get("containerStatuses") or ():
-            if ended := container["state"].get("terminated"):
+            ended = container["state"].get("terminated")
+            if ended:
                 reason = one_line(ended.get("message") or f"exit code {ended['exitCode']}")
                 verb = "write to a volume" if name == WRITER else "read what another pod has written"
                 return Finding((pod["spec"]["nodeName"],), f"a pod cannot {verb}: {reason}", DISK)
-        return _node_verdict.pod_finding(pod, events=self.cluster.warnings())
+        return _node_verdict.pod_finding(pod, events=self.cluster.list_warnings())
 
-    def volumes_left(self) -> list[Finding]:
+    def await_volume_deletion(self) -> list[Finding]:
         """Wait until the provisioner has deleted the volumes of ended tests. It deletes the directory first."""
 
-        def left() -> list[str]:
-            volumes, running = self.cluster.discard_volumes(), self.cluster.tests(_client.NAMESPACES)
+        def list_remaining() -> list[str]:
+            volumes = self.cluster.discard_volumes()
+            running = self.cluster.list_tests(_client.NAMESPACES)
             return [name for name, namespace in volumes.items() if namespace not in running]
 
-        _cluster.wait(lambda: not left(), seconds=self.seconds)
-        return [Finding((), f"the PersistentVolume {name} of a test is not deleted", PROVISIONER) for name in left()]
+        _cluster.wait(lambda: not list_remaining(), seconds=self.seconds)
+        return [
+            Finding((), f"the PersistentVolume {name} of a test is not deleted", PROVISIONER)
+            for name in list_remaining()
+        ]
 
-    def load_balancer(self, ask: Callable[[_dns.Query], str]) -> Outcome:
-        self.cluster.apply(self.objects.load_balancer())
-        _cluster.wait(lambda: bool(self._address()) or self._is_exhausted(), seconds=self.seconds / 2)
-        if address := self._address():
-            outcome = Outcome(self.nodes, f"a Service at {address}", self._address_findings(address, ask))
+    def check_load_balancer(self, ask: Callable[[_dns.Query], str]) -> Outcome:
+        """Check that a Service of the type LoadBalancer gets an address, and answers there."""
+        self.cluster.apply(self.objects.build_load_balancer())
+        _cluster.wait(lambda: bool(self._read_address()) or self._is_exhausted(), seconds=self.seconds / 2)
+        address = self._read_address()
+        if address:
+            outcome = Outcome(self.nodes, f"a Service at {address}", self._check_address(address, ask))
         elif self._is_exhausted():
             outcome = Outcome(self.nodes, "addons_load_balancer_addresses has no free IPv4 address", skipped=True)
         else:
-            what = f"a Service gets no address: {one_line(self._refusal() or 'no controller has answered')}"
+            what = (
+                f"a Service gets no address: {one_line(self._read_allocation_error() or 'no controller has answered')}"
+            )
             outcome = Outcome(self.nodes, "a Service of this type", [Finding((), what, CONTROLLER)])
         # A Service of the user may wait for the address.
         self.cluster.delete("Service", BALANCED)
         return outcome
 
-    def _address(self) -> str:
-        given = self.cluster.read("Service", BALANCED)["status"].get("loadBalancer", {}).get("ingress") or [{}]
-        return str(given[0].get("ip", ""))
+    def _read_address(self) -> str:
+        status = self.cluster.read("Service", BALANCED)["status"]
+        entries = status.get("loadBalancer", {}).get("ingress")
+        return str(entries[0].get("ip", "")) if entries else ""
 
-    def _refusal(self) -> str:
-        return self.cluster.events(BALANCED).get("AllocationFailed", "")
+    def _read_allocation_error(self) -> str:
+        return self.cluster.read_events(BALANCED).get("AllocationFailed", "")
 
     def _is_exhausted(self) -> bool:
-        """MetalLB gives the same reason if it has no pool at all."""
-        return "no available IPs" in self._refusal() and self.cluster.has_address_pool()
+        """Return whether all addresses are in use. MetalLB gives the same reason if it has no pool at all."""
+        return "no available IPs" in self._read_allocation_error() and self.cluster.has_address_pool()
 
-    def _address_findings(self, address: str, ask: Callable[[_dns.Query], str]) -> list[Finding]:
+    def _check_address(self, address: str, ask: Callable[[_dns.Query], str]) -> list[Finding]:
         # On a node, kube-proxy serves the address even if nobody announces it to other machines.
-        if not _cluster.wait(lambda: "nodeAssigned" in self.cluster.events(BALANCED), seconds=self.seconds / 2):
+        if not _cluster.wait(lambda: "nodeAssigned" in self.cluster.read_events(BALANCED), seconds=self.seconds / 2):
             return [Finding((), f"no node announces {address}", SPEAKER)]
-        query = _dns.Query(address, _objects.SERVICE_PORT, _objects.question(), True, _objects.SERVER)
-        error = self._lasting(lambda: ask(query))
+        query = _dns.Query(address, _objects.SERVICE_PORT, _objects.question(), tcp=True, expected=_objects.SERVER)
+        error = self._retry(lambda: ask(query))
         return [Finding((), f"a request to {address} fails: {error}", ADDRESS)] if error else []
 
-    def ingress(self) -> Outcome:
-        address, routes = self.cluster.traefik_address(), self.objects.routes()
-        for thing in (self.objects.web_service(), *routes):
-            self.cluster.apply(thing)
-        findings = [finding for route in routes for finding in self._route_findings(route["kind"], address)]
+    def check_ingress(self) -> Outcome:
+        """Check that Traefik serves an Ingress and an HTTPRoute."""
+        address = self.cluster.read_traefik_address()
+        routes = self.objects.build_routes()
+        for manifest in (self.objects.build_web_service(), *routes):
+            self.cluster.apply(manifest)
+        findings = []
+        for route in routes:
+            findings += self._check_route(route["kind"], address)
         return Outcome(self.nodes, "an Ingress and an HTTPRoute, through Traefik", findings)
 
-    def _route_findings(self, kind: str, address: str) -> list[Finding]:
-        error = self._lasting(lambda: _web.problem(address, self.objects.host(kind)))
+    def _check_route(self, kind: str, address: str) -> list[Finding]:
+        error = self._retry(lambda: _web.problem(address, self.objects.build_host_name(kind)))
         return [Finding((), f"a request to an {kind} fails: {one_line(error)}", TRAEFIK)] if error else []
 
-    def _lasting(self, problem: Callable[[], str]) -> str:
-        """The problem of a request that does not succeed in time."""
-        return "" if _cluster.wait(lambda: not problem(), seconds=self.seconds / 2) else problem()
+    def _retry(self, send: Callable[[], str]) -> str:
+        """Repeat a request until it succeeds. Return its error if it still fails when the time is over."""
+        if _cluster.wait(lambda: not send(), seconds=self.seconds / 2):
+            return ""
+        return send()

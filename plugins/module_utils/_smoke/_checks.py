@@ -11,9 +11,10 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import dataclasses
+import itertools
 import time
 from collections.abc import Callable, Mapping, Sequence
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
@@ -49,7 +50,10 @@ Request = TypeVar("Request")
 THREADS = 32
 # The controller manager works on a deleted namespace only every few seconds, however fast the cluster is.
 NAMESPACE_SECONDS = 30
-CONTROLLERS = "No kube-controller-manager runs or holds the lease, or admission refuses the pods. Read its journal on the masters."
+CONTROLLERS = (
+    "No kube-controller-manager runs or holds the lease, or admission refuses the pods. "
+    "Read its journal on the masters."
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,13 +74,21 @@ class Settings:
     volume_image: str = ""
 
     @property
-    def patience(self) -> float:
+    def retry_seconds(self) -> float:
         """Seconds during which a failed request is repeated."""
         return self.wait_timeout / 6
 
 
+class _Probe(NamedTuple):
+    """A request to a client pod, which forwards it to a target. Without a target, the client answers itself."""
+
+    client_address: str
+    target: str
+    expected_answer: str
+
+
 class Checks:
-    """The checks. Each one leaves out the nodes that it finds broken.
+    """The checks of the smoke test. Each one leaves out the nodes that it finds broken.
 
     Args:
         settings: options of the module.
@@ -102,157 +114,172 @@ class Checks:
     def run(self, check: str, *, preview: bool) -> Outcome:
         """Run a check. The action plugin runs only the first one in a preview, and the others only with nodes."""
         if check == "nodes":
-            return self._select(preview=preview)
+            return self._select_nodes(preview=preview)
         checks: dict[str, Callable[[], Outcome]] = {
             "pods": self._start_pods,
-            "logs": self._logs,
-            "scheduler": self._scheduler,
-            "network": self._network,
-            "services": self._services,
-            "dns": self._resolve,
-            "rolling_update": self._rolling_update,
-            "storage": lambda: self._addons.storage(
+            "logs": self._check_logs,
+            "scheduler": self._check_scheduler,
+            "network": self._check_network,
+            "services": self._check_services,
+            "dns": self._check_dns,
+            "rolling_update": self._check_rolling_update,
+            "storage": lambda: self._addons.check_storage(
                 image=self._settings.volume_image, masters=self._settings.api_servers
             ),
-            "load_balancer_addresses": lambda: self._addons.load_balancer(self._ask),
-            "ingress": self._addons.ingress,
+            "load_balancer_addresses": lambda: self._addons.check_load_balancer(self._ask),
+            "ingress": self._addons.check_ingress,
             "cleanup": self._clean_up,
         }
         return checks[check]()
 
-    # --- nodes and pods ------------------------------------------------------------------------------------------------
+    # --- nodes and pods -----------------------------------------------------------------------------------------------
 
-    def _select(self, *, preview: bool) -> Outcome:
-        given, cluster = self._settings, self._cluster
+    def _select_nodes(self, *, preview: bool) -> Outcome:
+        """Choose the nodes for the test, and remove what earlier tests have left."""
+        settings = self._settings
+        cluster = self._cluster
         outcome = _node_verdict.select(
-            cluster.nodes(),
+            cluster.list_nodes(),
             wanted=self._nodes,
-            runner=given.runner,
-            size=given.sample,
-            cordoned=given.cordoned,
-            seed=given.namespace,
+            runner=settings.runner,
+            size=settings.sample,
+            cordoned=settings.cordoned,
+            seed=settings.namespace,
         )
-        leftovers = sorted({*cluster.tests(_client.NAMESPACES), *cluster.tests(_cluster.PRIORITY_CLASSES)})
+        leftovers = sorted({*cluster.list_tests(_client.NAMESPACES), *cluster.list_tests(_cluster.PRIORITY_CLASSES)})
         if not leftovers:
             return outcome
-        for name in [] if preview else leftovers:
-            cluster.remove(name)
-        summary = (
-            f"{outcome.summary}; {'would remove' if preview else 'removing'} {show_hosts(leftovers)} of an earlier test"
-        )
+        if not preview:
+            for name in leftovers:
+                cluster.remove(name)
+        verb = "would remove" if preview else "removing"
+        summary = f"{outcome.summary}; {verb} {show_hosts(leftovers)} of an earlier test"
         return dataclasses.replace(outcome, summary=summary, changed=True)
 
     def _start_pods(self) -> Outcome:
-        for thing in self._objects.foundation():
-            self._cluster.apply(thing)
-        services = [self._cluster.apply(service) for service in self._objects.services()]
-        targets = {one["metadata"]["name"]: f"{one['spec']['clusterIP']}:{_objects.SERVICE_PORT}" for one in services}
+        """Start a server and a client on each node."""
+        for manifest in self._objects.build_prerequisites():
+            self._cluster.apply(manifest)
+        services = [self._cluster.apply(service) for service in self._objects.build_services()]
+        targets = {
+            service["metadata"]["name"]: f"{service['spec']['clusterIP']}:{_objects.SERVICE_PORT}"
+            for service in services
+        }
         # Clients come second, because their configuration has the addresses of the servers.
-        servers = self._start(SERVER, {node: self._objects.server(node) for node in self._nodes})
+        servers = self._create_pods(SERVER, {node: self._objects.build_server(node) for node in self._nodes})
         ready = {node: pod for node, pod in servers.items() if _node_verdict.is_ready(pod)}
         targets |= {pod_name(SERVER, node): f"{pod['status']['podIP']}:{_objects.PORT}" for node, pod in ready.items()}
-        clients = self._start(
-            CLIENT, {node: self._objects.client(node, targets=targets, domain=self._settings.domain) for node in ready}
-        )
+        domain = self._settings.domain
+        wanted_clients = {node: self._objects.build_client(node, targets=targets, domain=domain) for node in ready}
+        clients = self._create_pods(CLIENT, wanted_clients)
         pods = {**servers, **clients}
-        good = [node for node, pod in pods.items() if _node_verdict.is_ready(pod)]
-        full = [node for node, pod in pods.items() if _node_verdict.found_no_room(pod) and good]
-        findings = self._pod_findings([pod for node, pod in pods.items() if node not in good + full])
-        return Outcome(
-            good,
-            f"on {show_hosts(good) or 'no node'}" + (f"; full and left out: {show_hosts(full)}" if full else ""),
-            findings,
-        )
+        working = [node for node, pod in pods.items() if _node_verdict.is_ready(pod)]
+        full = [node for node, pod in pods.items() if _node_verdict.found_no_room(pod) and working]
+        findings = self._explain_pod_failures([pod for node, pod in pods.items() if node not in working + full])
+        summary = f"on {show_hosts(working) or 'no node'}"
+        if full:
+            summary += f"; full and left out: {show_hosts(full)}"
+        return Outcome(working, summary, findings)
 
-    def _start(self, part: str, wanted: Mapping[str, _objects.Object]) -> dict[str, _objects.Object]:
+    def _create_pods(self, role: str, wanted: Mapping[str, _objects.Object]) -> dict[str, _objects.Object]:
         """Create a pod on each node, and return them when they are ready, have ended, or the time is over."""
         for pod in wanted.values():
             self._cluster.apply(pod)
-        _cluster.wait(
-            lambda: all(
-                _node_verdict.is_ready(pod) or _node_verdict.has_ended(pod)
-                for pod in self._pods(part, list(wanted)).values()
-            ),
-            seconds=self._settings.wait_timeout,
-        )
-        return self._pods(part, list(wanted))
 
-    def _pods(self, part: str, nodes: Sequence[str]) -> dict[str, _objects.Object]:
-        names = {node: pod_name(part, node) for node in nodes}
-        pods = self._cluster.pods(part, names=names.values())
+        def have_settled() -> bool:
+            pods = self._read_pods(role, list(wanted)).values()
+            return all(_node_verdict.is_ready(pod) or _node_verdict.has_ended(pod) for pod in pods)
+
+        _cluster.wait(have_settled, seconds=self._settings.wait_timeout)
+        return self._read_pods(role, list(wanted))
+
+    def _read_pods(self, role: str, nodes: Sequence[str]) -> dict[str, _objects.Object]:
+        names = {node: pod_name(role, node) for node in nodes}
+        pods = self._cluster.list_pods(role, names=names.values())
         return {node: pods[name] for node, name in names.items()}
 
-    def _pod_findings(self, pods: Sequence[_objects.Object]) -> list[Finding]:
-        events = self._cluster.warnings() if pods else []
+    def _explain_pod_failures(self, pods: Sequence[_objects.Object]) -> list[Finding]:
+        events = self._cluster.list_warnings() if pods else []
         return merged(_node_verdict.pod_finding(pod, events=events) for pod in pods)
 
-    def _logs(self) -> Outcome:
-        def problem(key: tuple[str, str]) -> str:
-            node, way = key
-            path = self._cluster.path("Pod", pod_name(SERVER, node))
-            with contextlib.closing(self._connect(self._settings.server)) as client:
-                try:
-                    text = (
-                        client.text(path / "log")
-                        if way == "logs"
-                        else client.execute(path, [_objects.PROGRAM, "-version"])
-                    )
-                except _client.KubernetesError as error:
-                    # Without the URL, equal errors of several nodes are one finding.
-                    return "no answer" if way == "logs" and not error.status else str(error).split(" failed: ", 1)[-1]
-            return "" if "CoreDNS-" in text else f"the output is {text[:60]!r}"
-
-        errors = self._repeat({(node, way): (node, way) for node in self._nodes for way in ("logs", "exec")}, problem)
-        findings = [
-            finding
-            for node in self._nodes
-            for finding in _node_verdict.access_finding(node, logs=errors[node, "logs"], execute=errors[node, "exec"])
-        ]
+    def _check_logs(self) -> Outcome:
+        """Check that the API server reaches each kubelet, as kubectl logs and kubectl exec need."""
+        requests = itertools.product(self._nodes, ("logs", "exec"))
+        errors = self._send_with_retries({request: request for request in requests}, self._access_pod)
+        findings = []
+        for node in self._nodes:
+            findings += _node_verdict.access_finding(node, logs=errors[node, "logs"], execute=errors[node, "exec"])
         return Outcome(self._nodes, f"on {count(len(self._nodes), 'node')}", merged(findings))
 
-    def _scheduler(self) -> Outcome:
+    def _access_pod(self, request: tuple[str, str]) -> str:
+        """Read the log of a node's server, or run a command in it. Return the error; empty if there is none."""
+        node, command = request
+        is_log = command == "logs"
+        path = self._cluster.build_path("Pod", pod_name(SERVER, node))
+        with contextlib.closing(self._connect(self._settings.server)) as client:
+            try:
+                text = client.text(path / "log") if is_log else client.execute(path, [_objects.PROGRAM, "-version"])
+            except _client.KubernetesError as error:
+                if is_log and not error.status:
+                    return "no answer"
+                # Without the URL, equal errors of several nodes are one finding.
+                return str(error).split(" failed: ", 1)[-1]
+        return "" if "CoreDNS-" in text else f"the output is {text[:60]!r}"
+
+    def _check_scheduler(self) -> Outcome:
+        """Check that the scheduler places pods by resources, affinity and taints."""
         nodes = {
-            node["metadata"]["name"]: node for node in self._cluster.nodes() if node["metadata"]["name"] in self._nodes
+            node["metadata"]["name"]: node
+            for node in self._cluster.list_nodes()
+            if node["metadata"]["name"] in self._nodes
         }
         cases = {case.name: case for case in _scheduler_verdict.cases(nodes)}
         for case in cases.values():
-            self._cluster.apply(self._objects.placement(case.name, spec=case.spec, requests=case.requests))
+            self._cluster.apply(self._objects.build_scheduler_pod(case.name, spec=case.spec, requests=case.requests))
 
-        def placed() -> list[tuple[_scheduler_verdict.Case, _objects.Object]]:
-            pods = self._cluster.pods(_objects.PLACEMENT, names=cases)
+        def read_pods() -> list[tuple[_scheduler_verdict.Case, _objects.Object]]:
+            pods = self._cluster.list_pods(_objects.PLACEMENT, names=cases)
             return [(case, pods[name]) for name, case in cases.items()]
 
         _cluster.wait(
-            lambda: all(_scheduler_verdict.is_decided(*one) for one in placed()),
+            lambda: all(_scheduler_verdict.is_decided(case, pod) for case, pod in read_pods()),
             seconds=self._settings.wait_timeout / 2,
         )
-        findings = merged(finding for one in placed() for finding in _scheduler_verdict.findings(*one))
+        findings = []
+        for case, pod in read_pods():
+            findings += _scheduler_verdict.findings(case, pod)
         # Make room for the rolling update.
         for name in cases:
             self._cluster.delete("Pod", name)
-        taints = (
-            " and taints"
-            if _scheduler_verdict.tainted(nodes)
-            else "; taints are not tested, because none of these nodes has one"
-        )
-        return Outcome(self._nodes, f"resources, affinity{taints}", findings)
+        summary = "resources, affinity"
+        if _scheduler_verdict.tainted(nodes):
+            summary += " and taints"
+        else:
+            summary += "; taints are not tested, because none of these nodes has one"
+        return Outcome(self._nodes, summary, merged(findings))
 
-    # --- network -------------------------------------------------------------------------------------------------------
+    # --- network ------------------------------------------------------------------------------------------------------
 
-    def _network(self) -> Outcome:
-        clients, runner = self._clients(), self._settings.runner
-        results = self._failed_kinds(
-            {Path(runner, node, from_host=True): (clients[node], "", pod_name(CLIENT, node)) for node in clients}
-        )
+    def _check_network(self) -> Outcome:
+        """Check the paths from this master to each client, and from the clients to the servers."""
+        clients = self._read_client_addresses()
+        runner = self._settings.runner
+        host_probes = {}
+        for node, address in clients.items():
+            host_probes[Path(runner, node, from_host=True)] = _Probe(address, "", pod_name(CLIENT, node))
+        results = self._send_probes(host_probes)
+        remote_failures = [kinds for path, kinds in results.items() if path.target != runner]
+
         # A client can only be asked if this master reaches it.
-        paths = _network_verdict.paths([path.target for path, kinds in results.items() if not kinds], self._nodes)
-        others = [kinds for path, kinds in results.items() if path.target != runner]
-        servers = {node: pod_name(SERVER, node) for node in self._nodes}
-        results |= self._failed_kinds(
-            {path: (clients[path.source], servers[path.target], servers[path.target]) for path in paths}
-        )
-        if others and all({TCP, UDP} <= set(kinds) for kinds in others):
-            results |= self._second_opinion()
+        reached = [path.target for path, kinds in results.items() if not kinds]
+        paths = _network_verdict.paths(reached, self._nodes)
+        pod_probes = {}
+        for path in paths:
+            server = pod_name(SERVER, path.target)
+            pod_probes[path] = _Probe(clients[path.source], server, server)
+        results |= self._send_probes(pod_probes)
+        if remote_failures and all(TCP in kinds and UDP in kinds for kinds in remote_failures):
+            results |= self._probe_from_other_masters()
         findings, broken = _network_verdict.network(results)
         # Later checks also need the way from this master to the client.
         broken |= {path.target for path, kinds in results.items() if path.from_host and kinds}
@@ -264,15 +291,15 @@ class Checks:
             findings,
         )
 
-    def _second_opinion(self) -> dict[Path, list[str]]:
-        """Paths that work from other masters. They show that this master is broken, and not the whole network."""
+    def _probe_from_other_masters(self) -> dict[Path, list[str]]:
+        """Return the paths that work from other masters.
 
-        def problem(path: Path) -> str:
-            url = (
-                self._cluster.path("Pod", f"{pod_name(SERVER, path.target)}:{_objects.HEALTH_PORT}")
-                / "proxy"
-                / "health"
-            )
+        They show that this master is broken, and not the whole network.
+        """
+
+        def send(path: Path) -> str:
+            pod_and_port = f"{pod_name(SERVER, path.target)}:{_objects.HEALTH_PORT}"
+            url = self._cluster.build_path("Pod", pod_and_port) / "proxy" / "health"
             with contextlib.closing(self._connect(self._settings.api_servers[path.source])) as client:
                 try:
                     client.text(url)
@@ -282,36 +309,42 @@ class Checks:
 
         masters = [name for name in self._settings.api_servers if name != self._settings.runner][:2]
         targets = [node for node in self._nodes if node != self._settings.runner]
-        paths = [Path(master, node, from_host=True) for master in masters for node in targets if node != master]
-        return {path: [] for path, error in _at_once({path: path for path in paths}, problem).items() if not error}
+        pairs = itertools.product(masters, targets)
+        paths = [Path(master, node, from_host=True) for master, node in pairs if node != master]
+        errors = _send_in_parallel({path: path for path in paths}, send)
+        return {path: [] for path, error in errors.items() if not error}
 
-    def _services(self) -> Outcome:
-        clients = self._clients()
+    def _check_services(self) -> Outcome:
+        """Check that each client reaches a Service with endpoints on all nodes, and one with a local endpoint."""
+        clients = self._read_client_addresses()
         for node in self._nodes:
             self._cluster.label(pod_name(SERVER, node), _objects.ENDPOINT)
-        expected = {(_objects.ANY_NODE, node): SERVER for node in clients} | {
-            (_objects.SAME_NODE, node): pod_name(SERVER, node) for node in clients
-        }
-        failed = self._failed_kinds(
-            {key: (clients[key[1]], key[0], answer) for key, answer in expected.items()}, kinds=(TCP, UDP)
-        )
+        probes = {}
+        for node, address in clients.items():
+            probes[_objects.ANY_NODE, node] = _Probe(address, _objects.ANY_NODE, SERVER)
+        for node, address in clients.items():
+            probes[_objects.SAME_NODE, node] = _Probe(address, _objects.SAME_NODE, pod_name(SERVER, node))
+        failed = self._send_probes(probes, kinds=(TCP, UDP))
         findings = _network_verdict.services(
             any_node={node: failed[_objects.ANY_NODE, node] for node in clients},
             same_node={node: failed[_objects.SAME_NODE, node] for node in clients},
         )
-        good = [node for node in self._nodes if not any(node in finding.nodes for finding in findings)]
+        working = [node for node in self._nodes if not any(node in finding.nodes for finding in findings)]
         if not findings:
-            findings = self._service_from_host()
-        return Outcome(good, f"from {count(len(clients), 'node')}, with TCP and UDP", findings)
+            findings = self._check_service_from_host()
+        return Outcome(working, f"from {count(len(clients), 'node')}, with TCP and UDP", findings)
 
-    def _service_from_host(self) -> list[Finding]:
-        """Pods always have a default route, but a host may have none."""
-        runner, address = self._settings.runner, self._cluster.read("Service", _objects.ANY_NODE)["spec"]["clusterIP"]
-        query = _dns.Query(address, _objects.SERVICE_PORT, _objects.question(), True, SERVER)
-        return _network_verdict.service_from_host(runner, self._repeat({runner: query}, self._ask)[runner])
+    def _check_service_from_host(self) -> list[Finding]:
+        """Check that this master reaches a Service. Pods always have a default route, but a host may have none."""
+        runner = self._settings.runner
+        address = self._cluster.read("Service", _objects.ANY_NODE)["spec"]["clusterIP"]
+        query = _dns.Query(address, _objects.SERVICE_PORT, _objects.question(), tcp=True, expected=SERVER)
+        errors = self._send_with_retries({runner: query}, self._ask)
+        return _network_verdict.service_from_host(runner, errors[runner])
 
-    def _resolve(self) -> Outcome:
-        servers = self._cluster.dns_servers()
+    def _check_dns(self) -> Outcome:
+        """Check that each DNS server, and each client, resolves the name of a new Service."""
+        servers = self._cluster.list_dns_servers()
         if not servers and not self._settings.dns_required:
             return Outcome(
                 self._nodes, "addons_coredns is off, and there is no Service kube-dns with endpoints", skipped=True
@@ -319,130 +352,162 @@ class Checks:
         name = f"{_objects.ANY_NODE}.{self._settings.namespace}.svc.{self._settings.domain}"
         address = self._cluster.read("Service", _objects.ANY_NODE)["spec"]["clusterIP"]
         # A client would repeat its query until another server answers, so each server is also asked directly.
-        direct = {(node, ip): _dns.Query(ip, port, name, False, address, _dns.A) for node, ip, port in servers}
-        indirect = {
-            (node, kind): _dns.Query(ip, _objects.PORT, name, kind == TCP, address, _dns.A)
-            for node, ip in self._clients().items()
-            for kind in (TCP, UDP)
-        }
-        errors = self._repeat({**direct, **indirect}, self._ask)
-        findings = _network_verdict.dns(
-            clients={
-                node: {kind: errors[node, kind] for kind in (TCP, UDP) if errors[node, kind]} for node in self._nodes
-            },
-            servers={key[0]: errors[key] for key in sorted(direct, key=errors.__getitem__)},
-        )
+        direct = {}
+        for node, ip, port in servers:
+            direct[node, ip] = _dns.Query(ip, port, name, tcp=False, expected=address, record=_dns.A)
+        indirect = {}
+        for node, ip in self._read_client_addresses().items():
+            for kind in (TCP, UDP):
+                indirect[node, kind] = _dns.Query(
+                    ip, _objects.PORT, name, tcp=kind == TCP, expected=address, record=_dns.A
+                )
+        errors = self._send_with_retries({**direct, **indirect}, self._ask)
+
+        client_errors = {}
+        for node in self._nodes:
+            client_errors[node] = {kind: errors[node, kind] for kind in (TCP, UDP) if errors[node, kind]}
+        # Errors sort last, so a failing server wins over a working one on the same node.
+        server_errors = {node: errors[node, ip] for node, ip in sorted(direct, key=lambda key: errors[key])}
+        findings = _network_verdict.dns(clients=client_errors, servers=server_errors)
         return Outcome(
             self._nodes,
             f"from {count(len(self._nodes), 'node')} with TCP and UDP, and at {count(len(direct), 'server')}",
             findings,
         )
 
-    def _clients(self) -> dict[str, str]:
-        """The address of the client of each node."""
-        pods = self._pods(CLIENT, self._nodes)
-        if stopped := [
-            node for node, pod in pods.items() if _node_verdict.has_ended(pod) or not pod["status"].get("podIP")
-        ]:
+    def _read_client_addresses(self) -> dict[str, str]:
+        """Return the address of the client of each node."""
+        pods = self._read_pods(CLIENT, self._nodes)
+        stopped = [node for node, pod in pods.items() if _node_verdict.has_ended(pod) or not pod["status"].get("podIP")]
+        if stopped:
             raise _client.KubernetesError(
                 f"The pod of the test has stopped on {show_hosts(stopped)}. The node may be short of memory."
             )
         return {node: pod["status"]["podIP"] for node, pod in pods.items()}
 
-    def _failed_kinds(
-        self, wanted: Mapping[Key, tuple[str, str, str]], *, kinds: Sequence[str] = (TCP, UDP, LARGE)
+    def _send_probes(
+        self, probes: Mapping[Key, _Probe], *, kinds: Sequence[str] = (TCP, UDP, LARGE)
     ) -> dict[Key, list[str]]:
-        """The kinds of requests that fail, for each address of a client, its target and the expected answer."""
-        errors = self._repeat(
-            {(key, kind): _query(*one, kind=kind) for key, one in wanted.items() for kind in kinds}, self._ask
-        )
-        return {key: [kind for kind in kinds if errors[key, kind]] for key in wanted}
+        """Send each probe with each kind of request, and return the kinds that fail."""
+        queries = {}
+        for key, probe in probes.items():
+            for kind in kinds:
+                queries[key, kind] = _build_query(probe, kind=kind)
+        errors = self._send_with_retries(queries, self._ask)
+        failed_kinds = {}
+        for key in probes:
+            failed_kinds[key] = [kind for kind in kinds if errors[key, kind]]
+        return failed_kinds
 
-    def _repeat(self, requests: Mapping[Key, Request], problem: Callable[[Request], str]) -> dict[Key, str]:
-        """The last problem of each request. Those that fail are repeated at least once, and until the patience ends."""
-        end = time.monotonic() + self._settings.patience
-        errors = _at_once(requests, problem)
-        while failed := {key: requests[key] for key, error in errors.items() if error}:
+    def _send_with_retries(self, requests: Mapping[Key, Request], send: Callable[[Request], str]) -> dict[Key, str]:
+        """Return the last error of each request.
+
+        Those that fail are repeated at least once, and until the time is over.
+        """
+        deadline = time.monotonic() + self._settings.retry_seconds
+        errors = _send_in_parallel(requests, send)
+        while any(errors.values()):
+            failed = {key: requests[key] for key, error in errors.items() if error}
             time.sleep(_cluster.POLL_SECONDS)
-            errors |= _at_once(failed, problem)
-            if time.monotonic() >= end:
+            errors |= _send_in_parallel(failed, send)
+            if time.monotonic() >= deadline:
                 break
         return errors
 
-    # --- rolling update and cleanup ------------------------------------------------------------------------------------
+    # --- rolling update and cleanup -----------------------------------------------------------------------------------
 
-    def _rolling_update(self) -> Outcome:
+    def _check_rolling_update(self) -> Outcome:
+        """Check that a Service keeps answering while the pods of its Deployment are replaced."""
         summary = "2 replicas behind a Service"
-        clients = self._clients()
-        request = _query(clients[self._nodes[0]], ROLLING, "version-", kind=TCP)
+        clients = self._read_client_addresses()
+        request = _build_query(_Probe(clients[self._nodes[0]], ROLLING, "version-"), kind=TCP)
         answered: list[bool] = []
 
         def observe_update() -> bool:
             # One lost request is no gap: the node may be busy.
-            answered.append(not (self._ask(request) and self._ask(request)))
+            error = self._ask(request)
+            if error:
+                error = self._ask(request)
+            answered.append(not error)
             return self._is_rolled_out()
 
         for version, done in (("version-1", self._is_rolled_out), ("version-2", observe_update)):
-            self._cluster.apply(self._objects.deployment(version, nodes=self._nodes))
+            self._cluster.apply(self._objects.build_deployment(version, nodes=self._nodes))
             if not _cluster.wait(done, seconds=self._settings.wait_timeout):
-                return Outcome(self._nodes, summary, self._rollout_findings())
-            failed = self._failed_kinds(
-                {node: (address, ROLLING, version) for node, address in clients.items()}, kinds=(TCP,)
-            )
-            if stale := tuple(node for node, kinds in failed.items() if kinds):
+                return Outcome(self._nodes, summary, self._explain_rollout_failure())
+            probes = {node: _Probe(address, ROLLING, version) for node, address in clients.items()}
+            failed = self._send_probes(probes, kinds=(TCP,))
+            stale = tuple(node for node, kinds in failed.items() if kinds)
+            if stale:
                 cause = "kube-proxy there does not follow changes of endpoints. Read journalctl -u kube-proxy."
                 return Outcome(
                     self._nodes, summary, [Finding(stale, "its pods do not reach the new pods of a Deployment", cause)]
                 )
         if not all(answered):
-            what = f"{answered.count(False)} of {count(len(answered), 'request')} to a Service failed during a rolling update"
-            cause = f"kube-proxy there needs more than {_objects.DRAIN_SECONDS} s to follow changes of endpoints. Check its load, and that of the masters."
+            what = (
+                f"{answered.count(False)} of {count(len(answered), 'request')} to a Service failed during "
+                "a rolling update"
+            )
+            cause = (
+                f"kube-proxy there needs more than {_objects.DRAIN_SECONDS} s to follow changes of endpoints. "
+                "Check its load, and that of the masters."
+            )
             return Outcome(self._nodes, summary, [Finding((self._nodes[0],), what, cause)])
         return Outcome(self._nodes, f"{summary}, which answered {count(len(answered), 'request')} meanwhile")
 
-    def _rollout(self) -> _readiness.Readiness:
+    def _read_rollout(self) -> _readiness.Readiness:
         return _readiness.readiness(self._cluster.read("Deployment", ROLLING))
 
     def _is_rolled_out(self) -> bool:
-        return self._rollout().ready
+        return self._read_rollout().ready
 
-    def _rollout_findings(self) -> list[Finding]:
-        pods = [pod for pod in self._cluster.pods(ROLLING).values() if not _node_verdict.is_ready(pod)]
-        return self._pod_findings(pods) or [
-            Finding((), f"a Deployment is not rolled out: {one_line(self._rollout().reason)}", CONTROLLERS)
-        ]
+    def _explain_rollout_failure(self) -> list[Finding]:
+        pods = [pod for pod in self._cluster.list_pods(ROLLING).values() if not _node_verdict.is_ready(pod)]
+        findings = self._explain_pod_failures(pods)
+        if findings:
+            return findings
+        what = f"a Deployment is not rolled out: {one_line(self._read_rollout().reason)}"
+        return [Finding((), what, CONTROLLERS)]
 
     def _clean_up(self) -> Outcome:
-        cluster, own = self._cluster, self._settings.namespace
+        """Remove the objects of the test, and report what stays."""
+        cluster = self._cluster
+        own_namespace = self._settings.namespace
 
-        def left() -> dict[str, _objects.Object]:
+        def list_remaining() -> dict[str, _objects.Object]:
             # Another namespace that is not terminating belongs to a test that has begun meanwhile.
-            found = cluster.tests(_client.NAMESPACES)
-            return {name: one for name, one in found.items() if name == own or one["metadata"].get("deletionTimestamp")}
+            namespaces = cluster.list_tests(_client.NAMESPACES)
+            return {
+                name: namespace
+                for name, namespace in namespaces.items()
+                if name == own_namespace or namespace["metadata"].get("deletionTimestamp")
+            }
 
-        cluster.remove(own)
-        if not _cluster.wait(lambda: not left(), seconds=self._settings.patience):
-            for name in left():
+        cluster.remove(own_namespace)
+        if not _cluster.wait(lambda: not list_remaining(), seconds=self._settings.retry_seconds):
+            for name in list_remaining():
                 cluster.remove(name, force=True)
-            _cluster.wait(lambda: not left(), seconds=max(self._settings.wait_timeout / 2, NAMESPACE_SECONDS))
-        cause = "No kube-controller-manager runs, or an APIService is not available: see kubectl get apiservices. Then the namespace goes by itself."
-        findings = [
-            Finding(
-                (),
-                f"the namespace {name} stays Terminating: {one_line(_readiness.deletion_status({**one, 'kind': 'Namespace'}).reason)}",
-                cause,
-            )
-            for name, one in left().items()
-        ]
-        if self._settings.volume_image and (volumes := self._addons.volumes_left()):
-            return Outcome(self._nodes, "a volume is left", [*findings, *volumes])
+            _cluster.wait(lambda: not list_remaining(), seconds=max(self._settings.wait_timeout / 2, NAMESPACE_SECONDS))
+        cause = (
+            "No kube-controller-manager runs, or an APIService is not available: see kubectl get apiservices. "
+            "Then the namespace goes by itself."
+        )
+        findings = []
+        for name, namespace in list_remaining().items():
+            state = _readiness.deletion_status({**namespace, "kind": "Namespace"})
+            findings.append(Finding((), f"the namespace {name} stays Terminating: {one_line(state.reason)}", cause))
+        if self._settings.volume_image:
+            volume_findings = self._addons.await_volume_deletion()
+            if volume_findings:
+                return Outcome(self._nodes, "a volume is left", findings + volume_findings)
         return Outcome(self._nodes, "a namespace is left" if findings else "nothing is left", findings)
 
 
-def _query(client: str, target: str, expected: str, *, kind: str) -> _dns.Query:
-    return _dns.Query(client, _objects.PORT, _objects.question(target, large=kind == LARGE), kind != UDP, expected)
+def _build_query(probe: _Probe, *, kind: str) -> _dns.Query:
+    name = _objects.question(probe.target, large=kind == LARGE)
+    return _dns.Query(probe.client_address, _objects.PORT, name, tcp=kind != UDP, expected=probe.expected_answer)
 
 
-def _at_once(requests: Mapping[Key, Request], problem: Callable[[Request], str]) -> dict[Key, str]:
+def _send_in_parallel(requests: Mapping[Key, Request], send: Callable[[Request], str]) -> dict[Key, str]:
     with concurrent.futures.ThreadPoolExecutor(THREADS) as pool:
-        return dict(zip(requests, pool.map(problem, requests.values())))
+        return dict(zip(requests, pool.map(send, requests.values())))

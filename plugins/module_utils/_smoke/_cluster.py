@@ -37,10 +37,10 @@ DNS_ENDPOINTS = _client.ENDPOINT_SLICES.path(namespace="kube-system")
 
 
 def wait(done: Callable[[], bool], *, seconds: float) -> bool:
-    """Whether a condition becomes true in time."""
-    end = time.monotonic() + seconds
+    """Poll a condition, and return whether it has become true in time."""
+    deadline = time.monotonic() + seconds
     while not done():
-        if time.monotonic() >= end:
+        if time.monotonic() >= deadline:
             return False
         time.sleep(POLL_SECONDS)
     return True
@@ -53,84 +53,107 @@ class Cluster:
         self._client = client
         self._namespace = namespace
 
-    def path(self, kind: str, name: str = "") -> _client.ApiPath:
+    def build_path(self, kind: str, name: str = "") -> _client.ApiPath:
         return RESOURCES[kind].path(name=name, namespace=self._namespace)
 
-    def apply(self, thing: Mapping[str, Any]) -> Object:
-        """Create or change an object. Admission forbids a pod until its caches have the new PriorityClass and ServiceAccount."""
-        end = time.monotonic() + ADMISSION_SECONDS
+    def apply(self, manifest: Mapping[str, Any]) -> Object:
+        """Create or change an object.
+
+        Admission forbids a pod until its caches have the new PriorityClass and ServiceAccount.
+        """
+        deadline = time.monotonic() + ADMISSION_SECONDS
         while True:
             try:
-                return self._client.apply(self.path(thing["kind"], thing["metadata"]["name"]), thing, manager=MANAGER)
+                return self._client.apply(
+                    self.build_path(manifest["kind"], manifest["metadata"]["name"]), manifest, manager=MANAGER
+                )
             except _client.KubernetesError as error:
-                if error.status != 403 or time.monotonic() >= end:
+                if error.status != 403 or time.monotonic() >= deadline:
                     raise
             time.sleep(POLL_SECONDS)
 
     def label(self, pod: str, label: str) -> None:
-        self._client.merge(self.path("Pod", pod), {"metadata": {"labels": {label: "true"}}}, manager=MANAGER)
+        self._client.merge(self.build_path("Pod", pod), {"metadata": {"labels": {label: "true"}}}, manager=MANAGER)
 
     def delete(self, kind: str, name: str) -> None:
-        self._client.delete(self.path(kind, name))
+        self._client.delete(self.build_path(kind, name))
 
     def read(self, kind: str, name: str) -> Object:
-        return self._client.request("GET", self.path(kind, name))
+        return self._client.request("GET", self.build_path(kind, name))
 
-    def nodes(self) -> list[Object]:
+    def list_nodes(self) -> list[Object]:
         return self._client.collection(_client.NODES.path())
 
-    def pods(self, part: str, *, names: Iterable[str] = ()) -> dict[str, Object]:
-        """The pods that play a part, by name. Those in C(names) have to exist."""
-        listed = self._client.collection(self.path("Pod"), query={"labelSelector": f"{_objects.LABEL}={part}"})
-        found = {pod["metadata"]["name"]: pod for pod in listed}
-        if missing := sorted(set(names).difference(found)):
+    def list_pods(self, role: str, *, names: Iterable[str] = ()) -> dict[str, Object]:
+        """Return the pods with a role in the test, by name. Those in C(names) have to exist."""
+        listed = self._client.collection(self.build_path("Pod"), query={"labelSelector": f"{_objects.LABEL}={role}"})
+        by_name = {pod["metadata"]["name"]: pod for pod in listed}
+        missing = sorted(set(names).difference(by_name))
+        if missing:
             raise _client.KubernetesError(
-                f"The pod {missing[0]} of the test is gone. Another smoke test or a drain has deleted it, or a pod needed its room."
+                f"The pod {missing[0]} of the test is gone. "
+                "Another smoke test or a drain has deleted it, or a pod needed its room."
             )
-        return found
+        return by_name
 
-    def warnings(self) -> list[Object]:
-        return self._client.collection(self.path("Event"), query=_client.with_field("type", "Warning"))
+    def list_warnings(self) -> list[Object]:
+        return self._client.collection(self.build_path("Event"), query=_client.with_field("type", "Warning"))
 
-    def events(self, name: str) -> dict[str, str]:
-        """The last message for each reason in the Events of an object."""
-        listed = self._client.collection(self.path("Event"), query=_client.with_field("involvedObject.name", name))
-        return {one.get("reason", ""): one.get("message", "") for one in listed}
+    def read_events(self, name: str) -> dict[str, str]:
+        """Return the last message for each reason in the Events of an object."""
+        listed = self._client.collection(
+            self.build_path("Event"), query=_client.with_field("involvedObject.name", name)
+        )
+        return {event.get("reason", ""): event.get("message", "") for event in listed}
 
     def has_address_pool(self) -> bool:
-        return bool((self._client.get(ADDRESS_POOLS.path()) or {}).get("items"))
+        pools = self._client.get(ADDRESS_POOLS.path()) or {}
+        return bool(pools.get("items"))
 
-    def traefik_address(self) -> str:
-        return str(self._client.request("GET", RESOURCES["Service"].path(**_objects.TRAEFIK))["spec"]["clusterIP"])
+    def read_traefik_address(self) -> str:
+        service = self._client.request("GET", RESOURCES["Service"].path(**_objects.TRAEFIK))
+        return str(service["spec"]["clusterIP"])
 
     def discard_volumes(self) -> dict[str, str]:
-        """Have the provisioner delete the volumes of all smoke tests once their claims are gone. Returns the namespace of each."""
-        found = {}
+        """Have the provisioner delete the volumes of all smoke tests once their claims are gone.
+
+        Returns the namespace of each.
+        """
+        namespaces = {}
         for volume in self._client.collection(VOLUMES.path()):
-            name, claim = volume["metadata"]["name"], volume["spec"].get("claimRef") or {}
+            name = volume["metadata"]["name"]
+            claim = volume["spec"].get("claimRef") or {}
             if not _objects.is_own_claim(claim):
                 continue
-            found[name] = claim["namespace"]
+            namespaces[name] = claim["namespace"]
             if volume["spec"]["persistentVolumeReclaimPolicy"] != "Delete":
                 self._client.merge(
                     VOLUMES.path(name=name), {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}, manager=MANAGER
                 )
-        return found
+        return namespaces
 
-    def dns_servers(self) -> list[tuple[str, str, int]]:
-        """Node, address and UDP port of each ready endpoint of the cluster's DNS."""
+    def list_dns_servers(self) -> list[tuple[str, str, int]]:
+        """Return the node, address and UDP port of each ready endpoint of the cluster's DNS."""
         slices = self._client.collection(DNS_ENDPOINTS, query={"labelSelector": "kubernetes.io/service-name=kube-dns"})
         return [(server.node, server.address, server.port) for server in _dns.servers(slices)]
 
-    def tests(self, resource: _client.Resource) -> dict[str, Object]:
-        """The namespaces or PriorityClasses of all smoke tests. An object needs both the label and the name, because it will be deleted."""
+    def list_tests(self, resource: _client.Resource) -> dict[str, Object]:
+        """Return the namespaces or PriorityClasses of all smoke tests.
+
+        An object needs both the label and the name, because it will be deleted.
+        """
         listed = self._client.collection(resource.path(), query={"labelSelector": f"{_objects.LABEL}=true"})
-        return {one["metadata"]["name"]: one for one in listed if one["metadata"]["name"].startswith(_objects.PREFIX)}
+        return {
+            item["metadata"]["name"]: item for item in listed if item["metadata"]["name"].startswith(_objects.PREFIX)
+        }
 
     def remove(self, name: str, *, force: bool = False) -> None:
-        """Begin to remove the objects of a test. With C(force), the API does not wait for kubelets, which may be down."""
+        """Begin to remove the objects of a test.
+
+        With C(force), the API does not wait for kubelets, which may be down.
+        """
         self._client.delete(PRIORITY_CLASSES.path(name=name))
-        if name not in self.tests(_client.NAMESPACES):
+        if name not in self.list_tests(_client.NAMESPACES):
             return
         try:
             self._client.delete(_client.NAMESPACES.path(name=name))

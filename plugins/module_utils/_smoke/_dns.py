@@ -12,7 +12,8 @@ import struct
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-A, TXT = 1, 16
+A = 1
+TXT = 16
 PORT = 53
 SECONDS = 3.0
 CODES = {2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"}
@@ -20,7 +21,10 @@ CODES = {2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"}
 
 @dataclasses.dataclass(frozen=True)
 class Server:
-    """A ready endpoint of a Service for DNS, with its UDP port. Its address stands for a pod or node that the endpoint does not name."""
+    """A ready endpoint of a Service for DNS, with its UDP port.
+
+    Its address stands for a pod or node that the endpoint does not name.
+    """
 
     pod: str
     node: str
@@ -29,21 +33,27 @@ class Server:
 
 
 def servers(slices: Iterable[Mapping[str, Any]]) -> list[Server]:
-    """The servers in the EndpointSlices of a Service."""
-    return [
-        Server(
-            (endpoint.get("targetRef") or {}).get("name") or address,
-            endpoint.get("nodeName") or address,
-            address,
-            port["port"],
-        )
-        for one in slices
-        for port in one.get("ports") or []
-        if port.get("protocol") == "UDP"
-        for endpoint in one.get("endpoints") or []
-        if (endpoint.get("conditions") or {}).get("ready", True)
-        for address in endpoint["addresses"][:1]
-    ]
+    """Return the servers in the EndpointSlices of a Service."""
+    dns_servers = []
+    for endpoint_slice in slices:
+        for port in endpoint_slice.get("ports") or []:
+            if port.get("protocol") == "UDP":
+                dns_servers += _list_ready_servers(endpoint_slice, port)
+    return dns_servers
+
+
+def _list_ready_servers(endpoint_slice: Mapping[str, Any], port: Mapping[str, Any]) -> list[Server]:
+    ready_servers = []
+    for endpoint in endpoint_slice.get("endpoints") or []:
+        conditions = endpoint.get("conditions") or {}
+        if not conditions.get("ready", True) or not endpoint["addresses"]:
+            continue
+        address = endpoint["addresses"][0]
+        target = endpoint.get("targetRef") or {}
+        pod = target.get("name") or address
+        node = endpoint.get("nodeName") or address
+        ready_servers.append(Server(pod, node, address, port["port"]))
+    return ready_servers
 
 
 @dataclasses.dataclass(frozen=True)
@@ -68,15 +78,14 @@ class Query:
 
 
 def problem(query: Query) -> str:
-    """Why a query does not get its expected answer; empty if it does."""
-    labels = b"".join(bytes([len(label)]) + label.encode() for label in query.name.split("."))
-    request = os.urandom(2) + struct.pack("!5H", 0x0100, 1, 0, 0, 0) + labels + struct.pack("!BHH", 0, query.record, 1)
+    """Send a query, and return why it does not get its expected answer; empty if it does."""
+    request = _encode_query(query)
     try:
         response = _exchange(query, request)
         code = response[3] & 0x0F
         if code:
             return CODES.get(code, f"DNS error {code}")
-        answer = _first_answer(response, start=len(request))
+        answer = _parse_first_answer(response, start=len(request))
     except socket.timeout:
         return "no answer"
     except OSError as error:
@@ -87,16 +96,23 @@ def problem(query: Query) -> str:
     return "" if is_expected else f"the answer {answer[:60]!r} instead of {query.expected!r}"
 
 
-def has_answered(found: str) -> bool:
-    """Whether a result of L(problem) comes from the server, and not from the way to it."""
-    return found in CODES.values() or found.startswith(("DNS error", "the answer"))
+def has_answered(error: str) -> bool:
+    """Return whether a result of L(check_query) comes from the server, and not from the way to it."""
+    return error in CODES.values() or error.startswith(("DNS error", "the answer"))
+
+
+def _encode_query(query: Query) -> bytes:
+    # A random ID, the flag that asks for recursion, and one question.
+    header = os.urandom(2) + struct.pack("!5H", 0x0100, 1, 0, 0, 0)
+    labels = b"".join(bytes([len(label)]) + label.encode() for label in query.name.split("."))
+    # The empty label that ends the name, the type, and the class IN.
+    return header + labels + struct.pack("!BHH", 0, query.record, 1)
 
 
 def _exchange(query: Query, request: bytes) -> bytes:
-    with socket.socket(
-        socket.AF_INET6 if ":" in query.address else socket.AF_INET,
-        socket.SOCK_STREAM if query.tcp else socket.SOCK_DGRAM,
-    ) as connection:
+    family = socket.AF_INET6 if ":" in query.address else socket.AF_INET
+    socket_type = socket.SOCK_STREAM if query.tcp else socket.SOCK_DGRAM
+    with socket.socket(family, socket_type) as connection:
         connection.settimeout(SECONDS)
         connection.connect((query.address, query.port))
         if not query.tcp:
@@ -108,9 +124,13 @@ def _exchange(query: Query, request: bytes) -> bytes:
             return struct.unpack(f"{length}s", stream.read(length))[0]
 
 
-def _first_answer(response: bytes, *, start: int) -> str:
-    """The address or the first text of the first record. The records start where the request has ended, because a response repeats it."""
-    if response[6:8] == b"\0\0":
+def _parse_first_answer(response: bytes, *, start: int) -> str:
+    """Return the address or the first text of the first record.
+
+    The records start where the request has ended, because a response repeats it.
+    """
+    answer_count = response[6:8]
+    if answer_count == b"\0\0":
         return ""
     position = start
     # The name of the record ends with an empty label, or with a pointer of two bytes.
@@ -119,4 +139,7 @@ def _first_answer(response: bytes, *, start: int) -> str:
     position += 2 if response[position] else 1
     record, _class, _ttl, length = struct.unpack_from("!HHIH", response, position)
     data = response[position + 10 : position + 10 + length]
-    return ".".join(map(str, data)) if record == A else data[1 : 1 + data[0]].decode("ascii", "replace")
+    if record == A:
+        return ".".join(str(octet) for octet in data)
+    text_length = data[0]
+    return data[1 : 1 + text_length].decode("ascii", "replace")

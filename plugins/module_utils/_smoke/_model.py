@@ -26,9 +26,13 @@ CHECKS = {
 }
 """The title of each check, in the order of a run. The check of an add-on is named like the kind of its hosts."""
 
-PASSED, FAILED, SKIPPED = "passed", "failed", "skipped"
+PASSED = "passed"
+FAILED = "failed"
+SKIPPED = "skipped"
 
-TCP, UDP, LARGE = "TCP", "UDP", "large TCP packets"
+TCP = "TCP"
+UDP = "UDP"
+LARGE = "large TCP packets"
 """Kinds of requests. A large one has an answer of several full packets, which a wrong MTU drops."""
 
 
@@ -73,17 +77,17 @@ class Outcome:
 
 
 def checks(kinds: Collection[str]) -> dict[str, str]:
-    """The checks for a cluster whose nodes have these kinds."""
+    """Return the checks for a cluster whose nodes have these kinds."""
     return {check: title for check, title in CHECKS.items() if check in kinds or check not in ADDONS}
 
 
 def merged(findings: Iterable[Finding]) -> list[Finding]:
-    """One finding for all nodes with the same observation and cause."""
+    """Merge the findings of all nodes with the same observation and cause."""
     nodes: dict[tuple[str, str], set[str]] = {}
     for finding in findings:
         nodes.setdefault((finding.what, finding.cause), set()).update(finding.nodes)
     return [Finding(tuple(sorted(names)), what, cause) for (what, cause), names in nodes.items()]
 
 
-def count(number: int, thing: str) -> str:
-    return f"{number} {thing}" + ("" if number == 1 else "s")
+def count(number: int, noun: str) -> str:
+    return f"{number} {noun}" + ("" if number == 1 else "s")

@@ -15,16 +15,24 @@ PEERS = 9
 """Number of other nodes that each client sends to. So the requests grow with the nodes, and not with their square."""
 
 NODE = (
-    "The node does not forward packets (net.ipv4.ip_forward, or the chain FORWARD of its firewall), its CNI is down, or its pod subnet has "
-    "changed. The playbook site repairs what it manages. Then check that firewalls allow the traffic of the CNI, by default UDP port 8472."
+    "The node does not forward packets (net.ipv4.ip_forward, or the chain FORWARD of its firewall), "
+    "its CNI is down, or its pod subnet has "
+    "changed. The playbook site repairs what it manages. "
+    "Then check that firewalls allow the traffic of the CNI, by default UDP port 8472."
 )
 BETWEEN = (
     "A firewall between these hosts blocks the traffic of the CNI, by default UDP port 8472, or a node lacks a route. "
     "See docs/reference/ports.md."
 )
 BRIDGE = "The firewall of the host drops packets on the bridge cni0. Check its chain FORWARD."
-MTU = "The MTU of the pods is too large for the network between the hosts. Compare the MTU of the tunnel, such as flannel.1, with what this network carries."
-PROTOCOL = "A firewall filters this protocol, or checksum offloading corrupts packets: try ethtool -K TUNNEL tx-checksum-ip-generic off."
+MTU = (
+    "The MTU of the pods is too large for the network between the hosts. "
+    "Compare the MTU of the tunnel, such as flannel.1, with what this network carries."
+)
+PROTOCOL = (
+    "A firewall filters this protocol, or checksum offloading corrupts packets: "
+    "try ethtool -K TUNNEL tx-checksum-ip-generic off."
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,112 +55,127 @@ Results = Mapping[Path, Collection[str]]
 
 
 def paths(sources: Collection[str], targets: Sequence[str]) -> list[Path]:
-    """From the pod of each source to its own node, and to the next ones in a ring."""
-    return [
-        Path(source, targets[(index + step) % len(targets)])
-        for index, source in enumerate(targets)
-        if source in sources
-        for step in range(min(len(targets), PEERS + 1))
-    ]
+    """Return the paths from the pod of each source to its own node, and to the next ones in a ring."""
+    planned = []
+    for index, source in enumerate(targets):
+        if source not in sources:
+            continue
+        for step in range(min(len(targets), PEERS + 1)):
+            target = targets[(index + step) % len(targets)]
+            planned.append(Path(source, target))
+    return planned
 
 
 def network(results: Results) -> tuple[list[Finding], set[str]]:
-    """The findings, and the nodes that later checks must leave out. A node is blamed only if a path without it works."""
-    between = {path: kinds for path, kinds in results.items() if path.source != path.target}
-    findings, blamed = [], set()
-    if between and all(between.values()):
-        sources, blamed = {path.source for path in between}, {path.target for path in between}
-        what = f"no request from {show_hosts(sources)} reaches a pod on another node{_only(between.values())}"
-        findings.append(
-            Finding(tuple(sorted(sources | blamed)), what, _cause(between.values(), f"{BETWEEN} Or: {NODE}"))
+    """Return the findings, and the nodes that later checks must leave out.
+
+    A node is blamed only if a path without it works.
+    """
+    between_nodes = {path: kinds for path, kinds in results.items() if path.source != path.target}
+    findings = []
+    blamed = set()
+    if between_nodes and all(between_nodes.values()):
+        sources = {path.source for path in between_nodes}
+        blamed = {path.target for path in between_nodes}
+        what = (
+            f"no request from {show_hosts(sources)} reaches a pod on another "
+            f"node{_describe_kinds(between_nodes.values())}"
         )
+        cause = _choose_cause(between_nodes.values(), f"{BETWEEN} Or: {NODE}")
+        findings.append(Finding(tuple(sorted(sources | blamed)), what, cause))
     else:
-        for node, (what, failed) in _broken_nodes(between).items():
+        for node, (what, failed) in _find_broken_nodes(between_nodes).items():
             blamed.add(node)
-            findings.append(Finding((node,), what + _only(failed), _cause(failed, NODE)))
-    rest = {path: kinds for path, kinds in results.items() if kinds and not {path.source, path.target} & blamed}
-    for path, kinds in rest.items():
+            findings.append(Finding((node,), what + _describe_kinds(failed), _choose_cause(failed, NODE)))
+    unexplained = {path: kinds for path, kinds in results.items() if kinds and not {path.source, path.target} & blamed}
+    for path, kinds in unexplained.items():
         if path.source != path.target:
-            what = f"requests from {path.source} do not reach a pod on {path.target}{_only([kinds])}"
-            findings.append(Finding((path.source, path.target), what, _cause([kinds], BETWEEN)))
+            what = f"requests from {path.source} do not reach a pod on {path.target}{_describe_kinds([kinds])}"
+            findings.append(Finding((path.source, path.target), what, _choose_cause([kinds], BETWEEN)))
         else:
-            findings.append(
-                Finding((path.source,), f"requests do not reach a pod on the same node{_only([kinds])}", BRIDGE)
-            )
-    return merged(findings), blamed | {path.target for path in rest}
+            what = f"requests do not reach a pod on the same node{_describe_kinds([kinds])}"
+            findings.append(Finding((path.source,), what, BRIDGE))
+    return merged(findings), blamed | {path.target for path in unexplained}
 
 
-def _broken_nodes(between: Results) -> dict[str, tuple[str, list[Collection[str]]]]:
-    """What each broken node does not do, and the failed kinds of each of its paths."""
-    reached = {path.target for path, kinds in between.items() if not kinds}
+def _find_broken_nodes(between_nodes: Results) -> dict[str, tuple[str, list[Collection[str]]]]:
+    """Return what each broken node does not do, and the failed kinds of each of its paths."""
+    reached = {path.target for path, kinds in between_nodes.items() if not kinds}
     outgoing: dict[str, list[Collection[str]]] = {}
     incoming: dict[str, list[Collection[str]]] = {}
     # Hosts count only if no pod of theirs was asked: a host that does not forward still reaches other nodes itself.
-    asked = {path.source for path in between if not path.from_host}
-    for path, kinds in between.items():
+    asked = {path.source for path in between_nodes if not path.from_host}
+    for path, kinds in between_nodes.items():
         if path.target in reached and not (path.from_host and path.source in asked):
             outgoing.setdefault(path.source, []).append(kinds)
-    mute = {node: failed for node, failed in outgoing.items() if all(failed)}
-    for path, kinds in between.items():
-        if path.target not in reached and path.source not in mute:
+    failing_senders = {node: failed for node, failed in outgoing.items() if all(failed)}
+    for path, kinds in between_nodes.items():
+        if path.target not in reached and path.source not in failing_senders:
             incoming.setdefault(path.target, []).append(kinds)
-    return {
-        **{node: ("its pods do not reach other nodes", failed) for node, failed in mute.items()},
-        **{node: ("other nodes do not reach its pods", failed) for node, failed in incoming.items()},
-    }
+    broken = {}
+    for node, failed in failing_senders.items():
+        broken[node] = ("its pods do not reach other nodes", failed)
+    for node, failed in incoming.items():
+        broken[node] = ("other nodes do not reach its pods", failed)
+    return broken
 
 
-def _kinds(failed: Iterable[Collection[str]]) -> set[str]:
-    """Large packets use TCP, so they say nothing new if TCP fails."""
-    kinds = {kind for some in failed for kind in some}
+def _collect_kinds(failed: Iterable[Collection[str]]) -> set[str]:
+    """Return all kinds of requests that have failed. Large packets use TCP, so they say nothing new if TCP fails."""
+    kinds: set[str] = set()
+    for path_kinds in failed:
+        kinds.update(path_kinds)
     return kinds - {LARGE} if TCP in kinds else kinds
 
 
-def _only(failed: Iterable[Collection[str]]) -> str:
-    kinds = _kinds(failed)
+def _describe_kinds(failed: Iterable[Collection[str]]) -> str:
+    """Return a suffix such as C( with UDP) if only some kinds of requests fail."""
+    kinds = _collect_kinds(failed)
     return "" if {TCP, UDP} <= kinds else f" with {' or '.join(sorted(kinds))}"
 
 
-def _cause(failed: Iterable[Collection[str]], otherwise: str) -> str:
-    kinds = _kinds(failed)
+def _choose_cause(failed: Iterable[Collection[str]], otherwise: str) -> str:
+    kinds = _collect_kinds(failed)
     if kinds == {LARGE}:
         return MTU
     return otherwise if {TCP, UDP} <= kinds else PROTOCOL
 
 
 def services(*, any_node: Mapping[str, Collection[str]], same_node: Mapping[str, Collection[str]]) -> list[Finding]:
-    """What follows from the failed kinds of requests of each node, to a Service with endpoints on all nodes, and to one with a local endpoint."""
-    proxy = "kube-proxy is down there, or cannot write its rules. Read journalctl -u kube-proxy."
-    bridge = "Replies on the bridge bypass the rules of kube-proxy: net.bridge.bridge-nf-call-iptables is not 1. Run the playbook site."
+    """Return the findings for the failed kinds of requests of each node, to a Service with endpoints on all nodes, and
+    to one with a local endpoint.
+    """
+    proxy_cause = "kube-proxy is down there, or cannot write its rules. Read journalctl -u kube-proxy."
+    bridge_cause = (
+        "Replies on the bridge bypass the rules of kube-proxy: net.bridge.bridge-nf-call-iptables is not 1. "
+        "Run the playbook site."
+    )
     findings = []
     for node, kinds in any_node.items():
         if kinds:
             # With one node, every endpoint is local.
-            cause = proxy if len(any_node) > 1 else f"{proxy} Or: {bridge}"
-            findings.append(Finding((node,), f"its pods do not reach a Service{_only([kinds])}", cause))
+            cause = proxy_cause if len(any_node) > 1 else f"{proxy_cause} Or: {bridge_cause}"
+            findings.append(Finding((node,), f"its pods do not reach a Service{_describe_kinds([kinds])}", cause))
         elif same_node[node]:
-            findings.append(
-                Finding(
-                    (node,),
-                    f"its pods do not reach a Service's endpoint on the same node{_only([same_node[node]])}",
-                    bridge,
-                )
-            )
+            what = f"its pods do not reach a Service's endpoint on the same node{_describe_kinds([same_node[node]])}"
+            findings.append(Finding((node,), what, bridge_cause))
     return merged(findings)
 
 
 def service_from_host(master: str, error: str) -> list[Finding]:
-    """What follows from the error of a master's own request to a Service that pods reach."""
-    cause = "It has no route to the Service network, or its firewall drops the packets. See docs/downloads.md#route-the-service-network."
-    return (
-        [Finding((master,), f"the host does not reach a Service, so its API server reaches no webhook: {error}", cause)]
-        if error
-        else []
+    """Return the findings for the error of a master's own request to a Service that pods reach."""
+    if not error:
+        return []
+    what = f"the host does not reach a Service, so its API server reaches no webhook: {error}"
+    cause = (
+        "It has no route to the Service network, or its firewall drops the packets. "
+        "See docs/downloads.md#route-the-service-network."
     )
+    return [Finding((master,), what, cause)]
 
 
 def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str]) -> list[Finding]:
-    """What follows from look-ups.
+    """Return the findings for look-ups.
 
     Args:
         clients: for each node, the error of each protocol with which its pod does not resolve a Service.
@@ -162,7 +185,8 @@ def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str])
         Finding(
             (node,),
             f"the DNS server on this node does not resolve a new Service: {error}",
-            "The network of the node is broken, or CoreDNS does not reach the API. Read kubectl logs -n kube-system -l k8s-app=kube-dns.",
+            "The network of the node is broken, or CoreDNS does not reach the API. "
+            "Read kubectl logs -n kube-system -l k8s-app=kube-dns.",
         )
         for node, error in servers.items()
         if error
@@ -171,11 +195,17 @@ def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str])
         # Any client may have got the broken server, so their failures say nothing about their nodes.
         return merged(findings)
     if not servers:
-        cause = "No CoreDNS pod is ready. See kubectl get pods -n kube-system -l k8s-app=kube-dns, and run the playbook site."
+        cause = (
+            "No CoreDNS pod is ready. "
+            "See kubectl get pods -n kube-system -l k8s-app=kube-dns, and run the playbook site."
+        )
     else:
-        cause = "The DNS servers work. Check clusterDNS of the kubelet, the Service kube-dns, and NetworkPolicies in kube-system."
+        cause = (
+            "The DNS servers work. "
+            "Check clusterDNS of the kubelet, the Service kube-dns, and NetworkPolicies in kube-system."
+        )
     findings = [
-        Finding((node,), f"its pods do not resolve a Service{_only([errors])}: {min(errors.values())}", cause)
+        Finding((node,), f"its pods do not resolve a Service{_describe_kinds([errors])}: {min(errors.values())}", cause)
         for node, errors in clients.items()
         if errors
     ]

@@ -20,11 +20,13 @@ Object = Mapping[str, Any]
 POD_CAUSES = (
     (
         ("ErrImage", "ImagePull", "pull image"),
-        "The node lacks the image, and cannot pull it. Check its way to the registry. With image archives, run systemctl restart container-images there.",
+        "The node lacks the image, and cannot pull it. Check its way to the registry. "
+        "With image archives, run systemctl restart container-images there.",
     ),
     (
         ("sandbox", "NetworkNotReady", "network is not ready"),
-        "The CNI plugin or the container runtime fails, for example after the pod subnet of the node has changed. Run the playbook site.",
+        "The CNI plugin or the container runtime fails, "
+        "for example after the pod subnet of the node has changed. Run the playbook site.",
     ),
     (
         ("Evicted", "Pressure"),
@@ -52,68 +54,59 @@ def select(
         seed: another one gives another sample.
     """
     known = {node["metadata"]["name"]: node for node in nodes}
-    problems = {name: _node_finding(name, known.get(name)) for name in sorted(wanted)}
-    findings = merged(finding for found in problems.values() for finding in found)
-    ready = [name for name, found in problems.items() if not found]
+    problems = {name: _judge_node(name, known.get(name)) for name in sorted(wanted)}
+    findings = merged(finding for finding in problems.values() if finding)
+    ready = [name for name, finding in problems.items() if not finding]
     left_out = [name for name in ready if not cordoned and (known[name].get("spec") or {}).get("unschedulable")]
     usable = {name: known[name] for name in sorted(set(ready).difference(left_out))}
-    chosen = _sample(usable, runner=runner, size=size, seed=seed)
+    chosen = _choose_sample(usable, runner=runner, size=size, seed=seed)
     summary = f"{len(ready)} of {count(len(wanted), 'node')}"
     if left_out:
         summary += f"; cordoned and left out: {show_hosts(left_out)}"
     if len(chosen) < len(usable):
         summary += f"; the test uses a sample of {len(chosen)}"
     if left_out and not chosen:
-        findings.append(
-            Finding(
-                tuple(left_out), "every Ready node is cordoned", "Uncordon a node, or add -e smoke_test_cordoned=true."
-            )
-        )
+        remedy = "Uncordon a node, or add -e smoke_test_cordoned=true."
+        findings.append(Finding(tuple(left_out), "every Ready node is cordoned", remedy))
     return Outcome(chosen, summary, findings)
 
 
-def _node_finding(name: str, node: Object | None) -> list[Finding]:
+def _judge_node(name: str, node: Object | None) -> Finding | None:
     if node is None:
-        return [
-            Finding(
-                (name,),
-                "the cluster has no such Node",
-                "The Node was deleted, or the host has never joined. Run the playbook site.",
-            )
-        ]
+        cause = "The Node was deleted, or the host has never joined. Run the playbook site."
+        return Finding((name,), "the cluster has no such Node", cause)
     ready = _readiness.condition(node, "Ready")
     if ready.get("status") == "True":
-        return []
-    what = f"NotReady: {one_line(_readiness.explanation(ready, absent='the kubelet has never reported'))}"
+        return None
+    reason = _readiness.explanation(ready, absent="the kubelet has never reported")
     if ready.get("status") == "False":
-        return [
-            Finding(
-                (name,),
-                what,
-                "The container runtime or the network of the node is down. See docs/troubleshooting.md#a-node-is-notready.",
-            )
-        ]
-    return [
-        Finding(
-            (name,),
-            what,
-            "The host or its kubelet is down, or does not reach the API. See docs/troubleshooting.md#a-node-is-notready.",
+        cause = (
+            "The container runtime or the network of the node is down. See docs/troubleshooting.md#a-node-is-notready."
         )
-    ]
+    else:
+        cause = (
+            "The host or its kubelet is down, or does not reach the API. "
+            "See docs/troubleshooting.md#a-node-is-notready."
+        )
+    return Finding((name,), f"NotReady: {one_line(reason)}", cause)
 
 
-def _sample(nodes: Mapping[str, Object], *, runner: str, size: int, seed: str) -> list[str]:
+def _choose_sample(nodes: Mapping[str, Object], *, runner: str, size: int, seed: str) -> list[str]:
     """Take nodes from each zone, architecture and container runtime in turn."""
     kinds: dict[tuple[Any, ...], list[str]] = {}
-    for name in sorted(nodes, key=lambda name: (name != runner, hashlib.sha256(f"{seed} {name}".encode()).digest())):
-        labels, info = nodes[name]["metadata"].get("labels") or {}, nodes[name]["status"].get("nodeInfo") or {}
+    shuffled = sorted(nodes, key=lambda name: (name != runner, hashlib.sha256(f"{seed} {name}".encode()).digest()))
+    for name in shuffled:
+        labels = nodes[name]["metadata"].get("labels") or {}
+        info = nodes[name]["status"].get("nodeInfo") or {}
         kind = (
             labels.get("topology.kubernetes.io/zone"),
             info.get("architecture"),
             info.get("containerRuntimeVersion"),
         )
         kinds.setdefault(kind, []).append(name)
-    in_turn = [name for names in itertools.zip_longest(*kinds.values()) for name in names if name]
+    in_turn = []
+    for names in itertools.zip_longest(*kinds.values()):
+        in_turn += [name for name in names if name]
     return sorted(in_turn[:size])
 
 
@@ -126,13 +119,14 @@ def has_ended(pod: Object) -> bool:
 
 
 def found_no_room(pod: Object) -> bool:
-    """Whether the kubelet has refused a pod because the node runs as many as it may. This is no fault."""
+    """Return whether the kubelet has refused a pod because the node runs as many as it may. This is no fault."""
     return (pod.get("status") or {}).get("reason") == "OutOfpods"
 
 
 def pod_finding(pod: Object, *, events: Iterable[Object]) -> Finding:
-    """Why a pod is not ready. Only its warning events say why a sandbox cannot be created."""
-    name, node = pod["metadata"]["name"], pod["spec"].get("nodeName")
+    """Return why a pod is not ready. Only its warning events say why a sandbox cannot be created."""
+    name = pod["metadata"]["name"]
+    node = pod["spec"].get("nodeName")
     warnings = [
         str(event.get("message")) for event in events if (event.get("involvedObject") or {}).get("name") == name
     ]
@@ -140,20 +134,23 @@ def pod_finding(pod: Object, *, events: Iterable[Object]) -> Finding:
     text = f"{(pod.get('status') or {}).get('reason', '')} {state} {' '.join(warnings)}"
     what = f"a pod does not start: {one_line(warnings[-1] if warnings else state)}"
     if not node:
-        return Finding(
-            (), what, "The scheduler finds no node, or does not run. Read journalctl -u kube-scheduler on the masters."
-        )
-    return Finding(
-        (node,), what, next((cause for words, cause in POD_CAUSES if any(word in text for word in words)), POD_CAUSE)
-    )
+        cause = "The scheduler finds no node, or does not run. Read journalctl -u kube-scheduler on the masters."
+        return Finding((), what, cause)
+    for keywords, cause in POD_CAUSES:
+        if any(keyword in text for keyword in keywords):
+            return Finding((node,), what, cause)
+    return Finding((node,), what, POD_CAUSE)
 
 
 def access_finding(node: str, *, logs: str, execute: str) -> list[Finding]:
-    """What follows from the errors of logs and exec on a node."""
+    """Return the findings for the errors of logs and exec on a node."""
     if not logs and not execute:
         return []
     if not logs:
-        cause = "The streaming server of the container runtime fails, or a policy forbids exec. Read the journal of the runtime there."
+        cause = (
+            "The streaming server of the container runtime fails, or a policy forbids exec. "
+            "Read the journal of the runtime there."
+        )
         return [Finding((node,), f"exec fails: {one_line(execute)}", cause)]
     if "x509" in logs or "tls:" in logs:
         cause = "The API server and the kubelet do not accept each other's certificate. Run the playbook site."
@@ -161,4 +158,5 @@ def access_finding(node: str, *, logs: str, execute: str) -> list[Finding]:
         cause = "The API server has no rights on the kubelet. The playbook site restores its ClusterRoleBinding."
     else:
         cause = "The API server does not reach the kubelet. Check that firewalls allow TCP port 10250 from the masters."
-    return [Finding((node,), f"logs {'and exec ' if execute else ''}fail: {one_line(logs)}", cause)]
+    commands = "logs and exec" if execute else "logs"
+    return [Finding((node,), f"{commands} fail: {one_line(logs)}", cause)]

@@ -3,8 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the objects that the smoke test creates.
 
-The pods run CoreDNS, because every node has its image or can pull it: with each container runtime and architecture, and without the Internet.
-A server answers a DNS query with its own name. A client also forwards queries, and the name in a query selects the target. So the answer to a query
+The pods run CoreDNS, because every node has its image or can pull it: with each container runtime and architecture, and
+without the Internet.
+A server answers a DNS query with its own name. A client also forwards queries, and the name in a query selects the
+target. So the answer to a query
 that is sent to a client proves the path from this pod to the target, over the protocol of the query.
 Only the pods with a volume need a shell. They run the image with which the add-on creates volumes.
 """
@@ -19,9 +21,12 @@ from typing import Any
 
 PREFIX = "quorate-smoke-test-"
 LABEL = "quorate.io/smoke-test"
-"""Label of the namespace and of the PriorityClass. On a pod, its value is the part that the pod plays."""
+"""Label of the namespace and of the PriorityClass. On a pod, its value is the role of the pod in the test."""
 ENDPOINT = "quorate.io/endpoint"
-"""Label that makes a server an endpoint. Servers on a broken node do not get it, or Services would fail from all nodes."""
+"""Label that makes a server an endpoint.
+
+Servers on a broken node do not get it, or Services would fail from all nodes.
+"""
 HOSTNAME = "kubernetes.io/hostname"
 
 PROGRAM = "/coredns"
@@ -30,12 +35,18 @@ PORT = 1053
 HEALTH_PORT = 8080
 SERVICE_PORT = 53
 
-SERVER, CLIENT, PLACEMENT = "server", "client", "placement"
-ANY_NODE, SAME_NODE, ROLLING = "any-node", "same-node", "rolling"
+SERVER = "server"
+CLIENT = "client"
+PLACEMENT = "placement"
+ANY_NODE = "any-node"
+SAME_NODE = "same-node"
+ROLLING = "rolling"
 """Names of the Services. The Deployment is named like its Service."""
-BALANCED, WEB = "balanced", "web"
+BALANCED = "balanced"
+WEB = "web"
 """Names of the Service of type LoadBalancer, and of the one behind Traefik and its routes."""
-WRITER, READER = "writer", "reader"
+WRITER = "writer"
+READER = "reader"
 
 STORAGE_CLASS = "local-path"
 TRAEFIK = {"name": "traefik", "namespace": "kube-system"}
@@ -50,25 +61,26 @@ TOLERATE_ALL = ({"operator": "Exists"},)
 Object = dict[str, Any]
 
 
-def pod_name(part: str, node: str) -> str:
-    """Name of the server or client of a node. The name of a node may be too long for a label."""
-    return f"{part}-{hashlib.sha256(node.encode()).hexdigest()[:10]}"
+def pod_name(role: str, node: str) -> str:
+    """Return the name of the server or client of a node. The name of a node may be too long for a label."""
+    return f"{role}-{hashlib.sha256(node.encode()).hexdigest()[:10]}"
 
 
 def is_own_claim(reference: Mapping[str, Any]) -> bool:
-    """Whether the claimRef of a volume is that of a smoke test, of this run or an earlier one."""
-    return reference.get("name") == reference.get("namespace") and bool(
-        re.fullmatch(f"{PREFIX}[0-9a-f]+", reference.get("name", ""))
-    )
+    """Return whether the claimRef of a volume is that of a smoke test, of this run or an earlier one."""
+    if reference.get("name") != reference.get("namespace"):
+        return False
+    return bool(re.fullmatch(f"{PREFIX}[0-9a-f]+", reference.get("name", "")))
 
 
 def question(target: str = "", *, large: bool = False) -> str:
-    """The DNS name that a client forwards to a target. Without a target, the pod answers itself."""
-    return ".".join(filter(None, ["large" if large else "small", target, ZONE]))
+    """Return the DNS name that a client forwards to a target. Without a target, the pod answers itself."""
+    size = "large" if large else "small"
+    return f"{size}.{target}.{ZONE}" if target else f"{size}.{ZONE}"
 
 
 def server_corefile(answer: str) -> str:
-    """Configuration of a pod that answers with this text."""
+    """Return the configuration of a pod that answers with this text."""
     padding = " ".join(["x" * 250] * 16)
     return f"""{ZONE}:{PORT} {{
     health :{HEALTH_PORT}
@@ -85,29 +97,36 @@ def server_corefile(answer: str) -> str:
 
 
 def client_corefile(answer: str, *, targets: Mapping[str, str], domain: str) -> str:
-    """Configuration of a pod that also forwards to targets, given as ADDRESS:PORT, and to the DNS server that its kubelet has set."""
-    upstreams = {**{f"{name}.{ZONE}": address for name, address in targets.items()}, domain: "/etc/resolv.conf"}
+    """Return the configuration of a pod that also forwards to targets, given as ADDRESS:PORT, and to the DNS server
+    that its kubelet has set.
+    """
+    upstreams = {f"{name}.{ZONE}": address for name, address in targets.items()}
+    upstreams[domain] = "/etc/resolv.conf"
     # Each query gets a new connection, so that a Service chooses its endpoint again. There are no health checks.
-    return server_corefile(answer) + "".join(
+    blocks = [
         f"{zone}:{PORT} {{\n    forward . {upstream} {{\n        expire 1ns\n        max_fails 0\n    }}\n}}\n"
         for zone, upstream in upstreams.items()
-    )
+    ]
+    return server_corefile(answer) + "".join(blocks)
 
 
 def on_nodes(names: Iterable[str]) -> Object:
-    """Affinity to any of these nodes. A term may name only one."""
+    """Return the affinity to any of these nodes. A term may name only one."""
     terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [name]}]} for name in names]
     return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}}
 
 
 def on_hostname(value: str) -> Object:
-    """Affinity to the node with this label."""
+    """Return the affinity to the node with this label."""
     terms = [{"matchExpressions": [{"key": HOSTNAME, "operator": "In", "values": [value]}]}]
     return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}}
 
 
 def beside_server(node: str) -> Object:
-    """The value of podAffinity or podAntiAffinity for the server of a node. It applies only to the namespace of the test."""
+    """Return the value of podAffinity or podAntiAffinity for the server of a node.
+
+    It applies only to the namespace of the test.
+    """
     term = {"topologyKey": HOSTNAME, "labelSelector": {"matchLabels": {"name": pod_name(SERVER, node)}}}
     return {"requiredDuringSchedulingIgnoredDuringExecution": [term]}
 
@@ -126,8 +145,8 @@ class Objects:
     image: str
     lifetime: int
 
-    def foundation(self) -> list[Object]:
-        """What has to exist before the first pod."""
+    def build_prerequisites(self) -> list[Object]:
+        """Return what has to exist before the first pod."""
         labels = {LABEL: "true"}
         return [
             {
@@ -146,36 +165,36 @@ class Objects:
                 "preemptionPolicy": "Never",
             },
             # The default one would need the controller manager, which a later check tests.
-            {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": self._metadata("smoke-test")},
+            {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": self._build_metadata("smoke-test")},
         ]
 
-    def services(self) -> list[Object]:
+    def build_services(self) -> list[Object]:
         return [
-            self._service(ANY_NODE, selector={ENDPOINT: "true"}),
-            self._service(SAME_NODE, selector={ENDPOINT: "true"}, internalTrafficPolicy="Local"),
-            self._service(ROLLING, selector={LABEL: ROLLING}),
+            self._build_service(ANY_NODE, selector={ENDPOINT: "true"}),
+            self._build_service(SAME_NODE, selector={ENDPOINT: "true"}, internalTrafficPolicy="Local"),
+            self._build_service(ROLLING, selector={LABEL: ROLLING}),
         ]
 
-    def server(self, node: str) -> Object:
+    def build_server(self, node: str) -> Object:
         name = pod_name(SERVER, node)
-        return self._pod(name, part=SERVER, corefile=server_corefile(name), spec={"nodeName": node}, requests={})
+        return self._build_pod(name, role=SERVER, corefile=server_corefile(name), spec={"nodeName": node}, requests={})
 
-    def client(self, node: str, *, targets: Mapping[str, str], domain: str) -> Object:
+    def build_client(self, node: str, *, targets: Mapping[str, str], domain: str) -> Object:
         name = pod_name(CLIENT, node)
         corefile = client_corefile(name, targets=targets, domain=domain)
-        return self._pod(name, part=CLIENT, corefile=corefile, spec={"nodeName": node}, requests={})
+        return self._build_pod(name, role=CLIENT, corefile=corefile, spec={"nodeName": node}, requests={})
 
-    def placement(self, name: str, *, spec: Mapping[str, Any], requests: Mapping[str, str]) -> Object:
-        """A pod for the scheduler."""
-        return self._pod(name, part=PLACEMENT, corefile=server_corefile(name), spec=spec, requests=requests)
+    def build_scheduler_pod(self, name: str, *, spec: Mapping[str, Any], requests: Mapping[str, str]) -> Object:
+        """Return a pod for the scheduler."""
+        return self._build_pod(name, role=PLACEMENT, corefile=server_corefile(name), spec=spec, requests=requests)
 
-    def deployment(self, version: str, *, nodes: Sequence[str]) -> Object:
-        """Two pods on these nodes that answer with their version."""
-        spec = self._spec(requests={}, lifecycle={"preStop": {"sleep": {"seconds": DRAIN_SECONDS}}})
+    def build_deployment(self, version: str, *, nodes: Sequence[str]) -> Object:
+        """Return a Deployment with two pods on these nodes that answer with their version."""
+        spec = self._build_pod_spec(requests={}, lifecycle={"preStop": {"sleep": {"seconds": DRAIN_SECONDS}}})
         return {
             "apiVersion": "apps/v1",
             "kind": "Deployment",
-            "metadata": self._metadata(ROLLING),
+            "metadata": self._build_metadata(ROLLING),
             "spec": {
                 "replicas": 2,
                 "selector": {"matchLabels": {LABEL: ROLLING}},
@@ -187,8 +206,12 @@ class Objects:
             },
         }
 
-    def claim(self) -> Object:
-        """It is named like its namespace. That identifies its volume after a killed run, because a volume gets no labels from its claim."""
+    def build_claim(self) -> Object:
+        """Return the PersistentVolumeClaim.
+
+        It is named like its namespace. That identifies its volume after a killed run, because a volume gets no labels
+        from its claim.
+        """
         spec = {
             "storageClassName": STORAGE_CLASS,
             "accessModes": ["ReadWriteOnce"],
@@ -197,16 +220,19 @@ class Objects:
         return {
             "apiVersion": "v1",
             "kind": "PersistentVolumeClaim",
-            "metadata": self._metadata(self.namespace),
+            "metadata": self._build_metadata(self.namespace),
             "spec": spec,
         }
 
-    def volume_user(self, part: str, *, image: str, nodes: Sequence[str]) -> Object:
-        """The pod that writes to the volume, or the one that reads it. The scheduler has to place it, or the claim is not bound."""
-        script = {WRITER: 'echo "$0" > proof', READER: 'read -r found < proof && test "$found" = "$0"'}[part]
-        spec = self._spec(
+    def build_volume_pod(self, role: str, *, image: str, nodes: Sequence[str]) -> Object:
+        """Return the pod that writes to the volume, or the one that reads it.
+
+        The scheduler has to place it, or the claim is not bound.
+        """
+        script = {WRITER: 'echo "$0" > proof', READER: 'read -r found < proof && test "$found" = "$0"'}[role]
+        spec = self._build_pod_spec(
             requests={},
-            name=part,
+            name=role,
             image=image,
             command=["sh", "-c"],
             args=[script, self.namespace],
@@ -220,23 +246,23 @@ class Objects:
             "affinity": on_nodes(nodes),
             "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": self.namespace}}],
         }
-        return self._pod(part, part=part, corefile="", spec=spec, requests={})
+        return self._build_pod(role, role=role, corefile="", spec=spec, requests={})
 
-    def load_balancer(self) -> Object:
-        return self._service(
+    def build_load_balancer(self) -> Object:
+        return self._build_service(
             BALANCED, selector={ENDPOINT: "true"}, type="LoadBalancer", allocateLoadBalancerNodePorts=False
         )
 
-    def web_service(self) -> Object:
-        return self._service(
+    def build_web_service(self) -> Object:
+        return self._build_service(
             WEB, selector={ENDPOINT: "true"}, ports=[{"name": "http", "protocol": "TCP", "port": HEALTH_PORT}]
         )
 
-    def host(self, kind: str) -> str:
-        """The host name of a route. It is unique, so that the route takes no request from the user's."""
+    def build_host_name(self, kind: str) -> str:
+        """Return the host name of a route. It is unique, so that the route takes no request from the user's."""
         return f"{kind.lower()}.{self.namespace}.{ZONE}"
 
-    def routes(self) -> list[Object]:
+    def build_routes(self) -> list[Object]:
         path = {
             "path": "/",
             "pathType": "Prefix",
@@ -244,24 +270,29 @@ class Objects:
         }
         ingress = {
             "ingressClassName": TRAEFIK["name"],
-            "rules": [{"host": self.host("Ingress"), "http": {"paths": [path]}}],
+            "rules": [{"host": self.build_host_name("Ingress"), "http": {"paths": [path]}}],
         }
         rule = {"backendRefs": [{"name": WEB, "port": HEALTH_PORT}]}
-        route = {"parentRefs": [TRAEFIK], "hostnames": [self.host("HTTPRoute")], "rules": [rule]}
+        route = {"parentRefs": [TRAEFIK], "hostnames": [self.build_host_name("HTTPRoute")], "rules": [rule]}
         return [
-            {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": self._metadata(WEB), "spec": ingress},
+            {
+                "apiVersion": "networking.k8s.io/v1",
+                "kind": "Ingress",
+                "metadata": self._build_metadata(WEB),
+                "spec": ingress,
+            },
             {
                 "apiVersion": "gateway.networking.k8s.io/v1",
                 "kind": "HTTPRoute",
-                "metadata": self._metadata(WEB),
+                "metadata": self._build_metadata(WEB),
                 "spec": route,
             },
         ]
 
-    def _metadata(self, name: str) -> Object:
+    def _build_metadata(self, name: str) -> Object:
         return {"name": name, "namespace": self.namespace}
 
-    def _service(self, name: str, *, selector: Mapping[str, str], **spec: Any) -> Object:
+    def _build_service(self, name: str, *, selector: Mapping[str, str], **spec: Any) -> Object:
         ports = [
             {"name": kind.lower(), "protocol": kind, "port": SERVICE_PORT, "targetPort": PORT}
             for kind in ("TCP", "UDP")
@@ -269,23 +300,23 @@ class Objects:
         return {
             "apiVersion": "v1",
             "kind": "Service",
-            "metadata": self._metadata(name),
+            "metadata": self._build_metadata(name),
             "spec": {"selector": dict(selector), "ports": ports, **spec},
         }
 
-    def _pod(
-        self, name: str, *, part: str, corefile: str, spec: Mapping[str, Any], requests: Mapping[str, str]
+    def _build_pod(
+        self, name: str, *, role: str, corefile: str, spec: Mapping[str, Any], requests: Mapping[str, str]
     ) -> Object:
         return {
             "apiVersion": "v1",
             "kind": "Pod",
             "metadata": {
-                **self._metadata(name),
-                "labels": {LABEL: part, "name": name},
+                **self._build_metadata(name),
+                "labels": {LABEL: role, "name": name},
                 "annotations": {"corefile": corefile},
             },
             "spec": {
-                **self._spec(requests=requests),
+                **self._build_pod_spec(requests=requests),
                 "restartPolicy": "Never",
                 "activeDeadlineSeconds": self.lifetime,
                 "terminationGracePeriodSeconds": 1,
@@ -293,7 +324,7 @@ class Objects:
             },
         }
 
-    def _spec(self, *, requests: Mapping[str, str], **container: Any) -> Object:
+    def _build_pod_spec(self, *, requests: Mapping[str, str], **container: Any) -> Object:
         corefile = {"path": "Corefile", "fieldRef": {"fieldPath": "metadata.annotations['corefile']"}}
         return {
             "priorityClassName": self.namespace,
@@ -325,7 +356,7 @@ class Objects:
                     "securityContext": {
                         "allowPrivilegeEscalation": False,
                         "readOnlyRootFilesystem": True,
-                        # The program has this file capability, and the kernel does not run it without.
+                        # The binary has this file capability, and the kernel does not run it without.
                         "capabilities": {"drop": ["ALL"], "add": ["NET_BIND_SERVICE"]},
                     },
                     "volumeMounts": [{"name": "config", "mountPath": "/etc/coredns", "readOnly": True}],

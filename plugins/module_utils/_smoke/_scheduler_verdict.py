@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the pods that test the scheduler, and where each one has to run.
 
-Each rule is tested with a pod that it allows and with one that it forbids. No node is changed, so taints are tested only if a node has one.
+Each rule is tested with a pod that it allows and with one that it forbids. No node is changed, so taints are tested
+only if a node has one.
 """
 
 from __future__ import annotations
@@ -28,38 +29,44 @@ class Case:
 
     Attributes:
         name: name of the pod.
-        words: what is special about it.
+        description: what is special about it.
         allowed: the nodes where it may run. Empty if it has to stay Pending.
         spec: fields of its spec.
         requests: its resource requests.
     """
 
     name: str
-    words: str
+    description: str
     allowed: Sequence[str]
     spec: Mapping[str, Any]
     requests: Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 
 def tainted(nodes: Mapping[str, Object]) -> list[str]:
-    """The nodes with a taint that keeps pods away. Taints of Kubernetes itself come and go, and pods tolerate some by default."""
-    return [
-        name
-        for name, node in nodes.items()
-        if any(
-            taint["effect"] != "PreferNoSchedule" and not taint["key"].startswith("node.kubernetes.io/")
-            for taint in (node.get("spec") or {}).get("taints") or []
-        )
-    ]
+    """Return the nodes with a taint that keeps pods away.
+
+    Taints of Kubernetes itself come and go, and pods tolerate some by default.
+    """
+    names = []
+    for name, node in nodes.items():
+        taints = (node.get("spec") or {}).get("taints") or []
+        if any(_keeps_pods_away(taint) for taint in taints):
+            names.append(name)
+    return names
+
+
+def _keeps_pods_away(taint: Mapping[str, str]) -> bool:
+    return taint["effect"] != "PreferNoSchedule" and not taint["key"].startswith("node.kubernetes.io/")
 
 
 def cases(nodes: Mapping[str, Object]) -> list[Case]:
-    """The pods for these nodes, each of which runs a server."""
-    first, last = min(nodes), max(nodes)
+    """Return the pods for these nodes, each of which runs a server."""
+    first = min(nodes)
+    last = max(nodes)
     anywhere = {"affinity": _objects.on_nodes(nodes)}
     hostname = (nodes[last]["metadata"].get("labels") or {}).get(_objects.HOSTNAME, last)
     apart = {**_objects.on_nodes([last]), "podAntiAffinity": _objects.beside_server(last)}
-    found = [
+    all_cases = [
         Case("fits", "requests 1 MiB of memory", list(nodes), anywhere, {"memory": "1Mi"}),
         Case("too-large", "requests a million CPUs", [], anywhere, {"cpu": "1000000"}),
         Case("node-affinity", f"has a node affinity to {last}", [last], {"affinity": _objects.on_hostname(hostname)}),
@@ -77,37 +84,39 @@ def cases(nodes: Mapping[str, Object]) -> list[Case]:
         ),
         Case("anti-affinity", f"has an anti-affinity to a pod on {last}, and no other node", [], {"affinity": apart}),
     ]
-    for name in tainted(nodes)[:1]:
-        there = {"affinity": _objects.on_nodes([name])}
-        found += [
-            Case("tolerant", f"tolerates the taints of {name}", [name], there),
-            Case("intolerant", f"does not tolerate the taints of {name}", [], {**there, "tolerations": []}),
+    tainted_nodes = tainted(nodes)
+    if tainted_nodes:
+        name = tainted_nodes[0]
+        on_tainted_node = {"affinity": _objects.on_nodes([name])}
+        all_cases += [
+            Case("tolerant", f"tolerates the taints of {name}", [name], on_tainted_node),
+            Case("intolerant", f"does not tolerate the taints of {name}", [], {**on_tainted_node, "tolerations": []}),
         ]
-    return found
+    return all_cases
 
 
 def is_decided(case: Case, pod: Object) -> bool:
-    """Whether waiting can change the verdict no more. The scheduler tries again after a refusal, so that is final only where it is right."""
+    """Return whether waiting can change the verdict no more.
+
+    The scheduler tries again after a refusal, so that is final only where it is right.
+    """
     return bool(pod["spec"].get("nodeName")) or (not case.allowed and _is_refused(pod))
 
 
 def findings(case: Case, pod: Object) -> list[Finding]:
-    """What is wrong with the place of a pod."""
+    """Return what is wrong with the place of a pod."""
     node = pod["spec"].get("nodeName")
     if node:
-        return [] if node in case.allowed else [Finding((node,), f"it got a pod that {case.words}", CONFIGURATION)]
+        return (
+            [] if node in case.allowed else [Finding((node,), f"it got a pod that {case.description}", CONFIGURATION)]
+        )
     scheduled = _readiness.condition(pod, "PodScheduled")
     if not scheduled:
-        return [
-            Finding(
-                (),
-                "no scheduler looks at new pods",
-                "No kube-scheduler runs or holds the lease. Read its journal on the masters.",
-            )
-        ]
+        cause = "No kube-scheduler runs or holds the lease. Read its journal on the masters."
+        return [Finding((), "no scheduler looks at new pods", cause)]
     if not case.allowed and _is_refused(pod):
         return []
-    what = f"a pod that {case.words} stays Pending: {one_line(_readiness.explanation(scheduled, absent=''))}"
+    what = f"a pod that {case.description} stays Pending: {one_line(_readiness.explanation(scheduled, absent=''))}"
     return [Finding(tuple(case.allowed), what, f"The node is full. If not: {CONFIGURATION}")]
 
 

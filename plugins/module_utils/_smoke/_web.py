@@ -11,7 +11,7 @@ PORTS = {"http": 80, "https": 443}
 
 
 def problem(address: str, host: str) -> str:
-    """Why a request for a host name does not get the answer of CoreDNS; empty if it does."""
+    """Return why a request for a host name does not get the answer of CoreDNS; empty if it does."""
     for scheme, port in PORTS.items():
         # No certificate is valid for the host name of the test, and the request has no secret.
         answer = _http.http_request(
@@ -20,6 +20,6 @@ def problem(address: str, host: str) -> str:
         # Users may redirect all requests to HTTPS.
         if not 300 <= answer.status < 400:
             break
-    if (answer.status, answer.body) == (200, "OK"):
+    if answer.status == 200 and answer.body == "OK":
         return ""
     return f"HTTP {answer.status} {answer.body.strip()[:60]!r}" if answer.status else answer.body

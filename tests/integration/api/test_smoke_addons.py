@@ -77,7 +77,7 @@ def begin(cluster, monkeypatch):
     def create(meanwhile=lambda: None, *, seconds=0):
         objects = _objects.Objects(_objects.PREFIX + secrets.token_hex(3), "example.com/coredns", lifetime=600)
         api = _cluster.Cluster(cluster.client(), objects.namespace)
-        for thing in objects.foundation():
+        for thing in objects.build_prerequisites():
             api.apply(thing)
         monkeypatch.setattr(
             _cluster, "wait", lambda done, seconds: wait(lambda: meanwhile() or done(), seconds=seconds)
@@ -152,17 +152,19 @@ def test_volume_is_used_and_deleted(cluster, begin, tmp_path, is_corrupt, expect
 
     checks = begin(meanwhile, seconds=120)
     namespace = checks.objects.namespace
-    assert said(checks.storage(image="example.com/busybox", masters=[])) == expected
+    assert said(checks.check_storage(image="example.com/busybox", masters=[])) == expected
     checks.cluster.remove(namespace)
     harness.wait_for(
-        lambda: namespace not in checks.cluster.tests(_client.NAMESPACES), description="the end of the namespace"
+        lambda: namespace not in checks.cluster.list_tests(_client.NAMESPACES), description="the end of the namespace"
     )
-    assert checks.volumes_left() == []
+    assert checks.await_volume_deletion() == []
     assert namespace not in cluster.kubectl("get", "persistentvolumes")
 
 
 def test_claim_without_a_provisioner(begin):
-    assert said(begin().storage(image="example.com/busybox", masters=[NODE])).startswith("failed: a claim is not bound")
+    assert said(begin().check_storage(image="example.com/busybox", masters=[NODE])).startswith(
+        "failed: a claim is not bound"
+    )
 
 
 def test_only_volumes_of_tests_are_discarded(cluster, begin):
@@ -175,7 +177,7 @@ def test_only_volumes_of_tests_are_discarded(cluster, begin):
     }
     for volume, (namespace, name) in claims.items():
         provision(cluster, volume, {"namespace": namespace, "name": name, "uid": "1"})
-    assert [finding.what for finding in begin().volumes_left()] == [
+    assert [finding.what for finding in begin().await_volume_deletion()] == [
         "the PersistentVolume killed of a test is not deleted"
     ]
     policies = [
@@ -204,7 +206,7 @@ def test_load_balancer(cluster, begin, events, has_pool, error, expected):
 
     checks, client = begin(allocate), cluster.client()
     service, pool = (
-        checks.cluster.path("Service", _objects.BALANCED),
+        checks.cluster.build_path("Service", _objects.BALANCED),
         _cluster.ADDRESS_POOLS.path(name="a", namespace="default"),
     )
     client.delete(pool)
@@ -214,10 +216,10 @@ def test_load_balancer(cluster, begin, events, has_pool, error, expected):
             {"apiVersion": "metallb.io/v1beta1", "kind": "IPAddressPool", "metadata": {"name": "a"}},
             manager="test",
         )
-    event = {"apiVersion": "v1", "kind": "Event", "involvedObject": checks.objects.load_balancer()["metadata"]}
+    event = {"apiVersion": "v1", "kind": "Event", "involvedObject": checks.objects.build_load_balancer()["metadata"]}
     for reason, message in events.items():
         checks.cluster.apply({**event, "metadata": {"name": reason.lower()}, "reason": reason, "message": message})
-    assert said(checks.load_balancer(lambda _query: error)).startswith(expected)
+    assert said(checks.check_load_balancer(lambda _query: error)).startswith(expected)
     assert client.get(service) is None
 
 
@@ -236,4 +238,4 @@ def test_each_kind_of_route_has_to_answer(cluster, begin, monkeypatch, served, e
         "problem",
         lambda _address, host: "" if host in str(cluster.get(served, "--all-namespaces")) else "HTTP 404",
     )
-    assert said(checks.ingress()).startswith(expected)
+    assert said(checks.check_ingress()).startswith(expected)

@@ -168,9 +168,9 @@ def test_playbook_removes_what_a_killed_run_has_left_also_if_it_fails(cluster: h
             "metadata": {"name": "smoke-labelled", "labels": {_objects.LABEL: "true"}},
         },
     ]
-    cluster.create(*killed.foundation(), *foreign)
+    cluster.create(*killed.build_prerequisites(), *foreign)
     harness.wait_for(
-        lambda: bool(cluster.kubectl("create", "-f-", stdin=json.dumps(killed.server(NODES[1])), check=False)),
+        lambda: bool(cluster.kubectl("create", "-f-", stdin=json.dumps(killed.build_server(NODES[1])), check=False)),
         description="a pod",
     )
     before = remains(cluster)

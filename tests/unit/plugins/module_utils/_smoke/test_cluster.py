@@ -33,7 +33,7 @@ def test_lasting_refusal_is_an_error(client: mock.Mock, monkeypatch: pytest.Monk
 def test_deleted_pod_is_an_error(client: mock.Mock) -> None:
     client.collection.return_value = [POD]
     with pytest.raises(_client.KubernetesError, match="The pod b "):
-        _cluster.Cluster(client, "test").pods("server", names=["a", "b"])
+        _cluster.Cluster(client, "test").list_pods("server", names=["a", "b"])
 
 
 def test_only_ready_dns_servers_are_asked(client: mock.Mock) -> None:
@@ -43,4 +43,4 @@ def test_only_ready_dns_servers_are_asked(client: mock.Mock) -> None:
     ]
     ports = [{"port": 9153, "protocol": "TCP"}, {"port": 1053, "protocol": "UDP"}]
     client.collection.return_value = [{"ports": ports, "endpoints": endpoints}, {"ports": None, "endpoints": None}]
-    assert _cluster.Cluster(client, "test").dns_servers() == [("m1", "10.244.1.2", 1053)]
+    assert _cluster.Cluster(client, "test").list_dns_servers() == [("m1", "10.244.1.2", 1053)]

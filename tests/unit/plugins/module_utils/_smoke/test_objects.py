@@ -11,16 +11,18 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _
 
 OBJECTS = _objects.Objects("quorate-smoke-test-a", "coredns", lifetime=60)
 PODS = {
-    "server": OBJECTS.server("w1")["spec"],
-    "client": OBJECTS.client("w1", targets={}, domain="cluster.local")["spec"],
-    "deployment": OBJECTS.deployment("version-1", nodes=["w1"])["spec"]["template"]["spec"],
+    "server": OBJECTS.build_server("w1")["spec"],
+    "client": OBJECTS.build_client("w1", targets={}, domain="cluster.local")["spec"],
+    "deployment": OBJECTS.build_deployment("version-1", nodes=["w1"])["spec"]["template"]["spec"],
 }
 
 
 @pytest.mark.parametrize("spec", PODS.values(), ids=PODS)
 def test_pods_reserve_nothing_and_yield_to_all_others(spec: dict[str, Any]) -> None:
     (priority,) = (
-        one for one in OBJECTS.foundation() if one["metadata"]["name"] == spec["priorityClassName"] and "value" in one
+        one
+        for one in OBJECTS.build_prerequisites()
+        if one["metadata"]["name"] == spec["priorityClassName"] and "value" in one
     )
     assert priority["value"] < -10
     assert priority["preemptionPolicy"] == "Never"
@@ -35,7 +37,7 @@ def test_pods_without_a_controller_end_by_themselves() -> None:
 
 
 def test_services_open_no_port_of_a_host() -> None:
-    assert {service["spec"].get("type", "ClusterIP") for service in OBJECTS.services()} == {"ClusterIP"}
+    assert {service["spec"].get("type", "ClusterIP") for service in OBJECTS.build_services()} == {"ClusterIP"}
 
 
 def test_names_of_pods_are_dns_labels_for_any_node() -> None:
