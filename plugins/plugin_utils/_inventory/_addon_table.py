@@ -1,7 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the table of add-ons. The variable addons_extra adds the rows of users."""
+"""Private to quorate.kubernetes: declares the built-in add-ons.
+
+Users add their own with addons_extra. The checks of the inventory, the preflight and bundles read this table.
+tests/unit/roles/test_addon_table.py compares it with the templates, and with the lists that hosts need.
+"""
 
 from __future__ import annotations
 
@@ -17,20 +21,25 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._ma
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 EXTRA = "addons_extra"
-INGRESS_PORTS = (80, 443)
 
 
 @dataclasses.dataclass(frozen=True)
 class Addon:
-    """A row.
+    """The declaration of an add-on.
 
     Attributes:
         name: for messages, its record, C(needs) and addons_remove.
         switch: the variable that turns an add-on of the collection on.
         template: the variable that names the template of its objects.
         definitions: the packages with its CustomResourceDefinitions.
-        kind: that of the nodes which get its images.
-        manifests: the keys C(files), C(objects) and C(text) of a row of the user.
+        kind: the kind of host, in the component table, that gets its images. Its smoke test has the same name.
+        product: the name of its software, for messages about its ports.
+        images: each variable that names one of its images, with the package in the component table.
+            An image without a package is added to bundles under its reference.
+        host_ports: the ports that it may take on nodes.
+        host_paths: the fixed paths of nodes that its pods mount.
+        directories: the variables that name its data directories on nodes.
+        manifests: the keys C(files), C(objects) and C(text) of an add-on in addons_extra.
         chart: likewise the keys of a chart.
         needs: the add-ons that are ready before it is applied.
         health: what has to be healthy besides its workloads.
@@ -46,6 +55,11 @@ class Addon:
     template: str = ""
     definitions: tuple[str, ...] = ()
     kind: str = ""
+    product: str = ""
+    images: Mapping[str, str | None] = dataclasses.field(default_factory=dict)
+    host_ports: tuple[int, ...] = ()
+    host_paths: tuple[str, ...] = ()
+    directories: tuple[str, ...] = ()
     manifests: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
     chart: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
     needs: tuple[str, ...] = ()
@@ -57,24 +71,66 @@ class Addon:
     predates_records: bool = False
 
 
-def _of_kind(name: str, kind: str, template: str, *, health: tuple[Sign, ...] = ()) -> Addon:
-    """An add-on whose switch and packages follow from its kind in the table of components, which hosts read too."""
-    packages = _component_table.of_addons()
-    definitions = tuple(one for one in _component_table.on_control_node() if packages.get(one) == kind)
-    return Addon(name, f"addons_{kind}", template, definitions, kind=kind, health=health)
+def _list_definitions(kind: str) -> tuple[str, ...]:
+    """Return the packages with CustomResourceDefinitions that the component table has for a kind of host."""
+    package_kinds = _component_table.of_addons()
+    return tuple(package for package in _component_table.on_control_node() if package_kinds.get(package) == kind)
 
 
-_ROWS = (
-    # Users turn it off to manage the running CoreDNS by other means.
-    Addon("coredns", "addons_coredns", "addons_coredns_template", is_recorded=False),
-    Addon("metrics-server", "addons_metrics_server", "addons_metrics_server_template", predates_records=True),
-    Addon("headlamp", "addons_headlamp", "addons_headlamp_template", predates_records=True),
-    _of_kind("storage", _component_table.STORAGE, "addons_storage_template"),
-    _of_kind("load-balancer", _component_table.ADDRESSES, "addons_load_balancer_template"),
-    _of_kind(
+_ADDONS = (
+    Addon(
+        "coredns",
+        switch="addons_coredns",
+        template="addons_coredns_template",
+        images={"addons_coredns_image": "coredns"},
+        # Users turn it off to manage the running CoreDNS by other means.
+        is_recorded=False,
+    ),
+    Addon(
+        "metrics-server",
+        switch="addons_metrics_server",
+        template="addons_metrics_server_template",
+        images={"addons_metrics_server_image": "metrics_server"},
+        host_paths=("/etc/kubernetes/metrics-server",),
+        predates_records=True,
+    ),
+    Addon(
+        "headlamp",
+        switch="addons_headlamp",
+        template="addons_headlamp_template",
+        images={"addons_headlamp_image": None},
+        predates_records=True,
+    ),
+    Addon(
+        "storage",
+        switch="addons_storage",
+        template="addons_storage_template",
+        kind=_component_table.STORAGE,
+        images={"addons_storage_image": "local_path_provisioner", "addons_storage_helper_image": "busybox"},
+        directories=("addons_storage_directory",),
+    ),
+    Addon(
+        "load-balancer",
+        switch="addons_load_balancer_addresses",
+        template="addons_load_balancer_template",
+        kind=_component_table.ADDRESSES,
+        definitions=_list_definitions(_component_table.ADDRESSES),
+        product="MetalLB",
+        images={
+            "addons_load_balancer_controller_image": "metallb_controller",
+            "addons_load_balancer_speaker_image": "metallb_speaker",
+        },
+        host_ports=(7946, 9120, 17472),
+    ),
+    Addon(
         "ingress",
-        _component_table.INGRESS,
-        "addons_ingress_template",
+        switch="addons_ingress",
+        template="addons_ingress_template",
+        kind=_component_table.INGRESS,
+        definitions=_list_definitions(_component_table.INGRESS),
+        product="Traefik",
+        images={"addons_ingress_image": "traefik"},
+        host_ports=(80, 443),
         # Not the Gateway, whose certificate may come with the objects of the user.
         health=(
             Sign(Identity("gateway.networking.k8s.io/v1", "GatewayClass", "", "traefik"), "Accepted"),
@@ -82,26 +138,30 @@ _ROWS = (
         ),
     ),
 )
-BUILT_IN: Mapping[str, Addon] = {row.name: row for row in _ROWS}
+BUILT_IN: Mapping[str, Addon] = {addon.name: addon for addon in _ADDONS}
 
 
-def is_enabled(row: Any) -> bool:
-    """For a row of the user, which may not have been checked."""
-    return isinstance(row, Mapping) and bool(boolean(str(row.get("enabled", True)), strict=False))
+def is_enabled(settings: Any) -> bool:
+    """Return whether an entry of addons_extra is enabled. It may not have been checked yet."""
+    if not isinstance(settings, Mapping):
+        return False
+    return bool(boolean(str(settings.get("enabled", True)), strict=False))
 
 
-def _is_on(row: Addon, inventory: Inventory) -> bool:
-    """Any master may apply the add-ons, so the variables of each one count."""
-    return any(inventory.of(one, row.switch, False) for one in inventory.masters)
+def _is_on(addon: Addon, inventory: Inventory) -> bool:
+    """Return whether any master turns a built-in add-on on. Each of them may be the one that applies it."""
+    return any(inventory.of(master, addon.switch, False) for master in inventory.masters)
 
 
 def kinds(inventory: Inventory) -> list[str]:
-    """Those that the add-ons of an inventory give to all nodes."""
-    return [row.kind for row in _ROWS if row.kind and _is_on(row, inventory)]
+    """Return the kinds of hosts that the enabled add-ons give to all nodes."""
+    return [addon.kind for addon in _ADDONS if addon.kind and _is_on(addon, inventory)]
 
 
 def implies_host_ports(inventory: Inventory) -> bool:
-    """Whether Traefik gets the ports of nodes because it can have no address, and not because the inventory says so."""
+    """Return whether Traefik gets the ports of nodes because it can have no address, and not because the inventory says
+    so.
+    """
     master = inventory.masters[0]
     has_address = (
         _is_on(BUILT_IN["load-balancer"], inventory) or inventory.setting("cluster_cloud_provider") == "external"
@@ -114,7 +174,8 @@ def implies_host_ports(inventory: Inventory) -> bool:
 
 
 def recorded(inventory: Inventory) -> list[str]:
-    """The add-ons of an inventory that have a record."""
+    """Return the add-ons of an inventory that have a record."""
     master = inventory.masters[0]
-    built_in = [row.name for row in _ROWS if row.is_recorded and _is_on(row, inventory)]
-    return [*built_in, *(str(name) for name, row in inventory.of(master, EXTRA, {}).items() if is_enabled(row))]
+    built_in = [addon.name for addon in _ADDONS if addon.is_recorded and _is_on(addon, inventory)]
+    extra = [str(name) for name, settings in inventory.of(master, EXTRA, {}).items() if is_enabled(settings)]
+    return built_in + extra

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the images that a bundle has besides those of the cluster. Each is a package of the role artifacts."""
+"""Private to quorate.kubernetes: the images that a bundle has besides those of the cluster.
+
+Each is a package of the role artifacts.
+"""
 
 from __future__ import annotations
 
@@ -9,6 +12,7 @@ import hashlib
 import re
 from collections.abc import Iterable, Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 REFERENCE = re.compile(
@@ -19,27 +23,36 @@ REFERENCE = re.compile(
 
 
 def references(inventory: Inventory) -> Iterator[str]:
-    """The dashboard, and the images that the user lists."""
+    """Yield the images of bundle_images, and those of enabled add-ons that the component table lacks."""
     for host in inventory.nodes:
         yield from inventory.of(host, "bundle_images", ())
-        if inventory.of(host, "addons_headlamp", False):
-            yield inventory.option(host, "addons_headlamp_image")
+        for addon in BUILT_IN.values():
+            for variable, package in addon.images.items():
+                if package is None and inventory.of(host, addon.switch, False):
+                    yield inventory.option(host, variable)
 
 
 def packages(images: Iterable[str]) -> dict[str, dict[str, str]]:
-    """The version of each image, and its references as in C(cluster_topology.images), by the name of its package. Others are left out."""
-    found = {}
-    for match in filter(None, map(REFERENCE.fullmatch, sorted(set(images)))):
+    """Describe each image as in C(cluster_topology.images), by the name of its package. Skip invalid references."""
+    by_name = {}
+    for reference in sorted(set(images)):
+        match = REFERENCE.fullmatch(reference)
+        if not match:
+            continue
         tagged = f"{match['name']}:{match['tag']}"
-        name = f"image-{match['name'].rpartition('/')[2]}-{hashlib.sha256(tagged.encode()).hexdigest()[:8]}"
-        version = match["tag"] + (f"-{match['digest'][:12]}" if match["digest"] else "")
-        found[name] = {"version": version, "archives": tagged, "registry": match[0]}
-    return found
+        short_name = match["name"].rpartition("/")[2]
+        suffix = hashlib.sha256(tagged.encode()).hexdigest()[:8]
+        version = match["tag"]
+        if match["digest"]:
+            version += f"-{match['digest'][:12]}"
+        by_name[f"image-{short_name}-{suffix}"] = {"version": version, "archives": tagged, "registry": match[0]}
+    return by_name
 
 
 def with_registry(reference: str) -> str:
-    """The full name of an image, as runtimes complete it."""
+    """Return the full name of an image, as runtimes complete it."""
     first, slash, _rest = reference.partition("/")
     if not slash:
         return f"docker.io/library/{reference}"
-    return reference if re.search(r"[.:]", first) or first == "localhost" else f"docker.io/{reference}"
+    has_registry = "." in first or ":" in first or first == "localhost"
+    return reference if has_registry else f"docker.io/{reference}"

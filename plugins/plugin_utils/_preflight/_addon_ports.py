@@ -9,57 +9,72 @@ from collections.abc import Collection, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import INGRESS_PORTS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts, Finding
 
-SPEAKER_PORTS = (7946, 9120, 17472)
+_INGRESS = BUILT_IN["ingress"]
 
 
 def check(facts: Facts) -> Iterator[Finding]:
+    """Report the ports of enabled add-ons that are in use."""
     if not facts.applies_inventory:
         return
     if facts.topology["implies_host_ports"]:
-        yield from _of_traefik(facts)
-    if "load-balancer" in facts.topology["addons"]:
-        for name, port in _taken(facts, "load-balancer", nodes=facts.topology["nodes"], ports=SPEAKER_PORTS):
-            yield Finding(
-                f"{_in_use(port)} MetalLB needs this port. Stop that program, or give it another port.",
-                WARNING,
-                (name,),
+        yield from _check_ingress(facts)
+    for addon in BUILT_IN.values():
+        if addon is _INGRESS or not addon.host_ports or addon.name not in facts.topology["addons"]:
+            continue
+        for name, port in _find_used_ports(facts, addon, nodes=facts.topology["nodes"]):
+            message = (
+                f"{_describe_port(port)} {addon.product} needs this port. Stop that program, or give it another port."
             )
+            yield Finding(message, WARNING, (name,))
 
 
-def _of_traefik(facts: Facts) -> Iterator[Finding]:
-    """A hostPort is a rule of the firewall. So nothing would fail, but the program would lose its clients."""
-    nodes, hosts = facts.topology["nodes"], facts.topology["hosts"]
-    chosen = [name for name in nodes if not hosts[name]["taints"]] or facts.topology["masters"]
-    for name, port in _taken(facts, "ingress", nodes=chosen, ports=INGRESS_PORTS):
+def _check_ingress(facts: Facts) -> Iterator[Finding]:
+    """Refuse to take a used port with a hostPort.
+
+    A hostPort is a rule of the firewall. So nothing would fail, but the program would lose its clients.
+    """
+    nodes = facts.topology["nodes"]
+    hosts = facts.topology["hosts"]
+    ingress_nodes = [name for name in nodes if not hosts[name]["taints"]]
+    if not ingress_nodes:
+        ingress_nodes = facts.topology["masters"]
+    for name, port in _find_used_ports(facts, _INGRESS, nodes=ingress_nodes):
         yield Finding(
-            f"{_in_use(port)} Traefik would take its connections. Stop that program, or give Traefik an address with "
+            f"{_describe_port(port)} Traefik would take its connections. "
+            "Stop that program, or give Traefik an address with "
             "addons_load_balancer_addresses. To take the port all the same, set addons_ingress_host_ports: true.",
             ERROR,
             (name,),
         )
 
 
-def _in_use(port: int) -> str:
+def _describe_port(port: int) -> str:
     return f"Its port {port} is in use, and 'ss -tlpn sport = {port}' shows the program."
 
 
-def _taken(facts: Facts, addon: str, *, nodes: Collection[str], ports: Collection[int]) -> Iterator[tuple[str, int]]:
-    """Where the add-on may run already, the listener may be its pod, or the runtime that reserves its hostPort."""
-    is_new = _lacks_daemon_set(facts, addon)
-    wanted = [_ports.Port(addon, number, _ports.ALL) for number in ports]
+def _find_used_ports(facts: Facts, addon: Addon, *, nodes: Collection[str]) -> Iterator[tuple[str, int]]:
+    """Yield each node and port of the add-on on which another program listens."""
+    is_new = _lacks_daemon_set(facts, addon.name)
+    wanted = [_ports.Port(addon.name, number, _ports.ALL) for number in addon.host_ports]
     for name in nodes:
-        if (seen := facts.observations.get(name)) and (is_new or "kubelet" not in seen["components"]):
-            yield from ((name, port.number) for port in _ports.taken(wanted, seen["system"]["listeners"], started=()))
+        observation = facts.observations.get(name)
+        if not observation:
+            continue
+        # Where the add-on may run already, the listener may be its pod, or the runtime that reserves its hostPort.
+        if is_new or "kubelet" not in observation["components"]:
+            for port in _ports.taken(wanted, observation["system"]["listeners"], started=()):
+                yield name, port.number
 
 
 def _lacks_daemon_set(facts: Facts, addon: str) -> bool:
-    """False if no master of the run can tell."""
+    """Return whether the add-on has no DaemonSet yet. False if no master of the run can tell."""
     for name in facts.topology["masters"]:
-        if (seen := facts.observations.get(name)) and "addons" in seen:
-            texts = seen["addons"]["records"]
+        observation = facts.observations.get(name)
+        if observation and "addons" in observation:
+            texts = observation["addons"]["records"]
             record = _model.parse(texts[addon]) if addon in texts else _model.Record()
-            return record is not None and all(one.kind != "DaemonSet" for one in record.objects)
+            return record is not None and all(identity.kind != "DaemonSet" for identity in record.objects)
     return False

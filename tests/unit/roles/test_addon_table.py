@@ -1,0 +1,134 @@
+"""The row of a built-in add-on is its whole declaration. These tests name each place that disagrees with it."""
+
+from __future__ import annotations
+
+import functools
+import re
+
+import pytest
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CHECKS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _further_images
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variable_rules import HOST_PATHS
+from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
+from tests.unit.roles.test_addons import ROLES, objects
+
+DEFAULTS = yaml.safe_load((ROLES / "addons/defaults/main.yml").read_text(encoding="utf-8"))
+# The speaker of MetalLB serves its metrics on this port by default, so its template does not name it.
+IMPLICIT_PORTS = {"load-balancer": {9120}}
+
+for_each_addon = pytest.mark.parametrize("addon", BUILT_IN.values(), ids=list(BUILT_IN))
+
+
+@functools.cache
+def render(name):
+    """Render an add-on. Each declared image and directory has the name of its variable as its value."""
+    addon = BUILT_IN[name]
+    settings = {variable: variable for variable in (*addon.images, *addon.directories)}
+    return objects(DEFAULTS[addon.template], cluster_topology=fact(), **settings)
+
+
+def find_values(tree, key):
+    """Yield the values of a key at any depth, also in the YAML files of a ConfigMap."""
+    if isinstance(tree, list):
+        for item in tree:
+            yield from find_values(item, key)
+    elif isinstance(tree, dict):
+        for name, value in tree.items():
+            if name == key:
+                yield value
+            elif name.endswith(".yaml"):
+                yield from find_values(yaml.safe_load(value), key)
+            else:
+                yield from find_values(value, key)
+
+
+def find_host_ports(tree):
+    ports = set(find_values(tree, "hostPort"))
+    for pod in find_values(tree, "template"):
+        if pod["spec"].get("hostNetwork"):
+            ports.update(find_values(pod, "containerPort"))
+            ports.update(port for port in find_values(pod, "port") if isinstance(port, int))
+    return ports
+
+
+def test_each_template_belongs_to_an_addon():
+    templates = {path.name for path in ROLES.glob("addons/templates/*.yml.j2")}
+    declared = {DEFAULTS[addon.template] for addon in BUILT_IN.values()}
+    assert templates - declared == {DEFAULTS["addons_access_template"]}
+
+
+def test_each_variable_for_an_image_or_a_directory_belongs_to_an_addon():
+    variables = {name for name in DEFAULTS if name.endswith(("_image", "_directory"))}
+    declared = {"addons_pki_directory"}
+    for addon in BUILT_IN.values():
+        declared.update(addon.images, addon.directories)
+    assert variables == declared
+
+
+@for_each_addon
+def test_template_has_exactly_the_declared_images(addon):
+    assert set(find_values(render(addon.name), "image")) == set(addon.images)
+
+
+@for_each_addon
+def test_each_image_gets_into_a_bundle(addon):
+    variables = {**DEFAULTS, addon.switch: True}
+    inventory = Inventory({"masters": ["m1"]}, {"m1": variables}, {}, {})
+    further = _further_images.packages(_further_images.references(inventory))
+    for variable, package in addon.images.items():
+        if package:
+            assert package in fact()["images"]
+            assert f"cluster_topology.images.{package}[" in DEFAULTS[variable]
+        else:
+            assert DEFAULTS[variable] in [image["registry"] for image in further.values()]
+
+
+@for_each_addon
+def test_template_takes_exactly_the_declared_host_ports(addon):
+    by_kind = render(addon.name)
+    assert find_host_ports(by_kind) | IMPLICIT_PORTS.get(addon.name, set()) == set(addon.host_ports)
+    if addon.host_ports:
+        # The preflight names the product, and tells from a DaemonSet in the record that the add-on runs already.
+        assert addon.product
+        assert addon.is_recorded
+        assert "DaemonSet" in by_kind
+
+
+@for_each_addon
+def test_manual_has_the_host_ports(addon):
+    lines = (ROLES.parent / "docs/reference/ports.md").read_text(encoding="utf-8").splitlines()
+    text = " ".join(line for line in lines if addon.switch in line)
+    assert set(addon.host_ports) <= {int(number) for number in re.findall(r"\d+", text)}
+
+
+@for_each_addon
+def test_template_mounts_exactly_the_declared_paths(addon):
+    mounted = {volume["path"] for volume in find_values(render(addon.name), "hostPath")}
+    assert mounted - set(addon.directories) == set(addon.host_paths)
+
+
+@for_each_addon
+def test_directories_are_checked_like_other_paths_of_hosts(addon):
+    assert set(addon.directories) <= set(HOST_PATHS)
+
+
+def test_component_table_has_exactly_the_declared_kinds_and_packages():
+    addons = [addon for addon in BUILT_IN.values() if addon.kind]
+    assert {addon.kind for addon in addons} == set(_component_table.ADDONS)
+    declared = {}
+    for addon in addons:
+        assert addon.switch == f"addons_{addon.kind}"
+        packages = [package for package in addon.images.values() if package]
+        declared.update(dict.fromkeys([*packages, *addon.definitions], addon.kind))
+    assert _component_table.of_addons() == declared
+
+
+def test_each_addon_has_a_smoke_test():
+    """The check of an add-on is named like its kind. Only the check of CoreDNS, dns, runs in every cluster."""
+    without_check = {addon.name for addon in BUILT_IN.values() if addon.kind not in CHECKS}
+    assert without_check == {"coredns", "headlamp", "metrics-server"}
