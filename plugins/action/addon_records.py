@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module addon_records. It notes what is deleted."""
+"""Action plugin of the module addon_records. It adds the deleted objects to the journal."""
 
 from __future__ import annotations
 
@@ -25,7 +25,9 @@ class ActionModule(_api.ApiAction):
             timeout=float(arguments.get("wait_timeout", 300)),
             merge=_api.merge_wait_status,
         )
-        for one in arguments.get("delete") or ():
-            if {**one, "action": "deleted"} in (result.get("objects") or ()):
-                self.notes.add(kind="object", name=str(_model.identity_of(one)), action="delete", host=_journal.CLUSTER)
+        reported = result.get("objects") or ()
+        for entry in arguments.get("delete") or ():
+            if {**entry, "action": "deleted"} in reported:
+                name = str(_model.identity_of(entry))
+                self.notes.add(kind="object", name=name, action="delete", host=_journal.CLUSTER)
         return result

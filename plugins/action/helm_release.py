@@ -56,11 +56,11 @@ OWN_ERRORS = (
     _expressions.ExpressionError,
     _local.LocalError,
 )
-"""Their messages quote no value."""
+"""Their messages quote no value of a chart, so they need no mask."""
 
 
 class ActionModule(_base.LocalAction):
-    """Compare a release with its row. Call Helm only if they differ."""
+    """Compare a release with the inventory. Call Helm only if they differ."""
 
     ARGUMENT_SPEC = ARGUMENT_SPEC
     PLACE = _journal.CLUSTER
@@ -68,14 +68,20 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         directory = str(arguments["relative_to"] or task_vars.get("playbook_dir") or ".")
         is_absent = arguments["state"] in ("absent", "removable")
-        if not is_absent and (problems := [*_row.problems(arguments["name"], arguments["chart"], directory=directory)]):
-            return {"failed": True, "diff": [], "msg": "\n".join(f"{one.what}. {one.remedy}." for one in problems)}
+        if not is_absent:
+            problems = _row.problems(arguments["name"], arguments["chart"], directory=directory)
+            lines = [f"{problem.what}. {problem.remedy}." for problem in problems]
+            if lines:
+                return {"failed": True, "diff": [], "msg": "\n".join(lines)}
         with _helm.opened(arguments["helm"] or "helm", directory=directory) as helm:
             release = _Release(self, {**arguments, "relative_to": directory}, task_vars, helm)
             try:
-                (release.absent if is_absent else release.present)()
+                if is_absent:
+                    release.ensure_absent()
+                else:
+                    release.ensure_present()
             except (_helm.HelmError, KubernetesError) as error:
-                failure = f"{release.mask().message(str(error))}. Remove the cause, and run again."
+                failure = release.explain_failure(error)
             except OWN_ERRORS as error:
                 failure = str(error)
             else:
@@ -84,73 +90,99 @@ class ActionModule(_base.LocalAction):
 
 
 class _Release:
-    """One call of the action."""
+    """Brings one Helm release into the state of the task. C(result) has what has changed so far."""
 
     def __init__(
         self, action: ActionModule, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], helm: _helm.Helm
     ) -> None:
-        self._action, self._arguments, self._variables, self._helm = action, arguments, task_vars, helm
+        self._action = action
+        self._arguments = arguments
+        self._variables = task_vars
+        self._helm = helm
         self._topology = _cluster_topology.of(task_vars)
         self._store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"] or "")
-        self._applies = not action._task.check_mode and arguments["state"] in ("absent", "present")
+        self._changes_cluster = not action._task.check_mode and arguments["state"] in ("absent", "present")
         self._history = _history.History()
         self._values: Mapping[str, Any] = {}
         self._chart_text = ""
         self.chart = _row.Chart.of(arguments["name"], arguments["chart"])
         self.result: dict[str, Any] = {"changed": False, "plan": [], "diff": []}
 
-    def present(self) -> None:
+    def ensure_present(self) -> None:
+        """Install or upgrade the release if it differs.
+
+        With the state C(fetched), only download and render the chart.
+        """
         directory = self._arguments["relative_to"]
         self._values = _values.read(self.chart, directory=directory, loader=self._action._loader)
         setting = _expressions.Evaluator(self._action._templar, self._variables).for_roles
-        source = _source.Source(self.chart, directory, self._helm, setting, self._progress)
+        source = _source.Source(self.chart, directory, self._helm, setting, self._show_progress)
         if not self._action._task.check_mode:
             source.pin(source.digest)
         cluster = self._observe()
         before = self._history.deployed.objects if self._history.deployed else []
-        missing = cluster.missing(before) if cluster else []
-        if not (
-            reason := self._history.reason(source.digest, self._values) or ("objects are missing" if missing else "")
-        ):
+        missing = cluster.find_missing(before) if cluster else []
+        reason = self._history.explain_difference(source.digest, self._values)
+        if not reason and missing:
+            reason = "objects are missing"
+        if not reason:
             return
-        wanted = _render.Wanted(self.chart, source.content, self._values, _values.marks(self._values, self._clear_text))
-        rendering = self._rendering(wanted, cluster)
+
+        content = source.content
+        clear_text_label = _values.marks(self._values, self._clear_text)
+        wanted = _render.Wanted(self.chart, content, self._values, clear_text_label)
+        rendering = self._render_chart(wanted, cluster)
         if self._arguments["state"] == "fetched":
             return
-        self._note_deployment(
-            wanted, rendering, before=[thing for thing in before if thing not in missing], reason=reason
-        )
-        if cluster and self._applies:
-            self._operator().deploy(wanted, rendering, cluster=cluster, history=self._history)
+        existing = [manifest for manifest in before if manifest not in missing]
+        self._report_deployment(wanted, rendering, before=existing, reason=reason)
+        if cluster and self._changes_cluster:
+            self._build_operator().deploy(wanted, rendering, cluster=cluster, history=self._history)
 
-    def absent(self) -> None:
+    def ensure_absent(self) -> None:
+        """Uninstall the release if it exists. With the state C(removable), only check that this is possible."""
         cluster = self._observe()
-        if not (cluster and (last := self._history.last)):
+        last = self._history.last
+        if not cluster or not last:
             return
         self._helm.require()
-        self._refuse_data_loss([hook for hook in last.hooks if "delete" in _objects.events(hook)], cluster)
+        delete_hooks = [hook for hook in last.hooks if "delete" in _objects.events(hook)]
+        self._refuse_data_loss(delete_hooks, cluster)
         if self._arguments["state"] == "removable":
             return
-        owned = [*cluster.owned(self._history.in_effect)]
-        changes = _objects.changes(
-            [live for _thing, live in owned], [], namespace=self.chart.namespace, mask=self.mask()
-        )
-        self._note("uninstall", f"chart {last.chart}", changes, content=None)
-        if self._applies:
-            self._operator().uninstall(
-                last, [thing for thing, live in owned if not _objects.is_kept(live)], cluster=cluster
-            )
 
-    def mask(self) -> Mask:
-        """It also hides the secrets of former revisions."""
-        former, names = self._history.in_effect, {self.chart.release, self.chart.namespace}
+        owned = list(cluster.find_owned(self._history.in_effect))
+        live_objects = [live for _manifest, live in owned]
+        changes = _objects.changes(live_objects, [], namespace=self.chart.namespace, mask=self._build_mask())
+        self._report_change("uninstall", f"chart {last.chart}", changes, content=None)
+        if self._changes_cluster:
+            to_delete = [manifest for manifest, live in owned if not _objects.is_kept(live)]
+            self._build_operator().uninstall(last, to_delete, cluster=cluster)
+
+    def explain_failure(self, error: Exception) -> str:
+        """Return the message for an error of Helm or of the API, without the secrets that it may quote."""
+        try:
+            mask = self._build_mask()
+        except ChartError as damaged_revision:
+            # The secrets of that revision are unknown, so the first error cannot be shown.
+            raise _base.Refused(str(damaged_revision)) from None
+        return f"{mask.redact_error(str(error))}. Remove the cause, and run again."
+
+    def _build_mask(self) -> Mask:
+        """Build the mask that hides the secret values of the inventory, and those of former revisions."""
+        revisions = self._history.in_effect
+        names = {self.chart.release, self.chart.namespace}
         secret, public = _values.split(self._values, self._clear_text)
-        for one in former:
-            hidden, shown = _values.split(one.record["config"], self._clear_text | self._history.clear_values(one))
-            secret, public = secret | hidden, public | shown
-        return Mask(
-            secret - names, "\n".join([*names, *public, self._chart_text, *(one.chart_text for one in former[:1])])
-        )
+        for revision in revisions:
+            values = revision.record["config"]
+            clear_text = self._clear_text | self._history.find_clear_values(revision)
+            former_secret, former_public = _values.split(values, clear_text)
+            secret |= former_secret
+            public |= former_public
+        public_texts = [*names, *public, self._chart_text]
+        if revisions:
+            public_texts.append(revisions[0].chart_text)
+        return Mask(secret - names, "\n".join(public_texts))
 
     @functools.cached_property
     def _clear_text(self) -> set[_values.Leaf]:
@@ -159,41 +191,43 @@ class _Release:
 
     def _observe(self) -> Cluster | None:
         """Read the history. Returns None before a run that has to build or repair the cluster first."""
-        masters = _observation.of_hosts(
-            self._topology["masters"], self._variables["hostvars"], run=_observation.run_of(self._variables)
-        ).values()
-        is_down = any(masters) and all(one.get("node") is None and one.get("objects") is None for one in masters)
-        is_new = not self._store.exists(_access.AUTHORITY) or (
-            is_down and not any(one.get("components") for one in masters)
-        )
-        if is_new and not self._applies:
+        run = _observation.run_of(self._variables)
+        masters = _observation.of_hosts(self._topology["masters"], self._variables["hostvars"], run=run).values()
+        no_api_answered = all(master.get("node") is None and master.get("objects") is None for master in masters)
+        is_down = any(masters) and no_api_answered
+        has_components = any(master.get("components") for master in masters)
+        is_new = not self._store.exists(_access.AUTHORITY) or (is_down and not has_components)
+        if is_new and not self._changes_cluster:
             return None
         try:
             cluster = self._connect()
         except (_access.Unreachable, _authority.AuthorityError):
-            if self._applies or not is_down:
+            if self._changes_cluster or not is_down:
                 raise
             return None
-        self._history = cluster.history()
+        self._history = cluster.read_history()
         if self._history.is_busy(now=time.time()):
             raise ChartError(
-                f"Somebody else's Helm has begun revision {self._history.number}, and may still work on it. Wait for it. "
+                f"Somebody else's Helm has begun revision {self._history.number}, "
+                "and may still work on it. Wait for it. "
                 f"A run takes the release over when this revision is {_history.FOREIGN_MINUTES} minutes old."
             )
         return cluster
 
     def _connect(self) -> Cluster:
-        minutes = (
-            _api.IDENTITY_MINUTES + math.ceil(_apply.longest(self._arguments["wait_timeout"]) / 60) * self._applies
-        )
-        return Cluster(
-            _access.connect(_access.servers(self._topology), store=self._store, helm=self._helm, minutes=minutes),
-            self.chart,
-        )
+        """Connect with a new certificate that outlasts the longest command of Helm."""
+        minutes = _api.IDENTITY_MINUTES
+        if self._changes_cluster:
+            minutes += math.ceil(_apply.longest(self._arguments["wait_timeout"]) / 60)
+        servers = _access.servers(self._topology)
+        client = _access.connect(servers, store=self._store, helm=self._helm, minutes=minutes)
+        return Cluster(client, self.chart)
 
-    def _rendering(self, wanted: _render.Wanted, cluster: Cluster | None) -> _render.Rendering:
+    def _render_chart(self, wanted: _render.Wanted, cluster: Cluster | None) -> _render.Rendering:
         self._chart_text = wanted.content.text
-        is_early = self._arguments["state"] == "fetched" or (self._arguments["after_changes"] and not self._applies)
+        is_early = self._arguments["state"] == "fetched" or (
+            self._arguments["after_changes"] and not self._changes_cluster
+        )
         kubernetes = self._topology["versions"]["kubernetes"]
         try:
             rendering = _render.render(
@@ -203,53 +237,62 @@ class _Release:
                 history=self._history,
                 kubernetes=kubernetes,
                 is_early=is_early,
-                replaces=self._arguments["after_removals"] and not self._applies,
+                replaces=self._arguments["after_removals"] and not self._changes_cluster,
             )
         except _helm.HelmError as error:
-            raise ChartError(
-                f"Helm refuses the chart: {self.mask().message(str(error))}. Correct the chart or its values."
-            ) from None
+            reason = self._build_mask().redact_error(str(error))
+            raise ChartError(f"Helm refuses the chart: {reason}. Correct the chart or its values.") from None
         if rendering.postponed:
-            reason = self.mask().message(rendering.postponed)
+            reason = self._build_mask().redact_error(rendering.postponed)
             self._action._display.warning(
-                f"Release {self.chart.title} cannot be rendered yet, and fails unless the run creates what it lacks: {reason}."
+                f"Release {self.chart.title} cannot be rendered yet, "
+                f"and fails unless the run creates what it lacks: {reason}."
             )
         if cluster:
             self._refuse_data_loss(rendering.hooks, cluster)
         return rendering
 
     def _refuse_data_loss(self, hooks: Sequence[_objects.Thing], cluster: Cluster) -> None:
-        if endangered := [
-            _objects.title(hook) for hook in hooks if _objects.is_replaced_with_data(hook) and cluster.live(hook)
-        ]:
+        endangered = [
+            _objects.title(hook) for hook in hooks if _objects.is_replaced_with_data(hook) and cluster.read(hook)
+        ]
+        if endangered:
+            names = self._build_mask().redact_error(", ".join(endangered))
             raise ChartError(
-                f"Helm would delete {self.mask().message(', '.join(endangered))} with its data, because the chart has it as a hook. "
+                f"Helm would delete {names} with its data, because the chart has it as a hook. "
                 "Turn this hook off. Or save the data, and delete the object yourself."
             )
 
-    def _note_deployment(
+    def _report_deployment(
         self, wanted: _render.Wanted, rendering: _render.Rendering, *, before: Sequence[_objects.Thing], reason: str
     ) -> None:
-        mask, deployed = self.mask(), self._history.deployed
-        charts = [
-            *([deployed.chart] if deployed else []),
-            f"{wanted.content.about('name')} {wanted.content.about('version')}",
-        ]
+        mask = self._build_mask()
+        deployed = self._history.deployed
+        new_chart = f"{wanted.content.read_metadata('name')} {wanted.content.read_metadata('version')}"
+        headline = f"chart {new_chart}"
+        if deployed and deployed.chart != new_chart:
+            headline = f"chart {deployed.chart} -> {new_chart}"
+        if self._history.last:
+            headline += f" ({reason})"
+
         changes = _objects.changes(before, rendering.objects, namespace=self.chart.namespace, mask=mask)
-        changes += [(f"run the hook {one_line(mask.name(_objects.title(hook)))}", []) for hook in rendering.hooks]
-        head = f"chart {' -> '.join(dict.fromkeys(charts))}" + (f" ({reason})" if self._history.last else "")
+        for hook in rendering.hooks:
+            hook_name = one_line(mask.redact(_objects.title(hook)))
+            changes.append((f"run the hook {hook_name}", []))
+        if rendering.postponed:
+            changes = [("its objects are not known yet", [])]
         # The inputs, because templates may generate random values. A plan file has only a keyed digest of them.
         content = [wanted.content.digest, wanted.values]
-        self._note(
-            self._history.action,
-            head,
-            [("its objects are not known yet", [])] if rendering.postponed else changes,
-            content=content,
-        )
+        self._report_change(self._history.action, headline, changes, content=content)
 
-    def _note(self, action: str, head: str, changes: Sequence[tuple[str, Sequence[str]]], *, content: Any) -> None:
-        notes, head = self._action.notes, one_line(head)
-        details = [head, *(what for what, _lines in changes)][: _base.MAX_DETAILS]
+    def _report_change(
+        self, action: str, headline: str, changes: Sequence[tuple[str, Sequence[str]]], *, content: Any
+    ) -> None:
+        """Add a change of the release to the journal, and to the result of the task."""
+        notes = self._action.notes
+        headline = one_line(headline)
+        descriptions = [what for what, _diff_lines in changes]
+        details = [headline, *descriptions][: _base.MAX_DETAILS]
         notes.add(
             kind="release",
             name=self.chart.title,
@@ -258,22 +301,32 @@ class _Release:
             details=details,
             host=_journal.CLUSTER,
         )
-        lines = [line for what, own in changes for line in (what, *own)]
+        lines = []
+        for what, diff_lines in changes:
+            lines.append(what)
+            lines.extend(diff_lines)
         self.result = {
             "changed": True,
             "plan": details,
-            "diff": [_diff.of_plan([f"{action} release {self.chart.title}: {head}", *lines])],
+            "diff": [_diff.of_plan([f"{action} release {self.chart.title}: {headline}", *lines])],
         }
-        if self._applies:
+        if self._changes_cluster:
             # The history shows it even if the run is killed.
             notes.save(has_changed=True)
-            self._progress(f"{action}, {head}")
+            self._show_progress(f"{action}, {headline}")
 
-    def _operator(self) -> _apply.Operator:
-        wait, timeout = self._arguments["wait"], self._arguments["wait_timeout"]
+    def _build_operator(self) -> _apply.Operator:
+        wait = self._arguments["wait"]
+        timeout = self._arguments["wait_timeout"]
         return _apply.Operator(
-            self.chart, self._helm, self._connect, self.mask(), wait=wait, timeout=timeout, progress=self._progress
+            self.chart,
+            self._helm,
+            self._connect,
+            self._build_mask(),
+            wait=wait,
+            timeout=timeout,
+            progress=self._show_progress,
         )
 
-    def _progress(self, text: str) -> None:
+    def _show_progress(self, text: str) -> None:
         self._action._display.display(f"release {self.chart.title}: {text}")

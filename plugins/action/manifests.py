@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module manifests. It reads files, text and templates, and contacts the host only if objects differ."""
+"""Action plugin of the module manifests.
+
+It reads files, text and templates, and contacts the host only if objects differ.
+"""
 
 from __future__ import annotations
 
@@ -31,61 +34,72 @@ SOURCES = ("files", "objects", "relative_to", "templates", "text")
 def objects_of(
     arguments: Mapping[str, Any], rendered: Sequence[Source] = (), *, directory: str = ".", loader: Any = None
 ) -> list[Manifest]:
-    """All objects of a task. One error has all problems. C(directory) is the default of the option relative_to."""
-    objects, text, files = (
-        arguments.get("objects") or [],
-        arguments.get("text") or "",
-        _text_values.as_list(arguments.get("files")),
-    )
+    """Return all objects of a task.
+
+    One error has all problems. C(directory) is the default of the option relative_to.
+    """
+    objects = arguments.get("objects") or []
+    text = arguments.get("text") or ""
+    files = _text_values.as_list(arguments.get("files"))
     for option, value, kind in (("objects", objects, list), ("text", text, str), ("files", files, list)):
         if not isinstance(value, kind):
-            raise _base.Refused(
-                f"{option} must be {'a list' if kind is list else 'text'}, but it is {type(value).__name__}."
-            )
+            expected = "a list" if kind is list else "text"
+            raise _base.Refused(f"{option} must be {expected}, but it is {type(value).__name__}.")
     # The action addons has read them.
-    if objects and all(isinstance(one, Manifest) for one in objects):
+    if objects and all(isinstance(manifest, Manifest) for manifest in objects):
         return objects
-    directory = os.path.join(directory, os.path.expanduser(str(arguments.get("relative_to") or "")))
-    given = _reader.Given(objects=objects, rendered=rendered, text=text, files=[*map(str, files)], directory=directory)
-    reading = _reader.read(given, loader=loader)
-    for warning in reading.warnings[:SHOWN_PROBLEMS]:
+    relative_to = os.path.expanduser(str(arguments.get("relative_to") or ""))
+    directory = os.path.join(directory, relative_to)
+    paths = [str(file) for file in files]
+    manifest_input = _reader.Given(objects=objects, rendered=rendered, text=text, files=paths, directory=directory)
+    result = _reader.read(manifest_input, loader=loader)
+    for warning in result.warnings[:SHOWN_PROBLEMS]:
         Display().warning(warning)
-    if reading.problems:
-        raise _base.Refused(reading.refusal())
-    return reading.objects
+    if result.problems:
+        raise _base.Refused(result.format_problems())
+    return result.objects
 
 
 def is_applied(
     arguments: Mapping[str, Any], objects: Iterable[Mapping[str, Any]], observed: Iterable[Observation]
 ) -> bool:
-    """Whether the facts of any master show that all objects already match. The objects belong to the cluster, so one master is enough."""
+    """Return whether the facts of any master show that all objects already match.
+
+    The objects belong to the cluster, so one master is enough.
+    """
     if arguments.get("state", "present") != "present":
         return False
     wanted = _object_record.wanted_digest(objects, manager=arguments.get("field_manager", "quorate"))
-    return any((one.get("objects") or {}).get(arguments.get("record", "")) == wanted for one in observed)
+    for observation in observed:
+        digests = observation.get("objects") or {}
+        if digests.get(arguments.get("record", "")) == wanted:
+            return True
+    return False
 
 
-def _note(
+def _add_to_journal(
     notes: _journal.Notes, objects: list[Manifest], *, reported: Iterable[Mapping[str, Any]], action: str
 ) -> None:
-    """Names come from the task. The master only says which objects differ, and may have added the default namespace."""
+    """Add the changed objects to the journal.
+
+    Names come from the task. The master only says which objects differ, and may have added the default namespace.
+    """
     actions = {(entry["kind"], entry["name"], entry["namespace"]): entry["action"] for entry in reported}
     differing = {key for key in actions if actions[key] != _manifests_plan.UNCHANGED}
-    named = [(_manifests_plan.identity(thing), thing) for thing in objects]
-    chosen = [
-        (name, thing)
-        for name, thing in named
-        if differing
-        & {(name.kind, name.name, namespace) for namespace in (name.namespace, "", name.namespace or "default")}
-    ]
-    for name, thing in chosen or named:
+    all_objects = [(_manifests_plan.identity(manifest), manifest) for manifest in objects]
+    changed_objects = []
+    for name, manifest in all_objects:
+        namespaces = (name.namespace, "", name.namespace or "default")
+        if any((name.kind, name.name, namespace) in differing for namespace in namespaces):
+            changed_objects.append((name, manifest))
+    for name, manifest in changed_objects or all_objects:
         is_replaced = actions.get((name.kind, name.name, name.namespace)) == _manifests_plan.REPLACE
         notes.add(
             kind="object",
             name=str(name),
             action="replace" if is_replaced else action,
-            content=thing,
-            details=[thing.file] if thing.file else (),
+            content=manifest,
+            details=[manifest.file] if manifest.file else (),
             host=_journal.CLUSTER,
         )
 
@@ -98,7 +112,7 @@ class ActionModule(_api.ApiAction):
         present = arguments.get("state", "present") == "present"
         templates = _templates.Templates(self, task_vars)
         rendered = [
-            Source.of_text(f"the result of {name}", templates.text(name)) for name in arguments.get("templates") or []
+            Source.from_text(f"the result of {name}", templates.text(name)) for name in arguments.get("templates") or []
         ]
         try:
             directory = str(task_vars.get("role_path") or task_vars.get("playbook_dir") or ".")
@@ -107,7 +121,9 @@ class ActionModule(_api.ApiAction):
             return {"failed": True, "msg": str(error), "executions": 0}
         result = self._apply(objects, task_vars)
         if result.get("changed"):
-            _note(self.notes, objects, reported=result.get("objects") or (), action="apply" if present else "delete")
+            _add_to_journal(
+                self.notes, objects, reported=result.get("objects") or (), action="apply" if present else "delete"
+            )
         return result
 
     def _apply(self, objects: list[Manifest], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -117,8 +133,8 @@ class ActionModule(_api.ApiAction):
             return {**_manifests_plan.report([]), "waiting": [], "executions": 0}
         if is_applied(arguments, objects, _observation.of_masters(task_vars)):
             steps = [
-                _manifests_plan.ObjectStep(_manifests_plan.identity(thing), _manifests_plan.UNCHANGED)
-                for thing in _manifests_plan.in_order(objects)
+                _manifests_plan.ObjectStep(_manifests_plan.identity(manifest), _manifests_plan.UNCHANGED)
+                for manifest in _manifests_plan.in_order(objects)
             ]
             return {**_manifests_plan.report(steps), "waiting": [], "executions": 0}
         try:
@@ -133,11 +149,12 @@ class ActionModule(_api.ApiAction):
                 "waiting": [],
                 "executions": 0,
             }
-        hidden = {"identity": identity, "documents": json.dumps(objects)}
-        given = {key: value for key, value in self.public_arguments().items() if key not in SOURCES}
-        if given.get("replace"):
+        secret_arguments = {"identity": identity, "documents": json.dumps(objects)}
+        public_arguments = {key: value for key, value in self.public_arguments().items() if key not in SOURCES}
+        if public_arguments.get("replace"):
             # Only site and upgrade have a name. An adoption, for example, must not delete what kubeadm has created.
-            given["replace"] = bool(_run_plan.load().cluster.playbook.name)
+            public_arguments["replace"] = bool(_run_plan.load().cluster.playbook.name)
         timeout = float(arguments.get("wait_timeout", 300))
-        merge = _api.merge_wait_status
-        return self.poll({**given, **hidden}, task_vars=task_vars, timeout=timeout, merge=merge)
+        return self.poll(
+            {**public_arguments, **secret_arguments}, task_vars=task_vars, timeout=timeout, merge=_api.merge_wait_status
+        )

@@ -93,35 +93,48 @@ Deletion = tuple[_client.ApiPath, str, ObjectStep]
 
 
 def _is_own(live: Mapping[str, Any]) -> bool:
-    """An object that has only a name, as most ServiceAccounts do, has no field manager at all."""
+    """Return whether the collection has applied an object.
+
+    An object that has only a name, as most ServiceAccounts do, has no field manager at all.
+    """
     return not live["metadata"].get("managedFields") or bool(_manifests_plan.owned_fields(live, _model.MANAGER))
 
 
 class Records:
-    """The add-ons of a cluster. The methods that change it return what they still wait for at C(end)."""
+    """The add-ons of a cluster. The methods that change it return what they still wait for at the deadline."""
 
-    def __init__(self, client: _client.Client, *, end: float) -> None:
-        self._client, self._end = client, end
+    def __init__(self, client: _client.Client, *, deadline: float) -> None:
+        self._client = client
+        self._deadline = deadline
 
     def plan(self, names: Iterable[Identity], *, spare: Iterable[Identity]) -> Iterator[Deletion]:
-        spared = {dataclasses.replace(one, namespace="").key for one in spare}
-        for name in sorted(names, key=lambda one: -_manifests_plan.rank(one.kind)):
-            resource = None if name.kind in _model.KEPT else self._resource(name)
-            if resource and (resource.namespaced or dataclasses.replace(name, namespace="").key not in spared):
-                path = resource.path(name=name.name, namespace=name.namespace or "default")
-                if (live := self._client.get(path)) and _is_own(live):
-                    yield path, live["metadata"]["uid"], _manifests_plan.plan_absent(name, live=live)
+        """Yield the deletions of those objects that exist and belong to the collection, dependents first."""
+        spared = {dataclasses.replace(name, namespace="").key for name in spare}
+        for name in sorted(names, key=lambda name: -_manifests_plan.rank(name.kind)):
+            if name.kind in _model.KEPT:
+                continue
+            resource = self._find_resource(name)
+            if not resource:
+                continue
+            if not resource.namespaced and dataclasses.replace(name, namespace="").key in spared:
+                continue
+            path = resource.path(name=name.name, namespace=name.namespace or "default")
+            live = self._client.get(path)
+            if live and _is_own(live):
+                yield path, live["metadata"]["uid"], _manifests_plan.plan_absent(name, live=live)
 
     def delete(self, deletions: Sequence[Deletion]) -> list[str]:
         for path, uid, step in deletions:
             self._client.delete(path, uid=uid)
-            while (live := self._client.get(path)) and live["metadata"]["uid"] == uid:
+            live = self._client.get(path)
+            while live and live["metadata"]["uid"] == uid:
                 if not self._pause():
                     return [f"{step.identity}: {_readiness.deletion_status(live).reason}"]
+                live = self._client.get(path)
         return []
 
-    def write(self, texts: Mapping[str, str]) -> None:
-        for name, text in texts.items():
+    def write(self, changed_texts: Mapping[str, str]) -> None:
+        for name, text in changed_texts.items():
             path = _client.CONFIG_MAPS.path(name=_model.PREFIX + name, namespace=_model.NAMESPACE)
             if text:
                 self._client.apply(path, _model.config_map(name, text), manager=_model.MANAGER)
@@ -129,22 +142,30 @@ class Records:
                 self._client.delete(path)
 
     def await_health(self, text: str) -> list[str]:
-        signs = (_model.parse(text) or _model.Record()).health
-        while (problems := _observe.problems(self._client, signs)) and self._pause():
-            pass
-        return problems
+        """Wait until the health conditions in the text of a record are met."""
+        record = _model.parse(text) or _model.Record()
+        while True:
+            problems = _observe.problems(self._client, record.health)
+            if not problems or not self._pause():
+                return problems
 
-    def _resource(self, name: Identity) -> _client.Resource | None:
-        """The recorded version of its API may no longer be served."""
-        found, group = self._client.resource(name.api_version, name.kind), name.key[0]
-        if found or not group:
-            return found
-        versions = (self._client.get(_client.ApiPath("apis", group)) or {}).get("versions") or []
-        return next(filter(None, (self._client.resource(one["groupVersion"], name.kind) for one in versions)), None)
+    def _find_resource(self, name: Identity) -> _client.Resource | None:
+        """Find the resource of an object in any version of its API. The recorded one may no longer be served."""
+        resource = self._client.resource(name.api_version, name.kind)
+        group_name = name.key[0]
+        if resource or not group_name:
+            return resource
+        group = self._client.get(_client.ApiPath("apis", group_name)) or {}
+        for version in group.get("versions") or []:
+            resource = self._client.resource(version["groupVersion"], name.kind)
+            if resource:
+                return resource
+        return None
 
     def _pause(self) -> bool:
+        """Sleep until the next poll, and return whether there is time left."""
         time.sleep(POLL_SECONDS)
-        return time.monotonic() < self._end
+        return time.monotonic() < self._deadline
 
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
@@ -153,23 +174,28 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     if check_mode and not client.reachable():
         return {"changed": bool(parameters["records"]), "objects": [], "waiting": []}
     client.wait_ready(0 if check_mode else START_SECONDS)
-    seconds, last = _client.wait_part(parameters)
-    records, before = Records(client, end=time.monotonic() + seconds), _observe.records(client)
-    deletions = [
-        *records.plan(map(_model.identity_of, parameters["delete"]), spare=map(_model.identity_of, parameters["spare"]))
-    ]
-    texts = {name: text for name, text in parameters["records"].items() if (text or None) != before.get(name)}
-    left = waiting = [] if check_mode else records.delete(deletions)
-    if not (check_mode or left):
-        records.write(texts)
-        waiting = records.await_health({**before, **texts}.get(parameters["healthy"], ""))
+    seconds, is_last_call = _client.wait_part(parameters)
+    records = Records(client, deadline=time.monotonic() + seconds)
+    before = _observe.records(client)
+    to_delete = map(_model.identity_of, parameters["delete"])
+    to_spare = map(_model.identity_of, parameters["spare"])
+    deletions = list(records.plan(to_delete, spare=to_spare))
+    changed_texts = {name: text for name, text in parameters["records"].items() if (text or None) != before.get(name)}
+    undeleted = [] if check_mode else records.delete(deletions)
+    waiting = undeleted
+    if not check_mode and not undeleted:
+        records.write(changed_texts)
+        after = {**before, **changed_texts}
+        waiting = records.await_health(after.get(parameters["healthy"], ""))
     result = _manifests_plan.report([step for _path, _uid, step in deletions])
-    result.update(changed=bool(deletions or texts), waiting=waiting, observation={"addons": _observe.observe(client)})
-    if waiting and last:
+    result.update(
+        changed=bool(deletions or changed_texts), waiting=waiting, observation={"addons": _observe.observe(client)}
+    )
+    if waiting and is_last_call:
         pending = _manifests_plan.Pending(tuple(waiting))
         result.update(
             failed=True,
-            msg=_manifests_plan.waiting_failed(pending, present=not left, seconds=parameters["wait_timeout"]),
+            msg=_manifests_plan.waiting_failed(pending, present=not undeleted, seconds=parameters["wait_timeout"]),
         )
     return result
 

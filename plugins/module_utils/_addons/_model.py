@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the record of an add-on. It is a ConfigMap, so a restore returns it together with the objects that it lists."""
+"""Private to quorate.kubernetes: the record that lists what a cluster has of an add-on.
+
+It is a ConfigMap, so a restore returns it together with the objects that it lists.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,10 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
 
-NAMESPACE, PREFIX, LABEL, KEY = "kube-system", "quorate-addon-", "quorate.io/addon", "record.json"
+NAMESPACE = "kube-system"
+PREFIX = "quorate-addon-"
+LABEL = "quorate.io/addon"
+KEY = "record.json"
 MANAGER = "quorate"
 
 KEPT = ("CustomResourceDefinition", "Namespace", "PersistentVolume", "PersistentVolumeClaim")
@@ -20,7 +26,10 @@ KEPT = ("CustomResourceDefinition", "Namespace", "PersistentVolume", "Persistent
 
 @dataclasses.dataclass(frozen=True)
 class Sign:
-    """An object that shows the health of an add-on. Without a condition, it has to be ready by the rule for its kind."""
+    """An object that shows the health of an add-on.
+
+    Without a condition, it has to be ready by the rule for its kind.
+    """
 
     identity: Identity
     condition: str = ""
@@ -31,13 +40,14 @@ class Record:
     """What a cluster has of an add-on.
 
     Attributes:
-        objects: those that may have been applied, without the kinds that are kept.
-        releases: those of Helm that may have been installed, as NAMESPACE/NAME. There are several only until a former one is uninstalled.
-        health: the signs of its health, besides its workloads.
+        objects: the objects that may have been applied, without the kinds that are kept.
+        releases: the Helm releases that may have been installed, as NAMESPACE/NAME. There are several only until a
+            former one is uninstalled.
+        health: the conditions that it has to meet, besides its workloads.
         needs: the add-ons that are removed after it.
         prune: whether its objects and releases are deleted when it leaves.
         origin: the checkout that had all of this in its inventory, as MACHINE:DIRECTORY. Empty if none is known.
-        version: that of its chart, if the inventory names one.
+        version: the version of its chart, if the inventory names one.
     """
 
     objects: tuple[Identity, ...] = ()
@@ -54,13 +64,13 @@ def text_of(record: Record) -> str:
 
 
 def parse(text: str) -> Optional[Record]:
-    """None if the text is damaged. Keys of later versions are ignored."""
+    """Parse the text of a record, or return None if it is damaged. Keys of later versions are ignored."""
     try:
         data = json.loads(text)
         return Record(
             objects=tuple(map(identity_of, data["objects"])),
             releases=tuple(map(str, data["releases"])),
-            health=tuple(Sign(identity_of(one["identity"]), str(one["condition"])) for one in data["health"]),
+            health=tuple(map(_parse_health_condition, data["health"])),
             needs=tuple(map(str, data["needs"])),
             prune=data["prune"] is True,
             origin=str(data["origin"]),
@@ -71,9 +81,20 @@ def parse(text: str) -> Optional[Record]:
 
 
 def identity_of(data: Any) -> Identity:
-    return Identity(*(str(data[field.name]) for field in dataclasses.fields(Identity)))
+    """Parse the key of an object, as records and module options store it."""
+    return Identity(
+        api_version=str(data["api_version"]),
+        kind=str(data["kind"]),
+        namespace=str(data["namespace"]),
+        name=str(data["name"]),
+    )
+
+
+def _parse_health_condition(data: Any) -> Sign:
+    return Sign(identity_of(data["identity"]), str(data["condition"]))
 
 
 def config_map(name: str, text: str) -> dict[str, Any]:
+    """Build the ConfigMap that stores the record of an add-on."""
     metadata = {"name": PREFIX + name, "namespace": NAMESPACE, "labels": {LABEL: name}}
     return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {KEY: text}}

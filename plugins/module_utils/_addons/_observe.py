@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads the records of the add-ons, and their health. It only lists, as the controller manager may."""
+"""Private to quorate.kubernetes: reads the records of the add-ons, and their health.
+
+It sends only list requests, because the certificate of the controller manager may list all kinds.
+"""
 
 from __future__ import annotations
 
@@ -18,76 +21,80 @@ MISSING = "it does not exist"
 
 
 def observe(client: _client.Client) -> Addons:
+    """Return the section C(addons) of a master's observation."""
     texts = records(client)
     deployments = client.collection(
         _client.DEPLOYMENTS.path(namespace=_model.NAMESPACE), query={"labelSelector": "k8s-app"}
     )
-    return {
-        "records": texts,
-        "unhealthy": {
-            name: found
-            for name, text in texts.items()
-            if (one := _model.parse(text)) and (found := problems(client, one.health))
-        },
-        "deployments": [
-            one["metadata"]["name"] for one in deployments if _manifests_plan.owned_fields(one, _model.MANAGER)
-        ],
-    }
+    unhealthy = {}
+    for name, text in texts.items():
+        record = _model.parse(text)
+        if record is None:
+            continue
+        health_problems = problems(client, record.health)
+        if health_problems:
+            unhealthy[name] = health_problems
+    managed_deployments = [
+        deployment["metadata"]["name"]
+        for deployment in deployments
+        if _manifests_plan.owned_fields(deployment, _model.MANAGER)
+    ]
+    return {"records": texts, "unhealthy": unhealthy, "deployments": managed_deployments}
 
 
 def records(client: _client.Client) -> dict[str, str]:
-    """The text of each record, by add-on."""
-    found = client.collection(
-        _client.CONFIG_MAPS.path(namespace=_model.NAMESPACE), query={"labelSelector": _model.LABEL}
-    )
-    named = ((one["metadata"]["labels"][_model.LABEL], one) for one in found)
-    return {
-        name: (one.get("data") or {}).get(_model.KEY, "")
-        for name, one in named
-        if one["metadata"]["name"] == _model.PREFIX + name
-    }
+    """Return the text of each record, by add-on."""
+    path = _client.CONFIG_MAPS.path(namespace=_model.NAMESPACE)
+    texts = {}
+    for config_map in client.collection(path, query={"labelSelector": _model.LABEL}):
+        metadata = config_map["metadata"]
+        addon_name = metadata["labels"][_model.LABEL]
+        if metadata["name"] == _model.PREFIX + addon_name:
+            data = config_map.get("data") or {}
+            texts[addon_name] = data.get(_model.KEY, "")
+    return texts
 
 
-def problems(client: _client.Client, signs: Iterable[_model.Sign]) -> list[str]:
-    found = []
-    for sign in signs:
+def problems(client: _client.Client, health_conditions: Iterable[_model.Sign]) -> list[str]:
+    """Return a line for each health condition that is not met."""
+    lines = []
+    for health in health_conditions:
         try:
-            cause = problem(sign, find(client, sign.identity))
+            cause = problem(health, find(client, health.identity))
         except _client.KubernetesError as error:
             cause = str(error)
         if cause:
-            found.append(f"{sign.identity}: {cause}")
-    return found
+            lines.append(f"{health.identity}: {cause}")
+    return lines
 
 
 def find(client: _client.Client, name: _manifests_plan.Identity) -> Optional[dict[str, Any]]:
-    if not (resource := client.resource(name.api_version, name.kind)):
+    """Read an object with a list request. Return None if it or its kind does not exist."""
+    resource = client.resource(name.api_version, name.kind)
+    if not resource:
         # An operator may still define the kind.
         client.forget(name.api_version)
         return None
-    found = client.collection(
-        resource.path(namespace=name.namespace or "default"), query=_client.with_field("metadata.name", name.name)
-    )
-    return {**found[0], "kind": name.kind} if found else None
+    path = resource.path(namespace=name.namespace or "default")
+    matches = client.collection(path, query=_client.with_field("metadata.name", name.name))
+    return {**matches[0], "kind": name.kind} if matches else None
 
 
-def problem(sign: _model.Sign, live: Optional[dict[str, Any]]) -> str:
-    """Why an object is not healthy; empty if it is."""
+def problem(health: _model.Sign, live: Optional[dict[str, Any]]) -> str:
+    """Return why an object is not healthy; empty if it is."""
     if live is None:
         return MISSING
-    if (sign.identity.api_version, sign.identity.kind, (live.get("spec") or {}).get("type")) == (
-        "v1",
-        "Service",
-        "LoadBalancer",
-    ):
-        return "" if live["status"]["loadBalancer"].get("ingress") else "it has no address; its Events say why"
-    if not sign.condition:
+    spec = live.get("spec") or {}
+    is_service = health.identity.api_version == "v1" and health.identity.kind == "Service"
+    if is_service and spec.get("type") == "LoadBalancer":
+        addresses = live["status"]["loadBalancer"].get("ingress")
+        return "" if addresses else "it has no address; its Events say why"
+    if not health.condition:
         return _readiness.readiness(live).reason
-    entry, generation = _readiness.condition(live, sign.condition), live["metadata"].get("generation", 0)
+    entry = _readiness.condition(live, health.condition)
+    generation = live["metadata"].get("generation", 0)
     if entry.get("status") != "True":
-        return f"not {sign.condition}: {_readiness.explanation(entry, absent='nothing has reported this condition')}"
-    return (
-        ""
-        if entry.get("observedGeneration", generation) == generation
-        else "its controller has not processed the last change"
-    )
+        return f"not {health.condition}: {_readiness.explanation(entry, absent='nothing has reported this condition')}"
+    if entry.get("observedGeneration", generation) != generation:
+        return "its controller has not processed the last change"
+    return ""

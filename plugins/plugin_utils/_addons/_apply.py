@@ -1,7 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: changes the add-ons of a cluster, through the actions manifests, helm_release and addon_records."""
+"""Private to quorate.kubernetes: changes the add-ons of a cluster, through the actions manifests, helm_release and
+addon_records.
+"""
 
 from __future__ import annotations
 
@@ -21,116 +23,167 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
 KIND = "add-on"
-"""In the journal."""
+"""The kind of the journal entries for changed records."""
 
 
 class Cluster:
-    """Each method raises L(_base.Refused) if its step fails. C(result) has what all steps so far have changed."""
+    """Installs and removes the add-ons of a cluster.
+
+    Each method raises L(_base.Refused) if its step fails. C(result) has what all steps so far have changed.
+    """
 
     def __init__(self, action: _base.Action, task_vars: dict[str, Any], variables: _wanted.Variables) -> None:
-        self._action, self._task_vars, self._variables = action, task_vars, variables
-        self._is_check = bool(action._task.check_mode)
-        self._may_have_new_kinds = self._has_removed = False
-        self._changed: dict[str, list[Manifest]] = {}
+        self._action = action
+        self._task_vars = task_vars
+        self._variables = variables
+        self._check_mode = bool(action._task.check_mode)
+        self._may_have_new_kinds = False
+        self._has_removed = False
+        self._changed_objects: dict[str, list[Manifest]] = {}
         self.result: dict[str, Any] = {"changed": False, "diff": []}
 
     def observe(self) -> Addons | None:
-        return _observation.returned(self._on_master("addon_records", {})).get("addons")
+        """Read the records and the health of the add-ons. Return None if no API server responds."""
+        result = self._run_on_master("addon_records", {})
+        return _observation.returned(result).get("addons")
 
-    def fetch(self, rows: Iterable[Addon], removals: Sequence[_plan.Removal]) -> None:
-        """Refuse now what Helm would refuse later."""
-        self._has_removed = any(one.is_early for one in removals)
+    def fetch(self, addons: Iterable[Addon], removals: Sequence[_plan.Removal]) -> None:
+        """Download the charts, and refuse now what Helm would refuse later."""
+        self._has_removed = any(removal.is_early for removal in removals)
         for removal in removals:
             self._uninstall(removal, state="removable")
-        for row in (row for row in rows if row.chart):
-            self._release(row, state="fetched")
+        for addon in addons:
+            if addon.chart:
+                self._run_helm_release(addon, state="fetched")
 
-    def record(self, records: Mapping[str, _model.Record]) -> None:
-        if records and not self._is_check:
-            self._on_master("addon_records", {"records": {name: _model.text_of(one) for name, one in records.items()}})
-        for name, one in records.items():
-            self._note(name, one)
+    def write_records(self, records: Mapping[str, _model.Record]) -> None:
+        if records and not self._check_mode:
+            texts = {name: _model.text_of(record) for name, record in records.items()}
+            self._run_on_master("addon_records", {"records": texts})
+        for name, record in records.items():
+            self._add_to_journal(name, record)
 
     def remove(self, removal: _plan.Removal, *, applied: Iterable[Identity]) -> None:
+        """Uninstall releases and delete objects, then update the record.
+
+        C(applied) are all objects of the inventory.
+        """
         self._has_removed = True
         self._uninstall(removal, state="absent")
-        names = {(one.kind, one.name) for one in removal.objects}
+        names = {(identity.kind, identity.name) for identity in removal.objects}
         arguments = {
-            "delete": [*map(dataclasses.asdict, removal.objects)],
-            "spare": [dataclasses.asdict(one) for one in applied if (one.kind, one.name) in names],
+            "delete": [dataclasses.asdict(identity) for identity in removal.objects],
+            "spare": [dataclasses.asdict(identity) for identity in applied if (identity.kind, identity.name) in names],
             "records": {removal.name: _model.text_of(removal.record) if removal.record else ""},
         }
-        self._on_master("addon_records", arguments, row=Addon(removal.name))
-        self._note(removal.name, removal.record)
+        self._run_on_master("addon_records", arguments, addon=Addon(removal.name))
+        self._add_to_journal(removal.name, removal.record)
 
-    def define(self, objects: list[Manifest], *, shared: Sequence[str]) -> None:
-        self._may_have_new_kinds |= self.apply(objects, record="definitions", shared=shared)
+    def apply_definitions(self, objects: list[Manifest], *, shared: Sequence[str]) -> None:
+        """Apply CustomResourceDefinitions and namespaces.
 
-    def install(self, row: Addon, objects: list[Manifest], *, is_healthy: bool) -> None:
-        """C(is_healthy) is what the observation says about its signs of health."""
-        changed = self._install_chart(row) if row.chart else self._install_objects(row, objects)
+        Those in C(shared) stay as they are if others installed them.
+        """
+        if self.apply(objects, record="definitions", shared=shared):
+            self._may_have_new_kinds = True
+
+    def install(self, addon: Addon, objects: list[Manifest], *, is_healthy: bool) -> None:
+        """Apply an add-on, and wait for its health conditions.
+
+        C(is_healthy) says whether they were met before the run.
+        """
+        changed = self._install_chart(addon) if addon.chart else self._install_objects(addon, objects)
         # Charts and operators bring kinds and namespaces that only a real run creates.
-        self._may_have_new_kinds |= changed and not row.template
-        if row.health and row.wait and not self._is_check and (changed or not is_healthy):
-            self._on_master("addon_records", {"healthy": row.name}, row=row)
+        if changed and not addon.template:
+            self._may_have_new_kinds = True
+        if self._check_mode or not addon.health or not addon.wait:
+            return
+        if changed or not is_healthy:
+            self._run_on_master("addon_records", {"healthy": addon.name}, addon=addon)
 
-    def apply(self, objects: list[Manifest], *, row: Addon | None = None, **options: Any) -> bool:
-        """Whether something has changed. The C(options) are those of the module manifests."""
-        arguments = {"objects": objects, "wait": bool(row and row.wait), **self._after_changes(), **options}
-        return bool(objects and self._on_master("manifests", arguments, row=row).get("changed"))
+    def apply(self, objects: list[Manifest], *, addon: Addon | None = None, **options: Any) -> bool:
+        """Apply objects, and return whether any has changed. The C(options) are those of the module manifests."""
+        if not objects:
+            return False
+        arguments = {
+            "objects": objects,
+            "wait": bool(addon and addon.wait),
+            "after_changes": self._may_lack_kinds(),
+            **options,
+        }
+        result = self._run_on_master("manifests", arguments, addon=addon)
+        return bool(result.get("changed"))
 
-    def _install_objects(self, row: Addon, objects: list[Manifest]) -> bool:
+    def _install_objects(self, addon: Addon, objects: list[Manifest]) -> bool:
         # Masters have always known the objects of CoreDNS under the second name.
-        record = f"addon {row.name}" if row.is_recorded else "addons"
-        changed = self.apply(objects, row=row, record=record, lost_nodes=row.is_recorded, replace=bool(row.template))
-        if changed and row.manifests:
-            self._changed[record] = objects
+        record = f"addon {addon.name}" if addon.is_recorded else "addons"
+        changed = self.apply(
+            objects, addon=addon, record=record, lost_nodes=addon.is_recorded, replace=bool(addon.template)
+        )
+        if changed and addon.manifests:
+            self._changed_objects[record] = objects
         return changed
 
-    def _install_chart(self, row: Addon) -> bool:
-        changed = self._release(row, state="present")
+    def _install_chart(self, addon: Addon) -> bool:
+        changed = self._run_helm_release(addon, state="present")
         # Helm deletes an object that has left the chart, also if an earlier add-on has just taken it over.
-        for record, objects in self._changed.items() if changed and not self._is_check else ():
-            self.apply(objects, record=record)
+        if changed and not self._check_mode:
+            for record, objects in self._changed_objects.items():
+                self.apply(objects, record=record)
         return changed
 
     def _uninstall(self, removal: _plan.Removal, *, state: str) -> None:
         for release in removal.releases:
             namespace, _slash, name = release.partition("/")
-            self._release(Addon(removal.name, chart={"namespace": namespace, "release": name}), state=state)
+            addon = Addon(removal.name, chart={"namespace": namespace, "release": name})
+            self._run_helm_release(addon, state=state)
 
-    def _release(self, row: Addon, *, state: str) -> bool:
-        where = {"relative_to": self._variables.directory, "helm": self._variables["addons_helm"]}
-        earlier = {**self._after_changes(), "after_removals": self._has_removed}
-        arguments = {"name": row.name, "chart": dict(row.chart), "state": state, "wait": row.wait, **where, **earlier}
-        return bool(self._perform("helm_release", arguments, row=row).get("changed"))
+    def _run_helm_release(self, addon: Addon, *, state: str) -> bool:
+        """Run the action helm_release, and return whether the release has changed."""
+        arguments = {
+            "name": addon.name,
+            "chart": dict(addon.chart),
+            "state": state,
+            "wait": addon.wait,
+            "relative_to": self._variables.directory,
+            "helm": self._variables["addons_helm"],
+            "after_changes": self._may_lack_kinds(),
+            "after_removals": self._has_removed,
+        }
+        result = self._run_action("helm_release", arguments, addon=addon)
+        return bool(result.get("changed"))
 
-    def _after_changes(self) -> dict[str, bool]:
-        return {"after_changes": self._is_check and self._may_have_new_kinds}
+    def _may_lack_kinds(self) -> bool:
+        """Return whether check mode has skipped a step that would create kinds or namespaces."""
+        return self._check_mode and self._may_have_new_kinds
 
-    def _note(self, name: str, record: _model.Record | None) -> None:
-        # Another machine may apply an approved plan.
-        content = record and _model.text_of(dataclasses.replace(record, origin=""))
-        self._action.notes.add(
-            kind=KIND, name=name, action="record" if record else "remove", content=content, host=_journal.CLUSTER
-        )
+    def _add_to_journal(self, name: str, record: _model.Record | None) -> None:
+        # The origin is left out, because another machine may apply an approved plan.
+        content = _model.text_of(dataclasses.replace(record, origin="")) if record else None
+        action = "record" if record else "remove"
+        self._action.notes.add(kind=KIND, name=name, action=action, content=content, host=_journal.CLUSTER)
         self.result["changed"] = True
 
-    def _on_master(self, module: str, arguments: Mapping[str, Any], *, row: Addon | None = None) -> dict[str, Any]:
+    def _run_on_master(
+        self, module: str, arguments: Mapping[str, Any], *, addon: Addon | None = None
+    ) -> dict[str, Any]:
         server = f"https://127.0.0.1:{_cluster_topology.of(self._task_vars)['api']['port']}"
-        return self._perform(module, {**arguments, "server": server}, row=row)
+        return self._run_action(module, {**arguments, "server": server}, addon=addon)
 
-    def _perform(self, module: str, arguments: Mapping[str, Any], *, row: Addon | None) -> dict[str, Any]:
+    def _run_action(self, module: str, arguments: Mapping[str, Any], *, addon: Addon | None) -> dict[str, Any]:
         common = {
             "pki_directory": self._variables["addons_pki_directory"],
             "pki_passphrase": self._variables["addons_pki_passphrase"],
-            "wait_timeout": (row and row.timeout) or int(self._variables["addons_ready_timeout"]),
+            "wait_timeout": addon.timeout if addon and addon.timeout else int(self._variables["addons_ready_timeout"]),
         }
         result = self._action.perform_other(f"quorate.kubernetes.{module}", {**arguments, **common}, self._task_vars)
-        self.result["changed"] |= bool(result.get("changed"))
-        self.result["diff"] += result["diff"] if isinstance(result.get("diff"), list) else []
+        if result.get("changed"):
+            self.result["changed"] = True
+        if isinstance(result.get("diff"), list):
+            self.result["diff"].extend(result["diff"])
         if result.get("warnings"):
-            self.result["warnings"] = [*self.result.get("warnings", ()), *result["warnings"]]
+            self.result.setdefault("warnings", []).extend(result["warnings"])
         if result.get("failed") or result.get("unreachable"):
-            raise _base.Refused((f"Add-on {show_name(row.name)}: " if row else "") + str(result.get("msg")))
+            prefix = f"Add-on {show_name(addon.name)}: " if addon else ""
+            raise _base.Refused(prefix + str(result.get("msg")))
         return result

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: makes rows of the table of add-ons from addons_extra, and puts rows in order."""
+"""Private to quorate.kubernetes: parses the add-ons of addons_extra, and sorts add-ons by their dependencies.
+
+Each run sorts the built-in add-ons. So the code for charts is imported only in the functions that need it.
+"""
 
 from __future__ import annotations
 
@@ -10,62 +13,81 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import Sign
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, EXTRA, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import InputNames
 
 MANIFEST_KEYS = ("objects", "text", "files")
 
 
 def of_user(extra: Mapping[str, Any]) -> list[Addon]:
-    """The enabled rows. They have their types, and no problems."""
-    return [_row(str(name), row) for name, row in extra.items() if _addon_table.is_enabled(row)]
+    """Return the enabled add-ons of addons_extra, which has passed its checks."""
+    return [_parse_addon(str(name), settings) for name, settings in extra.items() if _addon_table.is_enabled(settings)]
 
 
-def _row(name: str, row: Mapping[str, Any]) -> Addon:
+def _parse_addon(name: str, settings: Mapping[str, Any]) -> Addon:
+    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
+
     return Addon(
         name,
-        manifests={key: row[key] for key in MANIFEST_KEYS if key in row},
-        chart={key: row[key] for key in _charts.KEYS if key in row},
-        needs=tuple(row.get("needs", ())),
-        health=tuple(
-            Sign(
-                Identity(one["apiVersion"], one["kind"], one.get("namespace", ""), one["name"]),
-                one.get("condition", ""),
-            )
-            for one in row.get("health", ())
-        ),
-        wait=row.get("wait", True),
-        timeout=row.get("timeout", 0),
-        prune=row.get("prune", True),
+        manifests={key: settings[key] for key in MANIFEST_KEYS if key in settings},
+        chart={key: settings[key] for key in _charts.KEYS if key in settings},
+        needs=tuple(settings.get("needs", ())),
+        health=tuple(_parse_health_condition(entry) for entry in settings.get("health", ())),
+        wait=settings.get("wait", True),
+        timeout=settings.get("timeout", 0),
+        prune=settings.get("prune", True),
     )
 
 
-def given(row: Addon, *, directory: str) -> _reader.Given:
-    objects, text, files = map(row.manifests.get, MANIFEST_KEYS)
-    names = _reader.Names(*(f"{EXTRA}.{row.name}.{key}" for key in MANIFEST_KEYS))
-    return _reader.Given.of(objects, text, files, directory=directory, names=names)
+def _parse_health_condition(entry: Mapping[str, str]) -> Sign:
+    identity = Identity(entry["apiVersion"], entry["kind"], entry.get("namespace", ""), entry["name"])
+    return Sign(identity, entry.get("condition", ""))
 
 
-def releases(row: Addon) -> tuple[str, ...]:
-    return (_charts.Chart.of(row.name, row.chart).title,) if row.chart else ()
+def given(addon: Addon, *, directory: str) -> _reader.Given:
+    """Describe the objects, text and files of an add-on for the manifest reader."""
+    prefix = f"{EXTRA}.{addon.name}"
+    names = InputNames(objects=f"{prefix}.objects", text=f"{prefix}.text", files=f"{prefix}.files")
+    manifests = addon.manifests
+    return _reader.Given.from_variables(
+        manifests.get("objects"), manifests.get("text"), manifests.get("files"), directory=directory, names=names
+    )
+
+
+def releases(addon: Addon) -> tuple[str, ...]:
+    """Return the Helm release of an add-on as NAMESPACE/NAME, or nothing if it has no chart."""
+    if not addon.chart:
+        return ()
+
+    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
+
+    return (_charts.Chart.of(addon.name, addon.chart).title,)
 
 
 def order(needs: Mapping[str, Iterable[str]], *, charts: Collection[str]) -> list[str]:
-    """Those of the collection, those with objects, then charts; but each after those that it needs. Of a cycle, the first one goes first."""
-    waiting = [
-        *(name for name in BUILT_IN if name in needs),
-        *sorted((name for name in needs if name not in BUILT_IN), key=charts.__contains__),
-    ]
-    done = []
+    """Sort the names of add-ons so that each comes after those that it needs.
+
+    Otherwise the built-in add-ons come first, then those with manifests, then charts. A cycle is broken at its first
+    add-on.
+    """
+    extra = [name for name in needs if name not in BUILT_IN]
+    waiting = [name for name in BUILT_IN if name in needs]
+    waiting += [name for name in extra if name not in charts]
+    waiting += [name for name in extra if name in charts]
+    ordered = []
     while waiting:
-        done.append(next((name for name in waiting if set(needs[name]).isdisjoint(waiting)), waiting[0]))
-        waiting.remove(done[-1])
-    return done
+        unblocked = (name for name in waiting if set(needs[name]).isdisjoint(waiting))
+        next_name = next(unblocked, waiting[0])
+        ordered.append(next_name)
+        waiting.remove(next_name)
+    return ordered
 
 
-def in_order(rows: Iterable[Addon]) -> list[Addon]:
-    named = {row.name: row for row in rows}
-    charts = {name for name, row in named.items() if row.chart}
-    return [named[name] for name in order({name: row.needs for name, row in named.items()}, charts=charts)]
+def in_order(addons: Iterable[Addon]) -> list[Addon]:
+    """Sort add-ons into the order in which they are applied."""
+    by_name = {addon.name: addon for addon in addons}
+    charts = {name for name, addon in by_name.items() if addon.chart}
+    needs = {name: addon.needs for name, addon in by_name.items()}
+    return [by_name[name] for name in order(needs, charts=charts)]

@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 
 AUTHORITY = "kubernetes"
 PROBE_SECONDS = 5.0
-_LAST = "charts/server"
+_LAST_SERVER_FILE = "charts/server"
 
 
 class Unreachable(ChartError):
@@ -28,37 +28,37 @@ class Unreachable(ChartError):
 
 
 def servers(topology: Topology) -> list[str]:
-    """The endpoint, and then each master by each of its addresses."""
+    """Return the URLs to try: the endpoint, and then each master by each of its addresses."""
     api = topology["api"]
-    outside = [
-        f"https://{name}:{api['port']}"
-        for master in topology["masters"]
-        if (name := topology["hosts"][master]["outside"])
-    ]
-    return list(dict.fromkeys(map(str, [api["endpoint"], *outside, *api["servers"].values()])))
+    urls = [api["endpoint"]]
+    for master in topology["masters"]:
+        outside_address = topology["hosts"][master]["outside"]
+        if outside_address:
+            urls.append(f"https://{outside_address}:{api['port']}")
+    urls.extend(api["servers"].values())
+    return list(dict.fromkeys(str(url) for url in urls))
 
 
 def connect(candidates: Sequence[str], *, store: _authority.AuthorityStore, helm: Helm, minutes: int) -> _client.Client:
-    """A client of the first server that is ready. Helm then uses the same one."""
+    """Return a client of the first server that is ready. Helm then uses the same one."""
     pair = store.issue(
         authority=AUTHORITY, common_name=_api.INSTALLER, organizations=[_api.INSTALLER_GROUP], minutes=minutes
     )
-    context = _context(pair, str(helm.folder / "identity.pem"))
-    server = _first_ready(candidates, context)
+    context = _build_tls_context(pair, str(helm.directory / "identity.pem"))
+    server = _find_ready_server(candidates, context)
     config = _kubeconfig.Kubeconfig(
         cluster="cluster", server=server, others=(), common_name=_api.INSTALLER, organizations=(), trusted=pair.trusted
     )
-    _local.write_private(
-        helm.environment["KUBECONFIG"], _kubeconfig.render(config, certificate=pair.certificate, key=pair.key).encode()
-    )
+    kubeconfig = _kubeconfig.render(config, certificate=pair.certificate, key=pair.key)
+    _local.write_private(helm.environment["KUBECONFIG"], kubeconfig.encode())
     # The proxy of the user is for downloads.
-    direct = helm.environment.get("NO_PROXY") or helm.environment.get("no_proxy", "")
-    helm.environment["NO_PROXY"] = f"{direct},{urllib.parse.urlsplit(server).hostname}"
+    no_proxy = helm.environment.get("NO_PROXY") or helm.environment.get("no_proxy", "")
+    helm.environment["NO_PROXY"] = f"{no_proxy},{urllib.parse.urlsplit(server).hostname}"
     return _client.Client(server, context=context)
 
 
-def _context(pair: _authority.IssuedPair, path: str) -> ssl.SSLContext:
-    """That of the modules needs Linux."""
+def _build_tls_context(pair: _authority.IssuedPair, path: str) -> ssl.SSLContext:
+    """Build the TLS context through a private file. The way of the modules, a file in memory, needs Linux."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.load_verify_locations(cadata=pair.trusted)
     context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
@@ -68,17 +68,21 @@ def _context(pair: _authority.IssuedPair, path: str) -> ssl.SSLContext:
     return context
 
 
-def _first_ready(candidates: Sequence[str], context: ssl.SSLContext) -> str:
-    last, reasons = _run_folder.read(_LAST), []
-    for server in sorted(candidates, key=lambda one: one != last):
+def _find_ready_server(candidates: Sequence[str], context: ssl.SSLContext) -> str:
+    """Return the first server that is ready. The one that this run has used last is tried first."""
+    last_used = _run_folder.read(_LAST_SERVER_FILE)
+    reasons = []
+    for server in sorted(candidates, key=lambda url: url != last_used):
         client = _client.Client(server, context=context, timeout=PROBE_SECONDS)
         try:
             # One that has answered in this run may only be busy.
-            client.wait_ready(PROBE_SECONDS * 2 if server == last else 0)
+            client.wait_ready(PROBE_SECONDS * 2 if server == last_used else 0)
         except _client.KubernetesError as error:
-            reasons.append(f"{server}: {one_line(str(error).split(' s: ', 1)[-1].partition('. Does ')[0])}")
+            # Drop the introduction of the error, and its advice, which is meant for hosts.
+            cause = str(error).split(" s: ", 1)[-1].partition(". Does ")[0]
+            reasons.append(f"{server}: {one_line(cause)}")
         else:
-            _run_folder.write(_LAST, server)
+            _run_folder.write(_LAST_SERVER_FILE, server)
             return server
         finally:
             client.close()

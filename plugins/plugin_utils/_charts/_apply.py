@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: installs, upgrades, rolls back and uninstalls a release. The next run can go on after each step."""
+"""Private to quorate.kubernetes: installs, upgrades, rolls back and uninstalls a release.
+
+The next run can go on after each step.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ MOST_WAITS = 6
 
 
 def longest(timeout: float) -> float:
-    """The seconds after which a command of Helm is ended."""
+    """Return the seconds after which a command of Helm is ended."""
     return _helm.SECONDS + MOST_WAITS * timeout
 
 
@@ -31,7 +34,7 @@ class Operator:
     """Changes one release.
 
     Attributes:
-        chart: its row.
+        chart: its settings in the inventory.
         helm: does most of the work.
         connect: finds an API server, and gives Helm a new certificate.
         mask: hides the secrets in errors and progress.
@@ -49,89 +52,112 @@ class Operator:
     progress: Callable[[str], None]
 
     def deploy(self, wanted: Wanted, rendering: Rendering, *, cluster: Cluster, history: History) -> None:
+        """Install or upgrade the release. A failed upgrade is rolled back."""
         cluster.create_namespace(rendering.objects)
-        _prepare(cluster, history)
+        _prepare_revision(cluster, history)
         if not rendering.postponed:
             self._delete_leftovers(rendering, cluster, history)
-        words = [*wanted.command(history.action), f"--labels={history.labels(wanted.content.digest, wanted.marks)}"]
-        words += (
-            ["--replace", *self._apply_flags(None)] if history.action == "install" else self._apply_flags(history.last)
-        )
-        if failure := self._run(words, cluster, [*rendering.hooks, *rendering.objects], stdin=wanted.stdin):
-            raise ChartError(
-                f"The {history.action} failed: {failure}. {self._recover(history)} Remove the cause, and run again."
-            )
+        labels = history.format_labels(wanted.content.digest, wanted.clear_text_label)
+        arguments = [*wanted.build_command(history.action), f"--labels={labels}"]
+        if history.action == "install":
+            arguments += ["--replace", *self._build_apply_flags(None)]
+        else:
+            arguments += self._build_apply_flags(history.last)
+        failure = self._run_helm(arguments, cluster, [*rendering.hooks, *rendering.objects], stdin=wanted.stdin)
+        if failure:
+            outcome = self._roll_back(history)
+            raise ChartError(f"The {history.action} failed: {failure}. {outcome} Remove the cause, and run again.")
 
-    def uninstall(self, last: Revision, doomed: Sequence[_objects.Thing], *, cluster: Cluster) -> None:
-        """Helm deletes what the last revision lists, whatever annotations the objects have by now. So that list is replaced first."""
-        cluster.amend(
-            last, last.patch(_history.UNINSTALLING, "Removed from the inventory", manifest=_objects.manifest(doomed))
+    def uninstall(self, last: Revision, to_delete: Sequence[_objects.Thing], *, cluster: Cluster) -> None:
+        """Uninstall the release, and delete only the given objects.
+
+        Helm deletes what the last revision lists, whatever annotations the objects have by now. So that list is
+        replaced first.
+        """
+        patch = last.build_patch(
+            _history.UNINSTALLING, "Removed from the inventory", manifest=_objects.manifest(to_delete)
         )
-        if failure := self._run(
-            ["uninstall", self.chart.release, f"--namespace={self.chart.namespace}"], cluster, doomed
-        ):
+        cluster.patch_revision(last, patch)
+        arguments = ["uninstall", self.chart.release, f"--namespace={self.chart.namespace}"]
+        failure = self._run_helm(arguments, cluster, to_delete)
+        if failure:
             raise ChartError(f"The uninstall failed: {failure}. Remove the cause, and run again.")
 
     def _delete_leftovers(self, rendering: Rendering, cluster: Cluster, history: History) -> None:
-        """Helm forgets the objects that only a failed revision had."""
-        known = _objects.by_key(
-            [*rendering.objects, *(history.deployed.objects if history.deployed else ())], self.chart.namespace
-        )
-        for thing, live in cluster.owned(one for one in history.in_effect if one is not history.deployed):
-            if not _objects.is_kept(live) and known.keys().isdisjoint(_objects.by_key([thing], self.chart.namespace)):
+        """Delete the objects that only a failed revision had, because Helm forgets them."""
+        deployed_objects = history.deployed.objects if history.deployed else []
+        known = _objects.by_key([*rendering.objects, *deployed_objects], self.chart.namespace)
+        failed_revisions = [revision for revision in history.in_effect if revision is not history.deployed]
+        for manifest, live in cluster.find_owned(failed_revisions):
+            if not _objects.is_kept(live) and _objects.build_key(manifest, self.chart.namespace) not in known:
                 cluster.delete(live)
 
-    def _recover(self, before: History) -> str:
-        """Returns what has become of the release. Helm's own rollback would delete the volumes that the failed revision has added."""
+    def _roll_back(self, before: History) -> str:
+        """Roll a failed upgrade back, and return a sentence about the outcome.
+
+        Helm's own rollback would delete the volumes that the failed revision has added.
+        """
         try:
             cluster = self.connect()
-            history = cluster.history()
+            history = cluster.read_history()
             if history.number == before.number or not (history.last and history.last.is_own):
                 return "Helm has made no revision."
-            if not (target := before.deployed):
+            target = before.deployed
+            if not target:
                 return "There is no revision to roll back to, so its objects stay."
-            _prepare(cluster, history)
+            _prepare_revision(cluster, history)
         except (ChartError, KubernetesError) as error:
-            return f"It was not rolled back: {self.mask.message(str(error))}."
+            return f"It was not rolled back: {self.mask.redact_error(str(error))}."
         self.progress(f"the upgrade failed, roll back to revision {target.number}")
-        words = [
+        arguments = [
             "rollback",
             self.chart.release,
             str(target.number),
             f"--namespace={self.chart.namespace}",
-            *self._apply_flags(target),
+            *self._build_apply_flags(target),
         ]
-        if failure := self._run(words, cluster, target.objects):
+        failure = self._run_helm(arguments, cluster, target.objects)
+        if failure:
             return f"The rollback to revision {target.number} failed too: {failure}."
         return f"It was rolled back to revision {target.number}."
 
-    def _apply_flags(self, model: Revision | None) -> list[str]:
-        """The inventory wins over kubectl. A release of Helm 3 stays with client-side apply, which has no conflicts."""
-        flags = {
-            "--force-conflicts": not model or model.record.get("apply_method") == "ssa",
-            "--wait-for-jobs": self.wait,
-        }
-        return [flag for flag, is_set in flags.items() if is_set]
+    def _build_apply_flags(self, revision: Revision | None) -> list[str]:
+        """Return the flags for a revision that is applied in the same way as C(revision).
 
-    def _run(
-        self, words: Sequence[str], cluster: Cluster, things: Sequence[_objects.Thing], *, stdin: bytes = b""
+        The inventory wins over kubectl. A release of Helm 3 stays with client-side apply, which has no conflicts.
+        """
+        flags = []
+        if not revision or revision.record.get("apply_method") == "ssa":
+            flags.append("--force-conflicts")
+        if self.wait:
+            flags.append("--wait-for-jobs")
+        return flags
+
+    def _run_helm(
+        self, arguments: Sequence[str], cluster: Cluster, objects: Sequence[_objects.Thing], *, stdin: bytes = b""
     ) -> str:
-        """Why the command has failed; empty if it has not."""
+        """Run Helm, and return why it has failed; empty if it has not. C(objects) are those that it waits for."""
 
-        def progress(seconds: float) -> None:
-            for cause in cluster.causes(things)[:SHOWN_CAUSES] or [f"helm {words[0]}"]:
-                self.progress(f"waiting for {seconds:.0f} s: {self.mask.message(cause)}")
+        def show_progress(seconds: float) -> None:
+            causes = cluster.explain_pending(objects)[:SHOWN_CAUSES]
+            if not causes:
+                causes = [f"helm {arguments[0]}"]
+            for cause in causes:
+                self.progress(f"waiting for {seconds:.0f} s: {self.mask.redact_error(cause)}")
 
-        waits = [f"--wait={'watcher' if self.wait else 'hookOnly'}", f"--timeout={max(self.timeout, 1):.0f}s"]
+        strategy = "watcher" if self.wait else "hookOnly"
+        wait_flags = [f"--wait={strategy}", f"--timeout={max(self.timeout, 1):.0f}s"]
         try:
-            self.helm.run([*words, *waits], stdin=stdin, seconds=longest(self.timeout), progress=progress)
+            self.helm.run([*arguments, *wait_flags], stdin=stdin, seconds=longest(self.timeout), progress=show_progress)
         except _helm.HelmError as error:
-            return ". ".join(map(self.mask.message, [str(error), *cluster.causes(things)[:SHOWN_CAUSES]]))
+            reasons = [str(error), *cluster.explain_pending(objects)[:SHOWN_CAUSES]]
+            return ". ".join(self.mask.redact_error(reason) for reason in reasons)
         return ""
 
 
-def _prepare(cluster: Cluster, history: History) -> None:
-    """Before Helm makes a revision."""
-    cluster.protect(history)
-    if stuck := history.interrupted:
-        cluster.amend(stuck, stuck.patch(_history.FAILED, f"Interrupted while {stuck.status}"))
+def _prepare_revision(cluster: Cluster, history: History) -> None:
+    """Protect the objects with data, and mark an interrupted revision as failed, so that Helm can make a new one."""
+    cluster.protect_data(history)
+    stuck = history.interrupted
+    if stuck:
+        cluster.patch_revision(stuck, stuck.build_patch(_history.FAILED, f"Interrupted while {stuck.status}"))

@@ -22,104 +22,131 @@ SHORT_LIVED = ("Job", "Pod")
 
 
 class Cluster:
-    """One release in the API."""
+    """Reads and changes the objects and the Helm Secrets of one release."""
 
     def __init__(self, client: _client.Client, chart: Chart) -> None:
-        self._client, self._chart = client, chart
+        self._client = client
+        self._chart = chart
 
-    def history(self) -> History:
+    def read_history(self) -> History:
         query = {"labelSelector": f"owner=helm,name={self._chart.release}"}
         secrets = self._client.collection(_client.SECRETS.path(namespace=self._chart.namespace), query=query)
-        return History(sorted(map(Revision, secrets), key=lambda one: one.number))
+        revisions = [Revision(secret) for secret in secrets]
+        return History(sorted(revisions, key=lambda revision: revision.number))
 
-    def serves(self, thing: Thing) -> bool:
-        return self._path(thing) is not None
+    def is_served(self, manifest: Thing) -> bool:
+        """Return whether the API serves the kind of an object."""
+        return self._find_path(manifest) is not None
 
-    def api_versions(self) -> list[str]:
-        """Each group with its version, and with each of its kinds, as templates ask for them."""
+    def list_api_versions(self) -> list[str]:
+        """Return each group with its version, and with each of its kinds, as templates ask for them."""
         groups = self._client.request("GET", _client.ApiPath("apis"))["groups"]
-        found = ["v1", *(version["groupVersion"] for group in groups for version in group["versions"])]
-        for version in tuple(found):
+        versions = ["v1"]
+        for group in groups:
+            versions += [version["groupVersion"] for version in group["versions"]]
+        kinds = []
+        for version in versions:
             # An aggregated API may be down.
             with contextlib.suppress(_client.KubernetesError):
-                listed = json.loads(self._client.text(_client.ApiPath.parse(_client.group_prefix(version))))
-                found += sorted({f"{version}/{one['kind']}" for one in listed.get("resources") or ()})
-        return found
+                path = _client.ApiPath.parse(_client.group_prefix(version))
+                resources = json.loads(self._client.text(path)).get("resources") or ()
+                kinds += sorted({f"{version}/{resource['kind']}" for resource in resources})
+        return versions + kinds
 
-    def live(self, thing: Thing) -> Thing | None:
-        return self._client.get(path) if (path := self._path(thing)) else None
+    def read(self, manifest: Thing) -> Thing | None:
+        """Return the object of a manifest as the cluster has it, or None."""
+        path = self._find_path(manifest)
+        return self._client.get(path) if path else None
 
-    def missing(self, things: Iterable[Thing]) -> list[Thing]:
+    def find_missing(self, manifests: Iterable[Thing]) -> list[Thing]:
+        """Return the objects that should exist, but do not."""
         return [
-            thing
-            for thing in things
-            if thing["kind"] not in SHORT_LIVED and self.serves(thing) and not self.live(thing)
+            manifest
+            for manifest in manifests
+            if manifest["kind"] not in SHORT_LIVED and self.is_served(manifest) and not self.read(manifest)
         ]
 
-    def owned(self, revisions: Iterable[Revision]) -> Iterator[tuple[Thing, Thing]]:
-        """The objects of some revisions that exist and still belong to the release, each as rendered and as it is."""
-        for thing in _objects.by_key(
-            (thing for one in revisions for thing in one.objects), self._chart.namespace
-        ).values():
-            if (live := self.live(thing)) and _objects.has(live, _objects.ownership(self._chart)):
-                yield thing, live
+    def find_owned(self, revisions: Iterable[Revision]) -> Iterator[tuple[Thing, Thing]]:
+        """Yield the manifest and the live object of all that these revisions have and the release still owns."""
+        manifests = _list_objects(revisions)
+        for manifest in _objects.by_key(manifests, self._chart.namespace).values():
+            live = self.read(manifest)
+            if live and _objects.has(live, _objects.ownership(self._chart)):
+                yield manifest, live
 
-    def protect(self, history: History) -> None:
-        """An upgrade or a rollback deletes no object that has the annotation."""
-        things = (thing for one in history.in_effect for thing in one.objects if thing["kind"] in _objects.KEPT_KINDS)
-        for path in dict.fromkeys(filter(None, map(self._path, things))):
-            if (live := self._client.get(path)) and not _objects.has(live, _objects.KEEP):
+    def protect_data(self, history: History) -> None:
+        """Annotate the objects that hold data, so that no upgrade or rollback deletes them."""
+        manifests = _list_objects(history.in_effect)
+        paths = [self._find_path(manifest) for manifest in manifests if manifest["kind"] in _objects.KEPT_KINDS]
+        for path in dict.fromkeys(paths):
+            if not path:
+                continue
+            live = self._client.get(path)
+            if live and not _objects.has(live, _objects.KEEP):
                 self._client.merge(path, {"metadata": {"annotations": _objects.KEEP}}, manager=MANAGER)
 
     def delete(self, live: Thing) -> None:
-        if path := self._path(live):
+        path = self._find_path(live)
+        if path:
             self._client.delete(path, uid=live["metadata"]["uid"])
 
-    def amend(self, revision: Revision, patch: Mapping[str, Any]) -> None:
+    def patch_revision(self, revision: Revision, patch: Mapping[str, Any]) -> None:
         path = _client.SECRETS.path(name=revision.secret["metadata"]["name"], namespace=self._chart.namespace)
         self._client.merge(path, patch, manager=MANAGER)
 
-    def create_namespace(self, things: Iterable[Thing]) -> None:
-        """Helm needs it before it applies anything. If the chart has this Namespace too, Helm must find it to be its own."""
+    def create_namespace(self, manifests: Iterable[Thing]) -> None:
+        """Create the namespace of the release.
+
+        Helm needs it before it applies anything. If the chart has this Namespace too, Helm must find it to be its own.
+        """
         metadata: dict[str, Any] = {"name": self._chart.namespace}
-        if any(thing["kind"] == "Namespace" and thing["metadata"]["name"] == self._chart.namespace for thing in things):
+        if any(
+            manifest["kind"] == "Namespace" and manifest["metadata"]["name"] == self._chart.namespace
+            for manifest in manifests
+        ):
             metadata |= {
                 "labels": {"app.kubernetes.io/managed-by": "Helm"},
                 "annotations": _objects.ownership(self._chart),
             }
-        if not self._client.get(path := _client.NAMESPACES.path(name=self._chart.namespace)):
+        path = _client.NAMESPACES.path(name=self._chart.namespace)
+        if not self._client.get(path):
             self._client.apply(path, {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}, manager=MANAGER)
 
-    def causes(self, things: Iterable[Thing]) -> list[str]:
-        """Why objects are not ready, or not gone, as far as the API tells."""
-        found = []
+    def explain_pending(self, manifests: Iterable[Thing]) -> list[str]:
+        """Return why objects are not ready, or not gone, as far as the API tells."""
+        causes = []
         with contextlib.suppress(_client.KubernetesError):
-            for live in filter(None, map(self.live, things)):
-                state = (
-                    _readiness.deletion_status(live)
-                    if live["metadata"].get("deletionTimestamp")
-                    else _readiness.readiness(live)
-                )
+            for manifest in manifests:
+                live = self.read(manifest)
+                if not live:
+                    continue
+                is_terminating = live["metadata"].get("deletionTimestamp")
+                state = _readiness.deletion_status(live) if is_terminating else _readiness.readiness(live)
                 if not state.ready:
-                    found.append(
-                        f"{_objects.title(live)}: "
-                        + "; ".join([state.reason, *_readiness.pod_problems(self._pods(live))])
-                    )
-        return found
+                    reasons = [state.reason, *_readiness.pod_problems(self._list_pods(live))]
+                    causes.append(f"{_objects.title(live)}: " + "; ".join(reasons))
+        return causes
 
-    def _pods(self, owner: Thing) -> list[dict[str, Any]]:
-        if not (selector := _readiness.pod_selector(owner)):
+    def _list_pods(self, owner: Thing) -> list[dict[str, Any]]:
+        selector = _readiness.pod_selector(owner)
+        if not selector:
             return []
-        return self._client.collection(
-            _client.PODS.path(namespace=owner["metadata"].get("namespace", "")), query={"labelSelector": selector}
-        )
+        path = _client.PODS.path(namespace=owner["metadata"].get("namespace", ""))
+        return self._client.collection(path, query={"labelSelector": selector})
 
-    def _path(self, thing: Thing) -> _client.ApiPath | None:
-        name = _manifests_plan.identity(thing)
+    def _find_path(self, manifest: Thing) -> _client.ApiPath | None:
+        name = _manifests_plan.identity(manifest)
         # A failed revision may have a name that no object can have.
-        resource = (
-            self._client.resource(name.api_version, name.kind)
-            if not re.search(r"[/%]", name.namespace + name.name)
-            else None
-        )
-        return resource.path(name=name.name, namespace=name.namespace or self._chart.namespace) if resource else None
+        if re.search(r"[/%]", name.namespace + name.name):
+            return None
+        resource = self._client.resource(name.api_version, name.kind)
+        if not resource:
+            return None
+        return resource.path(name=name.name, namespace=name.namespace or self._chart.namespace)
+
+
+def _list_objects(revisions: Iterable[Revision]) -> list[Thing]:
+    manifests = []
+    for revision in revisions:
+        manifests += revision.objects
+    return manifests

@@ -33,17 +33,19 @@ class Content:
 
     @functools.cached_property
     def files(self) -> Mapping[str, bytes]:
-        top = Path(self.path)
-        if not top.is_dir():
-            return self._unpacked(top.read_bytes())
-        rules = (
-            (top / ".helmignore").read_text("utf-8", "replace").splitlines() if (top / ".helmignore").is_file() else []
-        )
-        return {name: (top / name).read_bytes() for name in _below(top, "", [rule.strip() for rule in rules])}
+        """The content of each file, by its path in the chart."""
+        root = Path(self.path)
+        if not root.is_dir():
+            return self._unpack(root.read_bytes())
+        ignore_file = root / ".helmignore"
+        rules = []
+        if ignore_file.is_file():
+            rules = [line.strip() for line in ignore_file.read_text("utf-8", "replace").splitlines()]
+        return {name: (root / name).read_bytes() for name in _walk_files(root, "", rules)}
 
     @functools.cached_property
     def digest(self) -> str:
-        """It is the same in each checkout."""
+        """The digest of the archive, or of the files in the directory. It is the same in each checkout."""
         if os.path.isdir(self.path):
             return _journal.digest({name: hashlib.sha256(content).hexdigest() for name, content in self.files.items()})
         return hashlib.sha256(Path(self.path).read_bytes()).hexdigest()
@@ -53,7 +55,10 @@ class Content:
         """All files, with those of dependencies."""
         parts: list[bytes] = []
         for name, content in self.files.items():
-            parts += self._unpacked(content).values() if fnmatch.fnmatchcase(name, "charts/*.tgz") else [content]
+            if fnmatch.fnmatchcase(name, "charts/*.tgz"):
+                parts.extend(self._unpack(content).values())
+            else:
+                parts.append(content)
         return b"\n".join(parts).decode("utf-8", "replace")
 
     @property
@@ -61,21 +66,24 @@ class Content:
         """Whether a template may depend on objects or APIs of the cluster."""
         return "lookup " in self.text or ".APIVersions" in self.text
 
-    def about(self, key: str) -> str:
-        """A field of Chart.yaml."""
+    def read_metadata(self, key: str) -> str:
+        """Return a field of Chart.yaml."""
         try:
             return str(yaml.load(self.files["Chart.yaml"], yaml.BaseLoader)[key])  # noqa: S506 - it makes only text
         except (KeyError, TypeError, yaml.YAMLError):
             raise ChartError(f"{self.path} has no valid Chart.yaml with a {key}. Check it with 'helm lint'.") from None
 
-    def _unpacked(self, archive: bytes) -> dict[str, bytes]:
-        files, size = {}, 0
+    def _unpack(self, archive: bytes) -> dict[str, bytes]:
+        files = {}
+        size = 0
         try:
-            with tarfile.open(fileobj=io.BytesIO(archive), mode="r:gz") as opened:
-                for member in opened:
-                    if (size := size + member.size) > LARGEST:
+            with tarfile.open(fileobj=io.BytesIO(archive), mode="r:gz") as tar:
+                for member in tar:
+                    size += member.size
+                    if size > LARGEST:
                         raise tarfile.TarError("it is too large")
-                    if member.isfile() and (file := opened.extractfile(member)):
+                    file = tar.extractfile(member) if member.isfile() else None
+                    if file:
                         files[member.name.partition("/")[2]] = file.read()
         except (tarfile.TarError, EOFError, OSError, zlib.error) as error:
             raise ChartError(f"{self.path} is no archive of a chart: {error}. Make one with 'helm package'.") from None
@@ -83,19 +91,33 @@ class Content:
 
 
 def is_ignored(name: str, rules: Sequence[str], *, is_directory: bool) -> bool:
-    """Whether .helmignore leaves a path out. If a rule is negated, all files count: that costs at most a needless upgrade."""
+    """Return whether .helmignore leaves a path out.
+
+    If a rule is negated, all files count: that costs at most a needless upgrade.
+    """
     if any(rule.startswith("!") or "[!" in rule or "[^" in rule for rule in rules):
         return False
     for rule in rules:
-        if rule and not rule.startswith("#") and (is_directory or not rule.endswith("/")):
-            patterns = rule.strip("/").split("/")
-            parts = name.split("/") if "/" in rule.rstrip("/") else name.split("/")[-1:]
-            if len(parts) == len(patterns) and all(map(fnmatch.fnmatchcase, parts, patterns)):
-                return True
+        if not rule or rule.startswith("#"):
+            continue
+        if rule.endswith("/") and not is_directory:
+            continue
+        patterns = rule.strip("/").split("/")
+        parts = name.split("/")
+        if "/" not in rule.rstrip("/"):
+            # A rule without a slash matches a name in any directory.
+            parts = parts[-1:]
+        if len(parts) == len(patterns) and all(map(fnmatch.fnmatchcase, parts, patterns)):
+            return True
     return False
 
 
-def _below(top: Path, prefix: str, rules: Sequence[str]) -> Iterator[str]:
-    for path in sorted((top / prefix).iterdir()):
-        if path.name != ".git" and not is_ignored(name := prefix + path.name, rules, is_directory=path.is_dir()):
-            yield from _below(top, f"{name}/", rules) if path.is_dir() else [name] if path.is_file() else []
+def _walk_files(root: Path, prefix: str, rules: Sequence[str]) -> Iterator[str]:
+    for path in sorted((root / prefix).iterdir()):
+        name = prefix + path.name
+        if path.name == ".git" or is_ignored(name, rules, is_directory=path.is_dir()):
+            continue
+        if path.is_dir():
+            yield from _walk_files(root, f"{name}/", rules)
+        elif path.is_file():
+            yield name

@@ -1,7 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the revisions of a release, as Helm stores them in Secrets, and what they mean for a run."""
+"""Private to quorate.kubernetes: the revisions of a release, as Helm stores them in Secrets, and what they mean for a
+run.
+"""
 
 from __future__ import annotations
 
@@ -18,14 +20,14 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _content, _objects, _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 
-DEPLOYED, FAILED, SUPERSEDED, UNINSTALLING, UNINSTALLED = (
-    "deployed",
-    "failed",
-    "superseded",
-    "uninstalling",
-    "uninstalled",
-)
-CHART_LABEL, REVISION_LABEL, CLEAR_LABEL = "quorate-chart", "quorate-revision", "quorate-clear-values"
+DEPLOYED = "deployed"
+FAILED = "failed"
+SUPERSEDED = "superseded"
+UNINSTALLING = "uninstalling"
+UNINSTALLED = "uninstalled"
+CHART_LABEL = "quorate-chart"
+REVISION_LABEL = "quorate-revision"
+CLEAR_LABEL = "quorate-clear-values"
 LONGEST_LABEL = 63
 FOREIGN_MINUTES = 15
 """For so long, a Helm that no run has started is taken to be still working."""
@@ -33,37 +35,39 @@ FOREIGN_MINUTES = 15
 
 @dataclasses.dataclass(frozen=True)
 class Revision:
-    """One Secret of Helm."""
+    """One revision of a release, which Helm stores in a Secret."""
 
     secret: Mapping[str, Any] = dataclasses.field(repr=False)
 
-    def label(self, name: str) -> str:
+    def get_label(self, name: str) -> str:
         return str(self.secret["metadata"]["labels"].get(name, ""))
 
     @property
     def number(self) -> int:
-        if not self.label("version").isdecimal():
-            raise self._damaged()
-        return int(self.label("version"))
+        if not self.get_label("version").isdecimal():
+            raise self._build_damage_error()
+        return int(self.get_label("version"))
 
     @property
     def status(self) -> str:
-        return self.label("status")
+        return self.get_label("status")
 
     @property
     def is_own(self) -> bool:
         """Whether a run has made it. Helm copies labels to later revisions, so the label has the number."""
-        return self.label(REVISION_LABEL) == str(self.number)
+        return self.get_label(REVISION_LABEL) == str(self.number)
 
     @functools.cached_property
     def record(self) -> dict[str, Any]:
+        """The release as Helm has stored it: gzipped JSON in base64, inside the base64 of the Secret."""
         try:
             packed = base64.b64decode(base64.b64decode(self.secret["data"]["release"]))
-            found = json.loads(zlib.decompressobj(zlib.MAX_WBITS | 16).decompress(packed, _content.LARGEST))
-            mappings = {key: dict(found.get(key) or {}) for key in ("chart", "config", "info")}
-            return {**found, **mappings, "manifest": str(found.get("manifest") or "")}
+            decompressor = zlib.decompressobj(zlib.MAX_WBITS | 16)
+            release = json.loads(decompressor.decompress(packed, _content.LARGEST))
+            mappings = {key: dict(release.get(key) or {}) for key in ("chart", "config", "info")}
+            return {**release, **mappings, "manifest": str(release.get("manifest") or "")}
         except (AttributeError, KeyError, TypeError, ValueError, zlib.error):
-            raise self._damaged() from None
+            raise self._build_damage_error() from None
 
     @functools.cached_property
     def objects(self) -> list[_objects.Thing]:
@@ -71,38 +75,42 @@ class Revision:
 
     @property
     def hooks(self) -> list[_objects.Thing]:
-        return [thing for hook in self.record.get("hooks") or () for thing in _objects.parse(hook.get("manifest", ""))]
+        objects = []
+        for hook in self.record.get("hooks") or ():
+            objects += _objects.parse(hook.get("manifest", ""))
+        return objects
 
     @property
     def chart(self) -> str:
-        """Name and version."""
-        about = self.record["chart"].get("metadata") or {}
-        return f"{about.get('name')} {about.get('version')}"
+        """The name and version of its chart."""
+        metadata = self.record["chart"].get("metadata") or {}
+        return f"{metadata.get('name')} {metadata.get('version')}"
 
     @property
     def chart_text(self) -> str:
         """The templates and defaults of its chart. Helm does not store the templates of dependencies."""
         chart = self.record["chart"]
         templates = [
-            base64.b64decode(one.get("data") or "").decode("utf-8", "replace") for one in chart.get("templates") or ()
+            base64.b64decode(template.get("data") or "").decode("utf-8", "replace")
+            for template in chart.get("templates") or ()
         ]
         return "\n".join([*templates, json.dumps([chart.get("metadata"), chart.get("values")])])
 
-    def patch(self, status: str, description: str, **fields: Any) -> dict[str, Any]:
-        """The patch of the Secret for another status. It fails if a Helm has changed the Secret meanwhile."""
+    def build_patch(self, status: str, description: str, **fields: Any) -> dict[str, Any]:
+        """Return the patch of the Secret for another status. It fails if a Helm has changed the Secret meanwhile."""
         record = {
             **self.record,
             **fields,
             "info": {**self.record["info"], "status": status, "description": description},
         }
+        packed = gzip.compress(json.dumps(record).encode())
+        encoded = base64.b64encode(base64.b64encode(packed)).decode()
         return {
             "metadata": {"resourceVersion": self.secret["metadata"]["resourceVersion"], "labels": {"status": status}},
-            "data": {
-                "release": base64.b64encode(base64.b64encode(gzip.compress(json.dumps(record).encode()))).decode()
-            },
+            "data": {"release": encoded},
         }
 
-    def _damaged(self) -> ChartError:
+    def _build_damage_error(self) -> ChartError:
         return ChartError(
             f"The Secret {self.secret['metadata']['name']} is no valid record of Helm. Restore or delete it."
         )
@@ -125,7 +133,7 @@ class History:
     @property
     def deployed(self) -> Revision | None:
         """What a failed upgrade returns to."""
-        return next((one for one in reversed(self.revisions) if one.status == DEPLOYED), None)
+        return next((revision for revision in reversed(self.revisions) if revision.status == DEPLOYED), None)
 
     @property
     def interrupted(self) -> Revision | None:
@@ -135,64 +143,67 @@ class History:
     @property
     def in_effect(self) -> list[Revision]:
         """The revisions whose objects may exist."""
-        return [one for one in self.revisions if not self.deployed or one.number >= self.deployed.number]
+        return [revision for revision in self.revisions if not self.deployed or revision.number >= self.deployed.number]
 
     @property
     def action(self) -> str:
-        """A release that never ran is installed again, so that the hooks of an installation run."""
-        statuses = [one.status for one in self.revisions]
+        """The command of Helm for the next revision.
+
+        A release that never ran is installed again, so that the hooks of an installation run.
+        """
+        statuses = [revision.status for revision in self.revisions]
         has_run = DEPLOYED in statuses or (SUPERSEDED in statuses and statuses[-1] not in (UNINSTALLING, UNINSTALLED))
         return "upgrade" if has_run else "install"
 
-    def labels(self, digest: str, marks: str) -> str:
-        """The labels of the next revision."""
-        return f"{CHART_LABEL}={digest[:LONGEST_LABEL]},{REVISION_LABEL}={self.number + 1},{CLEAR_LABEL}={marks}"
+    def format_labels(self, digest: str, clear_text_label: str) -> str:
+        """Return the labels of the next revision."""
+        return f"{CHART_LABEL}={digest[:LONGEST_LABEL]},{REVISION_LABEL}={self.number + 1},{CLEAR_LABEL}={clear_text_label}"
 
-    def clear_values(self, revision: Revision) -> set[_values.Leaf]:
-        """Those that the inventory had in clear text when a run made this revision."""
-        return (
-            _values.marked(origin.record["config"], origin.label(CLEAR_LABEL))
-            if (origin := self._origin(revision))
-            else set()
-        )
+    def find_clear_values(self, revision: Revision) -> set[_values.Leaf]:
+        """Return the values that the inventory had in clear text when a run made this revision."""
+        origin = self._find_origin(revision)
+        if not origin:
+            return set()
+        return _values.marked(origin.record["config"], origin.get_label(CLEAR_LABEL))
 
-    def reason(self, digest: str, values: Mapping[str, Any]) -> str:
-        """Why the release is not that of the inventory; empty if it is. The values are compared themselves, so no digest of them is stored."""
-        if not (last := self.last):
+    def explain_difference(self, digest: str, values: Mapping[str, Any]) -> str:
+        """Return why the release is not that of the inventory; empty if it is.
+
+        The values are compared themselves, so no digest of them is stored.
+        """
+        last = self.last
+        if not last:
             return "it is new"
         if last.status != DEPLOYED:
             return f"revision {last.number} is {last.status}"
-        if not (origin := self._origin(last)):
+        origin = self._find_origin(last)
+        if not origin:
             return f"revision {last.number} is not from the inventory"
-        same = {
-            "another chart": origin.label(CHART_LABEL) == digest[:LONGEST_LABEL],
-            "other values": _values.are_equal(last.record["config"], values),
-        }
-        return " and ".join(words for words, is_same in same.items() if not is_same)
+        differences = []
+        if origin.get_label(CHART_LABEL) != digest[:LONGEST_LABEL]:
+            differences.append("another chart")
+        if not _values.are_equal(last.record["config"], values):
+            differences.append("other values")
+        return " and ".join(differences)
 
     def is_busy(self, *, now: float) -> bool:
-        """Whether somebody else's Helm may be at work. The lock of the cluster keeps other runs away."""
-        if not (last := self.last) or not last.status.startswith("pending") or last.is_own:
+        """Return whether somebody else's Helm may be at work. The lock of the cluster keeps other runs away."""
+        last = self.last
+        if not last or not last.status.startswith("pending") or last.is_own:
             return False
-        if last.status == "pending-rollback" and any(
-            one.is_own and one.status == FAILED for one in self.revisions[-2:-1]
-        ):
-            return False
-        return (
-            now - datetime.datetime.fromisoformat(last.secret["metadata"]["creationTimestamp"]).timestamp()
-            < FOREIGN_MINUTES * 60
-        )
+        if last.status == "pending-rollback" and len(self.revisions) > 1:
+            previous = self.revisions[-2]
+            if previous.is_own and previous.status == FAILED:
+                # A run was interrupted while it rolled its own upgrade back.
+                return False
+        created = datetime.datetime.fromisoformat(last.secret["metadata"]["creationTimestamp"])
+        return now - created.timestamp() < FOREIGN_MINUTES * 60
 
-    def _origin(self, revision: Revision) -> Revision | None:
-        """The revision of a run that this one is, or that it repeats as a rollback."""
-        own = (
-            one for one in self.revisions if one.is_own and one.label(REVISION_LABEL) == revision.label(REVISION_LABEL)
-        )
-        return next(
-            (
-                one
-                for one in own
-                if all(one.record[key] == revision.record[key] for key in ("chart", "config", "manifest"))
-            ),
-            None,
-        )
+    def _find_origin(self, revision: Revision) -> Revision | None:
+        """Return the revision of a run that this one is, or that it repeats as a rollback."""
+        for candidate in self.revisions:
+            if not candidate.is_own or candidate.get_label(REVISION_LABEL) != revision.get_label(REVISION_LABEL):
+                continue
+            if all(candidate.record[key] == revision.record[key] for key in ("chart", "config", "manifest")):
+                return candidate
+        return None

@@ -21,77 +21,90 @@ LONGEST_MESSAGE = 1500
 
 _WORD = re.compile(r"[^\W_]+")
 # Base64 with both cases and a digit, or with padding. Helm names an object KIND/NAMESPACE/NAME.
-_ENCODED = re.compile(
+_BASE64 = re.compile(
     r"(?<![\w+/])(?![A-Z][A-Za-z]+/[a-z0-9]+[/-])(?:(?=[\w+/]*[A-Z])(?=[\w+/]*\d)[\w+/]{24,}=*|[\w+/]{6,}=+(?=[\\\"']*(?:[\s,}\]]|$)))"
 )
 # Of YAML, of Helm, and of common errors. Hiding these would tell more about a secret than showing them.
-_OWN_WORDS = "hidden true false null n Helm Secret Invalid value values label name must failed error ready"
+_COMMON_WORDS = "hidden true false null n Helm Secret Invalid value values label name must failed error ready"
 
 
 @dataclasses.dataclass(frozen=True)
 class Mask:
-    """What may be shown.
+    """Hides the secret values of a release in text.
 
     Attributes:
-        secrets: the values that may not.
+        secrets: the values to hide.
         public: text that is no secret, such as the files of the chart.
     """
 
     secrets: Collection[str] = dataclasses.field(default=(), repr=False)
     public: str = ""
 
-    def line(self, text: str) -> str:
-        """A line of a manifest. A template can encode, hash or generate a secret, so only known words are shown."""
-        return printable(
-            re.sub(r"\S+", lambda found: found[0] if self._is_public(found[0]) else HIDDEN, self.name(text))
-        )
+    def redact_manifest_line(self, text: str) -> str:
+        """Redact a line of a manifest.
 
-    def name(self, text: str) -> str:
-        """A text without the secrets in their usual encodings."""
+        A template can encode, hash or generate a secret, so only known words are shown.
+        """
+
+        def hide_unknown(match: re.Match[str]) -> str:
+            return match[0] if self._is_public(match[0]) else HIDDEN
+
+        return printable(re.sub(r"\S+", hide_unknown, self.redact(text)))
+
+    def redact(self, text: str) -> str:
+        """Return a text without the secrets in their usual encodings."""
         return self._pattern.sub(HIDDEN, text)
 
-    def message(self, text: str) -> str:
-        """An error on one line. Parsers quote pieces of a value, and the API server may quote a whole Secret."""
-        whole = "\n".join(self.secrets).lower()
+    def redact_error(self, text: str) -> str:
+        """Redact an error, and shorten it to one line.
 
-        def shown(found: re.Match[str]) -> str:
+        Parsers quote pieces of a value, and the API server may quote a whole Secret.
+        """
+        all_secrets = "\n".join(self.secrets).lower()
+
+        def hide_piece(match: re.Match[str]) -> str:
             # Go prints a large number with an exponent.
-            is_piece = len(found[0]) >= SHORTEST_HIDDEN and re.sub(r"(?<=\d)e\Z", "", found[0].lower()) in whole
-            return HIDDEN if is_piece and found[0] not in self._words else found[0]
+            piece = re.sub(r"(?<=\d)e\Z", "", match[0].lower())
+            is_piece = len(match[0]) >= SHORTEST_HIDDEN and piece in all_secrets
+            return HIDDEN if is_piece and match[0] not in self._public_words else match[0]
 
-        line = printable(" ".join(_WORD.sub(shown, _ENCODED.sub(HIDDEN, self.name(text))).split())).rstrip(".")
-        return (
-            line
-            if len(line) <= LONGEST_MESSAGE
-            else f"{line[: LONGEST_MESSAGE // 2]} ... {line[-LONGEST_MESSAGE // 2 :]}"
-        )
+        redacted = self.redact(text)
+        redacted = _BASE64.sub(HIDDEN, redacted)
+        redacted = _WORD.sub(hide_piece, redacted)
+        line = printable(" ".join(redacted.split())).rstrip(".")
+        if len(line) <= LONGEST_MESSAGE:
+            return line
+        return f"{line[: LONGEST_MESSAGE // 2]} ... {line[-LONGEST_MESSAGE // 2 :]}"
 
     def _is_public(self, text: str) -> bool:
         return all(
-            word in self._words or (word.isdigit() and len(word) < SHORTEST_HIDDEN) for word in _WORD.findall(text)
+            word in self._public_words or (word.isdigit() and len(word) < SHORTEST_HIDDEN)
+            for word in _WORD.findall(text)
         )
 
     @functools.cached_property
-    def _words(self) -> frozenset[str]:
-        return frozenset(_WORD.findall(f"{self.public} {_OWN_WORDS}"))
+    def _public_words(self) -> frozenset[str]:
+        return frozenset(_WORD.findall(f"{self.public} {_COMMON_WORDS}"))
 
     @functools.cached_property
     def _pattern(self) -> re.Pattern[str]:
-        forms = {
-            form for secret in self.secrets for form in _forms(secret) if min(len(form), len(secret)) >= SHORTEST_HIDDEN
-        }
-        return re.compile("|".join(map(re.escape, sorted(forms, key=len, reverse=True))) or "(?!)", re.IGNORECASE)
+        """The pattern for all encodings of all secrets. Without any, it matches nothing."""
+        forms: set[str] = set()
+        for secret in self.secrets:
+            if len(secret) >= SHORTEST_HIDDEN:
+                forms.update(form for form in _list_encodings(secret) if len(form) >= SHORTEST_HIDDEN)
+        alternatives = [re.escape(form) for form in sorted(forms, key=len, reverse=True)]
+        return re.compile("|".join(alternatives) or "(?!)", re.IGNORECASE)
 
 
-def _forms(secret: str) -> Iterator[str]:
+def _list_encodings(secret: str) -> Iterator[str]:
+    """Yield a secret in base64, and each of its lines as JSON, YAML, URLs and Go write it."""
     yield base64.b64encode(secret.encode("utf-8", "replace")).decode()
     for line in map(str.strip, secret.splitlines()):
         quoted = json.dumps(line, ensure_ascii=False)[1:-1]
-        yield from (
-            line,
-            quoted,
-            json.dumps(quoted)[1:-1],
-            line.replace("'", "''"),
-            urllib.parse.quote_plus(line, errors="replace"),
-        )
-        yield re.sub("[<>&]", lambda found: f"\\u{ord(found[0]):04x}", quoted)
+        yield line
+        yield quoted
+        yield json.dumps(quoted)[1:-1]
+        yield line.replace("'", "''")
+        yield urllib.parse.quote_plus(line, errors="replace")
+        yield re.sub("[<>&]", lambda match: f"\\u{ord(match[0]):04x}", quoted)

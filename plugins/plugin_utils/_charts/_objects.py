@@ -1,7 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the objects of a release, which of them are never deleted, and how two sets of them differ."""
+"""Private to quorate.kubernetes: the objects of a release, which of them are never deleted, and how two sets of them
+differ.
+"""
 
 from __future__ import annotations
 
@@ -29,70 +31,80 @@ Thing = Mapping[str, Any]
 
 
 def parse(manifest: str) -> list[Thing]:
-    """The objects that have a name."""
-    things: list[Thing] = []
-    for found in _documents.documents(manifest.encode("utf-8", "replace"), is_file=False):
-        if isinstance(found, Unreadable):
+    """Parse a manifest of Helm. Objects without a name are left out."""
+    objects: list[Thing] = []
+    for document in _documents.documents(manifest.encode("utf-8", "replace"), is_file=False):
+        if isinstance(document, Unreadable):
             raise ChartError(
-                f"Line {found.line} of its manifest cannot be read: {found.what}. Look at it with 'helm template'."
+                f"Line {document.line} of its manifest cannot be read: {document.what}. "
+                "Look at it with 'helm template'."
             )
-        things += _flat(found.value)
-    return things
+        objects += _flatten_lists(document.value)
+    return objects
 
 
-def _flat(value: Any) -> Iterator[Thing]:
+def _flatten_lists(value: Any) -> Iterator[Thing]:
     if isinstance(value, dict) and isinstance(value.get("items"), list):
-        yield from (thing for item in value["items"] for thing in _flat(item))
+        for item in value["items"]:
+            yield from _flatten_lists(item)
     elif isinstance(value, dict) and not _manifests_plan.identity_problem(value):
         yield value
 
 
-def manifest(things: Iterable[Thing]) -> str:
+def manifest(objects: Iterable[Thing]) -> str:
     # Without the comment, a parser would take the whole stream for JSON.
-    return "".join(f"---\n# Source: inventory\n{_client.encoded(thing).decode()}\n" for thing in things)
+    return "".join(f"---\n# Source: inventory\n{_client.encoded(api_object).decode()}\n" for api_object in objects)
 
 
-def by_key(things: Iterable[Thing], namespace: str) -> dict[tuple[str, ...], Thing]:
-    """An object stays the same in another version of its API. The last one wins."""
-    named = ((_manifests_plan.identity(thing), thing) for thing in things)
-    return {
-        (one.api_version.rpartition("/")[0], one.kind, one.namespace or namespace, one.name): thing
-        for one, thing in named
-    }
+def by_key(objects: Iterable[Thing], namespace: str) -> dict[tuple[str, ...], Thing]:
+    """Index objects by their keys. Of two with the same key, the last one wins."""
+    return {build_key(api_object, namespace): api_object for api_object in objects}
 
 
-def title(thing: Thing) -> str:
-    return str(_manifests_plan.identity(thing))
+def build_key(api_object: Thing, default_namespace: str) -> tuple[str, ...]:
+    """Return the key of an object, which is the same in all versions of its API."""
+    identity = _manifests_plan.identity(api_object)
+    group = identity.api_version.rpartition("/")[0]
+    return group, identity.kind, identity.namespace or default_namespace, identity.name
 
 
-def _annotations(thing: Thing) -> Mapping[str, Any]:
-    return found if isinstance(found := thing["metadata"].get("annotations"), dict) else {}
+def title(api_object: Thing) -> str:
+    return str(_manifests_plan.identity(api_object))
+
+
+def _get_annotations(api_object: Thing) -> Mapping[str, Any]:
+    value = api_object["metadata"].get("annotations")
+    return value if isinstance(value, dict) else {}
 
 
 def ownership(chart: Chart) -> dict[str, str]:
-    """The annotations by which Helm knows the objects of a release."""
+    """Return the annotations by which Helm knows the objects of a release."""
     return {"meta.helm.sh/release-name": chart.release, "meta.helm.sh/release-namespace": chart.namespace}
 
 
-def has(thing: Thing, wanted: Mapping[str, str]) -> bool:
-    """Whether an object has these annotations."""
-    return wanted.items() <= _annotations(thing).items()
+def has(api_object: Thing, wanted: Mapping[str, str]) -> bool:
+    """Return whether an object has these annotations."""
+    return wanted.items() <= _get_annotations(api_object).items()
 
 
-def is_kept(thing: Thing) -> bool:
-    return thing["kind"] in KEPT_KINDS or has(thing, KEEP)
+def is_kept(api_object: Thing) -> bool:
+    """Return whether an object stays in the cluster when it leaves the release."""
+    return api_object["kind"] in KEPT_KINDS or has(api_object, KEEP)
 
 
-def events(thing: Thing) -> set[str]:
-    """When a hook runs, such as C(install). Empty for other objects."""
-    return {
-        one.strip().lower().rpartition("-")[2] for one in str(_annotations(thing).get("helm.sh/hook") or "").split(",")
-    } - {""}
+def events(api_object: Thing) -> set[str]:
+    """Return the events of a hook without C(pre-) and C(post-), such as C(install). Empty for other objects."""
+    annotation = str(_get_annotations(api_object).get("helm.sh/hook") or "")
+    names = {hook.strip().lower().rpartition("-")[2] for hook in annotation.split(",")}
+    return names - {""}
 
 
 def is_replaced_with_data(hook: Thing) -> bool:
-    """Whether Helm deletes a lasting volume or namespace before it runs this hook. No annotation prevents that."""
-    policy = str(_annotations(hook).get("helm.sh/hook-delete-policy") or "before-hook-creation")
+    """Return whether Helm deletes a lasting volume or namespace before it runs this hook.
+
+    No annotation prevents that.
+    """
+    policy = str(_get_annotations(hook).get("helm.sh/hook-delete-policy") or "before-hook-creation")
     return (
         hook["kind"] in KEPT_KINDS
         and hook["kind"] != DEFINITION
@@ -104,26 +116,35 @@ def is_replaced_with_data(hook: Thing) -> bool:
 def changes(
     before: Iterable[Thing], after: Iterable[Thing], *, namespace: str, mask: Mask
 ) -> list[tuple[str, list[str]]]:
-    """What happens to each object that differs, with the lines of its diff. What leaves the release comes first."""
-    old, new = by_key(before, namespace), by_key(after, namespace)
-    found = [
-        ("keep" if is_kept(thing) else "delete", thing, list[str]()) for key, thing in old.items() if key not in new
-    ]
-    found += [
-        ("update" if key in old else "create", thing, _lines(old.get(key), thing, mask))
-        for key, thing in new.items()
-        if old.get(key) != thing
-    ]
-    return [(f"{verb} {one_line(mask.name(title(thing)))}", lines) for verb, thing, lines in found]
+    """Return what happens to each object that differs, with the lines of its diff.
+
+    What leaves the release comes first.
+    """
+    old = by_key(before, namespace)
+    new = by_key(after, namespace)
+    steps: list[tuple[str, Thing, list[str]]] = []
+    for key, api_object in old.items():
+        if key not in new:
+            verb = "keep" if is_kept(api_object) else "delete"
+            steps.append((verb, api_object, []))
+    for key, api_object in new.items():
+        if old.get(key) != api_object:
+            verb = "update" if key in old else "create"
+            steps.append((verb, api_object, _build_diff(old.get(key), api_object, mask)))
+    return [(f"{verb} {one_line(mask.redact(title(api_object)))}", lines) for verb, api_object, lines in steps]
 
 
-def _lines(before: Thing | None, after: Thing, mask: Mask) -> list[str]:
+def _build_diff(before: Thing | None, after: Thing, mask: Mask) -> list[str]:
     # A definition has thousands of lines.
     if after["kind"] in (DEFINITION, "Secret"):
         return []
-    lines = difflib.unified_diff(
-        _object_text.yaml_lines(before) if before else [], _object_text.yaml_lines(after), lineterm=""
-    )
-    return [
-        " ..." if line.startswith("@") else line[0] + mask.line(line[1:]) for line in itertools.islice(lines, 3, None)
-    ]
+    old_lines = _object_text.yaml_lines(before) if before else []
+    diff = difflib.unified_diff(old_lines, _object_text.yaml_lines(after), lineterm="")
+    lines = []
+    # The first three lines are the two file names and the header of the first hunk.
+    for line in itertools.islice(diff, 3, None):
+        if line.startswith("@"):
+            lines.append(" ...")
+        else:
+            lines.append(line[0] + mask.redact_manifest_line(line[1:]))
+    return lines

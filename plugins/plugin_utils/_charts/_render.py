@@ -19,23 +19,27 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._histor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart
 
 _NOT_OWNED = "exists and cannot be imported"
-_UNKNOWN_KIND, _OTHER_VERSION = "no matches for kind", "chart requires kubeVersion"
-_OF_TEMPLATE = ("execution error at", "nil pointer", "error calling")
+_UNKNOWN_KIND = "no matches for kind"
+_OTHER_VERSION = "chart requires kubeVersion"
+_TEMPLATE_ERRORS = ("execution error at", "nil pointer", "error calling")
 
 
 @dataclasses.dataclass(frozen=True)
 class Wanted:
-    """A release as the inventory has it. C(marks) says which of its values are in clear text there."""
+    """A release as the inventory has it. C(clear_text_label) says which of its values are in clear text there."""
 
     chart: Chart
     content: Content
     values: Mapping[str, Any] = dataclasses.field(repr=False)
-    marks: str
+    clear_text_label: str
 
-    def command(self, verb: str) -> list[str]:
-        """Helm reads L(stdin) then. Without any values, an upgrade would keep the former ones."""
-        words = [verb, self.chart.release, self.content.path, f"--namespace={self.chart.namespace}", "--values=-"]
-        return [*words, "--reset-values"] if verb == "upgrade" else words
+    def build_command(self, verb: str) -> list[str]:
+        """Build the arguments of a Helm command that reads the values from L(stdin)."""
+        arguments = [verb, self.chart.release, self.content.path, f"--namespace={self.chart.namespace}", "--values=-"]
+        if verb == "upgrade":
+            # Without any values, an upgrade would keep the former ones.
+            arguments.append("--reset-values")
+        return arguments
 
     @property
     def stdin(self) -> bytes:
@@ -50,7 +54,8 @@ class Rendering:
     Attributes:
         objects: those of the release.
         hooks: those that Helm would run now.
-        postponed: Helm's error, if the templates may only lack what the run is going to create. Nothing else is known then.
+        postponed: Helm's error, if the templates may only lack what the run is going to create. Nothing else is known
+            then.
     """
 
     objects: Sequence[_objects.Thing] = ()
@@ -68,7 +73,10 @@ def render(
     is_early: bool,
     replaces: bool = False,
 ) -> Rendering:
-    """C(is_early) says that the run may change the cluster before it comes to this release. C(kubernetes) is its version then.
+    """Render a release against the cluster, or without it if the cluster cannot take the chart yet.
+
+    C(is_early) says that the run may change the cluster before it comes to this release. C(kubernetes) is its version
+    then.
 
     With C(replaces), the run first deletes objects of others that may have the same names.
     """
@@ -76,55 +84,65 @@ def render(
     try:
         if cluster:
             try:
-                return _sorted(_with_cluster(wanted, helm, history), history)
+                return _separate_hooks(_render_on_server(wanted, helm, history), history)
             except HelmError as error:
-                if (
-                    _UNKNOWN_KIND not in str(error)
-                    and _OTHER_VERSION not in str(error)
-                    and not (replaces and _NOT_OWNED in str(error))
-                ):
+                if not _may_be_resolved_by_run(error, replaces=replaces):
                     raise
                 refusal = error
-        words = [
-            *wanted.command("template"),
-            f"--kube-version={kubernetes}",
-            *(["--include-crds"] if history.action == "install" else []),
-        ]
-        words += [f"--api-versions={one}" for one in (cluster.api_versions() if cluster else ())]
-        found = _sorted(helm.run(words, stdin=wanted.stdin), history)
+        manifest = _render_on_client(wanted, helm, history, cluster=cluster, kubernetes=kubernetes)
+        rendering = _separate_hooks(manifest, history)
     except HelmError as error:
-        if (
-            (is_early or refusal or not cluster)
-            and wanted.content.reads_cluster
-            and any(one in str(error) for one in _OF_TEMPLATE)
-        ):
+        cluster_is_incomplete = is_early or refusal or not cluster
+        is_template_error = any(phrase in str(error) for phrase in _TEMPLATE_ERRORS)
+        if cluster_is_incomplete and wanted.content.reads_cluster and is_template_error:
             return Rendering(postponed=str(error))
         raise
-    if cluster and refusal and not is_early:
-        defined = _manifests_plan.defined_kinds(found.objects)
-        if not all(cluster.serves(thing) or (thing["apiVersion"], thing["kind"]) in defined for thing in found.objects):
-            raise refusal
-    return found
+    if cluster and refusal and not is_early and not _has_all_kinds(cluster, rendering.objects):
+        raise refusal
+    return rendering
 
 
-def _with_cluster(wanted: Wanted, helm: Helm, history: History) -> str:
+def _may_be_resolved_by_run(error: HelmError, *, replaces: bool) -> bool:
+    """Return whether a refusal may end once the run has added kinds, upgraded Kubernetes or deleted objects."""
+    message = str(error)
+    if _UNKNOWN_KIND in message or _OTHER_VERSION in message:
+        return True
+    return replaces and _NOT_OWNED in message
+
+
+def _has_all_kinds(cluster: Cluster, objects: Sequence[_objects.Thing]) -> bool:
+    """Return whether the kind of each object is served, or defined by the chart itself."""
+    defined = _manifests_plan.defined_kinds(objects)
+    return all(cluster.is_served(item) or (item["apiVersion"], item["kind"]) in defined for item in objects)
+
+
+def _render_on_client(wanted: Wanted, helm: Helm, history: History, *, cluster: Cluster | None, kubernetes: str) -> str:
+    arguments = [*wanted.build_command("template"), f"--kube-version={kubernetes}"]
+    if history.action == "install":
+        arguments.append("--include-crds")
+    if cluster:
+        arguments += [f"--api-versions={version}" for version in cluster.list_api_versions()]
+    return helm.run(arguments, stdin=wanted.stdin)
+
+
+def _render_on_server(wanted: Wanted, helm: Helm, history: History) -> str:
     if history.action == "upgrade" and not history.interrupted:
-        release = json.loads(
-            helm.run([*wanted.command("upgrade"), "--dry-run=server", "--output=json"], stdin=wanted.stdin)
-        )
-        return "\n---\n".join(
-            one.get("manifest", "").removesuffix("\n") for one in (release, *(release.get("hooks") or ()))
-        )
-    words = [*wanted.command("template"), "--dry-run=server"]
+        arguments = [*wanted.build_command("upgrade"), "--dry-run=server", "--output=json"]
+        release = json.loads(helm.run(arguments, stdin=wanted.stdin))
+        hooks = release.get("hooks") or []
+        manifests = [part.get("manifest", "").removesuffix("\n") for part in (release, *hooks)]
+        return "\n---\n".join(manifests)
+    arguments = [*wanted.build_command("template"), "--dry-run=server"]
     if history.action == "upgrade":
-        return helm.run([*words, "--is-upgrade"], stdin=wanted.stdin)
+        return helm.run([*arguments, "--is-upgrade"], stdin=wanted.stdin)
     # With --include-crds, Helm would refuse the definitions that exist already.
-    return helm.run(["show", "crds", wanted.content.path]) + "\n---\n" + helm.run(words, stdin=wanted.stdin)
+    definitions = helm.run(["show", "crds", wanted.content.path])
+    return definitions + "\n---\n" + helm.run(arguments, stdin=wanted.stdin)
 
 
-def _sorted(manifest: str, history: History) -> Rendering:
-    things = _objects.parse(manifest)
+def _separate_hooks(manifest: str, history: History) -> Rendering:
+    objects = _objects.parse(manifest)
     return Rendering(
-        [one for one in things if not _objects.events(one)],
-        [one for one in things if history.action in _objects.events(one)],
+        objects=[item for item in objects if not _objects.events(item)],
+        hooks=[item for item in objects if history.action in _objects.events(item)],
     )

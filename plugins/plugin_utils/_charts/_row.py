@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the keys of a row of C(addons_extra) that describe a chart, and their checks."""
+"""Private to quorate.kubernetes: parses and checks the settings of an add-on that has a Helm chart."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class ChartError(Exception):
 
 @dataclasses.dataclass(frozen=True)
 class Chart:
-    """A row without problems. The attributes are its keys, which docs/charts.md explains."""
+    """The chart of an add-on. The attributes are its keys in C(addons_extra), which docs/charts.md explains."""
 
     release: str
     namespace: str = "default"
@@ -50,9 +50,9 @@ class Chart:
     values_files: Sequence[str] = ()
 
     @classmethod
-    def of(cls, name: str, row: Mapping[str, Any]) -> Chart:
-        """Raises C(VariableError) if a key has the wrong type."""
-        given = {key: plain(row[key]) for key in KEYS if key in row}
+    def of(cls, name: str, settings: Mapping[str, Any]) -> Chart:
+        """Parse the settings of an add-on. Raises C(VariableError) if a key has the wrong type."""
+        given = {key: plain(settings[key]) for key in KEYS if key in settings}
         typed = _value_reader.read(given, _value_types.ADDON, place=f"addons_extra.{show_name(str(name))}")
         return cls(**{"release": str(name), **typed})
 
@@ -76,22 +76,22 @@ def path_of(name: str, directory: str) -> str:
     return os.path.abspath(os.path.join(directory, os.path.expanduser(name)))
 
 
-def problems(name: str, row: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
-    """What is wrong with the keys of a chart. Relative paths begin at C(directory). No message quotes a URL, a login or a value."""
+def problems(name: str, settings: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
+    """Yield what is wrong with the keys of a chart.
+
+    Relative paths begin at C(directory). No message quotes a URL, a login or a value.
+    """
     try:
-        chart = Chart.of(name, row)
+        chart = Chart.of(name, settings)
     except _value_reader.VariableError as error:
         yield from error.problems
         return
-    for what, remedy in [
-        *_wrong_names(chart),
-        *_wrong_source(chart, directory),
-        *_missing_files(chart, directory),
-    ]:
+    findings = [*_check_names(chart), *_check_source(chart, directory), *_check_files(chart, directory)]
+    for what, remedy in findings:
         yield Problem(what=f"addons_extra.{show_name(str(name))}.{what}", remedy=remedy)
 
 
-def _wrong_names(chart: Chart) -> Iterator[_Finding]:
+def _check_names(chart: Chart) -> Iterator[_Finding]:
     if len(chart.release) > LONGEST_RELEASE or not all(map(_names.is_label, chart.release.split("."))):
         yield (
             f"release is {show(chart.release)}, which Helm does not accept",
@@ -104,19 +104,23 @@ def _wrong_names(chart: Chart) -> Iterator[_Finding]:
         )
 
 
-def _wrong_source(chart: Chart, directory: str) -> Iterator[_Finding]:
+def _check_source(chart: Chart, directory: str) -> Iterator[_Finding]:
     if chart.version and not _VERSION.fullmatch(chart.version):
         yield f"version is {show(chart.version)}, which is no exact version", "Name one version, such as 1.2.3"
     if chart.plain_http and not chart.is_oci:
         yield f"plain_http is only for a chart that begins with {OCI}", "Remove it"
-    yield from _wrong_remote(chart) if chart.is_remote else _wrong_local(chart, directory)
+    if chart.is_remote:
+        yield from _check_remote_source(chart)
+    else:
+        yield from _check_local_source(chart, directory)
 
 
-def _wrong_remote(chart: Chart) -> Iterator[_Finding]:
+def _check_remote_source(chart: Chart) -> Iterator[_Finding]:
     if not chart.version:
         yield "version is missing, so two runs could install different charts", "Name one version, such as 1.2.3"
     if bool(chart.username) != bool(chart.password):
-        yield f"{'password' if chart.username else 'username'} is missing", "Set both username and password, or neither"
+        missing_key = "password" if chart.username else "username"
+        yield f"{missing_key} is missing", "Set both username and password, or neither"
     if chart.repository.startswith(OCI) or (chart.is_oci and chart.repository):
         yield "repository is not for a chart in a registry", f"Remove it, and set chart to {OCI}HOST/PATH/NAME"
     elif chart.is_oci:
@@ -131,7 +135,7 @@ def _wrong_remote(chart: Chart) -> Iterator[_Finding]:
         yield "chart is no name of a chart", "Name it as the repository does, without a prefix and a slash"
 
 
-def _wrong_local(chart: Chart, directory: str) -> Iterator[_Finding]:
+def _check_local_source(chart: Chart, directory: str) -> Iterator[_Finding]:
     path = path_of(chart.chart, directory)
     if not chart.chart:
         yield "chart is missing", "Name a chart"
@@ -143,18 +147,16 @@ def _wrong_local(chart: Chart, directory: str) -> Iterator[_Finding]:
             f"Correct the path. A relative one begins at {directory}. For a chart of a repository, set repository",
         )
     else:
-        yield from (
-            (f"{key} has no effect on a local chart", "Remove it")
-            for key in ("username", "password", "ca_file")
-            if getattr(chart, key)
-        )
+        for key in ("username", "password", "ca_file"):
+            if getattr(chart, key):
+                yield f"{key} has no effect on a local chart", "Remove it"
 
 
-def _missing_files(chart: Chart, directory: str) -> Iterator[_Finding]:
-    for key, name in [
-        *(("values_files", one) for one in chart.values_files),
-        *([("ca_file", chart.ca_file)] if chart.ca_file else []),
-    ]:
+def _check_files(chart: Chart, directory: str) -> Iterator[_Finding]:
+    files = [("values_files", name) for name in chart.values_files]
+    if chart.ca_file:
+        files.append(("ca_file", chart.ca_file))
+    for key, name in files:
         if not name.isprintable():
             yield f"{key} has something other than a path", "Name the file, and not its content"
         elif not os.path.isfile(path_of(name, directory)):

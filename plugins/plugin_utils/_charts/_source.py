@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds a chart. One from a repository or a registry is cached, and pinned in the checksum file."""
+"""Private to quorate.kubernetes: finds a chart.
+
+One from a repository or a registry is cached, and pinned in the checksum file.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +31,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row im
 
 
 def key(chart: Chart) -> str:
-    """Its name in the checksum file and in a bundle. It has no URL, so that the pin also holds for a mirror."""
+    """Return the name of a chart in the checksum file and in a bundle.
+
+    It has no URL, so that the pin also holds for a mirror.
+    """
     return f"chart-{chart.namespace}.{chart.release}/{chart.version}/all/{chart.chart.rpartition('/')[2]}.tgz"
 
 
@@ -37,7 +43,7 @@ class Source:
     """Where one chart comes from.
 
     Attributes:
-        chart: its row.
+        chart: its settings in the inventory.
         directory: where relative paths begin.
         helm: downloads it.
         setting: gives the value of a variable of the role artifacts.
@@ -52,7 +58,7 @@ class Source:
 
     @functools.cached_property
     def lock_file(self) -> _cache.LockFile:
-        return _cache.LockFile(self._path("artifacts_lock_file"), self._downloads)
+        return _cache.LockFile(self._read_path_setting("artifacts_lock_file"), self._downloads)
 
     @functools.cached_property
     def pinned(self) -> str:
@@ -61,94 +67,108 @@ class Source:
 
     @property
     def digest(self) -> str:
-        """A pinned chart is not downloaded for this."""
+        """The digest of the chart. A pinned chart is not downloaded for this."""
         return self.pinned or self.content.digest
 
     @functools.cached_property
     def content(self) -> Content:
+        """The verified chart: from a local path, from the bundle, or downloaded."""
         if not self.chart.is_remote:
-            return self._verified(path_of(self.chart.chart, self.directory))
-        if bundle := self._path("artifacts_bundle"):
-            return self._verified(_unpacked.Bundle(bundle).verified(_standalone.ARTIFACTS + key(self.chart)))
+            return self._verify(path_of(self.chart.chart, self.directory))
+        bundle = self._read_path_setting("artifacts_bundle")
+        if bundle:
+            return self._verify(_unpacked.Bundle(bundle).verified(_standalone.ARTIFACTS + key(self.chart)))
         return self.downloaded()
 
     def pin(self, digest: str) -> None:
+        """Add the digest of a remote chart to the checksum file, unless that has one."""
         if self.chart.is_remote and not self.pinned:
             self.lock_file.add({key(self.chart): digest})
 
     def downloaded(self) -> Content:
-        """The archive in the cache."""
+        """Download the archive into the cache unless it is there, and return it."""
         chart = self.chart
         if not self.pinned and (chart.plain_http or chart.repository.startswith("http://")):
             raise ChartError(
-                "The chart was not downloaded, because its checksum is not known and its source uses plain HTTP. Use HTTPS, or add a line with "
-                f"the SHA-256 of its archive, two spaces and {key(chart)} to {self.lock_file.path or 'a checksum file'}."
+                "The chart was not downloaded, because its checksum is not known and its source uses plain HTTP. "
+                "Use HTTPS, or add a line with "
+                "the SHA-256 of its archive, "
+                f"two spaces and {key(chart)} to {self.lock_file.path or 'a checksum file'}."
             )
         origin = _journal.digest([chart.repository, chart.chart, chart.version])[:32]
-        path, fresh = self._downloads.path("charts", f"{origin}.tgz"), f"charts/{origin}"
+        path = self._downloads.path("charts", f"{origin}.tgz")
+        run_digest_file = f"charts/{origin}"
         with self._downloads.locked(path):
             # Without a pin, only a download of this run counts. Whoever removes a pin wants what the source has now.
-            if not (os.path.isfile(path) and Content(path).digest == (self.pinned or _run_folder.read(fresh))):
-                self.progress(f"download {chart.chart} {chart.version}")
-                pulled = self._verified(self._pull(), where=f"the download from {chart.repository or chart.chart}")
-                with _cache.temporary(path) as file:
-                    file.write(Path(pulled.path).read_bytes())
-                _run_folder.write(fresh, pulled.digest)
+            if os.path.isfile(path):
+                expected_digest = self.pinned or _run_folder.read(run_digest_file)
+                if Content(path).digest == expected_digest:
+                    return Content(path)
+            self.progress(f"download {chart.chart} {chart.version}")
+            pulled = self._verify(self._pull(), where=f"the download from {chart.repository or chart.chart}")
+            with _cache.temporary(path) as file:
+                file.write(Path(pulled.path).read_bytes())
+            _run_folder.write(run_digest_file, pulled.digest)
         return Content(path)
 
     @functools.cached_property
     def _downloads(self) -> _cache.Cache:
-        return _cache.Cache(os.path.abspath(self._path("artifacts_cache")))
+        return _cache.Cache(os.path.abspath(self._read_path_setting("artifacts_cache")))
 
-    def _path(self, variable: str) -> str:
+    def _read_path_setting(self, variable: str) -> str:
         return os.path.expanduser(os.path.expandvars(self.setting(variable) or ""))
 
-    def _verified(self, path: str, *, where: str = "") -> Content:
-        content, where = Content(os.path.abspath(path)), where or path
+    def _verify(self, path: str, *, where: str = "") -> Content:
+        """Check the digest and the version of a chart. C(where) replaces its path in messages."""
+        content = Content(os.path.abspath(path))
+        where = where or path
         if self.pinned and self.pinned != content.digest:
+            pin = _pins.lock_pin(self.pinned, self.lock_file.path)
+            raise ChartError(pin.mismatch(key(self.chart), found=content.digest, where=where))
+        version = content.read_metadata("version")
+        if self.chart.version and version.removeprefix("v") != self.chart.version.removeprefix("v"):
             raise ChartError(
-                _pins.lock_pin(self.pinned, self.lock_file.path).mismatch(
-                    key(self.chart), found=content.digest, where=where
-                )
-            )
-        found = content.about("version")
-        if self.chart.version and found.removeprefix("v") != self.chart.version.removeprefix("v"):
-            raise ChartError(
-                f"The row has the version {self.chart.version}, but {where} has {show(found)}. Correct version or chart."
+                f"The row has the version {self.chart.version}, but {where} has {show(version)}. "
+                "Correct version or chart."
             )
         return content
 
     def _pull(self) -> str:
-        chart, folder = self.chart, Path(tempfile.mkdtemp(dir=self.helm.folder))
-        trust = [f"--ca-file={path_of(chart.ca_file, self.directory)}"] if chart.ca_file else []
-        try:
-            source = self._registry() if chart.is_oci else self._repository()
-            self.helm.run(["pull", *source, *trust, f"--version={chart.version}", f"--destination={folder}"])
-        except HelmError as error:
-            reason = Mask(secrets=[chart.password]).message(str(error))
-            raise ChartError(
-                f"Helm could not download {chart.chart} {chart.version}: {reason}. Check the name, the version, the login and the network."
-            ) from None
-        return str(next(folder.iterdir()))
-
-    def _registry(self) -> list[str]:
         chart = self.chart
-        words = [chart.chart, *(["--plain-http"] if chart.plain_http else [])]
+        destination = Path(tempfile.mkdtemp(dir=self.helm.directory))
+        ca_flags = [f"--ca-file={path_of(chart.ca_file, self.directory)}"] if chart.ca_file else []
+        try:
+            source = self._prepare_registry() if chart.is_oci else self._prepare_repository()
+            self.helm.run(["pull", *source, *ca_flags, f"--version={chart.version}", f"--destination={destination}"])
+        except HelmError as error:
+            reason = Mask(secrets=[chart.password]).redact_error(str(error))
+            raise ChartError(
+                f"Helm could not download {chart.chart} {chart.version}: {reason}. "
+                "Check the name, the version, the login and the network."
+            ) from None
+        return str(next(destination.iterdir()))
+
+    def _prepare_registry(self) -> list[str]:
+        """Write the login for an OCI registry, and return the arguments of C(helm pull)."""
+        chart = self.chart
+        arguments = [chart.chart]
+        if chart.plain_http:
+            arguments.append("--plain-http")
         if not chart.username:
-            return words
+            return arguments
         login = {"auth": base64.b64encode(f"{chart.username}:{chart.password}".encode()).decode()}
         host = chart.chart.removeprefix(OCI).partition("/")[0]
         # Clients look for the login of Docker Hub under its historical name.
         name = "https://index.docker.io/v1/" if host in ("docker.io", "registry-1.docker.io") else host
-        _local.write_private(
-            path := str(self.helm.folder / "registry.json"), json.dumps({"auths": {name: login}}).encode()
-        )
-        return [*words, f"--registry-config={path}"]
+        path = str(self.helm.directory / "registry.json")
+        _local.write_private(path, json.dumps({"auths": {name: login}}).encode())
+        return [*arguments, f"--registry-config={path}"]
 
-    def _repository(self) -> list[str]:
+    def _prepare_repository(self) -> list[str]:
+        """Add the repository to Helm, and return the arguments of C(helm pull)."""
         chart = self.chart
         entry = {"name": "source", "url": chart.repository, "username": chart.username, "password": chart.password}
-        entry["caFile"] = chart.ca_file and path_of(chart.ca_file, self.directory)
+        entry["caFile"] = path_of(chart.ca_file, self.directory) if chart.ca_file else ""
         _local.write_private(
             self.helm.environment["HELM_REPOSITORY_CONFIG"], _client.encoded({"repositories": [entry]})
         )

@@ -3,13 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: reads the values of a release, and tells which of them may be secret.
 
-Ansible does not say which values are from a vault. So a value is secret unless a file of the inventory has it in clear text, under the same key.
+Ansible does not say which values are from a vault. So a value is secret unless a file of the inventory has it in clear
+text, under the same key.
 """
 
 from __future__ import annotations
 
 import contextlib
-import functools
 import json
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -31,75 +31,105 @@ Leaf = tuple[str, str]
 
 
 def read(chart: Chart, *, directory: str, loader: Any) -> dict[str, Any]:
-    """The files in their order, and then the values of the row."""
-    layers, reading = [], Reading()
-    for source in _files.sources(chart.values_files, directory=directory, loader=loader, reading=reading):
-        for found in _documents.documents(source.content, is_file=True):
-            if isinstance(found, Unreadable):
-                reading.refuse(f"{source.name}, line {found.line}", found.what, found.remedy)
-            elif isinstance(found.value, dict):
-                layers.append(found.value)
+    """Merge the values files in their order, and then the values of the add-on."""
+    layers = []
+    result = Reading()
+    for source in _files.sources(chart.values_files, directory=directory, loader=loader, result=result):
+        for document in _documents.documents(source.content, is_file=True):
+            if isinstance(document, Unreadable):
+                result.add_problem(f"{source.name}, line {document.line}", document.what, document.remedy)
+            elif isinstance(document.value, dict):
+                layers.append(document.value)
             else:
-                reading.refuse(source.name, "it is no mapping", "Write values as KEY: VALUE")
-    if reading.problems:
-        raise ChartError(f"values_files: {reading.problems[0].what}. {reading.problems[0].remedy}.")
-    return functools.reduce(merged, [*layers, chart.values], {})
+                result.add_problem(source.name, "it is no mapping", "Write values as KEY: VALUE")
+    if result.problems:
+        raise ChartError(f"values_files: {result.problems[0].what}. {result.problems[0].remedy}.")
+    values: dict[str, Any] = {}
+    for layer in (*layers, chart.values):
+        values = merged(values, layer)
+    return values
 
 
-def merged(base: Mapping[str, Any], over: Mapping[str, Any]) -> dict[str, Any]:
-    """As Helm merges files: mappings by key. A null stays, because it removes a default of the chart."""
-    both = {
-        key: merged(base[key], value)
-        for key, value in over.items()
-        if isinstance(value, dict) and isinstance(base.get(key), dict)
-    }
-    return {**base, **over, **both}
+def merged(base: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
+    """Merge values as Helm does: mappings by key. A null stays, because it removes a default of the chart."""
+    values = dict(base)
+    for key, value in overrides.items():
+        if isinstance(value, dict) and isinstance(base.get(key), dict):
+            values[key] = merged(base[key], value)
+        else:
+            values[key] = value
+    return values
 
 
-def are_equal(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
-    """Helm stores each number as a float."""
-    return (
-        len({json.dumps(json.loads(json.dumps(values), parse_int=float), sort_keys=True) for values in (one, other)})
-        == 1
-    )
+def are_equal(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
+    """Return whether two sets of values are the same for Helm, which stores each number as a float."""
+    return _normalize(first) == _normalize(second)
+
+
+def _normalize(values: Mapping[str, Any]) -> str:
+    with_floats = json.loads(json.dumps(values), parse_int=float)
+    return json.dumps(with_floats, sort_keys=True)
 
 
 def leaves(value: Any, key: str = "") -> Iterator[Leaf]:
-    """Each key comes as a leaf with an empty value, too."""
+    """Yield each text and number with its key. Each key comes as a leaf with an empty value, too."""
     if isinstance(value, Mapping):
-        yield from (leaf for name, item in sorted(value.items()) for leaf in ((name, ""), *leaves(item, name)))
+        for name, item in sorted(value.items()):
+            yield name, ""
+            yield from leaves(item, name)
     elif isinstance(value, list):
-        yield from (leaf for item in value for leaf in leaves(item, key))
+        for item in value:
+            yield from leaves(item, key)
     elif value is not None and not isinstance(value, bool):
         yield key, str(value)
 
 
 def in_clear_text(chart: Chart, *, directory: str, inventories: Iterable[str]) -> set[Leaf]:
-    """The leaves in the files of variables and values, without decrypting or evaluating anything."""
+    """Return the leaves in the files of variables and values, without decrypting or evaluating anything."""
     paths = [Path(path_of(name, directory)) for name in (*chart.values_files, *inventories)]
-    found: set[Leaf] = set()
-    for path in filter(Path.is_file, [*paths, *Path(directory, "group_vars").rglob("*")]):
+    paths.extend(Path(directory, "group_vars").rglob("*"))
+    text_loader = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
+    clear: set[Leaf] = set()
+    for path in paths:
+        if not path.is_file():
+            continue
         with contextlib.suppress(OSError, RecursionError, yaml.YAMLError):
-            found.update(leaves(list(yaml.load_all(path.read_bytes(), getattr(yaml, "CBaseLoader", yaml.BaseLoader)))))
-    return found
+            documents = list(yaml.load_all(path.read_bytes(), text_loader))
+            clear.update(leaves(documents))
+    return clear
 
 
 def marks(values: Mapping[str, Any], clear: Collection[Leaf]) -> str:
-    """A label with one bit for each value, which says whether it is in clear text. Later diffs may then show it, though the inventory lacks it."""
-    found = [leaf for leaf in leaves(values) if leaf[1]]
-    return f"{len(found)}-{sum(1 << index for index, leaf in enumerate(found[:MOST_MARKS]) if leaf in clear):x}"
+    """Return a label with one bit for each value, which says whether it is in clear text.
+
+    Later diffs may then show it, though the inventory lacks it.
+    """
+    filled_leaves = _list_filled_leaves(values)
+    bits = 0
+    for index, leaf in enumerate(filled_leaves[:MOST_MARKS]):
+        if leaf in clear:
+            bits |= 1 << index
+    return f"{len(filled_leaves)}-{bits:x}"
 
 
 def marked(values: Mapping[str, Any], label: str) -> set[Leaf]:
-    """The leaves that L(marks) has found in clear text."""
-    found = [leaf for leaf in leaves(values) if leaf[1]]
-    bits = int(match[1], 16) if (match := re.fullmatch(rf"{len(found)}-([0-9a-f]+)", label)) else 0
-    return {leaf for index, leaf in enumerate(found) if bits >> index & 1}
+    """Return the leaves whose bits are set in a label of L(encode_clear_text_label)."""
+    filled_leaves = _list_filled_leaves(values)
+    match = re.fullmatch(rf"{len(filled_leaves)}-([0-9a-f]+)", label)
+    if not match:
+        return set()
+    bits = int(match[1], 16)
+    return {leaf for index, leaf in enumerate(filled_leaves) if bits & (1 << index)}
+
+
+def _list_filled_leaves(values: Mapping[str, Any]) -> list[Leaf]:
+    return [(key, text) for key, text in leaves(values) if text]
 
 
 def split(values: Any, clear: Collection[Leaf]) -> tuple[set[str], set[str]]:
-    """The secret texts in some values, and the public ones."""
-    secret, public = set[str](), set[str]()
+    """Return the secret texts in some values, and the public ones."""
+    secret: set[str] = set()
+    public: set[str] = set()
     for key, text in leaves(values):
         if (key, text) in clear and not (text and _redaction.is_secret_name(key)):
             public |= {key, text}

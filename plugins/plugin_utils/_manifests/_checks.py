@@ -43,40 +43,44 @@ Findings = Iterator[tuple[Path, str, str]]
 """Where in the object, what is wrong, and the remedy."""
 
 
-def findings(thing: Any) -> Findings:
-    if not isinstance(thing, Mapping):
-        yield (), *_no_mapping(thing)
+def findings(manifest: Any) -> Findings:
+    """Yield the problems of a value that should be a Kubernetes object."""
+    if not isinstance(manifest, Mapping):
+        what, remedy = _explain_non_mapping(manifest)
+        yield (), what, remedy
         return
+    if _is_kustomization(manifest):
+        remedy = "Save the output of kubectl kustomize in a file, and name this file"
+        yield (), "a Kustomization is no object of a cluster", remedy
+        return
+    problem = _manifests_plan.identity_problem(manifest)
+    if problem:
+        remedy = (
+            "Each object needs apiVersion, kind and metadata.name as text. "
+            "Check the indentation, and put numbers in quotes"
+        )
+        yield (), problem, remedy
+        return
+    problems = list(_check_metadata(manifest["metadata"]))
+    if manifest["apiVersion"] == "v1" and manifest["kind"] == "Secret":
+        problems.extend(_check_secret(manifest))
+    request_body = json.dumps(manifest, ensure_ascii=False, separators=(",", ":")).encode("utf-8", "replace")
+    if len(request_body) > LARGEST_OBJECT:
+        what = f"it has more than {LARGEST_OBJECT // MIB} MiB, which no API server takes"
+        problems.append(((), what, "Split the object"))
+    for path, what, remedy in problems:
+        yield path, f"{manifest['kind']} {show(manifest['metadata']['name'])}: {what}", remedy
+
+
+def _is_kustomization(manifest: Mapping[str, Any]) -> bool:
     # kustomization.yaml needs neither kind nor apiVersion.
-    kind = thing.get("kind", "Kustomization" if _KUSTOMIZE_FIELDS.intersection(thing) else "")
-    if kind in ("Kustomization", "Component") and str(thing.get("apiVersion", "kustomize.config.")).startswith(
-        "kustomize.config."
-    ):
-        yield (
-            (),
-            "a Kustomization is no object of a cluster",
-            "Save the output of kubectl kustomize in a file, and name this file",
-        )
-        return
-    if problem := _manifests_plan.identity_problem(thing):
-        yield (
-            (),
-            problem,
-            "Each object needs apiVersion, kind and metadata.name as text. Check the indentation, and put numbers in quotes",
-        )
-        return
-    found = [*_metadata(thing["metadata"])]
-    if (thing["apiVersion"], thing["kind"]) == ("v1", "Secret"):
-        found += _secret(thing)
-    if len(json.dumps(thing, ensure_ascii=False, separators=(",", ":")).encode("utf-8", "replace")) > LARGEST_OBJECT:
-        found.append(
-            ((), f"it has more than {LARGEST_OBJECT // MIB} MiB, which no API server takes", "Split the object")
-        )
-    for path, what, remedy in found:
-        yield path, f"{thing['kind']} {show(thing['metadata']['name'])}: {what}", remedy
+    implied_kind = "Kustomization" if _KUSTOMIZE_FIELDS.intersection(manifest) else ""
+    kind = manifest.get("kind", implied_kind)
+    api_version = str(manifest.get("apiVersion", "kustomize.config."))
+    return kind in ("Kustomization", "Component") and api_version.startswith("kustomize.config.")
 
 
-def _no_mapping(value: Any) -> tuple[str, str]:
+def _explain_non_mapping(value: Any) -> tuple[str, str]:
     if isinstance(value, list):
         return (
             "this is a list, not an object",
@@ -89,19 +93,25 @@ def _is_text(value: Any) -> bool:
     return value is None or isinstance(value, str)
 
 
-def _metadata(metadata: Mapping[str, Any]) -> Findings:
+def _check_metadata(metadata: Mapping[str, Any]) -> Findings:
     if not _is_text(metadata.get("namespace")):
         yield ("metadata", "namespace"), "its namespace is not text", QUOTE
     for field in ("labels", "annotations"):
-        if isinstance(entries := metadata.get(field), Mapping):
-            for key in (key for key, value in entries.items() if not _is_text(value)):
-                yield ("metadata", field, key), f"the value of {show(key)} in its {field} is not text", QUOTE
+        entries = metadata.get(field)
+        if isinstance(entries, Mapping):
+            for key, value in entries.items():
+                if not _is_text(value):
+                    yield ("metadata", field, key), f"the value of {show(key)} in its {field} is not text", QUOTE
         elif entries is not None:
             yield ("metadata", field), f"its {field} are no mapping", "Write them as NAME: VALUE"
 
 
-def _secret(secret: Mapping[str, Any]) -> Findings:
-    """The API server would quote these values in its error, and a diff would show them. After a typing error, a key may be a value too."""
+def _check_secret(secret: Mapping[str, Any]) -> Findings:
+    """Check the fields of a Secret, without quoting them.
+
+    The API server would quote these values in its error, and a diff would show them. After a typing error, a key may be
+    a value too.
+    """
     unknown: list[Path] = [(key,) for key in secret if key not in _SECRET_FIELDS]
     unknown += [("metadata", key) for key in secret["metadata"] if key not in _METADATA]
     for path in unknown:
@@ -111,7 +121,10 @@ def _secret(secret: Mapping[str, Any]) -> Findings:
             "Check the spelling and the indentation. Values belong below data or stringData",
         )
     for field in ("data", "stringData"):
-        if not isinstance(entries := {} if secret.get(field) is None else secret[field], Mapping):
+        entries = secret.get(field)
+        if entries is None:
+            continue
+        if not isinstance(entries, Mapping):
             yield (field,), f"its {field} is no mapping", "Write it as NAME: VALUE"
             continue
         for key, value in entries.items():

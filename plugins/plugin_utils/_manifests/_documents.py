@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._mod
     Unreadable,
 )
 
-_MARKS = {codecs.BOM_UTF8: "UTF-8", codecs.BOM_UTF16_LE: "UTF-16LE", codecs.BOM_UTF16_BE: "UTF-16BE"}
+_BYTE_ORDER_MARKS = {codecs.BOM_UTF8: "UTF-8", codecs.BOM_UTF16_LE: "UTF-16LE", codecs.BOM_UTF16_BE: "UTF-16BE"}
 _JSON_START = re.compile(r"\s{0,4095}\{")
 _JSON_SPACE = re.compile(r"[ \t\r\n]*")
 _REST_OF_LINE = re.compile(r"[^\S\n]*\n?")
@@ -35,56 +35,78 @@ def too_large() -> Unreadable:
 
 
 def documents(content: bytes, *, is_file: bool) -> Iterator[Found]:
-    """Each document that is not empty, or why it cannot be read."""
+    """Yield each document that is not empty, or the error that says why it cannot be read."""
     if len(content) > LARGEST_SOURCE:
         yield too_large()
         return
-    mark = next((mark for mark in _MARKS if content.startswith(mark)), b"")
-    content, encoding = content[len(mark) :], _MARKS.get(mark, "UTF-8")
-    try:
-        text, damaged_line = content.decode(encoding), 0
-    except UnicodeDecodeError as error:
-        text, damaged_line = (
-            content.decode(encoding, "replace"),
-            content[: error.start].decode(encoding).count("\n") + 1,
-        )
-    for found in _of_text(text, is_file=is_file):
+    text, encoding, damaged_line = _decode(content)
+    for document in _parse_text(text, is_file=is_file):
         # In a comment such bytes do no harm. In a value, kubectl would replace them without a word.
-        if damaged_line and isinstance(found, Document) and "\ufffd" in json.dumps(found.value, ensure_ascii=False):
-            yield Unreadable(f"this is not {encoding}", "Save the file as UTF-8", line=max(damaged_line, found.line))
-        elif isinstance(found, Unreadable) or found.value is not None:
-            yield found
+        if (
+            damaged_line
+            and isinstance(document, Document)
+            and "\ufffd" in json.dumps(document.value, ensure_ascii=False)
+        ):
+            yield Unreadable(f"this is not {encoding}", "Save the file as UTF-8", line=max(damaged_line, document.line))
+        elif isinstance(document, Unreadable) or document.value is not None:
+            yield document
 
 
-def _of_text(text: str, *, is_file: bool) -> Iterator[Found]:
-    start = (yield from _of_json(text)) if _JSON_START.match(text) else 0
-    yield from _of_yaml(text[start:], line=text.count("\n", 0, start) + 1, is_file=is_file)
+def _decode(content: bytes) -> tuple[str, str, int]:
+    """Return the text, its encoding, and the first line with invalid bytes, or 0 if there is none."""
+    mark = next((mark for mark in _BYTE_ORDER_MARKS if content.startswith(mark)), b"")
+    encoding = _BYTE_ORDER_MARKS.get(mark, "UTF-8")
+    content = content[len(mark) :]
+    try:
+        return content.decode(encoding), encoding, 0
+    except UnicodeDecodeError as error:
+        valid_start = content[: error.start].decode(encoding)
+        return content.decode(encoding, "replace"), encoding, valid_start.count("\n") + 1
 
 
-def _end(pattern: re.Pattern[str], text: str, start: int) -> int:
-    return found.end() if (found := pattern.match(text, start)) else start
+def _parse_text(text: str, *, is_file: bool) -> Iterator[Found]:
+    yaml_start = 0
+    if _JSON_START.match(text):
+        yaml_start = yield from _parse_json(text)
+    line = text.count("\n", 0, yaml_start) + 1
+    yield from _parse_yaml(text[yaml_start:], line=line, is_file=is_file)
 
 
-def _json_number(digits: str) -> Any:
+def _skip(pattern: re.Pattern[str], text: str, start: int) -> int:
+    """Return the position after what the pattern matches at C(start)."""
+    match = pattern.match(text, start)
+    return match.end() if match else start
+
+
+def _parse_json_number(digits: str) -> Any:
     is_whole = len(digits) <= 20 and digits.lstrip("-").isdigit()
     return _scalars.in_json(int(digits) if is_whole else float(digits))
 
 
-def _no_json(_word: str) -> None:
+def _reject_constant(_word: str) -> None:
     raise ValueError("Python alone knows NaN and Infinity")
 
 
-def _of_json(text: str) -> Generator[Found, None, int]:
-    """The values of a stream of JSON. Returns where YAML begins: it may look like JSON at first, but not for two values."""
-    decoder = json.JSONDecoder(parse_int=_json_number, parse_float=_json_number, parse_constant=_no_json)
-    start, end, line, count = 0, 0, 1, 0
-    while (following := _end(_JSON_SPACE, text, end)) < len(text):
-        start, line = following, line + text.count("\n", start, following)
+def _parse_json(text: str) -> Generator[Found, None, int]:
+    """Yield the values of a JSON stream, and return the position where YAML begins.
+
+    YAML may look like JSON at first, but not for two values.
+    """
+    decoder = json.JSONDecoder(
+        parse_int=_parse_json_number, parse_float=_parse_json_number, parse_constant=_reject_constant
+    )
+    start = 0
+    end = 0
+    line = 1
+    count = 0
+    while (next_start := _skip(_JSON_SPACE, text, end)) < len(text):
+        line += text.count("\n", start, next_start)
+        start = next_start
         try:
             value, end = decoder.raw_decode(text, start)
         except ValueError as error:
             if count < 2:
-                return _end(_REST_OF_LINE, text, end)
+                return _skip(_REST_OF_LINE, text, end)
             yield Unreadable(
                 "this is not valid JSON", "Check the commas, quotes and brackets", line=getattr(error, "lineno", line)
             )
@@ -96,21 +118,28 @@ def _of_json(text: str) -> Generator[Found, None, int]:
             yield Unreadable(error.what, error.remedy, line=line)
             break
         count += 1
-        if reason := _text_values.size_problem(value):
+        reason = _text_values.size_problem(value)
+        if reason:
             yield Unreadable(f"the document {reason}", "Split it, or look for a mistake in its brackets", line=line)
         elif _SURROGATE_ESCAPE.search(text, start, end):
-            yield Document(json.loads(_scalars.valid_text(json.dumps(value, ensure_ascii=False))), line)
+            valid_json = _scalars.valid_text(json.dumps(value, ensure_ascii=False))
+            yield Document(json.loads(valid_json), line)
         else:
             yield Document(value, line)
     return len(text)
 
 
-def _of_yaml(text: str, *, line: int, is_file: bool) -> Iterator[Found]:
-    """Documents are split by lines, before any YAML is parsed. The last line always gets an end, which the lookup file removes."""
+def _parse_yaml(text: str, *, line: int, is_file: bool) -> Iterator[Found]:
+    """Yield the documents of a YAML stream.
+
+    Documents are split by lines, before any YAML is parsed. The last line always gets an end, which the lookup file
+    removes.
+    """
     text = text.replace("\r\n", "\n").removesuffix("\n") + "\n"
-    aliases, start = _yaml.Aliases(), 0
+    aliases = _yaml.Aliases()
+    start = 0
     for separator in [*_SEPARATOR.finditer(text), None]:
-        end, following = separator.span() if separator else (len(text), len(text))
+        end, next_start = separator.span() if separator else (len(text), len(text))
         is_valid = not separator or separator[1].strip()[:1] in ("", "#")
         if separator and is_valid and start == end:
             continue  # the first line of a document stays a part of it
@@ -118,10 +147,12 @@ def _of_yaml(text: str, *, line: int, is_file: bool) -> Iterator[Found]:
             yield _yaml.document(text[start:end], line=line, aliases=aliases)
         except Unreadable as error:
             yield error
-        # YAML lets a document begin in the line of its separator. Only kubectl does not, and variables have always been read by YAML.
-        following = following if is_valid or is_file else end
-        line += text.count("\n", start, following)
-        start = following
+        # YAML lets a document begin in the line of its separator. Only kubectl does not, and variables have always been
+        # read by YAML.
+        if not is_valid and not is_file:
+            next_start = end
+        line += text.count("\n", start, next_start)
+        start = next_start
         if is_file and not is_valid:
             yield Unreadable(
                 "only a comment may follow --- in its line",

@@ -29,55 +29,69 @@ VAULT_GROWTH = 5
 """An encrypted file is a little more than four times as large as its content."""
 
 
-def sources(entries: Iterable[str], *, directory: str, loader: Any, reading: Reading) -> Iterator[Source]:
-    """The files that some paths and patterns name. What cannot be read is added to the problems of the reading.
+def sources(entries: Iterable[str], *, directory: str, loader: Any, result: Reading) -> Iterator[Source]:
+    """Read the files that some paths and patterns name. What cannot be read is added to the problems of the result.
 
     Args:
         entries: files, directories and patterns.
-        directory: where relative paths begin. Messages and plans name a file without it, so they are the same in each checkout.
+        directory: where relative paths begin. Messages and plans name a file without it, so they are the same in each
+            checkout.
         loader: the loader of Ansible, which has the passwords of the vault.
-        reading: gets the problems and warnings.
+        result: gets the problems and warnings.
     """
     for entry in entries:
         try:
-            names = [name for match in _matches(entry, directory) for name in _in_directory(match, directory)]
+            names = _list_files(entry, directory)
         except Unreadable as error:
-            reading.refuse(printable(entry) or '""', error.what, error.remedy)
+            result.add_problem(printable(entry) or '""', error.what, error.remedy)
             continue
         if not names:
-            reading.warnings.append(
+            result.warnings.append(
                 f"{printable(entry)} has no file that ends with {', '.join(EXTENSIONS)}. Subdirectories are not read."
             )
         for name in names:
             try:
-                yield Source(printable(name), _content(os.path.join(directory, name), loader), is_file=True)
+                yield Source(printable(name), _read_file(os.path.join(directory, name), loader), is_file=True)
             except Unreadable as error:
-                reading.refuse(printable(name), error.what, error.remedy)
+                result.add_problem(printable(name), error.what, error.remedy)
 
 
-def _matches(entry: str, directory: str) -> list[str]:
+def _list_files(entry: str, directory: str) -> list[str]:
+    names = []
+    for match in _expand_pattern(entry, directory):
+        names += _expand_directory(match, directory)
+    return names
+
+
+def _expand_pattern(entry: str, directory: str) -> list[str]:
     if not entry.strip() or not entry.isprintable():
         raise Unreadable("this is no path", "Name a file or a directory")
     if entry.startswith(("http://", "https://")):
         raise Unreadable("URLs are not read, because their content may change", "Download the file, and name its path")
     name = os.path.expanduser(entry)
-    if os.path.lexists(path := os.path.join(directory, name)):
+    path = os.path.join(directory, name)
+    if os.path.lexists(path):
         return [name]
-    if matches := glob.glob(name.replace("[^", "[!"), root_dir=directory, include_hidden=True):
+    matches = glob.glob(name.replace("[^", "[!"), root_dir=directory, include_hidden=True)
+    if matches:
         return sorted(matches, key=lambda match: os.fsencode(match).split(b"/"))
     raise Unreadable(
         f"the control node has no {os.path.normpath(path)}", f"Correct the path. A relative one begins at {directory}"
     )
 
 
-def _in_directory(name: str, directory: str) -> list[str]:
-    """The manifests of a directory by their names, without those of subdirectories. A file that is named itself may have any extension."""
-    if not os.path.isdir(path := os.path.join(directory, name)):
+def _expand_directory(name: str, directory: str) -> list[str]:
+    """Return the manifests of a directory by their names, without those of subdirectories.
+
+    A file that is named itself may have any extension.
+    """
+    path = os.path.join(directory, name)
+    if not os.path.isdir(path):
         return [name]
     try:
         children = sorted(os.listdir(path), key=os.fsencode)
     except OSError as error:
-        raise _cannot_read(error) from None
+        raise _build_read_error(error) from None
     return [
         os.path.join(name, child)
         for child in children
@@ -85,18 +99,20 @@ def _in_directory(name: str, directory: str) -> list[str]:
     ]
 
 
-def _cannot_read(error: OSError) -> Unreadable:
+def _build_read_error(error: OSError) -> Unreadable:
     return Unreadable(f"it cannot be read: {error.strerror}", "Check its permissions, and the target if it is a link")
 
 
-def _content(path: str, loader: Any) -> bytes:
+def _read_file(path: str, loader: Any) -> bytes:
+    """Read a file, and decrypt it if it is encrypted with Ansible Vault."""
     try:
         status = os.stat(path)
         if not stat.S_ISREG(status.st_mode):
             raise Unreadable("it is no regular file, so it could not be read twice", "Save the manifests in a file")
         if status.st_size > LARGEST_SOURCE * VAULT_GROWTH:
             raise _documents.too_large()
-        if not (content := Path(path).read_bytes()).startswith(b"$ANSIBLE_VAULT"):
+        content = Path(path).read_bytes()
+        if not content.startswith(b"$ANSIBLE_VAULT"):
             return content
         # Ansible would resolve .. before symbolic links.
         decrypted = loader.get_real_file(os.path.realpath(path))
@@ -105,7 +121,7 @@ def _content(path: str, loader: Any) -> bytes:
         finally:
             loader.cleanup_tmp_file(decrypted)
     except OSError as error:
-        raise _cannot_read(error) from None
+        raise _build_read_error(error) from None
     except AnsibleError:
         remedy = "Pass its password with --ask-vault-pass, --vault-password-file or --vault-id"
         raise Unreadable("it is encrypted, and no vault password of this run opens it", remedy) from None

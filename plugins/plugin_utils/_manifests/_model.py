@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what the reader of manifests takes and returns. No message has a value of a manifest, which may be a secret."""
+"""Private to quorate.kubernetes: what the reader of manifests takes and returns.
+
+No message has a value of a manifest, which may be a secret.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,18 @@ class Unreadable(Exception):
 
     def __init__(self, what: str, remedy: str, *, line: int = 0) -> None:
         super().__init__(what)
-        self.what, self.remedy, self.line = what, remedy, line
+        self.what = what
+        self.remedy = remedy
+        self.line = line
+
+
+@dataclasses.dataclass(frozen=True)
+class InputNames:
+    """What messages call the three ways to give objects: the options of a task, or variables."""
+
+    objects: str = "objects"
+    text: str = "text"
+    files: str = "files"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,14 +50,17 @@ class Source:
     is_file: bool = False
 
     @classmethod
-    def of_text(cls, name: str, text: str) -> Source:
-        # The lookup file escapes bytes that are not UTF-8. In ansible-core 2.18, text.encode() returns a type that libyaml takes for a file.
+    def from_text(cls, name: str, text: str) -> Source:
+        # The lookup file escapes bytes that are not UTF-8. In ansible-core 2.18, text.encode() returns a type that
+        # libyaml takes for a file.
         return cls(name, str.encode(text, "utf-8", "surrogateescape"))
 
 
 @dataclasses.dataclass(frozen=True)
 class Document:
-    """One value of a source, with the line where it begins, and the lines of its outer keys and items if they are known."""
+    """One value of a source, with the line where it begins, and the lines of its outer keys and items if they are
+    known.
+    """
 
     value: Any = dataclasses.field(repr=False)
     line: int
@@ -65,10 +82,11 @@ class Reading:
     problems: list[Problem] = dataclasses.field(default_factory=list)
     warnings: list[str] = dataclasses.field(default_factory=list)
 
-    def refusal(self) -> str:
+    def format_problems(self) -> str:
         lines = [f"{problem.what}. {problem.remedy}." for problem in self.problems[:SHOWN_PROBLEMS]]
-        more = [f"And {len(self.problems) - len(lines)} more."] if len(self.problems) > len(lines) else []
-        return "\n".join(["No object was changed, because the manifests cannot be used:", *lines, *more])
+        if len(self.problems) > len(lines):
+            lines.append(f"And {len(self.problems) - len(lines)} more.")
+        return "\n".join(["No object was changed, because the manifests cannot be used:", *lines])
 
-    def refuse(self, place: str, what: str, remedy: str) -> None:
+    def add_problem(self, place: str, what: str, remedy: str) -> None:
         self.problems.append(Problem(what=f"{place}: {what}", remedy=remedy))

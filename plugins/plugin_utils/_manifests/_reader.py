@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads manifests into the objects that C(kubectl apply -f) would send. It knows nothing of applying them."""
+"""Private to quorate.kubernetes: reads manifests into the objects that C(kubectl apply -f) would send.
+
+It knows nothing of applying them.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _checks, _documents, _files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
     Document,
+    InputNames,
     Manifest,
     Path,
     Reading,
@@ -25,21 +29,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._mod
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
-_PATH = re.compile(r"\s*[^\s{#]{0,999}(/|\.ya?ml|\.json)\S{0,999}\s*")
-
-
-@dataclasses.dataclass(frozen=True)
-class Names:
-    """What messages call the three ways to give objects: the options of a task, or variables."""
-
-    objects: str = "objects"
-    text: str = "text"
-    files: str = "files"
+_LOOKS_LIKE_PATH = re.compile(r"\s*[^\s{#]{0,999}(/|\.ya?ml|\.json)\S{0,999}\s*")
 
 
 @dataclasses.dataclass(frozen=True)
 class Given:
-    """Objects that are applied together. A later one replaces an earlier one of the same name, in the order of these attributes.
+    """Objects that are applied together.
+
+    A later one replaces an earlier one of the same name, in the order of these attributes.
 
     Attributes:
         objects: a list that Ansible has parsed.
@@ -55,74 +52,92 @@ class Given:
     text: str = ""
     files: Sequence[str] = ()
     directory: str = "."
-    names: Names = Names()
+    names: InputNames = dataclasses.field(default_factory=InputNames)
 
     @classmethod
-    def of(cls, objects: Any, text: Any, files: Any, *, directory: str, names: Names) -> Given:
-        """From variables, which may be empty, or have text for a list."""
-        paths = [*map(str, _text_values.as_list(files))]
+    def from_variables(cls, objects: Any, text: Any, files: Any, *, directory: str, names: InputNames) -> Given:
+        """Build the input from the values of variables, which may be empty, or have text for a list."""
+        paths = [str(file) for file in _text_values.as_list(files)]
         return cls(
             objects=_text_values.as_list(objects), text=str(text or ""), files=paths, directory=directory, names=names
         )
 
 
-def read(given: Given, *, loader: Any = None) -> Reading:
-    """All objects, and all problems. C(loader) is that of Ansible, for encrypted files."""
-    reading, names = Reading(), given.names
-    # Through JSON, because templates return Ansible's own types, and vaulted values are decrypted only when they are read.
-    for number, value in enumerate(json.loads(json.dumps([*given.objects], default=plain))):
+def read(manifest_input: Given, *, loader: Any = None) -> Reading:
+    """Read all objects, and collect all problems. C(loader) is the DataLoader of Ansible, for encrypted files."""
+    result = Reading()
+    names = manifest_input.names
+    # Through JSON, because templates return Ansible's own types, and vaulted values are decrypted only when they are
+    # read.
+    plain_objects = json.loads(json.dumps(list(manifest_input.objects), default=plain))
+    for number, value in enumerate(plain_objects):
         if value is not None:
-            _add(reading, Document(value, 0), source=Source(f"{names.objects}[{number}]", b""))
-    for source in given.rendered:
-        _add_source(reading, source)
-    if _PATH.fullmatch(given.text):
-        reading.refuse(
+            _add_document(result, Document(value, 0), source=Source(f"{names.objects}[{number}]", b""))
+    for source in manifest_input.rendered:
+        _add_source(result, source)
+    if _LOOKS_LIKE_PATH.fullmatch(manifest_input.text):
+        result.add_problem(
             names.text,
             "this looks like a path, but the manifests themselves are needed",
             f"Put the path into {names.files}",
         )
     else:
-        _add_source(reading, Source.of_text(names.text, given.text))
-    before = len(reading.objects), len(reading.problems)
-    for source in _files.sources(given.files, directory=given.directory, loader=loader, reading=reading):
-        _add_source(reading, source)
-    if given.files and before == (len(reading.objects), len(reading.problems)):
-        remedy = f"Of a directory, only the files that end with {', '.join(_files.EXTENSIONS)} are read. Name each subdirectory too"
-        reading.refuse(names.files, "its files have no object", remedy)
-    _drop_repeated(reading)
-    return reading
+        _add_source(result, Source.from_text(names.text, manifest_input.text))
+    counts_before_files = len(result.objects), len(result.problems)
+    for source in _files.sources(
+        manifest_input.files, directory=manifest_input.directory, loader=loader, result=result
+    ):
+        _add_source(result, source)
+    if manifest_input.files and counts_before_files == (len(result.objects), len(result.problems)):
+        remedy = (
+            f"Of a directory, only the files that end with {', '.join(_files.EXTENSIONS)} are read. "
+            "Name each subdirectory too"
+        )
+        result.add_problem(names.files, "its files have no object", remedy)
+    _drop_repeated(result)
+    return result
 
 
-def _place(source: Source, line: int) -> str:
+def _format_place(source: Source, line: int) -> str:
     return f"{source.name}, line {line}" if line else source.name
 
 
-def _add_source(reading: Reading, source: Source) -> None:
-    for found in _documents.documents(source.content, is_file=source.is_file):
-        if isinstance(found, Unreadable):
-            reading.refuse(_place(source, found.line), found.what, found.remedy)
+def _add_source(result: Reading, source: Source) -> None:
+    for document in _documents.documents(source.content, is_file=source.is_file):
+        if isinstance(document, Unreadable):
+            result.add_problem(_format_place(source, document.line), document.what, document.remedy)
         else:
-            _add(reading, found, source=source)
+            _add_document(result, document, source=source)
 
 
-def _add(reading: Reading, document: Document, *, source: Source) -> None:
-    def place(path: Path, inner: Path = ()) -> str:
-        line = document.lines.get((*path, *inner)) or document.lines.get(path)
-        return _place(source, line or document.line) + (
-            "" if line else "".join(f", items[{index}]" for index in path[1::2])
-        )
-
-    for path, thing in _unpacked(document):
-        found = [*_checks.findings(thing)]
-        for inner, what, remedy in found:
-            reading.refuse(place(path, inner), what, remedy)
-        if not found:
-            reading.objects.append(manifest := Manifest(thing))
-            manifest.place, manifest.file = place(path), source.name if source.is_file else ""
+def _add_document(result: Reading, document: Document, *, source: Source) -> None:
+    """Add the valid objects of a document to the result, and the problems of the others."""
+    for path, value in _flatten_lists(document):
+        problems = list(_checks.findings(value))
+        for field_path, what, remedy in problems:
+            result.add_problem(_locate(source, document, path, field_path), what, remedy)
+        if not problems:
+            manifest = Manifest(value)
+            manifest.place = _locate(source, document, path)
+            manifest.file = source.name if source.is_file else ""
+            result.objects.append(manifest)
 
 
-def _unpacked(document: Document) -> Iterator[tuple[Path, Any]]:
-    """The objects of a document. For kubectl, whatever has items is a list. In a list of Ansible, its kind has to say so."""
+def _locate(source: Source, document: Document, object_path: Path, field_path: Path = ()) -> str:
+    """Describe where an object or its field is: by its line, or else by its position in a List."""
+    line = document.lines.get(object_path + field_path) or document.lines.get(object_path)
+    if line:
+        return _format_place(source, line)
+    # The path alternates between the key "items" and an index.
+    position = "".join(f", items[{index}]" for index in object_path[1::2])
+    return _format_place(source, document.line) + position
+
+
+def _flatten_lists(document: Document) -> Iterator[tuple[Path, Any]]:
+    """Yield the objects of a document with their paths.
+
+    For kubectl, whatever has items is a list. In a list of Ansible, its kind has to say so.
+    """
     value = document.value
     kind = value.get("kind") if isinstance(value, dict) else None
     is_list = isinstance(kind, str) and (kind.endswith("List") or bool(kind and document.line))
@@ -131,28 +146,30 @@ def _unpacked(document: Document) -> Iterator[tuple[Path, Any]]:
         return
     # The items of a response of the API, such as a PodList, have no type of their own.
     implied = {"apiVersion": value.get("apiVersion"), "kind": str(kind).removesuffix("List")}
-    waiting: deque[tuple[Path, Any]] = deque(
-        (
-            ("items", index),
-            item | implied if isinstance(item, dict) and not (item.get("kind") or item.get("apiVersion")) else item,
-        )
-        for index, item in enumerate(value["items"] or ())
-    )
+    waiting: deque[tuple[Path, Any]] = deque()
+    for index, item in enumerate(value["items"] or ()):
+        lacks_type = isinstance(item, dict) and not item.get("kind") and not item.get("apiVersion")
+        typed_item = item | implied if lacks_type else item
+        waiting.append((("items", index), typed_item))
     while waiting:
         path, item = waiting.popleft()
         if isinstance(item, dict) and isinstance(item.get("items"), list):
-            waiting.extend(((*path, "items", index), inner) for index, inner in enumerate(item["items"]))
+            for index, nested_item in enumerate(item["items"]):
+                waiting.append(((*path, "items", index), nested_item))
         else:
             yield path, item
 
 
-def _drop_repeated(reading: Reading) -> None:
-    """kubectl applies one after the other, so the last one stays. To apply both would change the cluster in each run."""
+def _drop_repeated(result: Reading) -> None:
+    """Keep the last of several objects with the same name, as kubectl does.
+
+    To apply both would change the cluster in each run.
+    """
     kept: dict[tuple[str, ...], Manifest] = {}
-    for thing in reading.objects:
-        name = _manifests_plan.identity(thing)
+    for manifest in result.objects:
+        name = _manifests_plan.identity(manifest)
         key = name.key
-        if key in kept and kept[key] != thing:
-            reading.warnings.append(f"{name} of {thing.place} replaces the one of {kept[key].place}, which differs.")
-        kept[key] = thing
-    reading.objects = [*kept.values()]
+        if key in kept and kept[key] != manifest:
+            result.warnings.append(f"{name} of {manifest.place} replaces the one of {kept[key].place}, which differs.")
+        kept[key] = manifest
+    result.objects = list(kept.values())

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: what a scalar of YAML means to Kubernetes.
 
-Kubernetes reads YAML with version 2 of go-yaml, which follows neither YAML 1.1 nor 1.2, and converts the result to JSON with sigs.k8s.io/yaml.
+Kubernetes reads YAML with version 2 of go-yaml, which follows neither YAML 1.1 nor 1.2, and converts the result to JSON
+with sigs.k8s.io/yaml.
 """
 
 from __future__ import annotations
@@ -20,16 +21,18 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._mod
 STANDARD = "tag:yaml.org,2002:"
 QUOTE = "Put it in quotes"
 
-_WORDS: dict[str, Any] = {
+_KEYWORDS: dict[str, Any] = {
     **dict.fromkeys(("y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"), True),
     **dict.fromkeys(("n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"), False),
     **dict.fromkeys(("", "~", "null", "Null", "NULL")),
     **dict.fromkeys((".nan", ".NaN", ".NAN"), math.nan),
-    **{f"{sign}.{word}": float(f"{sign}inf") for sign in ("", "+", "-") for word in ("inf", "Inf", "INF")},
+    **dict.fromkeys((".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF"), math.inf),
+    **dict.fromkeys(("-.inf", "-.Inf", "-.INF"), -math.inf),
 }
-_SIGNED, _UNSIGNED = range(-(2**63), 2**63), range(2**64)
+_INT64 = range(-(2**63), 2**63)
+_UINT64 = range(2**64)
 # The lengths only keep huge numbers from being computed. The ranges above decide.
-_WHOLE = {
+_INTEGER_PATTERNS = {
     10: re.compile(r"([-+]?)([1-9][0-9]{0,20})"),
     8: re.compile(r"([-+]?)(?:0[oO]|(?=0))0*([0-7]{1,23})"),
     16: re.compile(r"([-+]?)0[xX]0*([0-9a-fA-F]{1,17})"),
@@ -45,33 +48,39 @@ _TYPES: dict[str, tuple[type, ...]] = {"bool": (bool,), "int": (int,), "float": 
 
 
 def plain(text: str) -> Any:
-    """The value of a scalar without quotes and without a tag. Dates and times of day are text."""
-    if text in _WORDS:
-        return _WORDS[text]
+    """Return the value of a scalar without quotes and without a tag. Dates and times of day are text."""
+    if text in _KEYWORDS:
+        return _KEYWORDS[text]
     if text[0] == ".":
-        return _finite(text, text) if _FRACTION.fullmatch(text) else text
+        return _parse_float(text, text) if _FRACTION.fullmatch(text) else text
     if text[0] not in "0123456789+-":
         return text
     bare = text.replace("_", "")
-    if (whole := _whole(_SIGN_AFTER_BASE.sub(r"\g<1>0b", bare))) is not None:
-        return whole
-    return _finite(bare, text) if _FLOAT.fullmatch(bare) else text
+    integer = _parse_integer(_SIGN_AFTER_BASE.sub(r"\g<1>0b", bare))
+    if integer is not None:
+        return integer
+    return _parse_float(bare, text) if _FLOAT.fullmatch(bare) else text
 
 
-def _whole(text: str) -> int | None:
-    for base, pattern in _WHOLE.items():
-        if found := pattern.fullmatch(text):
-            number = int(found[1] + found[2], base)
-            return number if number in (_SIGNED if found[1] else _UNSIGNED) else None
+def _parse_integer(text: str) -> int | None:
+    for base, pattern in _INTEGER_PATTERNS.items():
+        match = pattern.fullmatch(text)
+        if match:
+            sign, digits = match.groups()
+            number = int(sign + digits, base)
+            valid_range = _INT64 if sign else _UINT64
+            return number if number in valid_range else None
     return None
 
 
-def _finite(digits: str, text: str) -> float | str:
-    return text if math.isinf(number := float(digits)) else number
+def _parse_float(digits: str, text: str) -> float | str:
+    """Return the number, or the original text if it is too large for a float."""
+    number = float(digits)
+    return text if math.isinf(number) else number
 
 
 def tagged(text: str, tag: str) -> Any:
-    """The value of a scalar with a tag. Unknown tags make it text."""
+    """Return the value of a scalar with a tag. Unknown tags make it text."""
     if tag == "!vault":
         raise Unreadable(
             "a value has the tag !vault, but single values are not decrypted here",
@@ -79,45 +88,44 @@ def tagged(text: str, tag: str) -> Any:
         )
     name = tag.removeprefix(STANDARD) if tag.startswith(STANDARD) else ""
     if name == "binary":
-        if (decoded := from_base64(text)) is None:
+        decoded = from_base64(text)
+        if decoded is None:
             raise Unreadable("a value with the tag !!binary is not base64", "Correct the value")
         return valid_text(decoded.decode("utf-8", "surrogateescape"))
     value = plain(text) if name in _TYPES else text
-    is_too_large = name == "float" and isinstance(value, int) and value not in _SIGNED
-    if (
-        type(value) not in _TYPES.get(name, (str,))
-        or is_too_large
-        or (name == "timestamp" and not _TIMESTAMP.fullmatch(text))
-    ):
+    is_too_large = name == "float" and isinstance(value, int) and value not in _INT64
+    has_wrong_type = type(value) not in _TYPES.get(name, (str,))
+    is_invalid_timestamp = name == "timestamp" and not _TIMESTAMP.fullmatch(text)
+    if has_wrong_type or is_too_large or is_invalid_timestamp:
         raise Unreadable(f"a value does not fit its tag !!{name}", "Correct the value, or remove the tag")
     return float(value) if name == "float" else value
 
 
 def from_base64(text: str) -> bytes | None:
-    """The bytes that Go decodes. It allows line ends, but no spaces and no missing padding."""
+    """Return the bytes that Go decodes. It allows line ends, but no spaces and no missing padding."""
     bare = text.replace("\n", "").replace("\r", "")
     return base64.b64decode(bare) if len(bare) % 4 == 0 and _BASE64.fullmatch(bare) else None
 
 
 def valid_text(text: str) -> str:
-    """A text in which each part that is no character is replaced, as the JSON of Go does it."""
+    """Return a text in which each part that is no character is replaced, as the JSON of Go does it."""
     return _SURROGATE.sub("\ufffd", text)
 
 
 def in_json(value: Any) -> Any:
-    """A value after its way through JSON. There 1.0 is 1, and whole numbers beyond 64 bits lose digits."""
-    if isinstance(value, int) and value not in _SIGNED:
+    """Return a value after its way through JSON. There 1.0 is 1, and whole numbers beyond 64 bits lose digits."""
+    if isinstance(value, int) and value not in _INT64:
         return float(value)
     if not isinstance(value, float):
         return value
     if not math.isfinite(value):
         raise Unreadable("a value is infinite or not a number, which JSON cannot express", QUOTE)
-    whole = int(decimal.Decimal(repr(value)))
-    return whole if value.is_integer() and whole in _SIGNED else value
+    integer = int(decimal.Decimal(repr(value)))
+    return integer if value.is_integer() and integer in _INT64 else value
 
 
 def as_key(value: Any) -> str:
-    """The key of JSON for a key of YAML."""
+    """Return the key of JSON for a key of YAML."""
     if isinstance(value, str):
         return value
     if isinstance(value, (dict, list)):
@@ -127,23 +135,29 @@ def as_key(value: Any) -> str:
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, float):
-        return _float_key(value)
-    if value is None or value not in _SIGNED:
+        return _format_float_key(value)
+    if value is None or value not in _INT64:
         raise Unreadable("a key is null, or too large a number", QUOTE)
     return str(value)
 
 
-def _single(number: float) -> float:
+def _round_to_float32(number: float) -> float:
     try:
         return float(struct.unpack("<f", struct.pack("<f", number))[0])
     except OverflowError:
         return math.copysign(math.inf, number)
 
 
-def _float_key(value: float) -> str:
-    """The fewest digits that tell the number from other floats of 32 bits."""
-    number = _single(value)
-    if not math.isfinite(number):
-        return ".nan" if math.isnan(number) else ".inf" if number > 0 else "-.inf"
-    text = next(text for digits in range(9) if _single(float(text := f"{number:.{digits}e}")) == number)
-    return format(decimal.Decimal(text), "f") if -4 <= int(text.partition("e")[2]) < 6 else text
+def _format_float_key(value: float) -> str:
+    """Return the fewest digits that tell the number from other floats of 32 bits."""
+    number = _round_to_float32(value)
+    if math.isnan(number):
+        return ".nan"
+    if math.isinf(number):
+        return ".inf" if number > 0 else "-.inf"
+    candidates = (f"{number:.{digits}e}" for digits in range(9))
+    shortest = next(text for text in candidates if _round_to_float32(float(text)) == number)
+    exponent = int(shortest.partition("e")[2])
+    if -4 <= exponent < 6:
+        return format(decimal.Decimal(shortest), "f")
+    return shortest

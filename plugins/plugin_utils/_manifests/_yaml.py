@@ -38,8 +38,8 @@ _INVISIBLE = {
     "\t": "Indent with spaces. This line or the one before it has a tab",
     "\xa0": "Replace the no-break space (U+00A0) in this line or the one before it",
 }
-_COLON = "\U0010fffd"  # a character for private use
-_OPEN = object()
+_COLON_PLACEHOLDER = "\U0010fffd"  # a character for private use
+_UNFINISHED = object()  # the value of an anchor whose node has not ended yet
 
 
 def too_deep(*, line: int = 0) -> Unreadable:
@@ -56,65 +56,81 @@ class Aliases:
     characters: int = 0
 
     def add(self, value: Any, *, depth: int) -> None:
+        """Count the value of an alias, and raise an error if that exceeds a limit."""
         level = [value]
         while level:
             self.items += len(level)
-            self.characters += sum(len(one) for one in level if isinstance(one, str))
+            self.characters += sum(len(item) for item in level if isinstance(item, str))
             if self.items > MOST_ITEMS or self.characters > LARGEST_SOURCE:
                 what = f"the aliases stand for more than {MOST_ITEMS:,} items or {LARGEST_SOURCE // MIB} MiB"
                 raise Unreadable(what, "Look for aliases that repeat other aliases")
-            containers = [one for one in level if isinstance(one, (dict, list))]
-            if containers and (depth := depth + 1) > DEEPEST:
+            containers = [item for item in level if isinstance(item, (dict, list))]
+            depth += 1
+            if containers and depth > DEEPEST:
                 raise too_deep()
-            level = [item for one in containers for item in ([*one, *one.values()] if isinstance(one, dict) else one)]
+            level = []
+            for container in containers:
+                level.extend(container)
+                if isinstance(container, dict):
+                    level.extend(container.values())
 
 
 def document(text: str, *, line: int, aliases: Aliases) -> Document:
-    """The document in a text that begins at this line. Its value is None if it is empty."""
+    """Return the document in a text that begins at this line. Its value is None if it is empty."""
     text = text.removeprefix("\ufeff")
-    if found := _FORBIDDEN.search(text):
+    forbidden = _FORBIDDEN.search(text)
+    if forbidden:
         raise Unreadable(
-            f"YAML does not allow the character U+{ord(found[0]):04X}",
+            f"YAML does not allow the character U+{ord(forbidden[0]):04X}",
             "Remove it. If the file is UTF-16 or UTF-32, save it as UTF-8",
-            line=line + text.count("\n", 0, found.start()),
+            line=line + text.count("\n", 0, forbidden.start()),
         )
-    repairs, before = 0, dataclasses.replace(aliases)
+    repairs = 0
+    before = dataclasses.replace(aliases)
     while True:
         try:
-            return _Builder(text, line=line, aliases=aliases, has_colons=repairs > 0).document()
+            return _Builder(text, line=line, aliases=aliases, has_colons=repairs > 0).build_document()
         except yaml.MarkedYAMLError as error:
             repairs += 1
-            if repairs > MOST_REPAIRS or (repaired := _repaired(text, error)) == text:
-                raise _syntax_error(error, text=text, line=line) from None
-            text, aliases.items, aliases.characters = repaired, before.items, before.characters
+            repaired = _repair(text, error)
+            if repairs > MOST_REPAIRS or repaired == text:
+                raise _build_syntax_error(error, text=text, line=line) from None
+            text = repaired
+            aliases.items = before.items
+            aliases.characters = before.characters
 
 
-def _repaired(text: str, error: yaml.MarkedYAMLError) -> str:
-    """The text without one of the two things that only go-yaml allows: an escaped apostrophe, and the last colon of C([fd00::])."""
+def _repair(text: str, error: yaml.MarkedYAMLError) -> str:
+    """Return the text without one of the two things that only go-yaml allows: an escaped apostrophe, and the last colon
+    of C([fd00::]).
+    """
     index = error.problem_mark.index if error.problem_mark else 0
     if error.problem == "found unknown escape character" and text.startswith("\\'", index):
         return text[:index] + text[index + 1 :]
     if error.problem == "found unexpected ':'" and text.startswith(":", index):
-        return text[:index] + _COLON + text[index + 1 :]
+        return text[:index] + _COLON_PLACEHOLDER + text[index + 1 :]
     return text
 
 
-def _syntax_error(error: yaml.MarkedYAMLError, *, text: str, line: int) -> Unreadable:
+def _build_syntax_error(error: yaml.MarkedYAMLError, *, text: str, line: int) -> Unreadable:
     # The text of the error itself would quote the line.
     problem = str(error.problem).partition(", but")[0]
-    at = error.problem_mark.line if error.problem_mark else 0
-    if error.context_mark and error.context_mark.line != at:
+    line_offset = error.problem_mark.line if error.problem_mark else 0
+    if error.context_mark and error.context_mark.line != line_offset:
         problem += f", {error.context} that begins in line {line + error.context_mark.line}"
     if text.lstrip().startswith("{"):
         return Unreadable(
-            f"this is neither JSON nor YAML: {problem}", "Check the commas, quotes and brackets", line=line + at
+            f"this is neither JSON nor YAML: {problem}",
+            "Check the commas, quotes and brackets",
+            line=line + line_offset,
         )
-    near = "\n".join(text.split("\n")[max(at - 1, 0) : at + 1])
-    remedy = next(
-        (remedy for character, remedy in _INVISIBLE.items() if character in near),
-        "Check the indentation, quotes and brackets",
-    )
-    return Unreadable(f"this is not valid YAML: {problem}", remedy, line=line + at)
+    nearby_lines = "\n".join(text.split("\n")[max(line_offset - 1, 0) : line_offset + 1])
+    remedy = "Check the indentation, quotes and brackets"
+    for character, specific_remedy in _INVISIBLE.items():
+        if character in nearby_lines:
+            remedy = specific_remedy
+            break
+    return Unreadable(f"this is not valid YAML: {problem}", remedy, line=line + line_offset)
 
 
 class _Builder:
@@ -129,103 +145,117 @@ class _Builder:
         self._lines: dict[Path, int] = {}
         self._event: Any = None
 
-    def document(self) -> Document:
-        self._next()
-        if isinstance(self._next(), yaml.StreamEndEvent):
+    def build_document(self) -> Document:
+        self._read_event()
+        if isinstance(self._read_event(), yaml.StreamEndEvent):
             return Document(None, self._first_line)
-        self._next()
-        line = self._line()
+        self._read_event()
+        line = self._get_line()
         try:
-            value = self._value(())
-            self._next()
+            value = self._build_value(())
+            self._read_event()
             self._expect_end()
         except Unreadable as error:
-            error.line = error.line or self._line()
+            error.line = error.line or self._get_line()
             raise
         return Document(value, line, self._lines)
 
     def _expect_end(self) -> None:
-        """kubectl would drop the rest without a word."""
+        """Refuse anything after the end of the document. kubectl would drop it silently."""
         remedy = "Check the indentation, or put a line with --- before it. Lines have to end with LF or CRLF"
         try:
-            if isinstance(self._next(), yaml.StreamEndEvent):
+            if isinstance(self._read_event(), yaml.StreamEndEvent):
                 return
-            line = self._line()
+            line = self._get_line()
         except yaml.MarkedYAMLError as error:
             line = self._first_line + (error.problem_mark.line if error.problem_mark else 0)
         raise Unreadable("more follows after the end of the document", remedy, line=line)
 
-    def _next(self) -> Any:
+    def _read_event(self) -> Any:
         self._event = self._parser.get_event()
         return self._event
 
-    def _line(self) -> int:
+    def _get_line(self) -> int:
         return self._first_line + int(self._event.start_mark.line)
 
-    def _value(self, path: Path) -> Any:
+    def _build_value(self, path: Path) -> Any:
         if len(path) <= LEVELS_WITH_LINES:
-            self._lines.setdefault(path, self._line())
-        value = self._node(path)
+            self._lines.setdefault(path, self._get_line())
+        value = self._build_node(path)
         return value if isinstance(value, str) else _scalars.in_json(value)
 
-    def _node(self, path: Path) -> Any:
+    def _build_node(self, path: Path) -> Any:
         event = self._event
         kind = type(event)
         if kind is yaml.AliasEvent:
-            return self._alias(depth=len(path))
+            return self._resolve_alias(depth=len(path))
         # An anchor counts from its beginning, so one of the same name inside it wins.
-        cell = [_OPEN]
+        cell = [_UNFINISHED]
         if event.anchor:
             self._anchors[event.anchor] = cell
         if kind is yaml.ScalarEvent:
-            text = event.value.replace(_COLON, ":") if self._has_colons else event.value
-            cell[0] = _scalars.tagged(text, event.tag) if event.tag else text if event.style else _scalars.plain(text)
+            cell[0] = self._build_scalar(event)
         elif len(path) >= DEEPEST:
             raise too_deep()
         else:
-            cell[0] = self._mapping(path) if kind is yaml.MappingStartEvent else self._sequence(path)
+            cell[0] = self._build_mapping(path) if kind is yaml.MappingStartEvent else self._build_sequence(path)
         return cell[0]
 
-    def _alias(self, *, depth: int) -> Any:
+    def _build_scalar(self, event: Any) -> Any:
+        text = event.value.replace(_COLON_PLACEHOLDER, ":") if self._has_colons else event.value
+        if event.tag:
+            return _scalars.tagged(text, event.tag)
+        # Quoted scalars and blocks have a style.
+        if event.style:
+            return text
+        return _scalars.plain(text)
+
+    def _resolve_alias(self, *, depth: int) -> Any:
         if self._event.anchor not in self._anchors:
             raise Unreadable(
                 "an alias has no anchor before it in its document", "If a text begins with *, put it in quotes"
             )
-        if (value := self._anchors[self._event.anchor][0]) is _OPEN:
+        value = self._anchors[self._event.anchor][0]
+        if value is _UNFINISHED:
             raise Unreadable("an alias is inside its own anchor", "Remove the alias")
         self._aliases.add(value, depth=depth)
         return value
 
-    def _sequence(self, path: Path) -> list[Any]:
+    def _build_sequence(self, path: Path) -> list[Any]:
         items: list[Any] = []
-        while type(self._next()) is not yaml.SequenceEndEvent:
-            items.append(self._value((*path, len(items))))
+        while type(self._read_event()) is not yaml.SequenceEndEvent:
+            items.append(self._build_value((*path, len(items))))
         return items
 
-    def _mapping(self, path: Path) -> dict[str, Any]:
-        """Of equal keys the last one wins. That also holds for those that a merge brings."""
+    def _build_mapping(self, path: Path) -> dict[str, Any]:
+        """Build a mapping. Of equal keys the last one wins. That also holds for those that a merge brings."""
         mapping: dict[str, Any] = {}
-        while type(event := self._next()) is not yaml.MappingEndEvent:
-            key = _scalars.as_key(self._node((*path, "")))
+        while type(self._read_event()) is not yaml.MappingEndEvent:
+            event = self._event
+            key = _scalars.as_key(self._build_node((*path, "")))
             if (
                 key == "<<"
                 and type(event) is yaml.ScalarEvent
                 and (event.implicit[0] or event.tag == f"{_scalars.STANDARD}merge")
             ):
-                mapping.update(self._merged((*path, key)))
+                mapping.update(self._build_merge((*path, key)))
                 continue
             if len(path) < LEVELS_WITH_LINES:
-                self._lines.update({(*path, key): self._line()})
-            self._next()
-            mapping[key] = self._value((*path, key))
+                self._lines.update({(*path, key): self._get_line()})
+            self._read_event()
+            mapping[key] = self._build_value((*path, key))
         return mapping
 
-    def _merged(self, path: Path) -> dict[str, Any]:
-        is_list = type(self._next()) is yaml.SequenceStartEvent
-        value = self._node(path)
+    def _build_merge(self, path: Path) -> dict[str, Any]:
+        """Return the entries that a merge key (<<) brings. Of several mappings, the first one wins."""
+        is_list = type(self._read_event()) is yaml.SequenceStartEvent
+        value = self._build_node(path)
         parts = value if is_list else [value]
         if not all(isinstance(part, dict) for part in parts):
             raise Unreadable(
                 "the key << merges something else than mappings", "Give it a mapping, or a list of mappings in brackets"
             )
-        return {key: item for part in reversed(parts) for key, item in part.items()}
+        entries: dict[str, Any] = {}
+        for part in reversed(parts):
+            entries.update(part)
+        return entries

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks, _rows
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _extra_checks, _rows
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis import _secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
 
@@ -14,7 +14,7 @@ SIGN = {"apiVersion": "v1", "kind": "Pod", "name": "a"}
 
 
 def problems(extra):
-    return [f"{one.what}. {one.remedy}" for one in _checks.problems(extra, built_in=["coredns"], directory="/")]
+    return [f"{one.what}. {one.remedy}" for one in _extra_checks.problems(extra, built_in=["coredns"], directory="/")]
 
 
 @pytest.mark.parametrize(

@@ -50,15 +50,15 @@ def history(text):
 )
 def test_decisions(text, action, reason, is_busy):
     found = history(text)
-    assert (found.action, found.reason("digest", {}), found.is_busy(now=60)) == (action, reason, is_busy)
+    assert (found.action, found.explain_difference("digest", {}), found.is_busy(now=60)) == (action, reason, is_busy)
     assert not found.is_busy(now=3600)
 
 
 def test_other_inputs():
-    assert history("deployed:1").reason("other", {"a": 1}) == "another chart and other values"
+    assert history("deployed:1").explain_difference("other", {"a": 1}) == "another chart and other values"
 
 
 def test_damaged_record_is_named():
     damaged = Revision({"metadata": {"name": "shop.v1", "resourceVersion": "1"}, "data": {"release": "AAAA"}})
     with pytest.raises(ChartError, match=r"shop\.v1 is no valid record"):
-        damaged.patch("failed", "")
+        damaged.build_patch("failed", "")

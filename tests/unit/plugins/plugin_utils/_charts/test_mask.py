@@ -22,7 +22,7 @@ MASK = Mask(['Tr0ub"4dor&3', "12345678", "first-line\nsecond-line", "admin"], "u
     ],
 )
 def test_line(line, expected):
-    assert MASK.line(line) == expected
+    assert MASK.redact_manifest_line(line) == expected
 
 
 @pytest.mark.parametrize(
@@ -39,4 +39,4 @@ def test_line(line, expected):
     ],
 )
 def test_message(message, expected):
-    assert MASK.message(message) == expected
+    assert MASK.redact_error(message) == expected

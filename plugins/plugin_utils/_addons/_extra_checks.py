@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks each add-on of addons_extra, and how they depend on each other.
+
+No message has a value that may be a secret.
+"""
+
+from __future__ import annotations
+
+import graphlib
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _rows
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, EXTRA, Addon
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._value_reader import VariableError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+
+
+def check_manifests(extra: Mapping[str, Any], *, directory: str, loader: Any) -> tuple[list[Problem], list[str]]:
+    """Read the manifests of valid add-ons, and return their problems and warnings."""
+    errors: list[Problem] = []
+    warnings: list[str] = []
+    for addon in _rows.of_user(extra):
+        result = _reader.read(_rows.given(addon, directory=directory), loader=loader)
+        errors += result.problems
+        warnings += result.warnings
+    return errors, warnings
+
+
+def problems(extra: Mapping[Any, Any], *, built_in: Collection[str], directory: str) -> list[Problem]:
+    """Return the problems in the value of addons_extra. C(built_in) are the add-ons of the collection that are on."""
+    try:
+        extra = _expressions.known().read_structure(EXTRA, extra)
+    except VariableError as error:
+        return list(error.problems)
+    errors: list[Problem] = []
+    for name, settings in extra.items():
+        errors.extend(_check_addon(str(name), settings, directory=directory))
+    if errors:
+        return errors
+    return list(_check_relations(_rows.of_user(extra), built_in=built_in))
+
+
+def _check_addon(name: str, settings: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
+    place = f"{EXTRA}.{show_name(name)}"
+    if name in BUILT_IN:
+        yield Problem(
+            f"{place} has the name of the add-on of {BUILT_IN[name].switch}", f"Choose another name, such as my-{name}"
+        )
+    elif not _names.is_label(name):
+        yield Problem(
+            f"{place} has a name that Kubernetes does not accept",
+            "Use at most 63 lower-case letters, digits and hyphens",
+        )
+    if settings.get("timeout", 1) < 1:
+        yield Problem(f"{place}.timeout must be above 0", "Write it like 300 or 5m. To go on at once, set wait: false")
+    if _addon_table.is_enabled(settings):
+        yield from _check_source(name, settings, directory=directory)
+
+
+def _check_source(name: str, settings: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
+    """Check that an add-on has either manifests or a valid chart."""
+    place = f"{EXTRA}.{show_name(name)}"
+    chart_keys = [key for key in _charts.KEYS if key in settings]
+    manifest_keys = [key for key in _rows.MANIFEST_KEYS if key in settings]
+    if chart_keys and manifest_keys:
+        remedy = f"Remove {chart_keys[0]}. Objects name their namespace themselves"
+        if "chart" in settings:
+            remedy = "Make two add-ons of it"
+        yield Problem(f"{place} has {manifest_keys[0]}, and {chart_keys[0]}, which is only for a chart", remedy)
+    elif chart_keys:
+        yield from _charts.problems(name, settings, directory=directory)
+    elif not any(settings[key] for key in manifest_keys):
+        # An empty lookup must not delete an application.
+        yield Problem(
+            f"{place} has neither objects nor a chart",
+            "Give it files, objects, text or chart. To remove it, set enabled: false",
+        )
+
+
+def _check_relations(addons: Sequence[Addon], *, built_in: Collection[str]) -> Iterator[Problem]:
+    """Check that needed add-ons are enabled, that they form no cycle, and that no two share a release."""
+    enabled = {*built_in, *(addon.name for addon in addons)}
+    owners: dict[str, str] = {}
+    for addon in addons:
+        for name in sorted(set(addon.needs) - enabled):
+            remedy = f"Set {BUILT_IN[name].switch}" if name in BUILT_IN else f"Name one of {', '.join(sorted(enabled))}"
+            yield Problem(
+                f"{EXTRA}.{addon.name} needs {show_name(name)}, which is not enabled",
+                f"{remedy}, or take it out of needs",
+            )
+        for release in _rows.releases(addon):
+            if owners.setdefault(release, addon.name) != addon.name:
+                yield Problem(
+                    f"{EXTRA}.{addon.name} has the release {release}, as {owners[release]} does",
+                    "Change its release or its namespace",
+                )
+    try:
+        graphlib.TopologicalSorter({addon.name: addon.needs for addon in addons}).prepare()
+    except graphlib.CycleError as error:
+        yield Problem(
+            f"{EXTRA} has a cycle: {' needs '.join(reversed(error.args[1]))}", "Take one of them out of needs"
+        )
