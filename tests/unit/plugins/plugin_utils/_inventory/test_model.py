@@ -26,7 +26,7 @@ def inventory(
 
 
 def problems_of(cluster: Inventory) -> list[str]:
-    found = [problem for checks in (_group_checks, _label_checks) for problem in checks.problems(cluster)]
+    found = [*_group_checks.problems(cluster), *_label_checks.problems(cluster)]
     return [f"{problem.place or '+'.join(problem.hosts)}: {problem.what}" for problem in found]
 
 
