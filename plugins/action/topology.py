@@ -8,7 +8,6 @@ from __future__ import annotations
 import dataclasses
 import functools
 import os
-import re
 import uuid
 from collections.abc import Iterable, Mapping
 from pathlib import Path
@@ -25,6 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks as _addon_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
@@ -45,6 +45,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import (
     _inventory_records,
@@ -91,8 +92,6 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "run": {"type": "str", "default": ""},
     "saves_keys": {"type": "bool", "default": False},
 }
-
-MANIFEST_VARIABLE = re.compile(r"addons_(extra|(\w+_)?(objects|text|files))")
 
 SECOND_PLAYBOOK = (
     "Another playbook of the collection has run in this call of ansible-playbook. This one would use its outdated facts. Nothing was changed. Call "
@@ -336,12 +335,8 @@ class ActionModule(_base.LocalAction):
 
     def _check_manifests(self, state: _CheckState) -> None:
         """Check the manifests and add-ons of the user. Only the first check of a run reads them."""
-        if state.arguments["run"] or not state.arguments["manifests"] or not _has_manifests(state.inventory):
+        if state.arguments["run"] or not state.arguments["manifests"]:
             return
-        # These load the packages for charts and manifests, which a run without any does not need.
-        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks as _addon_checks
-        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check
-
         for check in (_inventory_check.check, _addon_checks.check):
             problems, warnings = check(state.inventory, directory=state.inventory_directory, loader=self._loader)
             state.problems += problems
@@ -470,15 +465,6 @@ def _check_inventory(state: _CheckState) -> None:
     state.problems += _other_tools.problems(
         inventory, found=state.parsed.other_installer_settings, given=settings.given
     )
-
-
-def _has_manifests(inventory: Inventory) -> bool:
-    """Return whether any master has manifests or charts of the user."""
-    for master in inventory.masters:
-        variables = inventory.variables.get(master, {})
-        if any(value and MANIFEST_VARIABLE.fullmatch(name) for name, value in variables.items()):
-            return True
-    return False
 
 
 def _collect_warnings(state: _CheckState) -> None:
