@@ -36,6 +36,12 @@ CASES = {
         f"{OLDER_PKI}; m1: fill_disk; carl: restore restore_snapshot=first restore_older_keys=true; m1: free_disk; anna: site --check",
         0,
     ),
+    "restore_with_older_keys_from_incomplete_pki": Case(
+        "masters=1 remote pool; anna: backup; anna: delete etcd/ca.key; "
+        "anna: restore restore_snapshot=latest restore_older_keys=true",
+        0,
+        long=True,
+    ),
     "restore_with_a_replaced_token": Case(
         "masters=1 remote pool; anna: backup; bert: copy anna; anna: set token_version=2; anna: site; bert: restore restore_snapshot=latest",
         2,

@@ -230,6 +230,8 @@ class State:
         if owner and not self.take_over and (may_take_keys or owner != self._read_base().get("owner")):
             self._check_owner(owner)
 
+        if may_take_keys and (self.older_keys or self.is_older()):
+            self._take_missing_ca_keys(history)
         is_older, warnings = self._update_keys(names, history, may_take_keys=may_take_keys)
         records = {name: _local.text(stored_files[name]) for name in _revision.SUBJECTS if name in stored_files}
         update = _records.update(str(self.directory), records, source=self.storage.path)
@@ -262,6 +264,11 @@ class State:
         )
         self._write_base(base)
         return warnings
+
+    def _take_missing_ca_keys(self, history: History) -> None:
+        """Complete a pki that is kept for a restore. It becomes the newest one, which all control nodes then take."""
+        for name, content in _state_plan.find_missing_ca_keys(self._read_local_files(), history).items():
+            _local.write_private(str(self.pki / name), content)
 
     def _update_keys(self, names: list[str], history: History, *, may_take_keys: bool) -> tuple[bool, list[str]]:
         """Keep or replace pki. Return whether it is now older than the storage on purpose, and warnings."""

@@ -15,7 +15,7 @@ import hashlib
 from collections.abc import Iterable, Mapping
 from typing import Literal
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _generations
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _generations
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 
 PKI = "pki"
@@ -149,6 +149,24 @@ def compare(local_files: Files, history: History, pki_passphrase: str) -> Compar
         is_behind=bool(_generations.behind(local, stored, seen=history.seen)),
         is_ahead=has_unseen_keys or bool(_generations.behind(stored, local)),
     )
+
+
+def find_missing_ca_keys(local_files: Files, history: History) -> dict[str, bytes]:
+    """Return the stored keys of those CAs that the local pki has without their key, by their paths below pki."""
+    local = extract_pki(local_files)
+    stored = extract_pki(history.current.files)
+    keys = {}
+    for path in _generations.missing(local):
+        ca, name = path.split("/")
+        if name == _authority.KEY and path in stored and _get_signer(local, ca) == _get_signer(stored, ca):
+            keys[path] = stored[path]
+    return keys
+
+
+def _get_signer(pki_files: Files, ca: str) -> list[bytes]:
+    """Return the PEM lines of the signing certificate of a CA. The certificates after it change during a rotation."""
+    chain = pki_files.get(f"{ca}/{_authority.CERTIFICATE}", b"")
+    return chain.partition(b"-----END")[0].splitlines()
 
 
 def decide_keys(
