@@ -1,6 +1,7 @@
 """What has to hold after each step. The oracle judges by what hosts, checkouts and the remote have, and by the steps so far.
 
-1. A host never trusts a CA, key, token or host again that a finished run has dropped. Only a restore that is told so goes back.
+1. A host never trusts a CA, key, token or host again that a finished run has dropped, not even until a rollback.
+   Only a restore that is told so goes back.
 2. All masters have the same keys, unless a rotation is unfinished.
 3. At most one voter and one API server are down by our doing.
 4. Whatever status calls a good backup restores, with nothing but the inventory, the passphrase and the remote.
@@ -145,12 +146,8 @@ class Oracle:
 
     @staticmethod
     def preview_after(step: Step, outcome: Outcome, before: View, after: View) -> Step | None:
-        """The preview that has to be empty now. A run of site without changes is its own preview."""
-        if (
-            not step.is_run
-            or not Run(step, outcome, before, after).has_converged
-            or (step.verb == "site" and not _changed(outcome))
-        ):
+        """The preview that has to be empty now. A run without changes needs one too: it may have overlooked some."""
+        if not step.is_run or not Run(step, outcome, before, after).has_converged:
             return None
         if step.verb not in PRUNING and "leaves them to site" in " ".join(outcome.output.split()):
             return None
@@ -244,11 +241,15 @@ class Oracle:
     # --- the invariants, in their order
 
     def _trust(self, run: Run) -> Iterator[str]:
-        for name, host in run.after.up.items():
+        states = [(name, host, "after") for name, host in run.after.up.items()]
+        states.extend((name, host, "during") for name, host in run.outcome.interim_hosts)
+        reported = set()
+        for name, host, when in states:
             former = keys.trusted(run.before.up[name], run.before.hosts) if name in run.before.up else {}
             for item, where in keys.trusted(host, run.after.hosts).items():
-                if item in self._dropped and item not in former:
-                    yield f"{name} trusts {item} again ({where}), which '{self._dropped[item]}' had dropped"
+                if item in self._dropped and item not in former and (name, item) not in reported:
+                    reported.add((name, item))
+                    yield f"{name} trusts {item} again {when} the run ({where}), which '{self._dropped[item]}' had dropped"
 
     def _same_keys(self, run: Run) -> Iterator[str]:
         masters = {

@@ -13,6 +13,7 @@ from tests.bench.played import update
 from tests.bench.played.cluster import ROOT, Cluster
 from tests.bench.played.etcd import EVENTS, INSTANCES, Instance
 from tests.bench.played.host import Host
+from tests.bench.played.machine import CHECK
 from tests.simulation import view
 from tests.simulation.steps import Setup, Step
 from tests.simulation.view import Outage, Outcome, View
@@ -103,8 +104,17 @@ class PlayedWorld(World):
         return {host.name: None if host.state.get("dead") else _seen(host) for host in self._all()}
 
     def _run(self, step: Step, arguments: list[str]) -> Outcome:
-        cluster, outages = self._cluster(), _Outages(self)
-        cluster.inventory, cluster.watch = self.checkout(step.subject), outages.watch
+        outages = _Outages(self)
+        interim_hosts = []
+
+        def watch(name: str, module: str, module_arguments: dict, answer: dict) -> None:
+            outages.watch(name, module, module_arguments, answer)
+            if answer.get("changed") and not module_arguments.get(CHECK):
+                interim_hosts.extend((name, state) for state in _collect_states(self._host(name)))
+
+        cluster = self._cluster()
+        cluster.inventory = self.checkout(step.subject)
+        cluster.watch = watch
         if (cluster.inventory / view.UPDATED).exists():
             cluster.collection = update.collection(self._saved.with_name("update"))
             update.add_programs(self.folder / "programs")
@@ -115,7 +125,18 @@ class PlayedWorld(World):
         self.runs, self.cpu = self.runs + 1, self.cpu + run.cpu
         if NO_ANSWER in run.output:
             raise NotImplementedError(f"'{step}': {run.output[run.output.index(NO_ANSWER) :][:3000]}")
-        return Outcome(run.code, run.output, tuple(outages.found))
+        return Outcome(run.code, run.output, tuple(outages.found), interim_hosts=tuple(interim_hosts))
+
+
+def _collect_states(host: Host) -> list[view.Host]:
+    """Return the states that a host has had in the last module: before a rollback, if there was one, and now."""
+    states = []
+    if host.rollback_file.exists():
+        contents = json.loads(host.rollback_file.read_text())
+        host.rollback_file.unlink()
+        states.append(view.Host({path: text for path, text in contents.items() if path in view.PATHS}))
+    states.append(_seen(host))
+    return states
 
 
 def _seen(host: Host) -> view.Host:

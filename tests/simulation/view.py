@@ -100,12 +100,22 @@ class Outage:
 
 @dataclasses.dataclass(frozen=True)
 class Outcome:
-    """What a run has done. C(failed_requests) are those of the probe."""
+    """What a run has done.
+
+    Attributes:
+        code: its exit code, which is negative if it was killed.
+        output: what it has printed.
+        outages: what was down after each of its changes.
+        failed_requests: those of the probe.
+        interim_hosts: the name and the state of a host after each change, and before each rollback.
+            Only simulated hosts show them.
+    """
 
     code: int = 0
     output: str = ""
     outages: tuple[Outage, ...] = ()
     failed_requests: tuple[str, ...] = ()
+    interim_hosts: tuple[tuple[str, Host], ...] = ()
 
     @property
     def was_killed(self) -> bool:

@@ -4,16 +4,19 @@ from __future__ import annotations
 
 import abc
 import json
+import os
 import re
 import shutil
 from collections.abc import Callable
 from pathlib import Path
+from unittest import mock
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from tests.simulation import keys, view
 from tests.simulation.steps import FIRST, HOST_VERBS, Setup, Step
 from tests.simulation.view import Outcome, View
 
+CALLBACK_PLUGINS = Path(__file__).with_name("callback_plugins")
 POOL = {"network": "10.0.1.0/24", "maximum": 5}
 SETTINGS: dict[str, Callable[[str], dict]] = {
     "addon": lambda names: {
@@ -104,12 +107,23 @@ class World(abc.ABC):
         elif not step.is_run:
             self._edit(step)
         else:
-            outcome = self._run(step, self._arguments(step))
+            outcome = self._run_playbook(step)
             if outcome.code == 0 and step.value("remove_hosts") and "--check" not in step.words:
                 # As the run tells its user.
                 self._settle_spares(step.subject, outcome.output)
                 self._edit(Step(step.subject, "drop", (step.value("remove_hosts"),)))
         return outcome, self.view()
+
+    def _run_playbook(self, step: Step) -> Outcome:
+        """Run a step. A preview of site judges other runs, so it must not share their second interpreter."""
+        arguments = self._arguments(step)
+        if step.verb != "site" or "--check" not in step.words:
+            return self._run(step, arguments)
+        with mock.patch.dict(os.environ, ANSIBLE_CALLBACK_PLUGINS=str(CALLBACK_PLUGINS)):
+            outcome = self._run(step, arguments)
+        if "The second interpreter is off." not in outcome.output:
+            raise RuntimeError(f"The plugin in {CALLBACK_PLUGINS} has failed:\n{outcome.output[:2000]}")
+        return outcome
 
     def view(self) -> View:
         checkouts = {path.name: _files(path) for path in sorted((self.folder / "checkouts").iterdir())}

@@ -8,6 +8,7 @@ The scenario large holds its answers against those of a real host.
 from __future__ import annotations
 
 import copy
+import json
 import time
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
@@ -175,7 +176,9 @@ class Host(Server):
             self._serve(name)
         if not cause or not given.get("wait", True):
             return ""
-        self.state = former or self.state
+        if former:
+            self.rollback_file.write_text(json.dumps(self.state["contents"]))
+            self.state = former
         return f"{name} did not become ready: {cause}."
 
     def _why_not_ready(self, name: str) -> str:

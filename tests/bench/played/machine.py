@@ -44,6 +44,8 @@ class Machine:
         self.state = json.loads((folder / f"{name}.json").read_text())
         self.root = folder / name
         """Has the real files of its lock, its history, its records and its snapshots."""
+        self.rollback_file = folder / f"{name}.rollback"
+        """Has the C(contents) with which a component was started before the last rollback."""
 
     @classmethod
     def create(cls, folder: Path, name: str, address: str) -> Self:

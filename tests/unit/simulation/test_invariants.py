@@ -45,9 +45,11 @@ def outage(down, taken):
 
 
 ROTATION = ("rotate_keys", OK, seen("new"))
+ROLLED_BACK = Outcome(2, interim_hosts=(("m1", seen("old").hosts["m1"]),))
 GOOD = ("backup", OK, seen("old", remote=backup("old", "old"), recorded=1))
 HISTORIES = {
     "dropped key returns": ([ROTATION, ("site", OK, seen("old"))], [1]),
+    "dropped key returns until a rollback": ([ROTATION, ("site", ROLLED_BACK, seen("new"))], [1]),
     "restore brings it back unasked": ([ROTATION, ("restore", OK, seen("old"))], [1]),
     "restore is told to bring it back": ([ROTATION, ("restore restore_older_keys=true", OK, seen("old"))], []),
     "masters differ": ([("site --limit=m3", OK, seen("old", "old", "new"))], [2]),
@@ -73,6 +75,11 @@ def test_last_step_breaks(history, broken):
     for text, outcome, after in [("site", OK, before), *history]:
         found, before = oracle.judge(steps.step(f"anna: {text}"), outcome, before, after), after
     assert sorted({one.invariant for one in found}) == broken
+
+
+def test_run_without_changes_is_not_its_own_judge():
+    state = seen("old")
+    assert str(Oracle.preview_after(steps.step("anna: site"), OK, state, state)) == "anna: site --check"
 
 
 @pytest.mark.parametrize(
