@@ -38,6 +38,9 @@ def _given(text: str) -> Sequence:
         found = steps.sequence(cases.CASES[text].text if text in cases.CASES else text)
     except ValueError as error:
         raise argparse.ArgumentTypeError(str(error)) from None
+    for step in found.steps:
+        if step.needs_machine:
+            raise argparse.ArgumentTypeError(f"Only tests.simulation.machine can take the step '{step}'.")
     if not search.is_possible(found):
         raise argparse.ArgumentTypeError(
             "A step names a checkout or a host that does not exist yet. Create it with copy, clone or add."

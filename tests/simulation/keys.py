@@ -25,8 +25,8 @@ def _short(data: bytes) -> str:
     return hashlib.sha256(data).hexdigest()[:8]
 
 
-@functools.cache
-def _pairs(text: str, kind: str) -> tuple[str, ...]:
+@functools.lru_cache(maxsize=4096)
+def name_pem_keys(text: str, kind: str) -> tuple[str, ...]:
     """A name for each PEM block of a kind. A certificate, its public key and its private key have the same name."""
     readers = {
         "CERTIFICATE": lambda pem: x509.load_pem_x509_certificate(pem).public_key(),
@@ -63,7 +63,7 @@ def in_files(host: view.Host) -> dict[str, tuple[str, ...]]:
         view.PUBLIC_KEYS: "PUBLIC KEY",
         view.SIGNING_KEY: "PRIVATE KEY",
     }
-    found = {path: _pairs(host.files[path], kind) for path, kind in kinds.items() if path in host.files}
+    found = {path: name_pem_keys(host.files[path], kind) for path, kind in kinds.items() if path in host.files}
     return {
         **found,
         **({view.ENCRYPTION: _encryption_keys(host.files[view.ENCRYPTION])} if view.ENCRYPTION in host.files else {}),
@@ -97,7 +97,7 @@ def secret(files: view.Files) -> set[str]:
     return {
         key
         for path, text in texts.items()
-        for key in (_pairs(text, "PRIVATE KEY") if path.endswith(".key") else _encryption_keys(text))
+        for key in (name_pem_keys(text, "PRIVATE KEY") if path.endswith(".key") else _encryption_keys(text))
     }
 
 

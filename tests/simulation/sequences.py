@@ -13,7 +13,7 @@ from hypothesis import configuration, strategies
 
 from tests.bench.played.cluster import ROOT
 from tests.simulation import steps
-from tests.simulation.steps import Sequence, Setup
+from tests.simulation.steps import PKI_FILES, Sequence, Setup
 
 PLAYED = (
     Setup(1, remote=True, pool=True),
@@ -31,14 +31,6 @@ PASTS = (
     "anna: add w2; anna: site; carl: copy anna; anna: remove remove_hosts=w2 remove_compromised=true",
 )
 NEW_TOKEN = "anna: set token_version=2; anna: site"
-PKI_FILES = (
-    "encryption/keys.json",
-    "etcd/ca.key",
-    "kubernetes/ca.key",
-    "service_account/signing.key",
-    "encryption/former.json",
-    "rotation.json",
-)
 EXAMPLES = 30
 
 

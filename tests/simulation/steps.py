@@ -18,6 +18,12 @@ The cluster has the worker w1, and anna has built it. With events it has an etcd
     HOST,HOST: stop, start, empty, fill_disk, free_disk
 
 restore and reset need no confirmation here, and restore_snapshot may also be first or last: of the snapshots in the checkout.
+
+Only the state machine takes these:
+
+    storage: stop, start             the backup storage is down, or up again
+    storage: copy_archive            its first archive is copied to the next number
+    NAME: PLAYBOOK killed=write:N    the run is killed after its N-th write of a local file, a stored file or the records
 """
 
 from __future__ import annotations
@@ -29,6 +35,17 @@ FIRST = "anna"
 CHECKOUT_VERBS = ("copy", "copy_pki", "clone", "add", "add_member", "drop", "set", "delete", "update")
 HOST_VERBS = ("stop", "start", "empty", "fill_disk", "free_disk")
 KILLED = "killed="
+STORAGE = "storage"
+WRITE = "write"
+PKI_FILES = (
+    "encryption/keys.json",
+    "etcd/ca.key",
+    "kubernetes/ca.key",
+    "service_account/signing.key",
+    "encryption/former.json",
+    "rotation.json",
+)
+"""The files that drawn sequences delete."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -68,6 +85,11 @@ class Step:
     def kill_after(self) -> tuple[str, int] | None:
         host, _colon, number = self.value("killed").partition(":")
         return (host, int(number)) if host else None
+
+    @property
+    def needs_machine(self) -> bool:
+        """Whether only the state machine can take this step."""
+        return self.subject == STORAGE or self.value("killed").startswith(f"{WRITE}:")
 
     def value(self, name: str) -> str:
         """Of an option or a variable; empty if the step does not have it."""

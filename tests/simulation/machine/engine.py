@@ -1,0 +1,187 @@
+"""Takes steps on a modelled cluster, under the eyes of the oracle."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import shutil
+import tempfile
+import traceback
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
+from tests.simulation.invariants import Violation
+from tests.simulation.machine import invariants, model, playbooks
+from tests.simulation.machine.run import Run
+from tests.simulation.machine.seams import Seams
+from tests.simulation.steps import FIRST, HOST_VERBS, STORAGE, Sequence, Setup, Step
+
+STEP_SECONDS = 10
+RAM_DISK = "/dev/shm"
+CRASH = 0
+"""An unexpected exception counts as a violation of the invariant with this number."""
+
+
+class ImpossibleStep(Exception):
+    """The machine does not know a step, or a checkout or host that it names."""
+
+
+@dataclasses.dataclass(frozen=True)
+class LogEntry:
+    """A step that was taken. A run also has an C(ending), and a C(message) if it has failed."""
+
+    step: Step
+    ending: str = ""
+    message: str = ""
+
+
+class Machine:
+    """A cluster and its history. Get one from L(start)."""
+
+    def __init__(self, cluster: model.Cluster, seams: Seams) -> None:
+        self.cluster = cluster
+        self.log: list[LogEntry] = []
+        self._seams = seams
+        self._oracle = invariants.Oracle(cluster)
+        self.violations = self._oracle.violations
+        cluster.on_change = self._oracle.check_moment
+
+    @property
+    def sequence(self) -> Sequence:
+        """The steps after the build."""
+        return Sequence(self.cluster.setup, tuple(entry.step for entry in self.log[1:]))
+
+    def perform(self, step: Step) -> None:
+        self.cluster.time += STEP_SECONDS
+        if step.verb in playbooks.PLAYBOOKS:
+            self.log.append(self._run(step))
+            return
+        try:
+            if step.subject == STORAGE:
+                self._change_storage(step)
+            elif step.verb in HOST_VERBS:
+                self._change_hosts(step)
+            elif step.verb in ("copy", "copy_pki", "clone"):
+                self._copy_checkout(step)
+            else:
+                self._edit_checkout(step)
+        except (LookupError, ValueError):
+            raise ImpossibleStep(step) from None
+        self._oracle.note_event(step)
+        self.log.append(LogEntry(step))
+
+    def _run(self, step: Step) -> LogEntry:
+        checkout = self.cluster.checkouts.get(step.subject)
+        if not checkout or not _is_modelled(step, checkout.inventory):
+            raise ImpossibleStep(step)
+        run = Run(self.cluster, step)
+        self._seams.run = run
+        self.cluster.kill_after = step.kill_after
+        self._oracle.begin_run(step)
+        try:
+            playbooks.PLAYBOOKS[step.verb](run)
+            entry = LogEntry(step, invariants.FINISHED)
+        except model.Killed:
+            entry = LogEntry(step, invariants.KILLED)
+        except playbooks.Unhealthy as error:
+            entry = LogEntry(step, invariants.UNHEALTHY, str(error))
+        except Refused as error:
+            entry = LogEntry(step, invariants.REFUSED, str(error).replace(f"{self.cluster.directory}/", ""))
+        except Exception:
+            self.violations.append(Violation(CRASH, traceback.format_exc()))
+            return LogEntry(step, "crashed")
+        self._oracle.end_run(entry.ending, entry.message)
+        return entry
+
+    def _change_storage(self, step: Step) -> None:
+        storage = self.cluster.storage
+        if step.verb == "copy_archive":
+            archives = sorted(name for name in storage.files if name.endswith(".vault"))
+            storage.files[f"state/{len(archives) + 1:06}-20260101T000000Z-0.vault"] = storage.files[archives[0]]
+        else:
+            storage.is_up = {"start": True, "stop": False}[step.verb]
+
+    def _change_hosts(self, step: Step) -> None:
+        for name in step.subject.split(","):
+            host = self.cluster.hosts[name]
+            if step.verb == "empty":
+                self.cluster.hosts[name] = model.Host(name)
+            else:
+                host.is_up = {"start": True, "stop": False}[step.verb]
+
+    def _copy_checkout(self, step: Step) -> None:
+        if step.words[0] == step.subject:
+            raise ImpossibleStep(step)
+        source = self.cluster.checkouts[step.words[0]]
+        if step.verb == "copy_pki":
+            target = self.cluster.checkouts[step.subject]
+            shutil.rmtree(target.pki_directory, ignore_errors=True)
+            if source.pki:
+                _link_tree(source.pki_directory, target.pki_directory)
+        else:
+            target = self.cluster.create_checkout(step.subject, source.inventory)
+            if step.verb == "clone":
+                return
+            _link_tree(source.directory, target.directory)
+        target.pki = dict(source.pki)
+
+    def _edit_checkout(self, step: Step) -> None:
+        checkout = self.cluster.checkouts[step.subject]
+        inventory = checkout.inventory
+        argument = step.words[0]
+        if step.verb == "delete":
+            Path(checkout.pki_directory, argument).unlink(missing_ok=True)
+            checkout.pki.pop(argument, None)
+        elif step.verb == "drop":
+            checkout.inventory = inventory.without(set(argument.split(",")))
+        elif step.verb == "add" and argument.startswith("w"):
+            self.cluster.hosts.setdefault(argument, model.Host(argument))
+            checkout.inventory = dataclasses.replace(inventory, workers=tuple(sorted({*inventory.workers, argument})))
+        elif step.verb == "set":
+            checkout.inventory = dataclasses.replace(inventory, token_version=int(step.value("token_version")))
+        else:
+            raise ImpossibleStep(step)
+
+
+@contextlib.contextmanager
+def start(setup: Setup) -> Iterator[Machine]:
+    """Yield a machine whose cluster is built. Until the block ends, the collection is connected to this cluster."""
+    parent = RAM_DISK if os.access(RAM_DISK, os.W_OK) else None
+    with (
+        tempfile.TemporaryDirectory(prefix="quorate-", dir=parent) as directory,
+        pytest.MonkeyPatch.context() as monkeypatch,
+    ):
+        cluster = model.Cluster(setup, directory)
+        seams = Seams(cluster)
+        seams.install(monkeypatch)
+        machine = Machine(cluster, seams)
+        machine.perform(Step(FIRST, "site"))
+        if machine.log[0].ending != invariants.FINISHED:
+            causes = [machine.log[0].message, *map(str, machine.violations)]
+            raise RuntimeError("The cluster could not be built. " + "\n".join(causes))
+        yield machine
+
+
+def _is_modelled(step: Step, inventory: model.Inventory) -> bool:
+    if "--check" in step.words or not inventory.masters:
+        return False
+    if step.verb == "remove":
+        return step.value("remove_hosts") in inventory.workers and bool(step.value("remove_compromised"))
+    if step.verb == "restore":
+        return step.value("restore_snapshot") in ("first", "last", "latest")
+    return True
+
+
+def _link_tree(source: str, target: str) -> None:
+    """Copy a directory by hard links."""
+    with contextlib.suppress(FileExistsError):
+        os.mkdir(target, 0o700)
+    for entry in os.scandir(source):
+        if entry.is_dir():
+            _link_tree(entry.path, f"{target}/{entry.name}")
+        else:
+            os.link(entry.path, f"{target}/{entry.name}")

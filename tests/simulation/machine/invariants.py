@@ -1,0 +1,246 @@
+"""What has to hold in the machine. The numbers are those of the related invariants of the playbooks.
+
+After each change of a host or of etcd:
+
+1. No host trusts a CA, key, token or host again that a finished run has dropped.
+2. Each API server can decrypt the Secret, and accepts the keys and certificates of the other masters.
+3. No load balancer loses a ready API server.
+5. The backup storage has a key before a master uses it.
+
+After each run:
+
+4. Each snapshot that was recorded as a backup has its key in an archive of the same place.
+5. A key in use has disappeared neither from the checkout, nor from the archive that was sent last.
+7. No check refuses the current checkout, a copy or clone of it, or the repetition of its killed run.
+
+This file reads only the model, and calls no code of the collection.
+"""
+
+from __future__ import annotations
+
+import functools
+import glob
+import json
+import os
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+
+from tests.simulation import keys
+from tests.simulation.invariants import Violation
+from tests.simulation.machine import model
+from tests.simulation.steps import STORAGE, Step
+
+FINISHED = "finished"
+KILLED = "killed"
+REFUSED = "refused"
+UNHEALTHY = "unhealthy"
+
+
+class Oracle:
+    """Follows one sequence, and collects its C(violations)."""
+
+    def __init__(self, cluster: model.Cluster) -> None:
+        self.violations: list[Violation] = []
+        self._cluster = cluster
+        self._ever_trusted: set[str] = set()
+        self._dropped: dict[str, Step] = {}
+        self._is_going_back = False
+        # The checkouts that are known to be current, and the last run of one of them.
+        self._current_checkouts: set[str] = set()
+        self._current_run: Step | None = None
+        self._was_killed = False
+
+    def note_event(self, step: Step) -> None:
+        """Take note of a step that is no run."""
+        if step.subject == STORAGE:
+            return
+        if step.subject not in self._cluster.checkouts:
+            self._current_checkouts.clear()
+            return
+        self._current_checkouts.discard(step.subject)
+        can_fetch = self._cluster.setup.remote and not self._was_killed
+        is_complete_copy = step.verb == "copy" or (step.verb == "clone" and can_fetch)
+        if is_complete_copy and step.words[0] in self._current_checkouts:
+            self._current_checkouts.add(step.subject)
+
+    def begin_run(self, step: Step) -> None:
+        cluster = self._cluster
+        self._step = step
+        self._checkout = cluster.checkouts[step.subject]
+        self._has_changed_hosts = False
+        self._had_ready_master = bool(cluster.ready_masters)
+        self._trusted_before = {name: self._list_trusted(host) for name, host in cluster.hosts.items()}
+        self._used_before = self._list_used_keys()
+        self._pki_before = dict(self._checkout.pki)
+        self._archive_before = cluster.storage.last_sent_archive
+
+    def check_moment(self) -> None:
+        if not self._has_changed_hosts and self._step.verb == "restore":
+            self._allow_going_back()
+        self._has_changed_hosts = True
+        self._check_dropped()
+        self._check_load_balancers()
+        if not self._is_going_back:
+            self._check_masters_agree()
+            self._check_keys_were_sent()
+
+    def end_run(self, ending: str, message: str) -> None:
+        step = self._step
+        self._check_backups()
+        self._check_keys_were_kept()
+        is_current = self._must_not_be_refused()
+        if ending == REFUSED and is_current:
+            self._report(7, f"the run was refused after '{self._current_run}': {message}")
+
+        has_converged = ending == FINISHED and step.verb != "backup" and not step.value("--limit")
+        if has_converged:
+            trusted = set().union(*map(self._list_trusted, self._cluster.masters))
+            if self._is_going_back:
+                # The newer keys that a restore has left behind may return.
+                self._ever_trusted = set(trusted)
+                self._is_going_back = False
+            for item in self._ever_trusted - trusted:
+                self._dropped.setdefault(item, step)
+        if has_converged or (is_current and ending in (FINISHED, KILLED)):
+            self._current_checkouts = {step.subject}
+            self._current_run = step
+            self._was_killed = ending == KILLED
+        elif ending != REFUSED or self._has_changed_hosts or self._checkout.pki != self._pki_before:
+            self._current_checkouts.clear()
+
+    def _report(self, invariant: int, text: str) -> None:
+        if all(violation.invariant != invariant for violation in self.violations):
+            self.violations.append(Violation(invariant, text))
+
+    def _allow_going_back(self) -> None:
+        """A restore may go back if it is told to, or if neither a master nor the backup storage can object."""
+        has_storage = self._cluster.setup.remote and self._cluster.storage.is_up
+        if self._step.value("restore_older_keys") or not (self._had_ready_master or has_storage):
+            self._is_going_back = True
+            self._dropped.clear()
+            self._ever_trusted.clear()
+
+    def _must_not_be_refused(self) -> bool:
+        step = self._step
+        last = self._current_run
+        if step.subject not in self._current_checkouts or not self._cluster.storage.is_up:
+            return False
+        if self._was_killed:
+            return step.command == last.command
+        # The others have further needs, such as the key of a CA, a snapshot, or all workers in the inventory.
+        if step.verb == "site":
+            return True
+        if not all(f"{ca}/ca.key" in self._checkout.pki for ca in self._cluster.masters[0].identities):
+            return False
+        if step.verb == "restore":
+            return last.verb == "backup" and step.value("restore_snapshot") != "first"
+        inventory = self._checkout.inventory
+        return self._cluster.nodes <= {*inventory.masters, *inventory.workers}
+
+    def _list_trusted(self, host: model.Host) -> set[str]:
+        trusted = set()
+        for identity in host.identities.values():
+            trusted.update(keys.name_pem_keys(identity.bundle, "CERTIFICATE"))
+        server = host.api_server
+        if not server:
+            return trusted
+        trusted.update(keys.name_pem_keys(server.public_keys, "PUBLIC KEY"))
+        trusted.update(server.encryption_keys)
+        if self._cluster.etcd.token:
+            trusted.add(f"the token {self._cluster.etcd.token}")
+        for name, other in self._cluster.hosts.items():
+            if other.is_master or name == "w1" or not other.identities or f"# {name} " in server.authorization:
+                continue
+            issuer = _name_issuer(other.identities["kubernetes"])
+            if issuer in trusted:
+                trusted.add(f"the host {name} with a certificate of {issuer}")
+        return trusted
+
+    def _list_used_keys(self) -> set[str]:
+        """Return the keys that sign or encrypt on masters."""
+        used = set()
+        for master in self._cluster.masters:
+            if master.api_server:
+                used.update(map(_name_issuer, master.identities.values()))
+                used.update(keys.name_pem_keys(master.api_server.signing_key, "PRIVATE KEY"))
+                used.add(master.api_server.encryption_keys[0])
+        return used
+
+    def _check_dropped(self) -> None:
+        for name, host in self._cluster.hosts.items():
+            trusted = self._list_trusted(host)
+            self._ever_trusted |= trusted
+            for item in (trusted - self._trusted_before[name]) & self._dropped.keys():
+                self._report(1, f"{name} trusts {item} again, which '{self._dropped[item]}' had dropped")
+
+    def _check_masters_agree(self) -> None:
+        needed = self._list_used_keys()
+        if self._cluster.etcd.secret:
+            needed.add(self._cluster.etcd.key_name)
+        for master in self._cluster.ready_masters:
+            for key in needed - self._list_trusted(master):
+                self._report(2, f"{master.name} does not accept {key}, which is in use")
+
+    def _check_load_balancers(self) -> None:
+        ready = {master.name for master in self._cluster.ready_masters}
+        for host in self._cluster.hosts.values():
+            if host.balanced and not ready.issubset(host.balanced):
+                self._report(3, f"the load balancer of {host.name} has only {', '.join(host.balanced)}")
+
+    def _check_keys_were_sent(self) -> None:
+        new_keys = self._list_used_keys() - self._used_before
+        if new_keys and self._cluster.setup.remote:
+            for key in new_keys - _list_archived_keys(self._list_stored_archives()):
+                self._report(5, f"a master uses {key}, which the backup storage lacks")
+
+    def _check_keys_were_kept(self) -> None:
+        used = self._list_used_keys()
+        if self._checkout.pki != self._pki_before:
+            lost = used & (_list_secret_keys(self._pki_before) - _list_secret_keys(self._checkout.pki))
+            copies = glob.glob(f"{self._checkout.directory}/.pki-replaced/*.vault") if lost else []
+            for key in lost - _list_archived_keys(Path(path).read_bytes() for path in copies):
+                self._report(5, f"{key} is in use, and is gone from the checkout")
+        archive = self._cluster.storage.last_sent_archive
+        if self._archive_before and archive != self._archive_before:
+            for key in used & (_list_keys_of_archive(self._archive_before) - _list_keys_of_archive(archive)):
+                self._report(5, f"{key} is in use, and is gone from the newest archive of the backup storage")
+
+    def _check_backups(self) -> None:
+        cluster = self._cluster
+        if cluster.setup.remote:
+            paths = list(cluster.storage.files)
+            archives = self._list_stored_archives()
+        else:
+            paths = self._checkout.list_backups(".db")
+            archives = [Path(path).read_bytes() for path in self._checkout.list_backups(".vault")]
+        available = _list_archived_keys(archives)
+        for name in cluster.good_backups.intersection(map(os.path.basename, paths)):
+            key = cluster.snapshots[name].key_name
+            if key not in available:
+                self._report(4, f"no archive has {key}, which the good snapshot {name} needs")
+
+    def _list_stored_archives(self) -> list[bytes]:
+        return [content for name, content in self._cluster.storage.files.items() if name.endswith(".vault")]
+
+
+def _name_issuer(identity: model.Identity) -> str:
+    return keys.name_pem_keys(identity.issuer, "CERTIFICATE")[0]
+
+
+def _list_secret_keys(files: Mapping[str, bytes]) -> set[str]:
+    names = set()
+    for path, content in files.items():
+        if path.endswith(".key"):
+            names.update(keys.name_pem_keys(content.decode(), "PRIVATE KEY"))
+        elif "encryption/" in path:
+            names.update(entry["name"] for entry in json.loads(content))
+    return names
+
+
+@functools.lru_cache
+def _list_keys_of_archive(archive: bytes) -> frozenset[str]:
+    return frozenset(_list_secret_keys(model.open_archive(archive)))
+
+
+def _list_archived_keys(archives: Iterable[bytes]) -> set[str]:
+    return set().union(*map(_list_keys_of_archive, archives))
