@@ -27,67 +27,85 @@ KUBERNETES_COMPONENTS = frozenset(["kube-apiserver", "kubelet"])
 def decisions(
     topology: Topology, hostvars: Mapping[str, Any], *, data: str, cluster: str, token: str
 ) -> dict[str, _bootstrap_plan.Decision]:
-    """What each reachable etcd host does."""
-    observed = _observation.of_hosts([*topology["etcd"], *topology["hosts"]], hostvars, run=topology["run"])
-    seen = {name: _seen(one, data) for name, one in observed.items() if one}
-    hosts = {name: seen.get(name) for name in topology["etcd"]}
-    found = _bootstrap_plan.decide(
-        hosts,
+    """Decide what each reachable etcd host does. C(data), C(cluster) and C(token) are the options of the module."""
+    observations = _observation.of_hosts([*topology["etcd"], *topology["hosts"]], hostvars, run=topology["run"])
+    members = {}
+    kubernetes_hosts = []
+    for name, observation in observations.items():
+        if not observation:
+            continue
+        members[name] = _parse_main_member(observation, data)
+        if KUBERNETES_COMPONENTS.intersection(observation["components"]):
+            kubernetes_hosts.append(name)
+
+    etcd_hosts = {name: members.get(name) for name in topology["etcd"]}
+    by_host = _bootstrap_plan.decide(
+        etcd_hosts,
         initial_cluster=cluster,
         token=token,
-        other_hosts={name: one for name, one in seen.items() if name not in hosts},
-        kubernetes_hosts=[
-            name for name, one in observed.items() if one and not KUBERNETES_COMPONENTS.isdisjoint(one["components"])
-        ],
-        unobserved_masters=[name for name in topology["masters"] if not observed.get(name)],
+        other_hosts={name: member for name, member in members.items() if name not in etcd_hosts},
+        kubernetes_hosts=kubernetes_hosts,
+        unobserved_masters=[name for name in topology["masters"] if not observations.get(name)],
     )
-    return _bootstrap_plan.with_damage(found, hosts, component=_damage_plan.OBJECTS)
+    return _bootstrap_plan.with_damage(by_host, etcd_hosts, component=_damage_plan.OBJECTS)
 
 
-def decisions_for_events(
+def decide_for_events(
     topology: Topology, hostvars: Mapping[str, Any], *, cluster: str, token: str
 ) -> dict[str, _bootstrap_plan.Decision]:
-    observed = _observation.of_hosts(topology["etcd"], hostvars, run=topology["run"])
-    hosts = {name: _seen_for_events(observed[name]) if observed.get(name) else None for name in topology["etcd"]}
-    found = _bootstrap_plan.decide_for_events(hosts, initial_cluster=cluster, token=token)
-    return _bootstrap_plan.with_damage(found, hosts, component=_damage_plan.EVENTS)
+    """Decide what each reachable etcd host does with its member of the etcd for Events."""
+    observations = _observation.of_hosts(topology["etcd"], hostvars, run=topology["run"])
+    etcd_hosts = {}
+    for name in topology["etcd"]:
+        observation = observations.get(name)
+        etcd_hosts[name] = _parse_events_member(observation) if observation else None
+    by_host = _bootstrap_plan.decide_for_events(etcd_hosts, initial_cluster=cluster, token=token)
+    return _bootstrap_plan.with_damage(by_host, etcd_hosts, component=_damage_plan.EVENTS)
 
 
-def _seen(observed: Observation, data: str) -> _bootstrap_plan.Observation:
-    return _of_member(
-        observed, observed.get("etcd"), has_data=_has_log(observed["probes"], data), component="etcd", path=BOOTSTRAP
-    )
+def _parse_main_member(observation: Observation, data: str) -> _bootstrap_plan.Observation:
+    has_data = _has_log(observation["probes"], data)
+    return _parse_member(observation, observation.get("etcd"), has_data=has_data, component="etcd", path=BOOTSTRAP)
 
 
-def _seen_for_events(observed: Observation) -> _bootstrap_plan.Observation:
-    member = observed.get("etcd_events")
-    has_data = bool(member and member.get("data"))
-    return _of_member(observed, member, has_data=has_data, component="etcd-events", path=EVENTS_BOOTSTRAP)
+def _parse_events_member(observation: Observation) -> _bootstrap_plan.Observation:
+    facts = observation.get("etcd_events")
+    has_data = bool(facts and facts.get("data"))
+    return _parse_member(observation, facts, has_data=has_data, component="etcd-events", path=EVENTS_BOOTSTRAP)
 
 
-def _of_member(
-    observed: Observation, member: Etcd | EtcdEvents | None, *, has_data: bool, component: str, path: str
+def _parse_member(
+    observation: Observation, facts: Etcd | EtcdEvents | None, *, has_data: bool, component: str, path: str
 ) -> _bootstrap_plan.Observation:
-    bootstrap = _bootstrap_plan.parse_bootstrap((observed["contents"] or {}).get(path) or "")
-    installed = observed["components"].get(component)
-    state = installed.get("unit", {}).get("active") if installed else None
-    return dataclasses.replace(
-        bootstrap,
+    """Combine the bootstrap file at C(path), the state of the unit, and the facts about the member."""
+    file_contents = observation["contents"] or {}
+    member = _bootstrap_plan.parse_bootstrap(file_contents.get(path) or "")
+
+    installed = observation["components"].get(component)
+    unit_state = installed.get("unit", {}).get("active") if installed else None
+    member = dataclasses.replace(
+        member,
         data=has_data,
-        running=state in ("active", "activating"),
-        started=state == "active",
-        cluster_id=(member.get("cluster") if member else None) or "",
-        quorum=bool(member and member.get("quorum")),
-        damage=(member.get("damage") if member else None) or "",
+        running=unit_state in ("active", "activating"),
+        started=unit_state == "active",
+    )
+    if not facts:
+        return member
+    return dataclasses.replace(
+        member,
+        cluster_id=facts.get("cluster") or "",
+        quorum=bool(facts.get("quorum")),
+        damage=facts.get("damage") or "",
     )
 
 
 def _has_log(probes: Mapping[str, str], data: str) -> bool:
-    """Whether a host has a write-ahead log. It may have a directory of its own, and etcd's log is always in a folder named wal."""
+    """Return whether a host has a write-ahead log. It may be outside the data directory, but is always named wal."""
     logs = [path for path in probes if path == data or path.endswith("/wal")]
     if not logs:
         raise _base.Refused(
-            f"Nothing was changed. The module host_facts has not checked {data} on every host. Add it to its option probes."
+            f"Nothing was changed. The module host_facts has not checked {data} on every host. "
+            "Add it to its option probes."
         )
     return any(probes[path] == "filled" for path in logs)
 
@@ -104,21 +122,21 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
+        topology = _cluster_topology.of(task_vars)
+        hostvars = task_vars["hostvars"]
+        cluster = arguments["cluster"]
+        token = arguments["token"]
         if arguments["events"]:
-            found = decisions_for_events(topology, hostvars, cluster=arguments["cluster"], token=arguments["token"])
+            by_host = decide_for_events(topology, hostvars, cluster=cluster, token=token)
         else:
-            found = decisions(
-                topology, hostvars, data=arguments["data"], cluster=arguments["cluster"], token=arguments["token"]
-            )
-        problems = {
-            name: found[name].problem
-            for name in task_vars["ansible_play_hosts"]
-            if name in found and found[name].problem
-        }
-        if problems:
-            hosts_of: dict[str, list[str]] = {}
-            for name, problem in problems.items():
-                hosts_of.setdefault(problem, []).append(name)
-            raise _base.Refused("\n".join(f"{', '.join(names)}: {problem}" for problem, names in hosts_of.items()))
-        return {"hosts": {name: dataclasses.asdict(one) for name, one in found.items()}}
+            by_host = decisions(topology, hostvars, data=arguments["data"], cluster=cluster, token=token)
+
+        hosts_by_problem: dict[str, list[str]] = {}
+        for name in task_vars["ansible_play_hosts"]:
+            decision = by_host.get(name)
+            if decision and decision.problem:
+                hosts_by_problem.setdefault(decision.problem, []).append(name)
+        if hosts_by_problem:
+            lines = [f"{', '.join(names)}: {problem}" for problem, names in hosts_by_problem.items()]
+            raise _base.Refused("\n".join(lines))
+        return {"hosts": {name: dataclasses.asdict(decision) for name, decision in by_host.items()}}

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module etcd_healing. It decides whether etcd members are replaced, and records it. No host is contacted."""
+"""Action plugin of the module etcd_healing.
+
+It decides whether etcd members are replaced, and records it. No host is contacted.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ import dataclasses
 import json
 import os
 import time
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
@@ -21,7 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
 
 # Ansible does not read files as inventory whose name starts with a dot.
-MEMORY = ".quorate-watch.json"
+MEMORY_FILE = ".quorate-watch.json"
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "after": {"type": "float", "default": 0},
@@ -48,29 +51,31 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 # If two observations are further apart than this, a member may have been healthy in between.
-SHORTEST_GAP = 300.0
+MIN_GAP_SECONDS = 300.0
 
 
 class Watch:
-    """The files in the directory of the inventory that record observations and replacements."""
+    """The two files of the playbook heal beside the inventory: its memory of checks, and the record of replacements."""
 
     def __init__(self, directory: str, *, now: float) -> None:
-        self._memory_path = os.path.join(directory, MEMORY)
+        self._memory_path = os.path.join(directory, MEMORY_FILE)
         self._directory = directory
         self.now = now
 
-    def memory(self) -> _healing_plan.Memory:
+    def read_memory(self) -> _healing_plan.Memory:
         try:
-            return _healing_plan.Memory.of(json.loads(_local.read(self._memory_path) or b"null"))
+            data = json.loads(_local.read(self._memory_path) or b"null")
         except ValueError:
             return _healing_plan.Memory()
+        return _healing_plan.Memory.from_dict(data)
 
-    def keep(self, memory: _healing_plan.Memory, decision: _healing_plan.Decision | None = None) -> None:
-        last = dataclasses.asdict(decision) if decision else {}
-        content = json.dumps({**memory.as_data(), "decision": last}, indent=2) + "\n"
+    def write_memory(self, memory: _healing_plan.Memory, decision: _healing_plan.Decision | None = None) -> None:
+        data = memory.to_dict()
+        data["decision"] = dataclasses.asdict(decision) if decision else {}
+        content = json.dumps(data, indent=2) + "\n"
         _local.write_private(self._memory_path, content.encode())
 
-    def record(self) -> list[_replacement.Replacement]:
+    def read_record(self) -> list[_replacement.Replacement]:
         return _replacement.parse(_files.read(self._directory, _replacement.FILE))
 
     def write_record(self, replacements: list[_replacement.Replacement]) -> None:
@@ -89,8 +94,8 @@ class ActionModule(_base.LocalAction):
         return result if result.get("failed") else deprecated.result(result)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
-        watch = Watch(arguments["directory"], now=time.time())
-        states = {
+        store = Watch(arguments["directory"], now=time.time())
+        handlers = {
             "decided": self._decide,
             "provided": self._note_machine,
             "begun": self._begin,
@@ -101,125 +106,159 @@ class ActionModule(_base.LocalAction):
             "forgotten": self._cancel,
         }
         try:
-            found = states[arguments["state"]](watch, arguments)
+            handler = handlers[arguments["state"]]
+            result = handler(store, arguments)
         except (_local.LocalError, _record.RecordError) as error:
             return {"failed": True, "msg": f"Healing etcd failed on the control node: {error}"}
-        plan = found["plan"]
-        return {"changed": bool(plan), "diff": _diff.of_plan(plan), **found}
+        plan = result["plan"]
+        return {"changed": bool(plan), "diff": _diff.of_plan(plan), **result}
 
-    def _decide(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    def _decide(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Decide from the views of the members which of them are replaced, and which rejoin."""
+        now = store.now
         limits = _healing_plan.Limits(
             after=arguments["after"], cooldown=arguments["cooldown"], per_day=arguments["per_day"]
         )
-        memory, triages = watch.memory(), []
-        for component, answers in (
-            (_damage_plan.OBJECTS, arguments["views"]),
-            (_damage_plan.EVENTS, arguments["events_views"]),
-        ):
-            views = {str(name): _healing_plan.view_of(answer) for name, answer in answers.items()}
-            state = _healing_plan.state(views)
-            triages.append(
-                _rejoin_plan.triage(component, state, views, memory=memory, members=arguments["members"], now=watch.now)
-            )
-        seen, damaged = triages[0].seen, [key for one in triages for key in one.keys]
-        memory = _healing_plan.remember(
-            memory, seen, now=watch.now, gap=max(limits.after, SHORTEST_GAP), damaged=damaged
-        )
-        decision = _healing_plan.decide(
-            seen,
+        memory = store.read_memory()
+        members = arguments["members"]
+        main = _triage(_damage_plan.OBJECTS, arguments["views"], memory=memory, members=members, now=now)
+        events = _triage(_damage_plan.EVENTS, arguments["events_views"], memory=memory, members=members, now=now)
+        cluster = main.cluster
+
+        damaged = _rejoin_plan.list_memory_keys([main, events])
+        gap = max(limits.after, MIN_GAP_SECONDS)
+        memory = _healing_plan.remember(memory, cluster, now=now, gap=gap, damaged=damaged)
+
+        replacement = _healing_plan.decide(
+            cluster,
             memory=memory,
             limits=limits,
-            now=watch.now,
-            members=arguments["members"],
+            now=now,
+            members=members,
             spares=arguments["spares"],
             replaced=arguments["replaced"],
             has_hook=arguments["has_hook"],
         )
-        replaced = decision.members
-        decision, rejoining = _rejoin_plan.decide(decision, triages, memory=memory, after=limits.after, now=watch.now)
-        problem = (
-            _healing_plan.version_problem(seen, arguments["version"])
-            if arguments["version"] and decision.action == _healing_plan.HEAL
-            else ""
-        )
-        if problem:
-            decision = _healing_plan.Decision(_healing_plan.REFUSE, f"{decision.reason} {problem}", decision.members)
+        decision, rejoins = _rejoin_plan.decide(replacement, [main, events], memory=memory, after=limits.after, now=now)
+        decision = _refuse_other_version(decision, cluster, arguments["version"])
         if arguments["remember"] and not self._task.check_mode:
-            watch.keep(memory, decision)
+            store.write_memory(memory, decision)
+
         # A host whose etcd is down can still be reachable, such as a spare that is joining.
         unreachable = sorted(name for name, answer in arguments["views"].items() if "reachable" not in (answer or {}))
-        voters = sorted(name for name, one in seen.entries.items() if one.voter)
-        promoted = _healing_plan.promoted(seen, memory=memory, replaced=arguments["replaced"])
+        promoted = _healing_plan.promoted(cluster, memory=memory, replaced=arguments["replaced"])
         return {
             "plan": [],
             "decision": dataclasses.asdict(decision),
-            "dead": list(replaced),
-            "rejoin": {one.component: list(one.rejoin) for one in rejoining},
+            "dead": list(replacement.members),
+            "rejoin": {triage.component: list(triage.rejoin) for triage in rejoins},
             "unreachable_members": unreachable,
-            "voters": voters,
-            "machines": [{"member": name, "key": seen.key(name)} for name in decision.need_machine],
+            "voters": sorted(name for name, entry in cluster.entries.items() if entry.voter),
+            "machines": [{"member": name, "key": cluster.compute_machine_key(name)} for name in decision.need_machine],
             "promoted": sorted(spare for member, spare in promoted.items() if member in decision.members),
         }
 
-    def _cancel(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        """Remove replacements from the record whose old members are running again. Decide again first, because a replacement may just have ended."""
-        found = self._decide(watch, arguments)
-        running = found["decision"]["members"] if found["decision"]["action"] == _healing_plan.CANCEL else ()
-        record = watch.record()
-        kept = [one for one in record if one.member not in running]
-        if kept != record and not self._task.check_mode:
-            watch.write_record(kept)
-        return {**found, "plan": [f"take from the record: {one}" for one in record if one not in kept]}
+    def _cancel(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Remove the replacements from the record whose old members are running again."""
+        # Decide again first, because a replacement may just have ended.
+        result = self._decide(store, arguments)
+        decision = result["decision"]
+        recovered = decision["members"] if decision["action"] == _healing_plan.CANCEL else ()
 
-    def _note_machine(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        memory, key = watch.memory(), arguments["key"]
+        record = store.read_record()
+        cancelled = [replacement for replacement in record if replacement.member in recovered]
+        kept = [replacement for replacement in record if replacement.member not in recovered]
+        if cancelled and not self._task.check_mode:
+            store.write_record(kept)
+        result["plan"] = [f"take from the record: {replacement}" for replacement in cancelled]
+        return result
+
+    def _note_machine(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Remember that the hook new_spare has made a machine, so that it does not run again."""
+        memory = store.read_memory()
+        key = arguments["key"]
         if key in memory.provided:
             return {"plan": []}
         if not self._task.check_mode:
-            watch.keep(dataclasses.replace(memory, provided=(*memory.provided, key)))
+            store.write_memory(dataclasses.replace(memory, provided=(*memory.provided, key)))
         return {"plan": [f"record that the machine {key} was made"]}
 
-    def _note_rejoin(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        keys = [_rejoin_plan.key(component, name) for component, names in arguments["rejoin"].items() for name in names]
-        begins = arguments["state"] == "rejoining"
-        if keys and not self._task.check_mode:
-            watch.keep(
-                _rejoin_plan.begin(watch.memory(), keys, now=watch.now)
-                if begins
-                else _rejoin_plan.finish(watch.memory(), keys)
-            )
-        return {"plan": [f"record that {key} {'joins' if begins else 'has joined'} again" for key in keys]}
+    def _note_rejoin(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Remember that members start to rejoin, or have finished."""
+        keys: list[str] = []
+        for component, names in arguments["rejoin"].items():
+            keys.extend(_rejoin_plan.key(component, name) for name in names)
 
-    def _begin(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        record, stamp = watch.record(), time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(watch.now))
-        recorded = {(one.member, one.spare) for one in record}
-        new = [
-            _replacement.Replacement(str(member), str(spare), stamp)
-            for member, spare in arguments["pairs"].items()
-            if (member, spare) not in recorded
-        ]
+        is_start = arguments["state"] == "rejoining"
+        if keys and not self._task.check_mode:
+            memory = store.read_memory()
+            if is_start:
+                store.write_memory(_rejoin_plan.begin(memory, keys, now=store.now))
+            else:
+                store.write_memory(_rejoin_plan.finish(memory, keys))
+        verb = "joins" if is_start else "has joined"
+        return {"plan": [f"record that {key} {verb} again" for key in keys]}
+
+    def _begin(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Count a healing, and add its replacements to the record."""
+        record = store.read_record()
+        recorded_pairs = {(replacement.member, replacement.spare) for replacement in record}
+        timestamp = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(store.now))
+        additions = []
+        for member, spare in arguments["pairs"].items():
+            if (member, spare) not in recorded_pairs:
+                additions.append(_replacement.Replacement(str(member), str(spare), timestamp))
+
         if not self._task.check_mode:
-            replaced = [
-                _rejoin_plan.key(one, name)
-                for one in (_damage_plan.OBJECTS, _damage_plan.EVENTS)
-                for name in arguments["pairs"]
-            ]
-            memory = _rejoin_plan.finish(watch.memory(), replaced)
-            unfinished = tuple(sorted({*memory.unfinished, *arguments["spares"]}))
-            watch.keep(dataclasses.replace(memory, attempts=(*memory.attempts, watch.now), unfinished=unfinished))
-            if new:
-                watch.write_record([*record, *new])
-        known = _replacement.Effective(members=tuple(arguments["members"]), spares=(), replaced=arguments["replaced"])
+            _remember_healing(store, members=arguments["pairs"], spares=arguments["spares"])
+            if additions:
+                store.write_record([*record, *additions])
+
+        effective = _replacement.Effective(
+            members=tuple(arguments["members"]), spares=(), replaced=arguments["replaced"]
+        )
         return {
-            "plan": [f"record: {one}" for one in new],
-            "advice": _replacement.advice(known, own_group=arguments["own_group"]),
+            "plan": [f"record: {replacement}" for replacement in additions],
+            "advice": _replacement.advice(effective, own_group=arguments["own_group"]),
         }
 
-    def _finish(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        memory = watch.memory()
-        done = [name for name in memory.unfinished if name in arguments["spares"]]
-        if done and not self._task.check_mode:
-            watch.keep(
-                dataclasses.replace(memory, unfinished=tuple(name for name in memory.unfinished if name not in done))
-            )
-        return {"plan": [f"record that the replacement by {name} is finished" for name in done]}
+    def _finish(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Remember that the healing with these spares has come to its last step."""
+        memory = store.read_memory()
+        finished = [name for name in memory.unfinished if name in arguments["spares"]]
+        if finished and not self._task.check_mode:
+            unfinished = tuple(name for name in memory.unfinished if name not in finished)
+            store.write_memory(dataclasses.replace(memory, unfinished=unfinished))
+        return {"plan": [f"record that the replacement by {name} is finished" for name in finished]}
+
+
+def _triage(
+    component: str, answers: Mapping[str, Any], *, memory: _healing_plan.Memory, members: Sequence[str], now: float
+) -> _rejoin_plan.Triage:
+    """Find the dead and the damaged members of one etcd cluster, from the result of etcd_info on each host."""
+    views = {str(name): _healing_plan.view_of(answer) for name, answer in answers.items()}
+    cluster = _healing_plan.state(views)
+    return _rejoin_plan.triage_members(component, cluster, views, memory=memory, members=members, now=now)
+
+
+def _refuse_other_version(
+    decision: _healing_plan.Decision, cluster: _healing_plan.State, version: str
+) -> _healing_plan.Decision:
+    """Turn a healing into a refusal if it would install another minor version than the members run."""
+    if not version or decision.action != _healing_plan.HEAL:
+        return decision
+    problem = _healing_plan.version_problem(cluster, version)
+    if not problem:
+        return decision
+    return _healing_plan.Decision(_healing_plan.REFUSE, f"{decision.reason} {problem}", decision.members)
+
+
+def _remember_healing(store: Watch, *, members: Collection[str], spares: Collection[str]) -> None:
+    """Remember that spares start to replace these members, which ends their attempts to rejoin."""
+    keys: list[str] = []
+    for component in (_damage_plan.OBJECTS, _damage_plan.EVENTS):
+        keys.extend(_rejoin_plan.key(component, name) for name in members)
+    memory = _rejoin_plan.finish(store.read_memory(), keys)
+    attempts = (*memory.attempts, store.now)
+    unfinished = tuple(sorted({*memory.unfinished, *spares}))
+    store.write_memory(dataclasses.replace(memory, attempts=attempts, unfinished=unfinished))

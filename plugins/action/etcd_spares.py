@@ -18,32 +18,36 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
 
 
 def pair(topology: Topology, hostvars: Mapping[str, Any], *, dead: Sequence[str], data: str) -> dict[str, str]:
-    """The spare for each dead member. Raises L(Refused) if there are not enough spares."""
-    fixed = {
-        str(member): str(spare) for member, spare in topology["etcd_replaced"].items() if spare in topology["etcd"]
-    }
-    chosen = [spare for member, spare in fixed.items() if member in dead]
-    observed = _observation.of_hosts([*topology["etcd_spares"], *chosen], hostvars, run=topology["run"])
-    candidates = {
-        name: _problem(one, host=topology["hosts"][name], data=data, fresh=name not in chosen)
-        for name, one in observed.items()
-    }
+    """Choose a spare for each dead member. Refuse if there are not enough spares."""
+    recorded_pairs = {}
+    for member, spare in topology["etcd_replaced"].items():
+        if spare in topology["etcd"]:
+            recorded_pairs[str(member)] = str(spare)
+    joining = [spare for member, spare in recorded_pairs.items() if member in dead]
+
+    observations = _observation.of_hosts([*topology["etcd_spares"], *joining], hostvars, run=topology["run"])
+    candidates = {}
+    for name, observation in observations.items():
+        host = topology["hosts"][name]
+        candidates[name] = _find_problem(observation, host=host, data=data, is_joining=name in joining)
+
     zones = {name: host["zone"] for name, host in topology["hosts"].items()}
-    pairs, problem = _healing_plan.pair(list(dead), candidates=candidates, zones=zones, fixed=fixed)
+    pairs, problem = _healing_plan.pair(list(dead), candidates=candidates, zones=zones, fixed=recorded_pairs)
     if problem:
         raise _base.Refused(f"Nothing was changed. {problem}")
-    return dict(pairs)
+    return pairs
 
 
-def _problem(observed: Observation, *, host: Host, data: str, fresh: bool) -> str:
-    """Why a host cannot replace a member; empty if it can. A host that is not fresh is replacing one already."""
-    if not observed:
+def _find_problem(observation: Observation, *, host: Host, data: str, is_joining: bool) -> str:
+    """Explain why a host cannot replace a member. Return an empty string if it can, or has already begun to."""
+    if not observation:
         return "it could not be reached"
-    if not fresh:
+    if is_joining:
         return ""
-    if observed["probes"].get(data) == "filled":
+    if observation["probes"].get(data) == "filled":
         return f"it holds etcd data in {data}: rename that directory, or reset the host"
-    return next((one.text for one in _system_checks.of_spare(host, observed)), "")
+    problems = _system_checks.of_spare(host, observation)
+    return next((problem.text for problem in problems), "")
 
 
 class ActionModule(_base.LocalAction):
@@ -57,4 +61,5 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology = _cluster_topology.of(task_vars)
-        return {"pairs": pair(topology, task_vars["hostvars"], **arguments), "resumes": bool(topology["etcd_replaced"])}
+        pairs = pair(topology, task_vars["hostvars"], dead=arguments["dead"], data=arguments["data"])
+        return {"pairs": pairs, "resumes": bool(topology["etcd_replaced"])}

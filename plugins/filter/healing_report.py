@@ -78,24 +78,25 @@ def healing_report(
     differing_masters: Sequence[str],
     check_mode: bool,
 ) -> list[str]:
+    """Return the closing lines of the playbook heal. The input has the spare of each replaced member."""
     outcome = "etcd would be healed so" if check_mode else "etcd is healed"
-    places = ", ".join(f"{spare} has taken the place of {member}" for member, spare in _input.items())
-    done = (
-        f"{outcome}: {places}. {directory}/{_replacement.FILE} records it, and every playbook reads that file. Keep it with the inventory. "
-        "Change the inventory accordingly when you have time:"
+    replacements = ", ".join(f"{spare} has taken the place of {member}" for member, spare in _input.items())
+    summary = (
+        f"{outcome}: {replacements}. {directory}/{_replacement.FILE} records it, and every playbook reads that file. "
+        "Keep it with the inventory. Change the inventory accordingly when you have time:"
     )
-    then = "Reset a replaced host before you use it again."
+    next_steps = "Reset a replaced host before you use it again."
     if unreachable_masters:
-        then += (
-            f" {', '.join(unreachable_masters)} did not answer, so no API server was restarted. They use the remaining members. "
-            "Run site when all masters are reachable, or remove those that are dead."
+        next_steps += (
+            f" {', '.join(unreachable_masters)} did not answer, so no API server was restarted. "
+            "They use the remaining members. Run site when all masters are reachable, or remove those that are dead."
         )
     elif differing_masters:
-        then += (
+        next_steps += (
             f" Run site: the API servers of {', '.join(differing_masters)} were not restarted with the new member, "
             "because these hosts also differ from the inventory in other ways."
         )
-    return [done, *advice, then]
+    return [summary, *advice, next_steps]
 
 
 class FilterModule:

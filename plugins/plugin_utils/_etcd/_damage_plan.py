@@ -10,23 +10,32 @@ from collections.abc import Collection
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _damage, _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 
-OBJECTS, EVENTS = "etcd", "etcd-events"
-"""The components of both clusters."""
+# The component names of the main etcd, and of the etcd for Events.
+OBJECTS = "etcd"
+EVENTS = "etcd-events"
 
-REJOIN, START_OTHERS, RESTORE = "rejoin", "start_others", "restore"
+
+# The remedies for damaged data.
+REJOIN = "rejoin"
+START_OTHERS = "start_others"
+RESTORE = "restore"
+
 
 START_ANEW = "Run the playbook site with -e cluster_events_store=shared, and then without. Only the Events are lost."
 
 
 def remedy(damaged: Collection[str], *, members: int, has_quorum: bool) -> str:
-    """V(rejoin) if the others have quorum, V(start_others) if they can get it, and V(restore) if too few have their data."""
+    """Return V(rejoin) if the intact members have quorum, V(start_others) if they can get it, or else V(restore)."""
     if members - len(damaged) < _quorum.quorum(members):
         return RESTORE
     return REJOIN if has_quorum else START_OTHERS
 
 
 def option(damaged: Collection[str]) -> str:
-    """The option of the playbook maintain_etcd. It names all, because etcd adds no member while another one is down."""
+    """Return the option with which the playbook maintain_etcd repairs these members.
+
+    It names all of them, because etcd adds no member while another one is down.
+    """
     return f"-e etcd_corrupt_member={','.join(sorted(damaged))}"
 
 
@@ -34,21 +43,22 @@ def finding(component: str, name: str, damage: str) -> str:
     return f"the {component} data on {name} is damaged: {one_line(damage)}"
 
 
-def advice(chosen: str, damaged: Collection[str], *, component: str) -> str:
-    """A remedy in words."""
-    rejoin = f"run the playbook maintain_etcd with {option(damaged)}. It keeps the data as a copy, and lets the member join again."
-    give_up = START_ANEW if component == EVENTS else "Run the playbook restore with a snapshot."
-    if chosen == START_OTHERS:
-        return f"Once the other members have quorum, {rejoin} If they cannot get it: {give_up}"
-    return (
-        f"The other members have quorum, so {rejoin}"
-        if chosen == REJOIN
-        else f"Too few members have intact data for a quorum. {give_up}"
+def advice(chosen_remedy: str, damaged: Collection[str], *, component: str) -> str:
+    """Tell the user how to apply a remedy."""
+    rejoin = (
+        f"run the playbook maintain_etcd with {option(damaged)}. "
+        "It keeps the data as a copy, and lets the member join again."
     )
+    last_resort = START_ANEW if component == EVENTS else "Run the playbook restore with a snapshot."
+    if chosen_remedy == START_OTHERS:
+        return f"Once the other members have quorum, {rejoin} If they cannot get it: {last_resort}"
+    if chosen_remedy == REJOIN:
+        return f"The other members have quorum, so {rejoin}"
+    return f"Too few members have intact data for a quorum. {last_resort}"
 
 
 def after_failed_start(component: str, name: str, journal: str) -> str:
-    """What to add to the error of a component on a host; empty unless its journal shows damaged data of etcd."""
+    """Return advice to add to the error of a component. It is empty unless the journal shows damaged etcd data."""
     if component not in (OBJECTS, EVENTS) or not _damage.among(journal.splitlines()):
         return ""
     return f"The {component} data on {name} is damaged. {advice(START_OTHERS, [name], component=component)}"

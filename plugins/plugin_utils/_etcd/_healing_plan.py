@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: decides which members of etcd are replaced by spares, and when.
 
-Each member is queried on its own host for its view of the cluster. A member is dead if its process answers none of the others. It does not matter whether the
-control node can reach it.
+Each member is queried on its own host for its view of the cluster. A member is dead if its process answers none of the
+others. It does not matter whether the control node can reach it.
 """
 
 from __future__ import annotations
@@ -18,10 +18,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 
-NOTHING, WAIT, HEAL, REFUSE, CANCEL = "nothing", "wait", "heal", "refuse", "cancel"
+# The actions of a decision.
+NOTHING = "nothing"
+WAIT = "wait"
+HEAL = "heal"
+REFUSE = "refuse"
+CANCEL = "cancel"
+
 DAY = 86400.0
 # Ansible puts this before the message of a connection error.
-WRAPPED = "Task failed: "
+_ANSIBLE_ERROR_PREFIX = "Task failed: "
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,15 +44,20 @@ class Entry:
 
 @dataclasses.dataclass(frozen=True)
 class View:
-    """The cluster as one member sees it: the cluster ID, and the members by name. The members are None if it gave no answer.
+    """The cluster as one member sees it.
 
-    C(has_host) says whether its host has answered, and C(damage) what shows there that its data is damaged.
+    Attributes:
+        cluster: the ID of the cluster.
+        entries: the members by name; None if this member gave no answer.
+        cause: why it gave no answer.
+        is_host_reachable: whether its host has answered.
+        damage: the evidence on that host that its data is damaged.
     """
 
     cluster: str = ""
     entries: Optional[Mapping[str, Entry]] = None
     cause: str = ""
-    has_host: bool = dataclasses.field(default=False, compare=False)
+    is_host_reachable: bool = dataclasses.field(default=False, compare=False)
     damage: str = ""
 
 
@@ -72,9 +83,13 @@ class State:
     answered: tuple[str, ...] = ()
     cluster: str = ""
 
-    def key(self, name: str) -> str:
-        """What identifies the machine that replaces a member. Every run on every control node computes the same, so it must never change."""
-        return hashlib.sha256(f"{self.cluster} {self.entries[name].identity}".encode()).hexdigest()[:16]
+    def compute_machine_key(self, name: str) -> str:
+        """Compute the key that identifies the machine which replaces a member.
+
+        Every run on every control node has to compute the same key, so the formula must never change.
+        """
+        member = f"{self.cluster} {self.entries[name].identity}"
+        return hashlib.sha256(member.encode()).hexdigest()[:16]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -101,7 +116,7 @@ class Memory:
         since: for each dead member, since when every check has found it dead.
         attempts: when healings were started.
         unfinished: spares whose healing was started, and has not come to its last step.
-        provided: keys of the dead members for which the hook new_spare has run to its end.
+        provided: machine keys of the dead members for which the hook new_spare has run to its end.
         rejoins: when heal began to let a member with damaged data join again, by its component and name.
         rejoining: those of them that have not come to the last step.
     """
@@ -114,16 +129,19 @@ class Memory:
     rejoins: Mapping[str, tuple[float, ...]] = dataclasses.field(default_factory=dict)
     rejoining: tuple[str, ...] = ()
 
-    def as_data(self) -> dict[str, Any]:
-        lists = {"attempts": list(self.attempts), "unfinished": list(self.unfinished), "provided": list(self.provided)}
-        rejoins = {
+    def to_dict(self) -> dict[str, Any]:
+        return {
+            "looked": self.looked,
+            "since": dict(self.since),
+            "attempts": list(self.attempts),
+            "unfinished": list(self.unfinished),
+            "provided": list(self.provided),
             "rejoins": {key: list(times) for key, times in self.rejoins.items()},
             "rejoining": list(self.rejoining),
         }
-        return {"looked": self.looked, "since": dict(self.since), **lists, **rejoins}
 
     @staticmethod
-    def of(data: Any) -> Memory:
+    def from_dict(data: Any) -> Memory:
         """Read stored data. If it is damaged, the memory is empty, and the waiting time starts again."""
         try:
             return Memory(
@@ -141,7 +159,10 @@ class Memory:
 
 @dataclasses.dataclass(frozen=True)
 class Decision:
-    """What to do now, with which members, and why. C(need_machine) are those for which the hook new_spare has to make a spare first."""
+    """What to do now, with which members, and why.
+
+    C(need_machine) are those for which the hook new_spare has to make a spare first.
+    """
 
     action: str
     reason: str
@@ -150,94 +171,128 @@ class Decision:
 
 
 def view_of(answer: Any) -> View:
-    """The view in a result of the module etcd_info. A host that could not be asked gives a view without members."""
-    if not isinstance(answer, Mapping) or not answer.get("reachable"):
-        found = answer if isinstance(answer, Mapping) else {}
-        cause = str(found.get("cause") or found.get("msg") or "it could not be asked")
-        damage = one_line(str(found.get("damage") or ""))
-        cause = f"its data is damaged: {damage}" if damage else cause.removeprefix(WRAPPED)
-        return View(cause=cause, has_host="reachable" in found, damage=damage)
-    entries = {
-        str(one["name"] or one["id"]): Entry(
-            str(one["id"]),
-            not one["learner"],
-            bool(one["live"]),
-            bool(one["healthy"]),
-            str(one["cause"]),
-            one.get("version") or "",
+    """Parse a result of the module etcd_info. A host that could not be asked gives a view without members."""
+    if not isinstance(answer, Mapping):
+        return _parse_failure({})
+    if not answer.get("reachable"):
+        return _parse_failure(answer)
+
+    entries = {}
+    for member in answer["members"]:
+        name = str(member["name"] or member["id"])
+        entries[name] = Entry(
+            identity=str(member["id"]),
+            voter=not member["learner"],
+            live=bool(member["live"]),
+            healthy=bool(member["healthy"]),
+            cause=str(member["cause"]),
+            version=member.get("version") or "",
         )
-        for one in answer["members"]
-    }
-    return View(cluster=str(answer["cluster_id"]), entries=entries, has_host=True)
+    return View(cluster=str(answer["cluster_id"]), entries=entries, is_host_reachable=True)
+
+
+def _parse_failure(answer: Mapping[str, Any]) -> View:
+    damage = one_line(str(answer.get("damage") or ""))
+    if damage:
+        cause = f"its data is damaged: {damage}"
+    else:
+        message = str(answer.get("cause") or answer.get("msg") or "it could not be asked")
+        cause = message.removeprefix(_ANSIBLE_ERROR_PREFIX)
+    return View(cause=cause, is_host_reachable="reachable" in answer, damage=damage)
 
 
 def state(views: Mapping[str, View]) -> State:
-    """Combine the views of all members."""
-    reachable = {name: view for name, view in views.items() if view.entries is not None}
-    unreachable = "; ".join(f"{name}: {view.cause}" for name, view in sorted(views.items()) if view.entries is None)
-    if not reachable:
-        return State(
-            problem=f"No etcd member answers through the quorum ({unreachable}). Without quorum no member is replaced. Start the hosts that are "
-            "down, and run site. If the data of most members is lost, run the playbook restore."
+    """Combine the views of all members. The result has a problem unless a majority answers, and all answers agree."""
+    answers = {name: view.entries for name, view in views.items() if view.entries is not None}
+    failures = "; ".join(f"{name}: {view.cause}" for name, view in sorted(views.items()) if view.entries is None)
+    if not answers:
+        problem = (
+            f"No etcd member answers through the quorum ({failures}). Without quorum no member is replaced. "
+            "Start the hosts that are down, and run site. "
+            "If the data of most members is lost, run the playbook restore."
         )
-    # Compare IDs and not names: a new member has no name until it has started, and the views may be older or newer than that.
-    lists = {
-        (view.cluster, frozenset((one.identity, one.voter) for one in (view.entries or {}).values()))
-        for view in reachable.values()
-    }
-    if len(lists) > 1:
-        return State(
-            problem=f"The members {', '.join(sorted(reachable))} do not agree on the member list, which is just changing.",
-            transient=True,
+        return State(problem=problem)
+
+    cluster_ids = {views[name].cluster for name in answers}
+    memberships = {_get_membership(entries) for entries in answers.values()}
+    if len(cluster_ids) > 1 or len(memberships) > 1:
+        problem = f"The members {', '.join(sorted(answers))} do not agree on the member list, which is just changing."
+        return State(problem=problem, transient=True)
+
+    entries = _merge_entries(list(answers.values()))
+    voters = sorted(name for name, entry in entries.items() if entry.voter)
+    answered = tuple(name for name in voters if name in answers)
+    majority = _quorum.quorum(len(voters))
+    if len(answered) < majority:
+        problem = (
+            f"Of {len(voters)} voters ({', '.join(voters)}) only {', '.join(answered) or 'none'} could be asked, "
+            f"and {majority} are a majority ({failures}). Nothing is replaced without a majority."
         )
-    merged = _merge([view.entries or {} for view in reachable.values()])
-    voters = sorted(name for name, one in merged.items() if one.voter)
-    asked = [name for name in voters if name in reachable]
-    if len(asked) < _quorum.quorum(len(voters)):
-        return State(
-            problem=(
-                f"Of {len(voters)} voters ({', '.join(voters)}) only {', '.join(asked) or 'none'} could be asked, and {_quorum.quorum(len(voters))} are a "
-                f"majority ({unreachable}). Nothing is replaced without a majority."
-            )
-        )
-    dead = tuple(name for name in voters if not merged[name].live)
-    unhealthy = tuple(name for name in voters if merged[name].live and not merged[name].healthy)
-    return State(entries=merged, dead=dead, unhealthy=unhealthy, answered=tuple(asked), cluster=lists.pop()[0])
+        return State(problem=problem)
+
+    dead = tuple(name for name in voters if not entries[name].live)
+    unhealthy = tuple(name for name in voters if entries[name].live and not entries[name].healthy)
+    return State(entries=entries, dead=dead, unhealthy=unhealthy, answered=answered, cluster=cluster_ids.pop())
 
 
-def _merge(views: Sequence[Mapping[str, Entry]]) -> dict[str, Entry]:
-    """Merge the views into one entry for each member: dead only if all views say so, and healthy only if all say so."""
-    found: dict[str, Entry] = {}
-    for name, first in views[0].items():
-        all_of = [one for view in views for one in view.values() if one.identity == first.identity]
-        cause = next((one.cause for one in all_of if one.cause), "")
-        found[name] = dataclasses.replace(
-            first, live=any(one.live for one in all_of), healthy=all(one.healthy for one in all_of), cause=cause
+def _get_membership(entries: Mapping[str, Entry]) -> frozenset[tuple[str, bool]]:
+    """Return the part of a member list on which all views have to agree: the IDs, and which of them vote.
+
+    Names are left out. A new member has none until it has started, and a view may be older or newer than that.
+    """
+    return frozenset((entry.identity, entry.voter) for entry in entries.values())
+
+
+def _merge_entries(member_lists: Sequence[Mapping[str, Entry]]) -> dict[str, Entry]:
+    """Return one entry for each member: dead only if all lists say so, and healthy only if all say so."""
+    all_entries: list[Entry] = []
+    for member_list in member_lists:
+        all_entries.extend(member_list.values())
+
+    merged = {}
+    for name, first_entry in member_lists[0].items():
+        entries = [entry for entry in all_entries if entry.identity == first_entry.identity]
+        merged[name] = dataclasses.replace(
+            first_entry,
+            live=any(entry.live for entry in entries),
+            healthy=all(entry.healthy for entry in entries),
+            cause=next((entry.cause for entry in entries if entry.cause), ""),
         )
-    return found
+    return merged
 
 
-def remember(memory: Memory, seen: State, *, now: float, gap: float, damaged: Collection[str] = ()) -> Memory:
+def remember(memory: Memory, cluster: State, *, now: float, gap: float, damaged: Collection[str] = ()) -> Memory:
     """Update the memory after a check.
 
     Args:
         memory: the memory of the last check.
-        seen: the state that this check found.
+        cluster: the state that this check found.
         now: the time.
-        gap: seconds between two checks after which the waiting time starts again, since a member may have been alive in between.
+        gap: seconds between two checks after which the waiting time starts again, since a member may have been alive in
+            between.
         damaged: keys of members that are not among the dead ones, but have a waiting time too.
     """
-    if seen.problem:
+    if cluster.problem:
         return memory
-    continued = 0 <= now - memory.looked <= gap
-    since = {name: min(memory.since.get(name, now), now) if continued else now for name in (*seen.dead, *damaged)}
-    attempts = tuple(time for time in memory.attempts if 0 <= now - time < DAY)
-    provided = tuple(key for key in map(seen.key, seen.dead) if key in memory.provided)
+
+    is_continuous = 0 <= now - memory.looked <= gap
+    earlier_since = memory.since if is_continuous else {}
+    since = {}
+    for name in (*cluster.dead, *damaged):
+        since[name] = min(earlier_since.get(name, now), now)
+
+    attempts = _list_recent_attempts(memory, now)
+    machine_keys = [cluster.compute_machine_key(name) for name in cluster.dead]
+    provided = tuple(key for key in machine_keys if key in memory.provided)
     return dataclasses.replace(memory, looked=now, since=since, attempts=attempts, provided=provided)
 
 
+def _list_recent_attempts(memory: Memory, now: float) -> tuple[float, ...]:
+    return tuple(time for time in memory.attempts if 0 <= now - time < DAY)
+
+
 def decide(
-    seen: State,
+    cluster: State,
     *,
     memory: Memory,
     limits: Limits,
@@ -250,183 +305,220 @@ def decide(
     """Decide what to do after a check.
 
     Args:
-        seen: the state that the check found.
+        cluster: the state that the check found.
         memory: the memory, already updated with this check.
         limits: the limits for automatic healing.
         now: the time.
         members: members by the inventory and the record of replacements.
         spares: the unused spares.
-        replaced: recorded replacements that are not in the inventory yet: the spare of each replaced member. Some may be unfinished.
+        replaced: recorded replacements that are not in the inventory yet: the spare of each replaced member. Some may
+            be unfinished.
         has_hook: whether the hook new_spare can make spares.
     """
-    if seen.problem:
-        return Decision(WAIT if seen.transient else REFUSE, seen.problem)
+    if cluster.problem:
+        action = WAIT if cluster.transient else REFUSE
+        return Decision(action, cluster.problem)
+
     unfinished = {
-        member: spare for member, spare in replaced.items() if spare in members and not _is_voter(seen, spare)
+        member: spare for member, spare in replaced.items() if spare in members and not _is_voter(cluster, spare)
     }
-    back = tuple(member for member in unfinished if member in seen.entries and seen.entries[member].live)
-    if back:
-        return Decision(CANCEL, f"{_names(back)} answers again before a spare took its place, so it stays.", back)
+    recovered = tuple(member for member in unfinished if member in cluster.entries and cluster.entries[member].live)
+    if recovered:
+        reason = f"{_join_names(recovered)} answers again before a spare took its place, so it stays."
+        return Decision(CANCEL, reason, recovered)
     if unfinished:
-        continuation = Decision(
-            HEAL, f"An earlier run was interrupted: {_pairs(unfinished)}.", tuple(sorted(unfinished))
-        )
+        reason = f"An earlier run was interrupted: {_describe_pairs(unfinished)}."
+        healing = Decision(HEAL, reason, tuple(sorted(unfinished)))
         # Do not wait for the cooldown: until this replacement is finished, etcd lacks a member.
-        return _apply_limits(dataclasses.replace(limits, cooldown=0), memory, now, continuation)
-    if last_steps := promoted(seen, memory=memory, replaced=replaced):
-        reason = f"An earlier run was interrupted after the promotion: {_pairs(last_steps)}."
+        return _apply_limits(healing, dataclasses.replace(limits, cooldown=0), memory, now)
+
+    almost_finished = promoted(cluster, memory=memory, replaced=replaced)
+    if almost_finished:
+        reason = f"An earlier run was interrupted after the promotion: {_describe_pairs(almost_finished)}."
+        healing = Decision(HEAL, reason, tuple(sorted(almost_finished)))
         # The interrupted healing does not count against the limit, but a last step that fails is not tried for ever.
-        allowed = Limits(per_day=limits.per_day + 1 if limits.per_day else 0)
-        return _apply_limits(allowed, memory, now, Decision(HEAL, reason, tuple(sorted(last_steps))))
-    if not seen.dead:
-        return Decision(NOTHING, _health_summary(seen))
-    unknown = [name for name in seen.dead if name not in members]
+        per_day = limits.per_day + 1 if limits.per_day else 0
+        return _apply_limits(healing, Limits(per_day=per_day), memory, now)
+
+    if not cluster.dead:
+        return Decision(NOTHING, _summarize_health(cluster))
+    unknown = [name for name in cluster.dead if name not in members]
     if unknown:
-        return Decision(
-            REFUSE,
-            f"{_names(unknown)} does not answer, and is not a member in the inventory. Remove it from etcd, or add it to the inventory.",
+        reason = (
+            f"{_join_names(unknown)} does not answer, and is not a member in the inventory. "
+            "Remove it from etcd, or add it to the inventory."
         )
-    return _replace(seen, memory=memory, limits=limits, now=now, spares=spares, has_hook=has_hook)
+        return Decision(REFUSE, reason)
+    return _decide_replacement(cluster, memory=memory, limits=limits, now=now, spares=spares, has_hook=has_hook)
 
 
-def promoted(seen: State, *, memory: Memory, replaced: Mapping[str, str]) -> dict[str, str]:
-    """Replacements whose spare votes, and whose further steps are missing. These may restart the spare, so they wait until all members are healthy."""
-    if not all(one.voter and one.healthy for one in seen.entries.values()):
+def promoted(cluster: State, *, memory: Memory, replaced: Mapping[str, str]) -> dict[str, str]:
+    """Find the replacements whose spare votes, but whose further steps are missing.
+
+    These steps may restart the spare, so none is returned until all members are healthy.
+    """
+    if not all(entry.voter and entry.healthy for entry in cluster.entries.values()):
         return {}
-    return {
-        member: spare for member, spare in replaced.items() if spare in memory.unfinished and spare in seen.answered
-    }
+    unfinished_voters = set(memory.unfinished) & set(cluster.answered)
+    return {member: spare for member, spare in replaced.items() if spare in unfinished_voters}
 
 
-def _replace(
-    seen: State, *, memory: Memory, limits: Limits, now: float, spares: Sequence[str], has_hook: bool
+def _decide_replacement(
+    cluster: State, *, memory: Memory, limits: Limits, now: float, spares: Sequence[str], has_hook: bool
 ) -> Decision:
-    waited = {name: now - memory.since.get(name, now) for name in seen.dead}
-    recent = [name for name in seen.dead if waited[name] < limits.after]
-    if recent:
-        shown = ", ".join(f"{name} for {waited[name]:.0f} s" for name in seen.dead)
-        return Decision(WAIT, f"No answer from {shown}. A member is replaced after {limits.after:.0f} s.", seen.dead)
-    problem = _quorum_problem(seen)
+    """Decide whether the dead members are replaced now."""
+    dead = cluster.dead
+    seconds_dead = {name: now - memory.since.get(name, now) for name in dead}
+    if any(seconds < limits.after for seconds in seconds_dead.values()):
+        durations = ", ".join(f"{name} for {seconds_dead[name]:.0f} s" for name in dead)
+        return Decision(WAIT, f"No answer from {durations}. A member is replaced after {limits.after:.0f} s.", dead)
+    problem = _find_quorum_problem(cluster)
     if problem:
-        return Decision(REFUSE, problem, seen.dead)
-    causes = "; ".join(f"{name}: {seen.entries[name].cause or 'no answer'}" for name in seen.dead)
-    lacking = max(0, len(seen.dead) - len(spares))
-    provided = [name for name in seen.dead if seen.key(name) in memory.provided]
-    need_machine = tuple(name for name in seen.dead if has_hook and name not in provided)[:lacking]
-    if lacking and not need_machine:
-        left = (
-            f"the group etcd_spares has {_names(spares)} left" if spares else "the group etcd_spares has no host left"
-        )
-        made = (
-            f" The hook new_spare has run for {_names(provided)}, and does not run again: look for its machine."
-            if provided
-            else ""
-        )
-        return Decision(
-            REFUSE,
-            f"{_names(seen.dead)} would be replaced, but {left}.{made} Add a host to the group. Causes: {causes}.",
-            seen.dead,
-        )
-    first = f" The hook new_spare makes a spare for {_names(need_machine)} first." if need_machine else ""
-    reason = f"{_names(seen.dead)} is dead ({causes}), and the others keep their quorum.{first}"
-    return _apply_limits(limits, memory, now, Decision(HEAL, reason, seen.dead, need_machine))
+        return Decision(REFUSE, problem, dead)
+
+    missing_spares = max(0, len(dead) - len(spares))
+    provided = [name for name in dead if cluster.compute_machine_key(name) in memory.provided]
+    not_provided = [name for name in dead if name not in provided]
+    need_machine = tuple(not_provided[:missing_spares]) if has_hook else ()
+    if missing_spares and not need_machine:
+        return Decision(REFUSE, _explain_missing_spares(cluster, spares, provided), dead)
+
+    reason = f"{_join_names(dead)} is dead ({_describe_causes(cluster)}), and the others keep their quorum."
+    if need_machine:
+        reason += f" The hook new_spare makes a spare for {_join_names(need_machine)} first."
+    return _apply_limits(Decision(HEAL, reason, dead, need_machine), limits, memory, now)
 
 
-def _apply_limits(limits: Limits, memory: Memory, now: float, wanted: Decision) -> Decision:
-    """The wanted healing if the limits allow it now, or else the decision to wait or to refuse."""
-    recent = [time for time in memory.attempts if 0 <= now - time < DAY]
-    if limits.per_day and len(recent) >= limits.per_day:
-        reason = f"{wanted.reason} But {len(recent)} healings were begun in the last 24 h, and no more than {limits.per_day} are allowed."
-        return Decision(REFUSE, f"{reason} Find the cause, then run the playbook heal yourself.", wanted.members)
-    if recent and now - recent[-1] < limits.cooldown:
-        return Decision(
-            WAIT,
-            f"{wanted.reason} But the last healing began {now - recent[-1]:.0f} s ago; the cooldown is {limits.cooldown:.0f} s.",
-            wanted.members,
+def _explain_missing_spares(cluster: State, spares: Sequence[str], provided: Sequence[str]) -> str:
+    shortage = "the group etcd_spares has no host left"
+    if spares:
+        shortage = f"the group etcd_spares has {_join_names(spares)} left"
+    reason = f"{_join_names(cluster.dead)} would be replaced, but {shortage}."
+    if provided:
+        reason += (
+            f" The hook new_spare has run for {_join_names(provided)}, and does not run again: look for its machine."
         )
-    return wanted
+    return f"{reason} Add a host to the group. Causes: {_describe_causes(cluster)}."
 
 
-def _quorum_problem(seen: State) -> str:
-    """Why the dead members cannot be removed one after the other; empty if they can."""
-    left = dict(seen.entries)
-    for name in seen.dead:
-        decision = _quorum.may_remove(_peers(left), name)
+def _describe_causes(cluster: State) -> str:
+    return "; ".join(f"{name}: {cluster.entries[name].cause or 'no answer'}" for name in cluster.dead)
+
+
+def _apply_limits(healing: Decision, limits: Limits, memory: Memory, now: float) -> Decision:
+    """Return the healing if the limits allow it now, or else the decision to wait or to refuse."""
+    attempts = _list_recent_attempts(memory, now)
+    if limits.per_day and len(attempts) >= limits.per_day:
+        reason = (
+            f"{healing.reason} But {len(attempts)} healings were begun in the last 24 h, "
+            f"and no more than {limits.per_day} are allowed."
+        )
+        return Decision(REFUSE, f"{reason} Find the cause, then run the playbook heal yourself.", healing.members)
+    if attempts and now - attempts[-1] < limits.cooldown:
+        reason = (
+            f"{healing.reason} But the last healing began {now - attempts[-1]:.0f} s ago; "
+            f"the cooldown is {limits.cooldown:.0f} s."
+        )
+        return Decision(WAIT, reason, healing.members)
+    return healing
+
+
+def _find_quorum_problem(cluster: State) -> str:
+    """Explain why the dead members cannot be removed one after the other. Return an empty string if they can."""
+    remaining = dict(cluster.entries)
+    for name in cluster.dead:
+        decision = _quorum.may_remove(_list_peers(remaining), name)
         if not decision.allowed:
             return decision.explanation
-        del left[name]
-    if seen.unhealthy:
-        return f"{_names(seen.unhealthy)} answers, but not through the quorum, and etcd adds members only while all others are healthy."
+        del remaining[name]
+    if cluster.unhealthy:
+        return (
+            f"{_join_names(cluster.unhealthy)} answers, but not through the quorum, "
+            "and etcd adds members only while all others are healthy."
+        )
     return ""
 
 
-def _peers(entries: Mapping[str, Entry]) -> list[_quorum.Peer]:
+def _list_peers(entries: Mapping[str, Entry]) -> list[_quorum.Peer]:
     return [
-        _quorum.Peer(name, learner=not one.voter, healthy=one.healthy, cause=one.cause)
-        for name, one in sorted(entries.items())
+        _quorum.Peer(name, learner=not entry.voter, healthy=entry.healthy, cause=entry.cause)
+        for name, entry in sorted(entries.items())
     ]
 
 
-def version_problem(seen: State, wanted: str) -> str:
-    """Why a spare may not join with the wanted version of etcd; empty if it may. Its minor version must be that of a running member."""
-    running = sorted({one.version for one in seen.entries.values() if one.live and one.version})
-    if not running or _version.parse(wanted).minor_version in {
-        _version.parse(version).minor_version for version in running
-    }:
+def version_problem(cluster: State, wanted: str) -> str:
+    """Explain why a spare may not join with the wanted version of etcd. Return an empty string if it may.
+
+    Its minor version must be that of a running member.
+    """
+    running = sorted({entry.version for entry in cluster.entries.values() if entry.live and entry.version})
+    if not running:
+        return ""
+    wanted_minor = _version.parse(wanted).minor_version
+    running_minors = {_version.parse(version).minor_version for version in running}
+    if wanted_minor in running_minors:
         return ""
     return (
-        f"The inventory or cluster_versions.txt says etcd {wanted}, but {', '.join(running)} runs, and healing does not change versions. "
-        "Run the playbook upgrade, or set etcd in cluster_versions to the version that runs."
+        f"The inventory or cluster_versions.txt says etcd {wanted}, but {', '.join(running)} runs, "
+        "and healing does not change versions. Run the playbook upgrade, "
+        "or set etcd in cluster_versions to the version that runs."
     )
 
 
-def _is_voter(seen: State, name: str) -> bool:
-    return name in seen.entries and seen.entries[name].voter
+def _is_voter(cluster: State, name: str) -> bool:
+    return name in cluster.entries and cluster.entries[name].voter
 
 
-def _health_summary(seen: State) -> str:
-    voters = [name for name, one in sorted(seen.entries.items()) if one.voter]
-    words = f"All voters ({', '.join(voters)}) answer"
-    return (
-        f"{words}, but {_names(seen.unhealthy)} not through the quorum. Check the etcd journal there."
-        if seen.unhealthy
-        else f"{words}."
-    )
+def _summarize_health(cluster: State) -> str:
+    voters = sorted(name for name, entry in cluster.entries.items() if entry.voter)
+    summary = f"All voters ({', '.join(voters)}) answer"
+    if cluster.unhealthy:
+        return f"{summary}, but {_join_names(cluster.unhealthy)} not through the quorum. Check the etcd journal there."
+    return f"{summary}."
 
 
 def pair(
     dead: Sequence[str], *, candidates: Mapping[str, str], zones: Mapping[str, str], fixed: Mapping[str, str]
 ) -> tuple[dict[str, str], str]:
-    """Choose a spare for each dead member, in the same zone if possible. Returns the pairs, and the error if there are too few spares.
+    """Choose a spare for each dead member, in the same zone if possible.
 
     Args:
         dead: members to replace.
         candidates: the spares that were checked, each with the reason why it cannot be used; empty if it can.
         zones: zone of each host.
         fixed: pairs that an earlier run has chosen. If such a spare has failed too, another one replaces it.
+
+    Returns:
+        The spare of each member, and an empty string. If there are too few spares, no pairs and the error.
     """
-    free = sorted(name for name, problem in candidates.items() if not problem and name not in fixed.values())
+    usable = sorted(name for name, problem in candidates.items() if not problem)
+    free = [name for name in usable if name not in fixed.values()]
     pairs: dict[str, str] = {}
     for name in dead:
-        earlier = fixed.get(name, "")
-        if earlier and not candidates.get(earlier, "it could not be observed"):
-            pairs[name] = earlier
+        earlier_spare = fixed.get(name)
+        if earlier_spare and earlier_spare in usable:
+            pairs[name] = earlier_spare
             continue
-        chosen = min(free, key=lambda spare: (zones.get(spare, "") != zones.get(name, ""), spare), default="")
-        if not chosen:
-            unusable = "; ".join(f"{spare}: {problem}" for spare, problem in sorted(candidates.items()) if problem)
-            return (
-                {},
-                f"There is no usable spare for {name}{f' ({unusable})' if unusable else ''}. Repair the hosts of the group etcd_spares, or add one.",
-            )
-        free.remove(chosen)
-        pairs[earlier or name] = chosen
+        if not free:
+            return {}, _explain_no_usable_spare(name, candidates)
+
+        same_zone = [spare for spare in free if zones.get(spare, "") == zones.get(name, "")]
+        spare = same_zone[0] if same_zone else free[0]
+        free.remove(spare)
+        host_to_replace = earlier_spare or name
+        pairs[host_to_replace] = spare
     return pairs, ""
 
 
-def _pairs(pairs: Mapping[str, str]) -> str:
+def _explain_no_usable_spare(name: str, candidates: Mapping[str, str]) -> str:
+    problems = "; ".join(f"{spare}: {problem}" for spare, problem in sorted(candidates.items()) if problem)
+    details = f" ({problems})" if problems else ""
+    return f"There is no usable spare for {name}{details}. Repair the hosts of the group etcd_spares, or add one."
+
+
+def _describe_pairs(pairs: Mapping[str, str]) -> str:
     return ", ".join(f"{member} is replaced by {spare}" for member, spare in sorted(pairs.items()))
 
 
-def _names(names: Sequence[str]) -> str:
+def _join_names(names: Sequence[str]) -> str:
     return " and ".join(names)

@@ -1,7 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: decides which members the playbook heal lets join again on their own hosts, because only their data is damaged."""
+"""Private to quorate.kubernetes: decides which members the playbook heal lets rejoin.
+
+A member whose host is fine, but whose data is damaged, needs no spare. It is removed from etcd, and joins again on
+the same host with an empty data directory.
+"""
 
 from __future__ import annotations
 
@@ -22,143 +26,193 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._healing_
     View,
 )
 
-MOST_ATTEMPTS, DAYS = 3, 7
-"""After so many attempts in so many days the disk is suspect, and the member counts as dead."""
+# After so many attempts in so many days the disk is suspect, and the member counts as dead.
+MAX_ATTEMPTS = 3
+ATTEMPT_WINDOW_DAYS = 7
 
 
 @dataclasses.dataclass(frozen=True)
 class Triage:
-    """The members of one cluster that are down, by what helps them.
+    """The members of one etcd cluster that are down, by what helps them.
 
     Attributes:
-        component: that of the cluster.
-        seen: its state. Only members that need another host are dead in it, also if an attempt has removed them already.
+        component: the component name of the cluster.
+        cluster: its state. Only members that need another host are dead in it, also if an attempt has removed them.
         rejoin: the members that join again, each with the reason.
-        given_up: the dead ones that have had their attempts.
+        out_of_attempts: the dead members that have rejoined too often.
     """
 
     component: str
-    seen: State
+    cluster: State
     rejoin: Mapping[str, str] = dataclasses.field(default_factory=dict)
-    given_up: tuple[str, ...] = ()
-
-    @property
-    def keys(self) -> list[str]:
-        return [key(self.component, name) for name in self.rejoin]
+    out_of_attempts: tuple[str, ...] = ()
 
 
 def key(component: str, name: str) -> str:
-    """What the memory calls a member."""
+    """Return the key under which the memory stores a member."""
     return f"{component} {name}"
 
 
-def triage(
-    component: str, seen: State, views: Mapping[str, View], *, memory: Memory, members: Sequence[str], now: float
+def list_memory_keys(triages: Sequence[Triage]) -> list[str]:
+    """List the keys of all members that are to rejoin."""
+    keys: list[str] = []
+    for triage in triages:
+        keys.extend(key(triage.component, name) for name in triage.rejoin)
+    return keys
+
+
+def triage_members(
+    component: str, cluster: State, views: Mapping[str, View], *, memory: Memory, members: Sequence[str], now: float
 ) -> Triage:
-    """A host is believed only about its own data, and only if the others find its member dead."""
-    if seen.problem:
-        return Triage(component, seen)
-    rejoin, causes, given_up = {}, {}, []
+    """Sort the members that are down into those that rejoin, and those that need another host.
+
+    A host is believed only about its own data, and only if the others find its member dead.
+    """
+    if cluster.problem:
+        return Triage(component, cluster)
+
+    rejoin = {}
+    failure_causes = {}
+    out_of_attempts = []
     for name in members:
-        view, entry = views.get(name, View()), seen.entries.get(name)
-        attempts = len(_recent(memory.rejoins.get(key(component, name), ()), now))
-        has_begun = attempts > 0 and key(component, name) in memory.rejoining
-        if not has_begun and not (view.damage and name in seen.dead):
+        view = views.get(name, View())
+        memory_key = key(component, name)
+        attempts = len(_list_recent_attempts(memory, memory_key, now))
+        has_begun = attempts > 0 and memory_key in memory.rejoining
+        is_damaged = bool(view.damage) and name in cluster.dead
+        if not has_begun and not is_damaged:
             continue
-        if view.has_host and attempts < MOST_ATTEMPTS:
-            found = _damage_plan.finding(component, name, view.damage)
-            rejoin[name] = (
-                found if view.damage else f"an earlier run has not finished the join of {component} on {name}"
-            )
-        elif not (entry and entry.voter and entry.live):
-            worn = (
-                f"it was given new data {attempts} times in {DAYS} days, so check its disk; " if view.has_host else ""
-            )
-            causes[name] = worn + view.cause
-            given_up += [name] if view.has_host else []
-    removed = Entry("", voter=False, live=False, healthy=False)
-    changed = {
-        name: seen.entries.get(name) or dataclasses.replace(removed, identity=f"removed {name}") for name in causes
-    }
-    entries = {**seen.entries, **{name: dataclasses.replace(one, cause=causes[name]) for name, one in changed.items()}}
-    dead = tuple(sorted({*seen.dead, *causes}.difference(rejoin)))
-    return Triage(component, dataclasses.replace(seen, entries=entries, dead=dead), rejoin, tuple(given_up))
+
+        if view.is_host_reachable and attempts < MAX_ATTEMPTS:
+            rejoin[name] = _explain_rejoin(component, name, view)
+        elif _is_live_voter(cluster, name):
+            continue
+        elif view.is_host_reachable:
+            history = f"it was given new data {attempts} times in {ATTEMPT_WINDOW_DAYS} days, so check its disk; "
+            failure_causes[name] = history + view.cause
+            out_of_attempts.append(name)
+        else:
+            failure_causes[name] = view.cause
+
+    cluster = _update_dead_members(cluster, failure_causes, rejoin)
+    return Triage(component, cluster, rejoin, tuple(out_of_attempts))
+
+
+def _explain_rejoin(component: str, name: str, view: View) -> str:
+    if view.damage:
+        return _damage_plan.finding(component, name, view.damage)
+    return f"an earlier run has not finished the join of {component} on {name}"
+
+
+def _is_live_voter(cluster: State, name: str) -> bool:
+    entry = cluster.entries.get(name)
+    return entry is not None and entry.voter and entry.live
+
+
+def _update_dead_members(cluster: State, failure_causes: Mapping[str, str], rejoin: Collection[str]) -> State:
+    """Return the state in which the members that cannot rejoin are dead, and those that rejoin are not."""
+    entries = dict(cluster.entries)
+    for name, cause in failure_causes.items():
+        if name in entries:
+            entries[name] = dataclasses.replace(entries[name], cause=cause)
+        else:
+            entries[name] = Entry(f"removed {name}", voter=False, live=False, healthy=False, cause=cause)
+    dead = {*cluster.dead, *failure_causes} - set(rejoin)
+    return dataclasses.replace(cluster, entries=entries, dead=tuple(sorted(dead)))
 
 
 def decide(
-    replacing: Decision, triages: Sequence[Triage], *, memory: Memory, after: float, now: float
+    replacement: Decision, triages: Sequence[Triage], *, memory: Memory, after: float, now: float
 ) -> tuple[Decision, list[Triage]]:
-    """Add the rejoins to the decision about spares. Also returns the clusters whose members join again now.
+    """Add the rejoins to the decision about spares. Also return the clusters whose members join again now.
 
-    etcd adds a member only while all others are healthy. So if another one is dead, a spare has to replace it first, in the same run.
+    etcd adds a member only while all others are healthy. So if another one is dead, a spare has to replace it first,
+    in the same run.
     """
-    found = [one for one in triages if one.rejoin]
-    if not found:
-        return _with_worn_disks(replacing, triages), []
-    reasons = "; ".join(reason for one in found for reason in one.rejoin.values())
-    reasons, names = (
-        f"{reasons[0].upper()}{reasons[1:]}.",
-        tuple(sorted({name for one in found for name in one.rejoin})),
-    )
-    if replacing.action not in (NOTHING, HEAL):
-        return dataclasses.replace(replacing, reason=f"{replacing.reason} {reasons} That has to wait."), []
-    ready = [one for one in found if not _in_the_way(one, replacing.members)]
-    joins = f"{reasons} The data is kept as a copy, and the member joins again on its host."
-    if replacing.action == HEAL:
-        return dataclasses.replace(
-            replacing, reason=f"{replacing.reason} {joins}" if ready else replacing.reason
-        ), ready
+    pending = [triage for triage in triages if triage.rejoin]
+    if not pending:
+        return _refuse_if_out_of_attempts(replacement, triages), []
+
+    names, summary = _summarize_rejoins(pending)
+    if replacement.action not in (NOTHING, HEAL):
+        reason = f"{replacement.reason} {summary} That has to wait."
+        return dataclasses.replace(replacement, reason=reason), []
+
+    ready = [triage for triage in pending if not _list_blockers(triage, replaced=replacement.members)]
+    rejoin_reason = f"{summary} The data is kept as a copy, and the member joins again on its host."
+    if replacement.action == HEAL:
+        if ready:
+            replacement = dataclasses.replace(replacement, reason=f"{replacement.reason} {rejoin_reason}")
+        return replacement, ready
+
     if not ready:
-        others = ", ".join(_in_the_way(found[0], ()))
-        return Decision(
-            REFUSE, f"{reasons} But {others} is not healthy, and etcd adds members only while all others are.", names
-        ), []
-    waited = max(
-        after if one in memory.rejoining else now - memory.since.get(one, now) for each in ready for one in each.keys
-    )
-    if waited < after:
-        return Decision(
-            WAIT, f"{reasons} The member joins again after {after:.0f} s, of which {waited:.0f} s are over.", names
-        ), []
-    return Decision(HEAL, joins, names), ready
+        blockers = ", ".join(_list_blockers(pending[0], replaced=()))
+        reason = f"{summary} But {blockers} is not healthy, and etcd adds members only while all others are."
+        return Decision(REFUSE, reason, names), []
+
+    keys = list_memory_keys(ready)
+    has_begun = any(memory_key in memory.rejoining for memory_key in keys)
+    waited = max(now - memory.since.get(memory_key, now) for memory_key in keys)
+    if not has_begun and waited < after:
+        reason = f"{summary} The member joins again after {after:.0f} s, of which {waited:.0f} s are over."
+        return Decision(WAIT, reason, names), []
+    return Decision(HEAL, rejoin_reason, names), ready
+
+
+def _summarize_rejoins(triages: Sequence[Triage]) -> tuple[tuple[str, ...], str]:
+    """Return the names of the members that rejoin, and one sentence with all reasons."""
+    names: set[str] = set()
+    reasons: list[str] = []
+    for triage in triages:
+        names.update(triage.rejoin)
+        reasons.extend(triage.rejoin.values())
+    text = "; ".join(reasons)
+    sentence = f"{text[0].upper()}{text[1:]}."
+    return tuple(sorted(names)), sentence
 
 
 def begin(memory: Memory, keys: Collection[str], *, now: float) -> Memory:
-    """The memory with another attempt for these members."""
-    rejoins = {
-        one: (*_recent(memory.rejoins.get(one, ()), now), *([now] if one in keys else []))
-        for one in {*memory.rejoins, *keys}
-    }
-    rejoins = {one: times for one, times in sorted(rejoins.items()) if times}
-    return dataclasses.replace(
-        memory, rejoins=rejoins, rejoining=tuple(one for one in rejoins if one in {*memory.rejoining, *keys})
-    )
+    """Return the memory with another attempt for these members, and without the attempts that no longer count."""
+    rejoins = {}
+    for memory_key in sorted({*memory.rejoins, *keys}):
+        attempts = _list_recent_attempts(memory, memory_key, now)
+        if memory_key in keys:
+            attempts.append(now)
+        if attempts:
+            rejoins[memory_key] = tuple(attempts)
+    unfinished = {*memory.rejoining, *keys}
+    rejoining = tuple(memory_key for memory_key in rejoins if memory_key in unfinished)
+    return dataclasses.replace(memory, rejoins=rejoins, rejoining=rejoining)
 
 
 def finish(memory: Memory, keys: Collection[str]) -> Memory:
-    """The memory after these members have joined, or spares have taken their place."""
-    return dataclasses.replace(memory, rejoining=tuple(one for one in memory.rejoining if one not in keys))
+    """Return the memory after these members have joined, or spares have taken their place."""
+    rejoining = tuple(memory_key for memory_key in memory.rejoining if memory_key not in keys)
+    return dataclasses.replace(memory, rejoining=rejoining)
 
 
-def _with_worn_disks(replacing: Decision, triages: Sequence[Triage]) -> Decision:
-    """No spare replaces a member only for the etcd for Events, so a user has to."""
-    worn = [
-        f"The {one.component} member on {name} is down: {one.seen.entries[name].cause}."
-        for one in triages
-        for name in one.given_up
-    ]
-    if not worn or replacing.action != NOTHING:
-        return replacing
-    return Decision(
-        REFUSE, f"{' '.join(worn)} With a good disk, run the playbook maintain_etcd with etcd_corrupt_member."
-    )
+def _refuse_if_out_of_attempts(replacement: Decision, triages: Sequence[Triage]) -> Decision:
+    """Refuse if a member has rejoined too often, and nothing else is to be done.
+
+    No spare replaces a member only for the etcd for Events, so a user has to repair it.
+    """
+    problems = []
+    for triage in triages:
+        for name in triage.out_of_attempts:
+            cause = triage.cluster.entries[name].cause
+            problems.append(f"The {triage.component} member on {name} is down: {cause}.")
+    if not problems or replacement.action != NOTHING:
+        return replacement
+    reason = f"{' '.join(problems)} With a good disk, run the playbook maintain_etcd with etcd_corrupt_member."
+    return Decision(REFUSE, reason)
 
 
-def _in_the_way(found: Triage, replaced: Collection[str]) -> list[str]:
-    return [
-        name for name in (*found.seen.dead, *found.seen.unhealthy) if name not in replaced and name not in found.rejoin
-    ]
+def _list_blockers(triage: Triage, *, replaced: Collection[str]) -> list[str]:
+    """List the members that prevent a rejoin, because they are not healthy and this run does not repair them."""
+    not_healthy = triage.cluster.dead + triage.cluster.unhealthy
+    return [name for name in not_healthy if name not in replaced and name not in triage.rejoin]
 
 
-def _recent(times: Sequence[float], now: float) -> list[float]:
-    return [time for time in times if 0 <= now - time < DAYS * DAY]
+def _list_recent_attempts(memory: Memory, memory_key: str, now: float) -> list[float]:
+    times = memory.rejoins.get(memory_key, ())
+    return [time for time in times if 0 <= now - time < ATTEMPT_WINDOW_DAYS * DAY]

@@ -299,12 +299,12 @@ def test_remember_since_when_members_are_dead(
 
 @pytest.mark.parametrize("data", [None, [], {}, {"looked": "x"}, {"looked": 1, "since": [], "attempts": []}])
 def test_invalid_memory_is_reset(data: object) -> None:
-    assert Memory.of(data) == Memory()
+    assert Memory.from_dict(data) == Memory()
 
 
 def test_memory_is_stored_and_loaded() -> None:
     memory = dead_for(10, attempts=(100, 50))
-    assert Memory.of(memory.as_data()) == dataclasses.replace(memory, attempts=(NOW - 100, NOW - 50))
+    assert Memory.from_dict(memory.to_dict()) == dataclasses.replace(memory, attempts=(NOW - 100, NOW - 50))
 
 
 @pytest.mark.parametrize(
@@ -430,7 +430,7 @@ FIVE = "e1 e2 e3 e4 e5"
 )
 def test_hook_makes_one_machine_for_each_dead_member(dead, spares, provided, action, need_machine):
     state = cluster_state(FIVE, dead=dead)
-    memory = Memory(provided=tuple(map(state.key, provided.split())))
+    memory = Memory(provided=tuple(map(state.compute_machine_key, provided.split())))
     decision = decide(state, memory=memory, limits=Limits(), spares=spares, members=FIVE, has_hook=True)
     assert (decision.action, decision.need_machine) == (action, need_machine)
 
@@ -445,7 +445,9 @@ def test_no_machine_is_made_before_the_replacement_is_due(memory):
 
 def test_key_of_a_machine_depends_only_on_the_cluster_and_the_member():
     def key(cluster, member):
-        return _healing_plan.state({name: view(cluster=cluster, dead="e2") for name in ("e1", "e3")}).key(member)
+        return _healing_plan.state(
+            {name: view(cluster=cluster, dead="e2") for name in ("e1", "e3")}
+        ).compute_machine_key(member)
 
     assert key("c", "e2") == "c3ab49ea5f9f92a1"
     assert len({key("c", "e2"), key("d", "e2"), key("c", "e3")}) == 3
@@ -453,7 +455,7 @@ def test_key_of_a_machine_depends_only_on_the_cluster_and_the_member():
 
 def test_machine_is_remembered_while_its_member_is_dead():
     dead = cluster_state(dead="e2")
-    memory = Memory.of(Memory(provided=(dead.key("e2"),)).as_data())
-    assert _healing_plan.remember(memory, dead, now=NOW, gap=300).provided == (dead.key("e2"),)
+    memory = Memory.from_dict(Memory(provided=(dead.compute_machine_key("e2"),)).to_dict())
+    assert _healing_plan.remember(memory, dead, now=NOW, gap=300).provided == (dead.compute_machine_key("e2"),)
     assert _healing_plan.remember(memory, State(problem="no quorum"), now=NOW, gap=300) == memory
     assert _healing_plan.remember(memory, cluster_state(), now=NOW, gap=300).provided == ()
