@@ -122,10 +122,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _access_plan, _client, _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
-PROCESSES = 8
+MAX_PROCESSES = 8
 """How many etcdctl processes run at the same time."""
 
-_PERMISSION: dict[str, Any] = {
+_PERMISSIONS_SPEC: dict[str, Any] = {
     "type": "list",
     "elements": "dict",
     "default": [],
@@ -145,7 +145,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
         "type": "list",
         "elements": "dict",
         "default": [],
-        "options": {"name": {"type": "str", "required": True}, "permissions": _PERMISSION},
+        "options": {"name": {"type": "str", "required": True}, "permissions": _PERMISSIONS_SPEC},
     },
     "users": {
         "type": "list",
@@ -165,7 +165,7 @@ class EtcdAccess:
 
     def __init__(self, params: dict[str, Any], *, check_mode: bool) -> None:
         self._params = params
-        self._client = _client.EtcdClient(_client.Connection.of(params))
+        self._client = _client.EtcdClient(_client.Connection.from_params(params))
         self.wanted = _access_plan.parse(params)
         if check_mode and not self._client.reachable():
             # There is no cluster yet, so everything will be created.
@@ -173,40 +173,50 @@ class EtcdAccess:
             self.steps = _access_plan.plan(self.wanted, self.current, own_user="root")
             return
         self.current = self._observe()
-        self.steps = _access_plan.plan(self.wanted, self.current, own_user=self._own_user())
+        self.steps = _access_plan.plan(self.wanted, self.current, own_user=self._read_own_user())
 
     def _observe(self) -> _access_plan.Access:
         """Read the roles and users that the task names. All users are read if authentication is to be enabled."""
         endpoints = [self._client.quorum_endpoint()]
 
-        def ask(*arguments: str) -> str:
+        def query(*arguments: str) -> str:
             return self._client.control(arguments, endpoints=endpoints)
 
-        roles, users = (_model.parse_names(ask(kind, "list"), f"{kind}s") for kind in ("role", "user"))
-        asked = [name for name in users if name in {*self.wanted.users, *self.wanted.absent} or self._params["enabled"]]
+        role_names = _model.parse_names(query("role", "list"), "roles")
+        user_names = _model.parse_names(query("user", "list"), "users")
+        if not self._params["enabled"]:
+            user_names = [name for name in user_names if name in self.wanted.users or name in self.wanted.absent]
+
         # There can be one user for each node, and each query needs a process.
-        with ThreadPoolExecutor(max_workers=PROCESSES) as pool:
-            answers = list(pool.map(lambda name: ask("user", "get", name), asked))
-        return _access_plan.Access(
-            roles={
-                name: _model.parse_permissions(ask("role", "get", name)) for name in roles if name in self.wanted.roles
-            },
-            users={name: frozenset(_model.parse_names(answer, "roles")) for name, answer in zip(asked, answers)},
-            enabled=_model.parse_flag(ask("auth", "status"), "enabled"),
-        )
+        with ThreadPoolExecutor(max_workers=MAX_PROCESSES) as pool:
+            answers = list(pool.map(lambda name: query("user", "get", name), user_names))
 
-    def _own_user(self) -> str:
-        """The user that this module is for etcd: the common name of its client certificate."""
+        roles = {}
+        for name in role_names:
+            if name in self.wanted.roles:
+                roles[name] = _model.parse_permissions(query("role", "get", name))
+        users = {}
+        for name, answer in zip(user_names, answers):
+            users[name] = frozenset(_model.parse_names(answer, "roles"))
+        enabled = _model.parse_flag(query("auth", "status"), "enabled")
+        return _access_plan.Access(roles=roles, users=users, enabled=enabled)
+
+    def _read_own_user(self) -> str:
+        """Read which etcd user this module authenticates as: the common name of its client certificate."""
         arguments = ["x509", "-noout", "-subject", "-nameopt", "multiline", "-in", self._params["certificate"]]
-        return _access_plan.common_name(_host.run([self._params["openssl"], *arguments]).out)
+        subject = _host.run([self._params["openssl"], *arguments]).out
+        return _access_plan.common_name(subject)
 
-    def diff(self) -> dict[str, Any]:
-        after = {**self.current.as_data()}
-        wanted = self.wanted.as_data()
-        kept = {name: roles for name, roles in after["users"].items() if name not in self.wanted.absent}
-        after["roles"], after["users"] = {**after["roles"], **wanted["roles"]}, {**kept, **wanted["users"]}
-        after["enabled"] = after["enabled"] if wanted["enabled"] is None else wanted["enabled"]
-        return {"before": self.current.as_data(), "after": after}
+    def build_diff(self) -> dict[str, Any]:
+        wanted = self.wanted.to_dict()
+        after = self.current.to_dict()
+        for name in self.wanted.absent:
+            after["users"].pop(name, None)
+        after["users"].update(wanted["users"])
+        after["roles"].update(wanted["roles"])
+        if wanted["enabled"] is not None:
+            after["enabled"] = wanted["enabled"]
+        return {"before": self.current.to_dict(), "after": after}
 
     def apply(self) -> None:
         for step in self.steps:
@@ -221,7 +231,7 @@ def main() -> None:
         access = EtcdAccess(module.params, check_mode=module.check_mode)
         if not module.check_mode:
             access.apply()
-    module.exit_json(changed=bool(access.steps), plan=[str(step) for step in access.steps], diff=access.diff())
+    module.exit_json(changed=bool(access.steps), plan=[str(step) for step in access.steps], diff=access.build_diff())
 
 
 if __name__ == "__main__":

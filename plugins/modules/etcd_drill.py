@@ -126,23 +126,24 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "timeout": {"type": "float", "default": 600},
 }
 
-OBJECTS = "/registry/"
+KUBERNETES_PREFIX = "/registry/"
 NICENESS = 10
 PR_SET_PDEATHSIG = 1
 
 
-class Directory:
+class DrillDirectory:
     """The directory of the drill. A process that works in it holds its lock."""
 
     def __init__(self, path: str) -> None:
-        self.path, self.snapshot = path, os.path.join(path, _drill_plan.SNAPSHOT)
+        self.path = path
+        self.snapshot = os.path.join(path, _drill_plan.SNAPSHOT)
 
-    def used_bytes(self) -> int:
-        return sum(
-            os.lstat(os.path.join(folder, name)).st_size
-            for folder, _folders, names in os.walk(self.path)
-            for name in names
-        )
+    def count_used_bytes(self) -> int:
+        total = 0
+        for directory, _subdirectories, names in os.walk(self.path):
+            for name in names:
+                total += os.lstat(os.path.join(directory, name)).st_size
+        return total
 
     def create(self) -> None:
         _files.make_directory(self.path, mode="0700")
@@ -150,11 +151,11 @@ class Directory:
 
     def remove(self, *, timeout: float) -> None:
         """Delete the directory. The drill of a killed run may still work in it, and then deletes it itself."""
-        with contextlib.suppress(FileNotFoundError), self.used_up(timeout=timeout):
+        with contextlib.suppress(FileNotFoundError), self.lock_and_remove(timeout=timeout):
             pass
 
     @contextlib.contextmanager
-    def used_up(self, *, timeout: float) -> Iterator[None]:
+    def lock_and_remove(self, *, timeout: float) -> Iterator[None]:
         """Hold the lock, and delete the directory at the end."""
         handle = os.open(self.path, os.O_RDONLY | os.O_DIRECTORY)
         try:
@@ -163,34 +164,39 @@ class Directory:
             try:
                 yield
             finally:
-                if os.fstat(handle).st_nlink:
+                still_exists = os.fstat(handle).st_nlink > 0
+                if still_exists:
                     shutil.rmtree(self.path)
         finally:
             os.close(handle)
 
     def remove_when_abandoned(self, *, after: float) -> None:
-        """Leave a process behind, because no module follows if the run is killed or the connection is lost."""
+        """Start a background process that deletes the directory if the snapshot stops growing for some seconds.
+
+        No module follows to clean up if the run is killed or the connection is lost.
+        """
         if os.fork():
             return
         try:
-            os.setsid()
-            os.chdir("/")
-            # Ansible waits until nothing holds the output of the module open.
-            for descriptor in map(int, os.listdir("/proc/self/fd")):
-                with contextlib.suppress(OSError):
-                    os.close(descriptor)
-            size, since = -1, 0.0
-            while True:
-                # Ends the process once the directory is gone.
-                if (found := os.path.getsize(self.snapshot)) != size:
-                    size, since = found, time.monotonic()
-                elif time.monotonic() - since > after:
-                    with contextlib.suppress(_host.HostError):
-                        self.remove(timeout=0)
-                time.sleep(_host.POLL_SECONDS)
+            _detach_from_ansible()
+            self._watch_upload(max_idle_seconds=after)
         finally:
             # Never return into the module.
             os._exit(0)
+
+    def _watch_upload(self, *, max_idle_seconds: float) -> None:
+        last_size = -1
+        last_change = 0.0
+        while True:
+            # This raises an error once the directory is gone, which ends the process.
+            size = os.path.getsize(self.snapshot)
+            if size != last_size:
+                last_size = size
+                last_change = time.monotonic()
+            elif time.monotonic() - last_change > max_idle_seconds:
+                with contextlib.suppress(_host.HostError):
+                    self.remove(timeout=0)
+            time.sleep(_host.POLL_SECONDS)
 
 
 class ThrowawayEtcd:
@@ -200,66 +206,78 @@ class ThrowawayEtcd:
         self._params = params
         self._timeout: float = params["timeout"]
 
-    def program(self) -> str:
-        """The etcd of the same version as etcdutl."""
+    def find_binary(self) -> str:
+        """Return the path of the etcd beside etcdutl, which has the same version. Raise an error if there is none."""
         etcdutl = shutil.which(self._params["etcdutl"], path=f"{os.environ.get('PATH', '')}:{_host.SEARCH_PATH}")
-        etcd = os.path.join(os.path.dirname(os.path.realpath(etcdutl)), "etcd") if etcdutl else ""
-        if not os.path.exists(etcd):
-            raise _host.HostError("This host lacks the etcd binaries. Run site, or choose another member with --limit.")
-        return etcd
+        if etcdutl:
+            binary_directory = os.path.dirname(os.path.realpath(etcdutl))
+            etcd = os.path.join(binary_directory, "etcd")
+            if os.path.exists(etcd):
+                return etcd
+        raise _host.HostError("This host lacks the etcd binaries. Run site, or choose another member with --limit.")
 
     def restore(self) -> int:
         """Restore the snapshot as the playbook restore does. Return the revision that it then has."""
         if _files.sha256_of(_drill_plan.SNAPSHOT) != self._params["sha256"]:
             raise SnapshotError("The snapshot was damaged on its way to this host. Run again.")
-        saved = self._info(_drill_plan.SNAPSHOT)
-        if problem := _snapshot_plan.version_problem(
-            "The snapshot", written=saved.version, program=self._etcdutl("version")
-        ):
+        saved = self._read_info(_drill_plan.SNAPSHOT)
+        problem = _snapshot_plan.version_problem(
+            "The snapshot", storage_version=saved.version, binary_version=self._run_etcdutl("version")
+        )
+        if problem:
             raise SnapshotError(problem)
-        self._etcdutl(*_drill_plan.restore_arguments(token=f"drill-{secrets.token_hex(8)}"))
-        restored = self._info(f"{_drill_plan.DATA}/member/snap/db")
+        self._run_etcdutl(*_drill_plan.restore_arguments(token=f"drill-{secrets.token_hex(8)}"))
+        restored = self._read_info(f"{_drill_plan.DATA}/member/snap/db")
         _snapshot_plan.check_restored(restored, saved)
         return restored.revision
 
-    def _info(self, path: str) -> _snapshot_plan.Info:
-        return _snapshot_plan.parse_info(self._etcdutl("snapshot", "status", path, "--write-out=json"))
+    def _read_info(self, path: str) -> _snapshot_plan.Info:
+        return _snapshot_plan.parse_info(self._run_etcdutl("snapshot", "status", path, "--write-out=json"))
 
-    def _etcdutl(self, *arguments: str) -> str:
-        done = _host.run([self._params["etcdutl"], *arguments], timeout=self._timeout, check=False)
-        if done.code != 0:
-            raise SnapshotError(f"'etcdutl {' '.join(arguments[:2])}' failed: {_model.cause_of(done.err)}.")
-        return done.out
+    def _run_etcdutl(self, *arguments: str) -> str:
+        result = _host.run([self._params["etcdutl"], *arguments], timeout=self._timeout, check=False)
+        if result.code != 0:
+            raise SnapshotError(f"'etcdutl {' '.join(arguments[:2])}' failed: {_model.cause_of(result.err)}.")
+        return result.out
 
     def read(self, revision: int) -> dict[str, Any]:
-        """Start etcd, count its objects, and read the values. Later revisions lack the keys whose leases expire."""
-        arguments = _drill_plan.server_arguments(**{name: self._params[name] for name in ("ca", "certificate", "key")})
+        """Start etcd, count its objects, and hash the requested values.
+
+        All are read at the revision of the restore, because later ones lack the keys whose leases expire.
+        """
+        at_revision = f"--rev={revision}"
+        server = self._start()
+        try:
+            listing = self._get(server, KUBERNETES_PREFIX, at_revision, "--prefix", "--keys-only", "--limit=1")
+            answers = {name: self._get(server, name, at_revision) for name in self._params["names"]}
+        finally:
+            server.kill()
+            server.wait()
+
+        digests = {}
+        for name, answer in answers.items():
+            if answer.get("kvs"):
+                value = base64.b64decode(answer["kvs"][0].get("value", ""))
+                digests[name] = hashlib.sha256(value).hexdigest()
+        return {"objects": listing.get("count", 0), "digests": digests}
+
+    def _start(self) -> subprocess.Popen[bytes]:
+        params = self._params
+        arguments = _drill_plan.server_arguments(ca=params["ca"], certificate=params["certificate"], key=params["key"])
         with open(_drill_plan.LOG, "wb") as log:
             # The module has no threads, which would make preexec_fn unsafe.
-            server = subprocess.Popen(  # pylint: disable=ansible-bad-function
-                [self.program(), *arguments],
+            return subprocess.Popen(  # pylint: disable=ansible-bad-function
+                [self.find_binary(), *arguments],
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
                 preexec_fn=_end_with_parent,
             )
-        try:
-            objects = self._get(server, OBJECTS, f"--rev={revision}", "--prefix", "--keys-only", "--limit=1").get(
-                "count", 0
-            )
-            found = {name: self._get(server, name, f"--rev={revision}").get("kvs") for name in self._params["names"]}
-        finally:
-            server.kill()
-            server.wait()
-        values = {name: base64.b64decode(pairs[0].get("value", "")) for name, pairs in found.items() if pairs}
-        return {
-            "objects": objects,
-            "digests": {name: hashlib.sha256(value).hexdigest() for name, value in values.items()},
-        }
 
     def _get(self, server: subprocess.Popen[bytes], name: str, *options: str) -> dict[str, Any]:
-        """The answer to a request, as soon as etcd has started."""
-        client, end = _client.EtcdClient(_client.Connection.of(self._params)), time.monotonic() + self._timeout
+        """Run C(etcdctl get), and retry until etcd has started."""
+        client = _client.EtcdClient(_client.Connection.from_params(self._params))
+        deadline = time.monotonic() + self._timeout
         # The certificate cannot name a socket. Only root can create one in this directory.
         arguments = ["get", name, *options, "--insecure-skip-tls-verify"]
         while True:
@@ -273,9 +291,18 @@ class ThrowawayEtcd:
                     ) from None
                 if not _model.is_transient(str(error)):
                     raise
-                if time.monotonic() > end:
+                if time.monotonic() > deadline:
                     raise _model.EtcdError(f"{error} It was tried for {self._timeout:g} s (drill_timeout).") from None
             time.sleep(_client.POLL_SECONDS)
+
+
+def _detach_from_ansible() -> None:
+    os.setsid()
+    os.chdir("/")
+    # Ansible waits until nothing holds the output of the module open.
+    for descriptor in os.listdir("/proc/self/fd"):
+        with contextlib.suppress(OSError):
+            os.close(int(descriptor))
 
 
 def _end_with_parent() -> None:
@@ -286,7 +313,7 @@ def _interrupt(number: int, _frame: object) -> None:
     raise _host.HostError(f"It was interrupted by {signal.Signals(number).name}.")
 
 
-def _stand_back() -> None:
+def _isolate_process() -> None:
     """Keep this process and its children from disturbing the member of the host."""
     environment = _drill_plan.environment(os.environ)
     os.environ.clear()
@@ -297,42 +324,54 @@ def _stand_back() -> None:
         file.write("1000")
 
 
-def drill(directory: Directory, params: dict[str, Any]) -> dict[str, Any]:
+def run_drill(directory: DrillDirectory, params: dict[str, Any]) -> dict[str, Any]:
+    """Restore the uploaded snapshot into a throwaway etcd, read it, and delete the directory."""
     if not os.path.exists(directory.snapshot):
         raise SnapshotError(f"{directory.snapshot} is gone, because nothing was sent for too long. Run again.")
     for number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
         signal.signal(number, _interrupt)
-    with directory.used_up(timeout=params["timeout"]):
-        _stand_back()
+    with directory.lock_and_remove(timeout=params["timeout"]):
+        _isolate_process()
         os.chdir(directory.path)
         try:
             etcd = ThrowawayEtcd(params)
-            return etcd.read(etcd.restore())
+            revision = etcd.restore()
+            return etcd.read(revision)
         finally:
             os.chdir("/")
 
 
+def prepare(directory: DrillDirectory, params: dict[str, Any], *, apply: bool) -> None:
+    """Check that this host has the binaries and the disk space, and create the empty file for the upload."""
+    ThrowawayEtcd(params).find_binary()
+    free = _files.free_bytes(directory.path) + directory.count_used_bytes()
+    problem = _drill_plan.room_problem(os.path.dirname(directory.path), size=params["size"], free=free)
+    if problem:
+        raise SnapshotError(problem)
+    if apply:
+        directory.create()
+        directory.remove_when_abandoned(after=params["abandoned_after"])
+
+
 def run(params: dict[str, Any], *, apply: bool) -> dict[str, Any]:
-    directory = Directory(params["directory"])
+    directory = DrillDirectory(params["directory"])
     if params["state"] == "drilled":
-        return {"changed": False, **(drill(directory, params) if apply else {})}
-    plan = [f"remove what an earlier drill has left in {directory.path}"] if os.path.exists(directory.path) else []
+        content = run_drill(directory, params) if apply else {}
+        return {"changed": False, **content}
+
+    plan = []
+    if os.path.exists(directory.path):
+        plan.append(f"remove what an earlier drill has left in {directory.path}")
     if apply:
         directory.remove(timeout=params["timeout"])
     if params["state"] == "prepared":
-        ThrowawayEtcd(params).program()
-        free = _files.free_bytes(directory.path) + directory.used_bytes()
-        if problem := _drill_plan.room_problem(os.path.dirname(directory.path), size=params["size"], free=free):
-            raise SnapshotError(problem)
-        if apply:
-            directory.create()
-            directory.remove_when_abandoned(after=params["abandoned_after"])
+        prepare(directory, params, apply=apply)
     return {"changed": bool(plan), "diff": _diff.of_plan(plan)}
 
 
 def main() -> None:
-    needs = [("state", "prepared", ["size"]), ("state", "drilled", ["sha256"])]
-    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=needs)
+    required_if = [("state", "prepared", ["size"]), ("state", "drilled", ["sha256"])]
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=required_if)
     with module.failing_on(_model.EtcdError, SnapshotError, _host.HostError, OSError):
         result = run(module.params, apply=not module.check_mode)
     module.exit_json(**result)

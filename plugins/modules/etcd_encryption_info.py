@@ -56,11 +56,11 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model
 
-PREFIX = "/registry/"
-PAGE = 500
+KUBERNETES_PREFIX = "/registry/"
+PAGE_SIZE = 500
 PAGE_SECONDS = 60.0
-ENCRYPTED = re.compile(rb"k8s:enc:[a-z0-9]+:v\d+:([^:]+):")
-PATH = re.compile(r"/registry/(services/[^/]+|[^/]*\.[^/]*/[^/]+|[^/]+)")
+ENCRYPTION_PREFIX = re.compile(rb"k8s:enc:[a-z0-9]+:v\d+:([^:]+):")
+RESOURCE_PATH = re.compile(r"/registry/(services/[^/]+|[^/]*\.[^/]*/[^/]+|[^/]+)")
 """The path of a resource. That of a custom resource starts with its group, which has a dot."""
 
 Counts = Counter[tuple[str, str]]
@@ -68,47 +68,58 @@ Counts = Counter[tuple[str, str]]
 
 
 def count(entries: Iterable[Mapping[str, Any]]) -> tuple[Counts, Optional[str]]:
-    """Count the values of a page. Also return the name after which the next page starts. It is None if no value of Kubernetes follows."""
-    found: Counts = Counter()
+    """Count the values of a page. Also return its last name, or None if no value of Kubernetes follows."""
+    counts: Counts = Counter()
     name = None
     for entry in entries:
         name = base64.b64decode(entry["key"]).decode("utf-8", "surrogateescape")
-        path = PATH.match(name)
-        if not path:
-            return found, None
-        key = ENCRYPTED.match(base64.b64decode(entry.get("value", "")))
-        found[path[1], key[1].decode() if key else ""] += 1
-    return found, name
+        resource = RESOURCE_PATH.match(name)
+        if not resource:
+            return counts, None
+        value = base64.b64decode(entry.get("value", ""))
+        encryption = ENCRYPTION_PREFIX.match(value)
+        key_name = encryption[1].decode() if encryption else ""
+        counts[resource[1], key_name] += 1
+    return counts, name
 
 
-def page(client: _client.EtcdClient, endpoint: str, start: str) -> tuple[Counts, Optional[str]]:
-    """Count the values of one page. Also return where the next page starts. It is None after the last page."""
-    arguments = ["get", start, "--from-key", f"--limit={PAGE}"]
-    entries = json.loads(client.control(arguments, endpoints=[endpoint], timeout=PAGE_SECONDS)).get("kvs") or []
-    found, last = count(entries)
+def read_page(client: _client.EtcdClient, endpoint: str, start: str) -> tuple[Counts, Optional[str]]:
+    """Count the values of one page. Also return where the next page starts, or None after the last page."""
+    arguments = ["get", start, "--from-key", f"--limit={PAGE_SIZE}"]
+    output = client.control(arguments, endpoints=[endpoint], timeout=PAGE_SECONDS)
+    entries = json.loads(output).get("kvs") or []
+    counts, last_name = count(entries)
+    if last_name is None or len(entries) != PAGE_SIZE:
+        return counts, None
     # A space sorts before all characters of a name, so the next page starts right after the last name.
-    return found, f"{last} " if last is not None and len(entries) == PAGE else None
+    return counts, f"{last_name} "
 
 
-def summary(found: Counts) -> dict[str, Any]:
-    keys: Counter[str] = Counter()
-    for (_path, key), values in found.items():
-        keys[key] += values
-    unencrypted = keys.pop("", 0)
-    return {"keys": dict(keys), "unencrypted": unencrypted, "paths": sorted({path for path, key in found if key})}
+def summary(counts: Counts) -> dict[str, Any]:
+    """Build the result of the module."""
+    values_by_key: Counter[str] = Counter()
+    encrypted_paths = set()
+    unencrypted = 0
+    for (path, key_name), number in counts.items():
+        if key_name:
+            values_by_key[key_name] += number
+            encrypted_paths.add(path)
+        else:
+            unencrypted += number
+    return {"keys": dict(values_by_key), "unencrypted": unencrypted, "paths": sorted(encrypted_paths)}
 
 
 def main() -> None:
     module = _module.HostModule(argument_spec=_client.ETCD_ARGUMENTS, supports_check_mode=True)
-    found: Counts = Counter()
-    start: Optional[str] = PREFIX
+    totals: Counts = Counter()
+    start: Optional[str] = KUBERNETES_PREFIX
     with module.failing_on(_model.EtcdError, ValueError, prefix="Reading the values of Kubernetes from etcd failed"):
-        client = _client.EtcdClient(_client.Connection.of(module.params))
+        client = _client.EtcdClient(_client.Connection.from_params(module.params))
         endpoint = client.quorum_endpoint()
         while start:
-            counts, start = page(client, endpoint, start)
-            found += counts
-    module.exit_json(changed=False, **summary(found))
+            counts, start = read_page(client, endpoint, start)
+            totals += counts
+    module.exit_json(changed=False, **summary(totals))
 
 
 if __name__ == "__main__":

@@ -129,13 +129,14 @@ class EtcdInfo:
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
         self.alarms: list[str] = []
-        self._client = _client.EtcdClient(_client.Connection.of(params))
+        self._client = _client.EtcdClient(_client.Connection.from_params(params))
 
     def read(self) -> dict[str, Any]:
+        """Wait for the cluster to answer, and return the result of the module."""
         cluster: Optional[_model.Cluster] = None
         failure = ""
 
-        def responds() -> bool:
+        def try_to_read() -> bool:
             nonlocal cluster, failure
             try:
                 cluster = self._client.cluster()
@@ -143,14 +144,17 @@ class EtcdInfo:
                 failure = str(error)
             return cluster is not None
 
-        _host.wait_until(responds, timeout=self._params["wait"], poll=_client.POLL_SECONDS)
+        _host.wait_until(try_to_read, timeout=self._params["wait"], poll=_client.POLL_SECONDS)
         if cluster is not None:
-            self.alarms = cluster.alarms_in_words()
+            self.alarms = cluster.describe_alarms()
             return {"reachable": True, **_client.describe(cluster)}
         if self._params["required"]:
             raise _model.EtcdError(failure)
-        own = self._params["own_member"]
-        return {"reachable": False, "cause": failure, **({"damage": _damage.observe(**own)} if own else {})}
+        result = {"reachable": False, "cause": failure}
+        member = self._params["own_member"]
+        if member:
+            result["damage"] = _damage.observe(member["unit"], directory=member["directory"], log=member.get("log"))
+        return result
 
 
 def main() -> None:

@@ -108,11 +108,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
-WHEN = ["needed", "always", "never"]
+WHEN_CHOICES = ["needed", "always", "never"]
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
-    "compact": {"type": "str", "choices": WHEN, "default": "needed"},
-    "defragment": {"type": "str", "choices": WHEN, "default": "needed"},
+    "compact": {"type": "str", "choices": WHEN_CHOICES, "default": "needed"},
+    "defragment": {"type": "str", "choices": WHEN_CHOICES, "default": "needed"},
     "downtime": {"type": "int", "default": 0},
     "free": {"type": "dict", "default": {}},
     "minimum_bytes": {"type": "int", "default": 104857600},
@@ -128,7 +128,7 @@ class EtcdMaintenance:
 
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
-        self._client = _client.EtcdClient(_client.Connection.of(params))
+        self._client = _client.EtcdClient(_client.Connection.from_params(params))
         self._options = _maintenance_plan.Options(
             compact=params["compact"],
             defragment=params["defragment"],
@@ -136,9 +136,10 @@ class EtcdMaintenance:
             minimum=params["minimum_bytes"],
             retain=params["retain_revisions"],
         )
-        self._free = {name: int(free) for name, free in params["free"].items()}
-        self.before = self.cluster = self._client.cluster()
-        self.steps = _maintenance_plan.plan(self.cluster, self._options, self._free)
+        self._free_bytes = {name: int(free) for name, free in params["free"].items()}
+        self.cluster = self._client.cluster()
+        self._cluster_before = self.cluster
+        self.steps = _maintenance_plan.plan(self.cluster, self._options, self._free_bytes)
 
     def apply(self) -> None:
         for step in self.steps:
@@ -156,16 +157,16 @@ class EtcdMaintenance:
     def _disarm(self, step: _maintenance_plan.MaintenanceStep) -> None:
         """Disarm all alarms. etcdctl cannot disarm a single one, so first check that no new alarm has to stay."""
 
-        def ended() -> bool:
+        def is_disarmed() -> bool:
             self.cluster = self._client.cluster()
             _maintenance_plan.refuse_corruption(self.cluster)
             return not self.cluster.alarms
 
-        if ended():
+        if is_disarmed():
             return
         if step.verb == _maintenance_plan.DISARM:
-            self._refuse_full()
-        self._client.retry(["alarm", "disarm"], timeout=self._params["wait"], done=ended)
+            self._refuse_if_still_full()
+        self._client.retry(["alarm", "disarm"], timeout=self._params["wait"], done=is_disarmed)
 
     def _compact(self, revision: int) -> None:
         try:
@@ -177,62 +178,59 @@ class EtcdMaintenance:
 
     def _defragment(self, identity: int) -> None:
         member = self._wait_until_allowed(identity)
-        _maintenance_plan.refuse_without_room(self.cluster, [identity], self._free)
+        _maintenance_plan.refuse_without_room(self.cluster, [identity], self._free_bytes)
         transferee = _member_plan.transferee(self.cluster, member.name)
         if transferee and _maintenance_plan.transfers_leadership(self.cluster, member):
             self._client.move_leader(transferee.identity, timeout=max(self._params["wait"], _client.COMMAND_SECONDS))
         self._client.control(["defrag"], endpoints=member.clients[:1], timeout=self._params["timeout"])
-        if member.learner:
-            return
-        seen = self._client.wait_for(
-            lambda now: self._confirm(now, member.label).allowed, timeout=self._params["timeout"]
-        )
-        if seen is None or not self._confirm(seen, member.label).allowed:
-            cause = self._confirm(seen, member.label).explanation if seen else "The cluster does not respond."
-            raise _model.EtcdError(
-                f"{member.label} did not recover after it was defragmented: {cause} The other members were not defragmented."
-            )
+        if not member.learner:
+            self._wait_until_recovered(member)
 
     def _wait_until_allowed(self, identity: int) -> _model.Member:
         """Wait until this member may be blocked, and return its current entry. The rules are those for a restart."""
-        member = self.cluster.by_id(identity)
+        member = self.cluster.find_member(identity)
         label = member.label if member else f"{identity:x}"
 
         def decide(cluster: _model.Cluster) -> _quorum.Decision:
             return _quorum.may_restart(_member_plan.peers_of(cluster), label, downtime=self._params["downtime"])
 
-        seen = self._client.wait_for(lambda now: decide(now).allowed, timeout=self._params["wait"])
-        if seen is None or not decide(seen).allowed:
+        cluster = self._client.wait_for(lambda state: decide(state).allowed, timeout=self._params["wait"])
+        if cluster is None or not decide(cluster).allowed:
+            cause = decide(cluster).explanation if cluster else "the cluster does not respond."
+            raise _model.EtcdError(f"{label} was not defragmented, because this blocks the member: {cause}")
+        self.cluster = cluster
+        return next(member for member in cluster.members if member.identity == identity)
+
+    def _wait_until_recovered(self, member: _model.Member) -> None:
+        def decide(cluster: _model.Cluster) -> _quorum.Decision:
+            alarms = cluster.describe_alarms(ignore=[_model.NOSPACE])
+            return _quorum.confirm(_member_plan.peers_of(cluster), member.label, alarms)
+
+        cluster = self._client.wait_for(lambda state: decide(state).allowed, timeout=self._params["timeout"])
+        if cluster is None or not decide(cluster).allowed:
+            cause = decide(cluster).explanation if cluster else "The cluster does not respond."
             raise _model.EtcdError(
-                f"{label} was not defragmented, because this blocks the member: {decide(seen).explanation if seen else 'the cluster does not respond.'}"
+                f"{member.label} did not recover after it was defragmented: "
+                f"{cause} The other members were not defragmented."
             )
-        self.cluster = seen
-        return next(member for member in seen.members if member.identity == identity)
 
-    @staticmethod
-    def _confirm(cluster: _model.Cluster, name: str) -> _quorum.Decision:
-        return _quorum.confirm(_member_plan.peers_of(cluster), name, cluster.alarms_in_words([_model.NOSPACE]))
-
-    def _refuse_full(self) -> None:
+    def _refuse_if_still_full(self) -> None:
         full = _maintenance_plan.still_full(self.cluster)
         if full:
             raise _model.EtcdError(
-                f"The database of {', '.join(full)} is still full after the maintenance, so the alarm stays. Delete what fills it, or raise the quota "
-                "(etcd_quota_bytes, at most 8 GiB, then the playbook site), and run again."
+                f"The database of {', '.join(full)} is still full after the maintenance, so the alarm stays. "
+                "Delete what fills it, or raise the quota (etcd_quota_bytes, at most 8 GiB, then the playbook site), "
+                "and run again."
             )
 
-    def diff(self) -> dict[str, Any]:
-        return {
-            "before": _table(self.before),
-            "after": "".join(f"{step}\n" for step in self.steps) + _table(self.cluster),
-        }
+    def build_diff(self) -> dict[str, Any]:
+        steps = "".join(f"{step}\n" for step in self.steps)
+        return {"before": _format_sizes(self._cluster_before), "after": steps + _format_sizes(self.cluster)}
 
 
-def _table(cluster: _model.Cluster) -> str:
-    statuses = ((member, cluster.of(member).status) for member in cluster.members)
-    return "".join(
-        f"{member.label}: {status.size} bytes, {status.used} used\n" for member, status in statuses if status
-    )
+def _format_sizes(cluster: _model.Cluster) -> str:
+    members = cluster.list_members_with_status()
+    return "".join(f"{member.label}: {status.size} bytes, {status.used} used\n" for member, status in members)
 
 
 def main() -> None:
@@ -245,7 +243,7 @@ def main() -> None:
             maintenance.apply()
     plan = [str(step) for step in maintenance.steps]
     module.exit_json(
-        changed=bool(plan), plan=plan, cluster=_client.describe(maintenance.cluster), diff=maintenance.diff()
+        changed=bool(plan), plan=plan, cluster=_client.describe(maintenance.cluster), diff=maintenance.build_diff()
     )
 
 

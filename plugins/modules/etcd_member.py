@@ -165,6 +165,7 @@ cluster:
 """
 
 import os
+from collections.abc import Callable
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
@@ -199,10 +200,10 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 # No correct plan needs more changes. The limit ends a plan that would run forever.
-MOST_STEPS = 12
+MAX_STEPS = 12
 
 # etcd itself requires that a quorum has been connected for this time before it accepts a change.
-SETTLED_SECONDS = 5.0
+STABLE_SECONDS = 5.0
 
 
 class EtcdMember:
@@ -210,69 +211,79 @@ class EtcdMember:
 
     def __init__(self, params: dict[str, Any], *, check_mode: bool = False) -> None:
         self._params = params
-        self._assumed: list[str] = params["assume_healthy"] if check_mode else []
-        self._client = _client.EtcdClient(_client.Connection.of(params))
+        self._assumed_healthy: list[str] = params["assume_healthy"] if check_mode else []
+        self._client = _client.EtcdClient(_client.Connection.from_params(params))
         self.cluster: Optional[_model.Cluster] = None
         self.moved_to: Optional[str] = None
 
     def needs_earlier_tasks(self) -> bool:
-        """Whether the cluster can give no plan, because check mode has not started its members or has not added this one."""
-        if not self._assumed:
+        """Return whether no plan can be made, because check mode has not started the members or added this one."""
+        if not self._assumed_healthy:
             return False
         if not self._client.reachable():
             return True
-        return self._params["name"] in self._assumed and not _member_plan.entries_of(
-            self._client.cluster(), self._params["name"], ()
-        )
+        name = self._params["name"]
+        if name not in self._assumed_healthy:
+            return False
+        return not _member_plan.entries_of(self._client.cluster(), name, ())
 
     def plan(self) -> list[_member_plan.MemberStep]:
         """Plan the steps from the current state of the cluster. Wait until they are safe."""
         steps: Optional[list[_member_plan.MemberStep]] = None
         problem: Optional[Exception] = None
 
-        def safe() -> bool:
+        def try_to_plan() -> bool:
             nonlocal steps, problem
             try:
-                steps = self._plan()
+                steps = self._plan_once()
             except (_member_plan.Refused, _model.EtcdError) as error:
                 problem = error
             return steps is not None
 
-        _host.wait_until(safe, timeout=self._params["wait"], poll=_client.POLL_SECONDS)
+        _host.wait_until(try_to_plan, timeout=self._params["wait"], poll=_client.POLL_SECONDS)
         if isinstance(problem, _member_plan.NotYet) and steps is None:
-            _host.wait_until(safe, timeout=self._params["timeout"], poll=_client.POLL_SECONDS)
+            _host.wait_until(try_to_plan, timeout=self._params["timeout"], poll=_client.POLL_SECONDS)
         if steps is None:
             raise problem or _model.EtcdError("The cluster could not be read.")
         return steps
 
-    def _plan(self) -> list[_member_plan.MemberStep]:
-        params, name, peers = self._params, self._params["name"], tuple(self._params["peer_urls"])
+    def _plan_once(self) -> list[_member_plan.MemberStep]:
+        params = self._params
+        name = params["name"]
+        peer_urls = tuple(params["peer_urls"])
         if params["state"] == "cleared":
             return _member_plan.clear(self._host())
-        self.cluster = cluster = self._client.cluster()
+
+        self.cluster = self._client.cluster()
         if params["state"] == "absent":
-            cleared = self._host() if params["clear"] else None
-            return _member_plan.leave(cluster, name, peers, force=params["force"], cleared=cleared)
+            host_to_clear = self._host() if params["clear"] else None
+            return _member_plan.leave(self.cluster, name, peer_urls, force=params["force"], cleared=host_to_clear)
         if params["state"] == "present":
-            return _member_plan.promote(cluster, name, peers)
-        cluster = _member_plan.assuming_healthy(cluster, self._assumed)
-        join = _member_plan.rejoin if params["rejoin"] else _member_plan.join
-        return join(
-            cluster, self._host(), wanted=params["members"], replaces=params["replaces"], spares=params["spares"]
-        )
+            return _member_plan.promote(self.cluster, name, peer_urls)
+
+        cluster = _member_plan.assuming_healthy(self.cluster, self._assumed_healthy)
+        host = self._host()
+        planner = _member_plan.rejoin if params["rejoin"] else _member_plan.join
+        return planner(cluster, host, wanted=params["members"], replaces=params["replaces"], spares=params["spares"])
 
     def _host(self) -> _member_plan.Host:
-        params, unit = self._params, self._params["unit"]
-        state = _crash_loops.read_states([unit])[unit] if unit else None
-        running = state is not None and not state.ended
-        crashes = state is not None and state.active == CRASH_LOOP
-        in_use = _client.data_in_use(state.pid) if state and state.pid else _member_plan.Data()
+        """Observe the unit and the data of etcd on this host."""
+        params = self._params
+        unit = params["unit"]
+        running = False
+        crashes = False
+        in_use = _member_plan.Data()
+        if unit:
+            state = _crash_loops.read_states([unit])[unit]
+            running = not state.ended
+            crashes = state.active == CRASH_LOOP
+            if state.pid:
+                in_use = _client.data_in_use(state.pid)
+
         data = _client.data_of(params["data_directory"], log=params["log_directory"])
-        damage = (
-            _damage.observe(unit, directory=params["data_directory"], log=params["log_directory"])
-            if params["rejoin"]
-            else ""
-        )
+        damage = ""
+        if params["rejoin"]:
+            damage = _damage.observe(unit, directory=params["data_directory"], log=params["log_directory"])
         return _member_plan.Host(
             params["name"],
             tuple(params["peer_urls"]),
@@ -286,91 +297,108 @@ class EtcdMember:
     def apply_all(self) -> list[str]:
         """Apply the first step of the plan, then plan again, until no step is left. Return the steps that were done."""
         done: list[str] = []
-        while steps := self.plan():
-            if len(done) >= MOST_STEPS:
-                raise _model.EtcdError(f"The plan was still not finished after {MOST_STEPS} changes: {' '.join(done)}")
+        while True:
+            steps = self.plan()
+            if not steps:
+                return done
+            if len(done) >= MAX_STEPS:
+                raise _model.EtcdError(f"The plan was still not finished after {MAX_STEPS} changes: {' '.join(done)}")
             self._apply(steps[0])
             done.append(str(steps[0]))
-        return done
 
     def _apply(self, step: _member_plan.MemberStep) -> None:
-        params, member_id = self._params, f"{step.member:x}"
-        peers = f"--peer-urls={','.join(params['peer_urls'])}"
+        params = self._params
+        member_id = f"{step.member:x}"
+        peer_urls_flag = f"--peer-urls={','.join(params['peer_urls'])}"
         if step.verb == _member_plan.STOP:
             _units.systemctl("stop", params["unit"])
         elif step.verb == _member_plan.BACK_UP:
-            # A log in another directory belongs to the data. If it stayed, the next start would use it.
-            moved = [
-                _files.back_up(path)
-                for path in (os.path.join(params["data_directory"], "member"), params["log_directory"])
-                if path
-            ]
-            self.moved_to = next((path for path in moved if path), None)
+            self._back_up_data()
         elif step.verb == _member_plan.REMOVE:
-            self._retry(["member", "remove", member_id], lambda: self._client.cluster().by_id(step.member) is None)
+            self._retry(["member", "remove", member_id], done=lambda: self._is_removed(step.member))
         elif step.verb == _member_plan.ADD:
-            self._retry(["member", "add", params["name"], "--learner", peers], self._is_added)
+            self._retry(["member", "add", params["name"], "--learner", peer_urls_flag], done=self._is_added)
         elif step.verb == _member_plan.UPDATE:
-            self._retry(["member", "update", member_id, peers], lambda: False)
+            self._retry(["member", "update", member_id, peer_urls_flag], done=lambda: False)
         elif step.verb == _member_plan.MOVE_LEADER:
             self._client.move_leader(step.member, timeout=params["timeout"])
         else:
             self._promote(step.member)
 
+    def _back_up_data(self) -> None:
+        data_backup = _files.back_up(os.path.join(self._params["data_directory"], "member"))
+        log_backup = None
+        # A log in another directory belongs to the data. If it stayed, the next start would use it.
+        if self._params["log_directory"]:
+            log_backup = _files.back_up(self._params["log_directory"])
+        self.moved_to = data_backup or log_backup
+
     def _promote(self, identity: int) -> None:
-        def lives(cluster: _model.Cluster) -> bool:
-            member = cluster.by_id(identity)
-            return member is not None and cluster.of(member).live
+        """Wait until a learner responds, promote it, and wait until it is ready as a voter."""
+
+        def is_live(cluster: _model.Cluster) -> bool:
+            member = cluster.find_member(identity)
+            return member is not None and cluster.get_health(member).live
 
         timeout = self._params["timeout"]
-        cluster = self._client.wait_for(lives, timeout=timeout)
-        entry = cluster.by_id(identity) if cluster else None
-        if cluster is None or entry is None or not lives(cluster):
-            cause = cluster.of(entry).cause if cluster and entry else "the member list could not be read"
+        cluster = self._client.wait_for(is_live, timeout=timeout)
+        entry = cluster.find_member(identity) if cluster else None
+        if cluster is None or entry is None or not is_live(cluster):
+            label = entry.label if entry else f"{identity:x}"
+            cause = cluster.get_health(entry).cause if cluster and entry else "the member list could not be read"
             raise _model.EtcdError(
-                f"{entry.label if entry else f'{identity:x}'} was not promoted: it did not respond within {timeout:g} s ({cause}). It stays a learner, so the "
-                "quorum has not changed. Check etcd on its host and run again."
+                f"{label} was not promoted: it did not respond within {timeout:g} s ({cause}). "
+                "It stays a learner, so the quorum has not changed. Check etcd on its host and run again."
             )
-        self._retry(["member", "promote", f"{identity:x}"], lambda: self._is_voter(identity), of_leader=True)
-        self._settle(
-            entry.label,
-            0.0 if _member_plan.completes_cluster(cluster, identity, self._params["members"]) else SETTLED_SECONDS,
-        )
 
-    def _settle(self, name: str, seconds: float) -> None:
-        """Wait until a new voter has been ready for this time without a break. etcd checks only a quorum, which may not include the new voter."""
-        cause, timeout = "", self._params["timeout"]
+        self._retry(["member", "promote", f"{identity:x}"], done=lambda: self._is_voter(identity), to_leader=True)
+        is_last = _member_plan.completes_cluster(cluster, identity, self._params["members"])
+        stable_seconds = 0.0 if is_last else STABLE_SECONDS
+        self._wait_until_stable(entry.label, stable_seconds)
 
-        def ready() -> bool:
+    def _wait_until_stable(self, name: str, seconds: float) -> None:
+        """Wait until a new voter has been ready for this time without a break.
+
+        etcd checks only a quorum, which may not include the new voter.
+        """
+        cause = ""
+        timeout = self._params["timeout"]
+
+        def is_ready() -> bool:
             nonlocal cause
             try:
-                decision = _quorum.confirm(_member_plan.peers_of(self._client.cluster()), name)
+                cluster = self._client.cluster()
             except _model.EtcdError as error:
                 cause = str(error)
                 return False
-            cause = cause if decision.allowed else decision.explanation
+            decision = _quorum.confirm(_member_plan.peers_of(cluster), name)
+            if not decision.allowed:
+                cause = decision.explanation
             return decision.allowed
 
-        if not _host.wait_until(ready, timeout=timeout + seconds, poll=_client.POLL_SECONDS, lasting=seconds):
+        if not _host.wait_until(is_ready, timeout=timeout + seconds, poll=_client.POLL_SECONDS, lasting=seconds):
             without_break = f" for {seconds:g} s without a break" if seconds else ""
             raise _model.EtcdError(
-                f"{name} was promoted, but within {timeout + seconds:g} s it was not ready{without_break}. Seen last: {cause} Check etcd on its host "
-                "before you change anything else."
+                f"{name} was promoted, but within {timeout + seconds:g} s it was not ready{without_break}. "
+                f"Seen last: {cause} Check etcd on its host before you change anything else."
             )
 
-    def _retry(self, arguments: list[str], done: Any, *, of_leader: bool = False) -> None:
-        self._client.retry(arguments, timeout=self._params["timeout"], done=done, of_leader=of_leader)
+    def _retry(self, arguments: list[str], *, done: Callable[[], bool], to_leader: bool = False) -> None:
+        self._client.retry(arguments, timeout=self._params["timeout"], done=done, to_leader=to_leader)
+
+    def _is_removed(self, identity: int) -> bool:
+        return self._client.cluster().find_member(identity) is None
 
     def _is_added(self) -> bool:
         peers = self._params["peer_urls"]
         return any(set(member.peers) == set(peers) for member in self._client.cluster().members)
 
     def _is_voter(self, identity: int) -> bool:
-        entry = self._client.cluster().by_id(identity)
+        entry = self._client.cluster().find_member(identity)
         return entry is not None and not entry.learner
 
     def initial_cluster(self, steps: list[_member_plan.MemberStep]) -> str:
-        """Value of C(initial-cluster) for the first start. In check mode, as it will be after the steps."""
+        """Build the value of C(--initial-cluster) for the first start, as it will be after these pending steps."""
         if self.cluster is None:
             return ""
         return _member_plan.initial_cluster(
@@ -378,26 +406,26 @@ class EtcdMember:
         )
 
 
-def _members_diff(before: Optional[_model.Cluster], after: Optional[_model.Cluster], plan: list[str]) -> dict[str, str]:
-    """The member list before and after the task. In check mode, the planned steps."""
-    texts = [
-        "".join(
-            f"{member.label} {'learner' if member.learner else 'voter'} {' '.join(member.peers)}\n"
-            for member in one.members
-        )
-        if one
-        else ""
-        for one in (before, after)
-    ]
-    return {
-        "before_header": "members",
-        "after_header": "members",
-        "before": texts[0],
-        "after": texts[1] if texts[0] != texts[1] else texts[1] + "".join(f"# {line}\n" for line in plan),
-    }
+def _format_members(cluster: Optional[_model.Cluster]) -> str:
+    if cluster is None:
+        return ""
+    lines = []
+    for member in cluster.members:
+        role = "learner" if member.learner else "voter"
+        lines.append(f"{member.label} {role} {' '.join(member.peers)}\n")
+    return "".join(lines)
 
 
-def predict(module: _module.HostModule) -> None:
+def _build_diff(before: Optional[_model.Cluster], after: Optional[_model.Cluster], plan: list[str]) -> dict[str, str]:
+    """Show the member list before and after the task. If it is unchanged, as in check mode, show the steps."""
+    before_text = _format_members(before)
+    after_text = _format_members(after)
+    if after_text == before_text:
+        after_text += "".join(f"# {line}\n" for line in plan)
+    return {"before_header": "members", "after_header": "members", "before": before_text, "after": after_text}
+
+
+def exit_with_prediction(module: _module.HostModule) -> None:
     """Exit with the expected result in check mode, if the cluster cannot be asked."""
     params = module.params
     plan = _member_plan.check_mode_steps(
@@ -419,19 +447,23 @@ def main() -> None:
     ):
         previews_join = module.check_mode and module.params["state"] in ("learner", "present")
         if previews_join and (not os.path.exists(module.params["certificate"]) or member.needs_earlier_tasks()):
-            predict(module)
+            exit_with_prediction(module)
         steps = member.plan()
         before = member.cluster
-        plan = [str(step) for step in steps] if module.check_mode else member.apply_all() if steps else []
+        plan = [str(step) for step in steps]
+        if steps and not module.check_mode:
+            plan = member.apply_all()
+
+    pending_steps = steps if module.check_mode else []
     result: dict[str, Any] = {
         "changed": bool(plan),
         "plan": plan,
-        "initial_cluster": member.initial_cluster(steps if module.check_mode else []),
+        "initial_cluster": member.initial_cluster(pending_steps),
     }
     if member.moved_to:
         result["data_moved_to"] = member.moved_to
     cluster = _client.describe(member.cluster) if member.cluster else {}
-    module.exit_json(cluster=cluster, diff=_members_diff(before, member.cluster, plan), **result)
+    module.exit_json(cluster=cluster, diff=_build_diff(before, member.cluster, plan), **result)
 
 
 if __name__ == "__main__":

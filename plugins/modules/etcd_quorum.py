@@ -190,65 +190,51 @@ class EtcdQuorum:
     def __init__(self, params: dict[str, Any], *, check_mode: bool = False) -> None:
         self._params = params
         self._check_mode = check_mode
-        self._assumed: list[str] = params["assume_healthy"] if check_mode else []
-        self._client = _client.EtcdClient(_client.Connection.of(params))
+        self._assumed_healthy: list[str] = params["assume_healthy"] if check_mode else []
+        self._client = _client.EtcdClient(_client.Connection.from_params(params))
         self._cluster: Optional[_model.Cluster] = None
 
     def answer(self) -> dict[str, Any]:
         """Check until the action is allowed, or the time is over."""
         result: dict[str, Any] = {}
 
-        def allowed() -> bool:
+        def is_allowed() -> bool:
             nonlocal result
             result = self._check_once()
             return bool(result["allowed"])
 
-        _host.wait_until(allowed, timeout=self._params["wait"], poll=_client.POLL_SECONDS)
+        _host.wait_until(is_allowed, timeout=self._params["wait"], poll=_client.POLL_SECONDS)
         return result
 
     def transfer_leadership(self, *, apply: bool) -> Optional[str]:
-        """Move the leadership away from a member that may be stopped. Return the name of the new leader, or None if nothing has to be moved."""
-        if (
-            not self._params["transfer_leadership"]
-            or self._params["action"] != _quorum.RESTART
-            or self._cluster is None
-        ):
+        """Move leadership away from a member that may be stopped. Return the name of the new leader, if any."""
+        is_requested = self._params["transfer_leadership"] and self._params["action"] == _quorum.RESTART
+        if not is_requested or self._cluster is None:
             return None
         transferee = _member_plan.transferee(self._cluster, self._params["name"])
-        if transferee is not None and apply:
+        if transferee is None:
+            return None
+        if apply:
             self._client.move_leader(transferee.identity, timeout=max(self._params["wait"], _client.COMMAND_SECONDS))
-        return transferee.name if transferee else None
+        return transferee.name
 
     def _check_once(self) -> dict[str, Any]:
-        name, unit = self._params["name"], self._params["unit"]
-        if self._params["action"] == _quorum.CONNECT:
-            return self._connect()
-        if unit and self._params["action"] == _quorum.RESTART and not self._runs(unit):
-            return {
-                "allowed": True,
-                "explanation": f"{name} may be started: {unit} does not run on this host, so nothing is stopped.",
-            }
-        if unit and self._check_mode and self._params["action"] == _quorum.CONFIRM and not self._runs(unit):
-            return {
-                "allowed": True,
-                "explanation": f"In check mode {unit} was not started on this host, so there is nothing to confirm.",
-            }
-        if name in self._assumed and self._params["action"] == _quorum.CONFIRM:
-            return {
-                "allowed": True,
-                "explanation": f"In check mode {name} was not started or restarted, so there is nothing to confirm.",
-            }
-        if self._assumed and not self._client.reachable():
-            return {
-                "allowed": True,
-                "explanation": f"In check mode {', '.join(self._assumed)} was not started, so etcd cannot be asked.",
-            }
+        action = self._params["action"]
+        name = self._params["name"]
+        if action == _quorum.CONNECT:
+            return self._check_connection()
+        exemption = self._find_exemption()
+        if exemption:
+            return {"allowed": True, "explanation": exemption}
+
         self._cluster = None
         try:
-            self._cluster = cluster = self._client.cluster()
+            cluster = self._client.cluster()
         except _model.EtcdError as error:
-            return {"allowed": False, "explanation": f"{self._params['action']} of {name} is not allowed: {error}"}
-        decision = self._decide(_member_plan.assuming_healthy(cluster, self._assumed))
+            return {"allowed": False, "explanation": f"{action} of {name} is not allowed: {error}"}
+        self._cluster = cluster
+
+        decision = self._decide(_member_plan.assuming_healthy(cluster, self._assumed_healthy))
         leader = cluster.leader
         return {
             "allowed": decision.allowed,
@@ -258,15 +244,34 @@ class EtcdQuorum:
             "cluster": _client.describe(cluster),
         }
 
-    def _connect(self) -> dict[str, Any]:
+    def _find_exemption(self) -> str:
+        """Return why the action is allowed whatever the state of the cluster is, or an empty string."""
+        action = self._params["action"]
+        name = self._params["name"]
+        unit = self._params["unit"]
+        if action == _quorum.RESTART and unit and not self._runs(unit):
+            return f"{name} may be started: {unit} does not run on this host, so nothing is stopped."
+        if action == _quorum.CONFIRM:
+            if self._check_mode and unit and not self._runs(unit):
+                return f"In check mode {unit} was not started on this host, so there is nothing to confirm."
+            if name in self._assumed_healthy:
+                return f"In check mode {name} was not started or restarted, so there is nothing to confirm."
+        if self._assumed_healthy and not self._client.reachable():
+            return f"In check mode {', '.join(self._assumed_healthy)} was not started, so etcd cannot be asked."
+        return ""
+
+    def _check_connection(self) -> dict[str, Any]:
         try:
-            return {"allowed": True, "explanation": f"{self._client.quorum_endpoint()} answers through the quorum."}
+            endpoint = self._client.quorum_endpoint()
         except _model.EtcdError as error:
             return {"allowed": False, "explanation": str(error)}
+        return {"allowed": True, "explanation": f"{endpoint} answers through the quorum."}
 
     def _decide(self, cluster: _model.Cluster) -> _quorum.Decision:
-        action, name = self._params["action"], self._params["name"]
-        peers, alarms = _member_plan.peers_of(cluster), cluster.alarms_in_words(self._params["ignore_alarms"])
+        action = self._params["action"]
+        name = self._params["name"]
+        peers = _member_plan.peers_of(cluster)
+        alarms = cluster.describe_alarms(self._params["ignore_alarms"])
         if action == _quorum.REMOVE:
             return _quorum.may_remove_all(peers, [name, *self._params["also_leaving"]], force=self._params["force"])
         if action == _quorum.ADD:
@@ -292,7 +297,9 @@ def main() -> None:
         result = guard.answer()
         if module.params["required"] and not result["allowed"]:
             module.fail_json(msg=result["explanation"], **result)
-        transferee = guard.transfer_leadership(apply=not module.check_mode) if result["allowed"] else None
+        transferee = None
+        if result["allowed"]:
+            transferee = guard.transfer_leadership(apply=not module.check_mode)
     if transferee:
         result["new_leader"] = transferee
     module.exit_json(changed=transferee is not None, **result)

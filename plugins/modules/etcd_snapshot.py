@@ -160,7 +160,6 @@ data_moved_to:
   type: str
 """
 
-import functools
 import os
 import shutil
 from typing import Any, Optional
@@ -191,7 +190,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "unit": {"type": "str", "default": "etcd.service"},
 }
 
-RECORD = "restored.json"
+RECORD_FILE = "restored.json"
 
 
 class EtcdSnapshot:
@@ -200,7 +199,7 @@ class EtcdSnapshot:
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
         self.path: str = params["path"]
-        self.directory: str = params["data_directory"] or _model.DATA_DIRECTORY
+        self.data_directory: str = params["data_directory"] or _model.DATA_DIRECTORY
         self.facts: Optional[dict[str, Any]] = None
         self.moved_to: Optional[str] = None
         self.removed: list[str] = []
@@ -208,48 +207,49 @@ class EtcdSnapshot:
     # --- verified ---
 
     def verify(self, path: str) -> dict[str, Any]:
-        """What the snapshot contains. Raise an error if it is not valid."""
+        """Check a snapshot and return its properties. Raise an error if it is not valid."""
         if not os.path.isfile(path):
             raise _snapshot_plan.SnapshotError(f"There is no snapshot {path} on this host.")
         size = os.path.getsize(path)
         # Check the digest before etcdutl runs. etcdutl can accept a truncated database.
-        digests = _digests(path, size) if _snapshot_plan.has_digest(size) else None
+        digests = _read_digests(path, size) if _snapshot_plan.has_digest(size) else None
         problem = _snapshot_plan.file_problem(path, digests)
         if problem or digests is None:
             raise _snapshot_plan.SnapshotError(problem)
-        info = self._info(path)
-        facts = {
+        info = self._read_info(path)
+        return {
             "revision": info.revision,
             "keys": info.keys,
             "size": info.size,
             "version": info.version,
             "hash": info.digest,
+            "sha256": digests.whole,
         }
-        return {**facts, "sha256": digests.whole}
 
-    def refuse_a_newer_version(self) -> None:
+    def check_version(self) -> None:
         """Raise an error if a later minor version of etcd wrote the snapshot than this host has."""
-        program = _host.run([self._params["etcdutl"], "version"], timeout=self._params["timeout"]).out
+        storage_version = (self.facts or {}).get("version", "")
+        binary_version = _host.run([self._params["etcdutl"], "version"], timeout=self._params["timeout"]).out
         problem = _snapshot_plan.version_problem(
-            self.path, written=(self.facts or {}).get("version", ""), program=program
+            self.path, storage_version=storage_version, binary_version=binary_version
         )
         if problem:
             raise _snapshot_plan.SnapshotError(problem)
 
-    def _info(self, path: str) -> _snapshot_plan.Info:
-        done = _host.run(
+    def _read_info(self, path: str) -> _snapshot_plan.Info:
+        result = _host.run(
             [self._params["etcdutl"], "snapshot", "status", path, "--write-out=json"],
             timeout=self._params["timeout"],
             check=False,
         )
-        if done.code != 0:
-            raise _snapshot_plan.SnapshotError(f"{path} is not a valid snapshot: {_model.cause_of(done.err)}.")
-        return _snapshot_plan.parse_info(done.out)
+        if result.code != 0:
+            raise _snapshot_plan.SnapshotError(f"{path} is not a valid snapshot: {_model.cause_of(result.err)}.")
+        return _snapshot_plan.parse_info(result.out)
 
     # --- present ---
 
     def is_present(self) -> bool:
-        """Whether there is a valid snapshot. An invalid one is an error, and stays for inspection."""
+        """Return whether there is a valid snapshot. An invalid one is an error, and stays for inspection."""
         if not os.path.exists(self.path):
             return False
         self.facts = self.verify(self.path)
@@ -257,86 +257,105 @@ class EtcdSnapshot:
 
     def save(self) -> None:
         """Save a snapshot under a temporary name, and rename it once it is verified. Prefer the member of this host."""
-        client = _client.EtcdClient(_client.Connection.of(self._params))
+        client = _client.EtcdClient(_client.Connection.from_params(self._params))
         cluster = client.cluster()
         # The first endpoint is that of the member on this host.
-        preferred = next(iter(client.statuses([client.quorum_endpoint()]).values()), None)
-        source = _snapshot_plan.source(cluster, preferred=preferred.identity if preferred else None)
-        folder, new = os.path.dirname(self.path), f"{self.path}.new"
-        if not os.path.isdir(folder):
-            _files.make_directory(folder, mode="0700")
-        status, free = cluster.of(source).status, _files.free_bytes(folder)
-        size = status.size if status else 0
-        if free < size + _snapshot_plan.SPARE_BYTES:
-            raise _snapshot_plan.SnapshotError(
-                f"{folder} has {free >> 20} MiB left, but the database has {size >> 20} MiB. Make room, or save elsewhere."
-            )
-        _files.remove_file(new)
-        client.control(["snapshot", "save", new], endpoints=source.clients[:1], timeout=self._params["timeout"])
-        _files.set_attributes(new, mode="0600", owner="root", group="root")
-        self.facts = self.verify(new)
-        _files.rename_file(new, self.path)
-        _files.sync_directory(folder)
-        self.removed = _snapshot_plan.expired(os.listdir(folder), self._params["keep"], new=os.path.basename(self.path))
+        statuses = client.read_statuses([client.quorum_endpoint()])
+        preferred_id = next((status.identity for status in statuses.values()), None)
+        source = _snapshot_plan.source(cluster, preferred=preferred_id)
+
+        directory = os.path.dirname(self.path)
+        status = cluster.get_health(source).status
+        _prepare_directory(directory, database_size=status.size if status else 0)
+
+        temporary_path = f"{self.path}.new"
+        _files.remove_file(temporary_path)
+        client.control(
+            ["snapshot", "save", temporary_path], endpoints=source.clients[:1], timeout=self._params["timeout"]
+        )
+        _files.set_attributes(temporary_path, mode="0600", owner="root", group="root")
+        self.facts = self.verify(temporary_path)
+        _files.rename_file(temporary_path, self.path)
+        _files.sync_directory(directory)
+        self._remove_expired(directory)
+
+    def _remove_expired(self, directory: str) -> None:
+        new_name = os.path.basename(self.path)
+        self.removed = _snapshot_plan.expired(os.listdir(directory), self._params["keep"], new=new_name)
         for name in self.removed:
-            _files.remove_file(os.path.join(folder, name))
+            _files.remove_file(os.path.join(directory, name))
 
     def copy_for_login(self, target: str) -> None:
         """Copy the snapshot for the user that Ansible logs in as. That user owns the directory of the copy."""
-        folder = os.path.dirname(target)
-        needed, free = os.path.getsize(self.path), _files.free_bytes(folder)
-        if free < needed:
+        directory = os.path.dirname(target)
+        size = os.path.getsize(self.path)
+        free = _files.free_bytes(directory)
+        if free < size:
             raise _snapshot_plan.SnapshotError(
-                f"it is saved, but {folder} has {free >> 20} MiB left for the copy that is sent to the control node, which needs {needed >> 20} MiB. "
-                "Make room, or set ansible_remote_tmp to a directory with more."
+                f"it is saved, but {directory} has {free >> 20} MiB left for the copy that is sent to the control "
+                f"node, which needs {size >> 20} MiB. Make room, or set ansible_remote_tmp to a directory with more."
             )
-        owner = os.stat(folder)
-        with open(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600), "wb") as copy:
-            for block in _files.read_blocks(self.path, length=needed):
+        owner = os.stat(directory)
+        descriptor = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600)
+        with open(descriptor, "wb") as copy:
+            for block in _files.read_blocks(self.path, length=size):
                 copy.write(block)
             os.fchown(copy.fileno(), owner.st_uid, owner.st_gid)
 
     # --- restored ---
 
-    def wanted(self) -> dict[str, Any]:
+    def plan_restore(self) -> _snapshot_plan.RestoreRecord:
         """Check the snapshot and the arguments. Return the record that identifies this restore."""
         self.facts = self.verify(self.path)
-        self.refuse_a_newer_version()
-        wanted = {name: self._params[name] for name in ("name", "initial_cluster", "token")}
-        wanted.update(peer_urls=",".join(self._params["peer_urls"]), sha256=self.facts["sha256"])
-        _snapshot_plan.check_member(wanted)
-        return wanted
-
-    def is_restored(self, wanted: dict[str, Any]) -> bool:
-        record = _files.read_json(os.path.join(self.directory, "member", RECORD))
-        return _snapshot_plan.is_restored(record, wanted)
-
-    def restore(self, wanted: dict[str, Any]) -> None:
-        params, directory = self._params, self.directory
-        self._refuse_if_running()
-        self.refuse_a_fixed_member()
-        new, member = os.path.join(directory, ".restoring"), os.path.join(directory, "member")
-        _files.make_directory(directory, mode="0700", owner=params["owner"], group=params["group"])
-        self.refuse_without_room()
-        # An interrupted restore leaves only a copy of the snapshot here.
-        shutil.rmtree(new, ignore_errors=True)
-        saved = self._info(self.path)
-        arguments = _snapshot_plan.restore_arguments(
-            wanted, path=self.path, target=new, bump=params["minimum_revision"] - saved.revision
+        self.check_version()
+        record = _snapshot_plan.RestoreRecord(
+            name=self._params["name"],
+            initial_cluster=self._params["initial_cluster"],
+            token=self._params["token"],
+            peer_urls=",".join(self._params["peer_urls"]),
+            sha256=self.facts["sha256"],
         )
-        done = _host.run([params["etcdutl"], *arguments], timeout=params["timeout"], check=False)
-        if done.code != 0:
+        _snapshot_plan.check_member(record)
+        return record
+
+    def is_restored(self, record: _snapshot_plan.RestoreRecord) -> bool:
+        stored_record = _files.read_json(os.path.join(self.data_directory, "member", RECORD_FILE))
+        return _snapshot_plan.is_restored(stored_record, record)
+
+    def restore(self, record: _snapshot_plan.RestoreRecord) -> None:
+        """Restore into a staging directory. Only then back up the former data, and put the new data in its place."""
+        self._refuse_if_running()
+        self.check_data_is_movable()
+        _files.make_directory(
+            self.data_directory, mode="0700", owner=self._params["owner"], group=self._params["group"]
+        )
+        self.check_restore_space()
+
+        staging = os.path.join(self.data_directory, ".restoring")
+        # An interrupted restore leaves only a copy of the snapshot here.
+        shutil.rmtree(staging, ignore_errors=True)
+        self._restore_into(staging, record)
+
+        member_directory = os.path.join(self.data_directory, "member")
+        self.moved_to = _files.back_up(member_directory)
+        _files.rename_file(os.path.join(staging, "member"), member_directory)
+        shutil.rmtree(staging, ignore_errors=True)
+        _files.sync_directory(self.data_directory)
+
+    def _restore_into(self, staging: str, record: _snapshot_plan.RestoreRecord) -> None:
+        saved = self._read_info(self.path)
+        bump = self._params["minimum_revision"] - saved.revision
+        arguments = _snapshot_plan.restore_arguments(record, path=self.path, target=staging, bump=bump)
+        result = _host.run([self._params["etcdutl"], *arguments], timeout=self._params["timeout"], check=False)
+        if result.code != 0:
             raise _snapshot_plan.SnapshotError(
-                f"Restoring {self.path} failed: {_model.cause_of(done.err)}. The former data is untouched."
+                f"Restoring {self.path} failed: {_model.cause_of(result.err)}. The former data is untouched."
             )
-        _snapshot_plan.check_restored(self._info(os.path.join(new, "member", "snap", "db")), saved)
+        restored = self._read_info(os.path.join(staging, "member", "snap", "db"))
+        _snapshot_plan.check_restored(restored, saved)
         # The record is renamed together with the data, so that one never exists without the other.
-        _files.write_json(os.path.join(new, "member", RECORD), wanted)
-        self._set_owner(new)
-        self.moved_to = _files.back_up(member)
-        _files.rename_file(os.path.join(new, "member"), member)
-        shutil.rmtree(new, ignore_errors=True)
-        _files.sync_directory(directory)
+        _files.write_json(os.path.join(staging, "member", RECORD_FILE), record)
+        self._set_owner(staging)
 
     def _refuse_if_running(self) -> None:
         unit = self._params["unit"]
@@ -345,64 +364,82 @@ class EtcdSnapshot:
                 f"{unit} runs on this host. Stop it here and on all members, and all API servers, before restoring."
             )
 
-    def refuse_a_fixed_member(self) -> None:
+    def check_data_is_movable(self) -> None:
         """Raise an error if the restored data cannot take the place of the former data with one rename."""
-        member = os.path.join(self.directory, "member")
+        member = os.path.join(self.data_directory, "member")
         if _files.leads_elsewhere(member):
             raise _snapshot_plan.SnapshotError(
-                f"{member} is a link or a mount point, and a restore has to rename it. Link or mount that disk at {self.directory} instead."
+                f"{member} is a link or a mount point, and a restore has to rename it. "
+                f"Link or mount that disk at {self.data_directory} instead."
             )
 
-    def refuse_without_room(self) -> None:
+    def check_restore_space(self) -> None:
         """Raise an error if the data directory has no room for the restored data beside the old data."""
-        needed, free = 2 * os.path.getsize(self.path) + _snapshot_plan.SPARE_BYTES, _files.free_bytes(self.directory)
+        needed = 2 * os.path.getsize(self.path) + _snapshot_plan.SPARE_BYTES
+        free = _files.free_bytes(self.data_directory)
         if free < needed:
             raise _snapshot_plan.SnapshotError(
-                f"{self.directory} has {free >> 20} MiB left, and restoring needs {needed >> 20} MiB. Make room first."
+                f"{self.data_directory} has {free >> 20} MiB left, and restoring needs {needed >> 20} MiB. "
+                "Make room first."
             )
 
-    def _set_owner(self, directory: str) -> None:
-        attributes = {"owner": self._params["owner"], "group": self._params["group"]}
-        for folder, _folders, files in os.walk(directory):
-            _files.set_attributes(folder, mode="0700", **attributes)
-            for name in files:
-                _files.set_attributes(os.path.join(folder, name), mode="0600", **attributes)
+    def _set_owner(self, root: str) -> None:
+        owner = self._params["owner"]
+        group = self._params["group"]
+        for directory, _subdirectories, names in os.walk(root):
+            _files.set_attributes(directory, mode="0700", owner=owner, group=group)
+            for name in names:
+                _files.set_attributes(os.path.join(directory, name), mode="0600", owner=owner, group=group)
 
 
-def _digests(path: str, size: int) -> _snapshot_plan.Digests:
+def _prepare_directory(directory: str, *, database_size: int) -> None:
+    """Create the directory for a snapshot. Raise an error if it has too little space."""
+    if not os.path.isdir(directory):
+        _files.make_directory(directory, mode="0700")
+    free = _files.free_bytes(directory)
+    if free < database_size + _snapshot_plan.SPARE_BYTES:
+        raise _snapshot_plan.SnapshotError(
+            f"{directory} has {free >> 20} MiB left, but the database has {database_size >> 20} MiB. "
+            "Make room, or save elsewhere."
+        )
+
+
+def _read_digests(path: str, size: int) -> _snapshot_plan.Digests:
     length = size - _snapshot_plan.DIGEST_BYTES
     tail = b"".join(_files.read_blocks(path, offset=length, length=_snapshot_plan.DIGEST_BYTES))
     return _snapshot_plan.digests(_files.read_blocks(path, length=length), tail)
 
 
 def run(module: _module.HostModule, snapshot: EtcdSnapshot) -> tuple[bool, str]:
-    """Do the work of the module. Return whether something was changed, or would be in check mode, and a description."""
+    """Verify, save or restore the snapshot. Return whether that is a change, and its description."""
     state = module.params["state"]
     if state == "verified":
         snapshot.facts = snapshot.verify(snapshot.path)
-        snapshot.refuse_a_newer_version()
+        snapshot.check_version()
         if module.params["data_directory"]:
-            snapshot.refuse_a_fixed_member()
-            snapshot.refuse_without_room()
+            snapshot.check_data_is_movable()
+            snapshot.check_restore_space()
         return False, ""
+
     if state == "present":
         if snapshot.is_present():
             return False, ""
-        apply, words = snapshot.save, f"a snapshot at {snapshot.path}"
-    else:
-        wanted = snapshot.wanted()
-        if snapshot.is_restored(wanted):
-            return False, ""
-        apply, words = functools.partial(snapshot.restore, wanted), f"{snapshot.path} restored to {snapshot.directory}"
+        if not module.check_mode:
+            snapshot.save()
+        return True, f"a snapshot at {snapshot.path}"
+
+    record = snapshot.plan_restore()
+    if snapshot.is_restored(record):
+        return False, ""
     if not module.check_mode:
-        apply()
-    return True, words
+        snapshot.restore(record)
+    return True, f"{snapshot.path} restored to {snapshot.data_directory}"
 
 
 def main() -> None:
-    needs = ["initial_cluster", "name", "peer_urls", "token"]
+    restore_options = ["initial_cluster", "name", "peer_urls", "token"]
     module = _module.HostModule(
-        argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=[("state", "restored", needs)]
+        argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=[("state", "restored", restore_options)]
     )
     snapshot = EtcdSnapshot(module.params)
     with module.failing_on(
@@ -412,13 +449,13 @@ def main() -> None:
         OSError,
         prefix=f"The snapshot {snapshot.path} cannot be {module.params['state']}",
     ):
-        changed, words = run(module, snapshot)
+        changed, description = run(module, snapshot)
         if module.params["readable_copy"]:
             snapshot.copy_for_login(module.params["readable_copy"])
     result: dict[str, Any] = {
         "changed": changed,
         "path": snapshot.path,
-        "diff": {"before": "", "after": f"{words}\n" if words else ""},
+        "diff": {"before": "", "after": f"{description}\n" if description else ""},
     }
     if snapshot.facts:
         result["snapshot"] = snapshot.facts

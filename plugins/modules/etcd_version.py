@@ -84,62 +84,63 @@ class EtcdVersion:
 
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
-        self._client = _client.EtcdClient(_client.Connection.of(params))
+        self._client = _client.EtcdClient(_client.Connection.from_params(params))
         self.cluster = self._client.cluster()
-        self.versions = self._member_versions()
+        self._refuse_if_unhealthy()
+
+        statuses = {member.label: status for member, status in self.cluster.list_members_with_status()}
+        self.versions = {name: status.version for name, status in statuses.items()}
         self.verdict = _version_plan.judge(self.versions, params["target"])
         if self.verdict.problems:
             raise _version.VersionError(" ".join(self.verdict.problems))
-        downgrade_target = next((status.downgrade for status in self._statuses().values() if status.downgrade), "")
+        downgrade_target = next((status.downgrade for status in statuses.values() if status.downgrade), "")
         self.steps = _version_plan.preparation(self.versions, params["target"], current_downgrade=downgrade_target)
 
-    def _statuses(self) -> dict[str, _model.Status]:
-        found = ((member.label, self.cluster.of(member).status) for member in self.cluster.members)
-        return {name: status for name, status in found if status}
-
-    def _member_versions(self) -> dict[str, str]:
-        """Versions of all members. Raise an error if a member is not healthy, because its version is not known."""
-        unhealthy = [
-            f"{member.label} ({self.cluster.of(member).cause})"
-            for member in self.cluster.members
-            if not self.cluster.is_healthy(member)
-        ]
-        alarms = self.cluster.alarms_in_words()
-        if unhealthy or alarms:
-            reasons = [f"not healthy: {', '.join(unhealthy)}"] * bool(unhealthy) + [
-                f"alarms: {', '.join(alarms)}"
-            ] * bool(alarms)
-            raise _version.VersionError(
-                f"Versions are changed only while all members are healthy. {'; '.join(reasons).capitalize()}."
-            )
-        return {name: status.version for name, status in self._statuses().items()}
+    def _refuse_if_unhealthy(self) -> None:
+        """Raise an error if there is an alarm, or an unhealthy member. The version of such a member is not known."""
+        reasons = []
+        unhealthy = [member for member in self.cluster.members if not self.cluster.is_healthy(member)]
+        if unhealthy:
+            causes = [f"{member.label} ({self.cluster.get_health(member).cause})" for member in unhealthy]
+            reasons.append(f"not healthy: {', '.join(causes)}")
+        alarms = self.cluster.describe_alarms()
+        if alarms:
+            reasons.append(f"alarms: {', '.join(alarms)}")
+        if reasons:
+            details = "; ".join(reasons).capitalize()
+            raise _version.VersionError(f"Versions are changed only while all members are healthy. {details}.")
 
     @property
     def order(self) -> list[str]:
-        goal = _version.parse(self._params["target"])
-        others = [member for member in self.cluster.members if _version.parse(self.versions[member.label]) != goal]
-        return [member.label for member in _model.leader_last(others, self.cluster.leader)]
+        """The members that still have another version, in the order in which they should change."""
+        target = _version.parse(self._params["target"])
+        pending = [member for member in self.cluster.members if _version.parse(self.versions[member.label]) != target]
+        return [member.label for member in _model.leader_last(pending, self.cluster.leader)]
 
     def apply(self) -> None:
-        for arguments, _sentence in self.steps:
-            self._client.retry(arguments, timeout=self._params["timeout"])
+        for step in self.steps:
+            self._client.retry(step.arguments, timeout=self._params["timeout"])
         if self.verdict.kind == _version_plan.DOWNGRADE:
             self._wait_for_conversion()
 
     def _wait_for_conversion(self) -> None:
+        """Wait until all members have converted their data to the format of the older version."""
         minor = _version.parse(self._params["target"]).minor_version
 
         def is_converted(cluster: _model.Cluster) -> bool:
-            statuses = [cluster.of(member).status for member in cluster.members]
-            return all(
-                status and status.storage and _version.parse(status.storage).minor_version == minor
-                for status in statuses
-            )
+            for member in cluster.members:
+                status = cluster.get_health(member).status
+                if status is None or not status.storage:
+                    return False
+                if _version.parse(status.storage).minor_version != minor:
+                    return False
+            return True
 
-        seen = self._client.wait_for(is_converted, timeout=self._params["timeout"])
-        if seen is None or not is_converted(seen):
+        last_state = self._client.wait_for(is_converted, timeout=self._params["timeout"])
+        if last_state is None or not is_converted(last_state):
             raise _model.EtcdError(
-                f"etcd did not convert its stored data to {self._params['target']} within {self._params['timeout']:g} s. No member was changed."
+                f"etcd did not convert its stored data to {self._params['target']} within {self._params['timeout']:g} "
+                "s. No member was changed."
             )
 
 
@@ -154,7 +155,7 @@ def main() -> None:
         version = EtcdVersion(module.params)
         if not module.check_mode:
             version.apply()
-    plan = [sentence for _arguments, sentence in version.steps]
+    plan = [step.description for step in version.steps]
     result: dict[str, Any] = {
         "changed": bool(plan),
         "plan": plan,

@@ -85,20 +85,29 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 LEASE_SECONDS = 24 * 3600
-LEASES_AT_ONCE = 100
+MAX_LEASES_PER_TRANSACTION = 100
 """etcd takes 128 operations in one transaction."""
 
 
 class FlannelNetwork:
-    """The network configuration of flannel in etcd."""
+    """The network configuration of flannel in etcd.
+
+    Attributes:
+        key: the etcd key of the configuration.
+        wanted: the configuration of the task.
+        stored: the configuration in etcd, if there is one.
+        unleased: the addresses of the new nodes for which subnets have to be reserved.
+    """
 
     def __init__(self, params: dict[str, Any], *, check_mode: bool) -> None:
-        self._client = _client.EtcdClient(_client.Connection.of(params))
+        self._client = _client.EtcdClient(_client.Connection.from_params(params))
         self.key = params["prefix"].rstrip("/") + "/config"
         self.wanted: dict[str, Any] = params["config"]
         self.stored: Optional[dict[str, Any]] = None
         self._prefix: str = params["prefix"]
-        self.unleased: list[str] = sorted(params["new_nodes"]) if self.wanted.get("EnableIPv6") else []
+        self.unleased: list[str] = []
+        if self.wanted.get("EnableIPv6"):
+            self.unleased = sorted(params["new_nodes"])
         if check_mode and not self._client.reachable():
             # There is no cluster yet, so the configuration will be new.
             return
@@ -107,50 +116,71 @@ class FlannelNetwork:
         if self.stored is not None and not params["force"]:
             _flannel.refuse(_flannel.unsafe_changes(self.wanted, self.stored), self.key)
         if self.unleased:
-            self.unleased = self._without_lease(self._etcd().read(self._leases, is_prefix=True))
+            leases = self._open_store().read(self._lease_prefix, is_prefix=True)
+            self.unleased = self._list_unleased(leases)
 
     @property
-    def _leases(self) -> str:
+    def _lease_prefix(self) -> str:
         return _network_model.key_of_subnets(self._prefix, [])
 
-    def _etcd(self) -> _store.Etcd:
-        own = self._client.connection
+    def _open_store(self) -> _store.Etcd:
+        connection = self._client.connection
         return _store.Etcd(
-            own.endpoints, ca=own.ca, certificate=own.certificate, key=own.key, timeout=_client.COMMAND_SECONDS
+            connection.endpoints,
+            ca=connection.ca,
+            certificate=connection.certificate,
+            key=connection.key,
+            timeout=_client.COMMAND_SECONDS,
         )
 
-    def _without_lease(self, leases: _store.Keys) -> list[str]:
-        leased = {str(_network_model.parse_object(value).get("PublicIP")) for value in leases.values.values()}
-        return [address for address in self.unleased if address not in leased]
+    def _list_unleased(self, leases: _store.Keys) -> list[str]:
+        leased_addresses = set()
+        for value in leases.values.values():
+            lease = _network_model.parse_object(value)
+            leased_addresses.add(str(lease.get("PublicIP")))
+        return [address for address in self.unleased if address not in leased_addresses]
 
-    def _reserve(self) -> None:
-        """Other nodes ignore a lease without a backend. If something else creates a lease meanwhile, the next round chooses again."""
-        etcd = self._etcd()
-        while waiting := self._without_lease(leases := etcd.read(self._leases, is_prefix=True))[:LEASES_AT_ONCE]:
-            taken = {subnet for key in leases.values for subnet in _network_model.subnets_of_key(key)}
-            chosen = dict(zip(waiting, _flannel.free_subnets(self.wanted, taken)))
-            if len(chosen) < len(waiting):
-                raise _flannel.FlannelError(
-                    f"The pod network has no free subnet for {waiting[len(chosen)]}. That of a removed node is free after 24 hours."
-                )
-            new = {
-                _network_model.key_of_subnets(self._prefix, pair): json.dumps({"PublicIP": one}).encode()
-                for one, pair in chosen.items()
-            }
-            etcd.create(new, prefix=self._leases, since=leases.revision, seconds=LEASE_SECONDS)
+    def _reserve_subnets(self) -> None:
+        """Create a lease for each new node. If something else creates one meanwhile, the next round chooses again."""
+        etcd = self._open_store()
+        while True:
+            leases = etcd.read(self._lease_prefix, is_prefix=True)
+            addresses = self._list_unleased(leases)[:MAX_LEASES_PER_TRANSACTION]
+            if not addresses:
+                return
+            new_leases = self._build_leases(addresses, leases)
+            etcd.create(new_leases, prefix=self._lease_prefix, since=leases.revision, seconds=LEASE_SECONDS)
+
+    def _build_leases(self, addresses: list[str], leases: _store.Keys) -> dict[str, bytes]:
+        """Choose free subnets for these nodes. The leases have no backend, so other nodes ignore them."""
+        taken = set()
+        for key in leases.values:
+            taken.update(_network_model.subnets_of_key(key))
+        subnets_by_address = dict(zip(addresses, _flannel.free_subnets(self.wanted, taken)))
+        if len(subnets_by_address) < len(addresses):
+            address = addresses[len(subnets_by_address)]
+            raise _flannel.FlannelError(
+                f"The pod network has no free subnet for {address}. That of a removed node is free after 24 hours."
+            )
+
+        new_leases = {}
+        for address, subnets in subnets_by_address.items():
+            key = _network_model.key_of_subnets(self._prefix, subnets)
+            new_leases[key] = json.dumps({"PublicIP": address}).encode()
+        return new_leases
 
     @property
     def differs(self) -> bool:
         return self.wanted != self.stored
 
-    def diff(self) -> dict[str, Any]:
+    def build_diff(self) -> dict[str, Any]:
         return {"before_header": self.key, "after_header": self.key, "before": self.stored or "", "after": self.wanted}
 
     def apply(self) -> None:
         if self.differs:
             self._client.retry(["put", self.key, _flannel.printed(self.wanted)], timeout=_client.COMMAND_SECONDS)
         if self.unleased:
-            self._reserve()
+            self._reserve_subnets()
 
 
 def main() -> None:
@@ -165,7 +195,7 @@ def main() -> None:
         if not module.check_mode:
             network.apply()
     plan = [f"Reserve subnets for {address}." for address in network.unleased]
-    module.exit_json(changed=network.differs or bool(plan), plan=plan, key=network.key, diff=network.diff())
+    module.exit_json(changed=network.differs or bool(plan), plan=plan, key=network.key, diff=network.build_diff())
 
 
 if __name__ == "__main__":

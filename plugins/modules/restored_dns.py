@@ -71,7 +71,7 @@ executions:
 import concurrent.futures
 import time
 from collections.abc import Mapping
-from typing import Any, Optional
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _restored_plan
@@ -87,117 +87,144 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 }
 
 NAMESPACE = "kube-system"
-PROBE = {
+PROBE_SERVICE = {
     "apiVersion": "v1",
     "kind": "Service",
     "metadata": {"generateName": "quorate-restore-"},
     "spec": {"ports": [{"port": 9}]},
 }
-FOLLOW_SECONDS = 1.5
-"""For a server to see a new Service."""
+PROPAGATION_SECONDS = 1.5
+"""The time that a server gets to see a new Service."""
 POLL_SECONDS = 0.5
 NO_SERVER = "the Service kube-dns has no ready endpoint"
 REPLACING = "a new CoreDNS pod is not ready"
-REMEDY = "etcd is restored, so do not run restore again. Look at the pods with 'kubectl get pods --namespace=kube-system', and then run the playbook site."
+REMEDY = (
+    "etcd is restored, so do not run restore again. "
+    "Look at the pods with 'kubectl get pods --namespace=kube-system', and then run the playbook site."
+)
 
 
 class RestoredDns:
-    """The DNS servers of the cluster."""
+    """Waits until the DNS servers follow the API again after a restore, which they prove by resolving a new Service.
+
+    Attributes:
+        changes: a line for each pod that was deleted.
+        unreachable: the servers that never answered this master, and are no longer waited for.
+    """
 
     def __init__(self, client: _client.Client, parameters: Mapping[str, Any]) -> None:
         self._client = client
         self._options = parameters
-        self._following: set[_dns.Server] = set()
-        self.words: list[str] = []
-        self.silent: list[str] = []
+        self._up_to_date: set[_dns.Server] = set()
+        self.changes: list[str] = []
+        self.unreachable: list[str] = []
 
     def wait(self, seconds: float) -> list[str]:
-        """What is still missing when the time is over."""
-        end = time.monotonic() + seconds
+        """Wait for the servers, and restart those of the collection that lag. Return what is still missing."""
+        deadline = time.monotonic() + seconds
         while True:
-            lagging = self._lagging()
-            waiting = [f"{pod} does not resolve a new Service: {problem}" for pod, problem in (lagging or {}).items()]
-            if self._options["managed"]:
-                waiting += [NO_SERVER] * (lagging is None) + self._restart_one(lagging or {})
-            if not waiting or time.monotonic() >= end:
+            waiting = self._poll()
+            if not waiting or time.monotonic() >= deadline:
                 return waiting
             time.sleep(POLL_SECONDS)
 
-    def _lagging(self) -> Optional[dict[str, str]]:
-        """The problem of each pod that does not follow the API. None if there is no server."""
+    def _poll(self) -> list[str]:
         slices = self._client.collection(
             _client.ENDPOINT_SLICES.path(namespace=NAMESPACE),
             query={"labelSelector": "kubernetes.io/service-name=kube-dns"},
         )
         servers = _dns.servers(slices)
-        if not servers:
-            return None
-        answers = self._ask([server for server in servers if server not in self._following])
-        self._following |= {server for server, problem in answers.items() if not problem}
-        excused = (
-            time.time() >= self._options["since"] + _restored_plan.CATCH_UP_SECONDS and self._may_be_out_of_reach()
-        )
-        silent = [
-            server for server, problem in answers.items() if excused and problem and not _dns.has_answered(problem)
-        ]
-        self.silent = [f"{server.pod} ({answers[server]})" for server in silent]
-        return {server.pod: problem for server, problem in answers.items() if problem and server not in silent}
+        lagging = self._find_lagging_pods(servers) if servers else {}
+        waiting = [f"{pod} does not resolve a new Service: {problem}" for pod, problem in lagging.items()]
+        if self._options["managed"]:
+            if not servers:
+                waiting.append(NO_SERVER)
+            waiting.extend(self._restart_next_pod(lagging))
+        return waiting
 
-    def _may_be_out_of_reach(self) -> bool:
-        is_ours = self._options["managed"] and not self._options["own_network"]
-        return not is_ours or bool(self._client.collection(_client.NETWORK_POLICIES.path(namespace=NAMESPACE)))
+    def _find_lagging_pods(self, servers: list[_dns.Server]) -> dict[str, str]:
+        """Return the problem of each pod that does not follow the API."""
+        problems = self._probe([server for server in servers if server not in self._up_to_date])
+        has_had_time = time.time() >= self._options["since"] + _restored_plan.CATCH_UP_SECONDS
+        is_silence_accepted = has_had_time and self._may_be_unreachable()
 
-    def _ask(self, servers: list[_dns.Server]) -> dict[_dns.Server, str]:
-        """Each time for another Service, because a server remembers for a while that a name did not exist."""
+        lagging = {}
+        self.unreachable = []
+        for server, problem in problems.items():
+            if not problem:
+                self._up_to_date.add(server)
+            elif is_silence_accepted and not _dns.has_answered(problem):
+                self.unreachable.append(f"{server.pod} ({problem})")
+            else:
+                lagging[server.pod] = problem
+        return lagging
+
+    def _may_be_unreachable(self) -> bool:
+        """Return whether the user's own DNS, pod network or NetworkPolicy may keep this master from the servers."""
+        if not self._options["managed"] or self._options["own_network"]:
+            return True
+        policies = self._client.collection(_client.NETWORK_POLICIES.path(namespace=NAMESPACE))
+        return bool(policies)
+
+    def _probe(self, servers: list[_dns.Server]) -> dict[_dns.Server, str]:
+        """Ask each server for a new Service, and return its problem, or an empty string.
+
+        Each call creates another Service, because a server remembers for a while that a name did not exist.
+        """
         if not servers:
             return {}
-        service = self._client.request("POST", _client.SERVICES.path(namespace=NAMESPACE), body=PROBE)
+        service = self._client.request("POST", _client.SERVICES.path(namespace=NAMESPACE), body=PROBE_SERVICE)
         try:
-            time.sleep(FOLLOW_SECONDS)
-            name, address = (
-                f"{service['metadata']['name']}.{NAMESPACE}.svc.{self._options['domain']}",
-                service["spec"]["clusterIP"],
-            )
+            time.sleep(PROPAGATION_SECONDS)
+            name = f"{service['metadata']['name']}.{NAMESPACE}.svc.{self._options['domain']}"
+            address = service["spec"]["clusterIP"]
             queries = [_dns.Query(server.address, server.port, name, False, address, _dns.A) for server in servers]
             with concurrent.futures.ThreadPoolExecutor(len(queries)) as pool:
-                return dict(zip(servers, pool.map(_dns.problem, queries)))
+                problems = pool.map(_dns.problem, queries)
+                return dict(zip(servers, problems))
         finally:
             self._client.delete(_client.SERVICES.path(name=service["metadata"]["name"], namespace=NAMESPACE))
 
-    def _restart_one(self, lagging: Mapping[str, str]) -> list[str]:
-        """Delete the next pod, if one may go now. Returns what is missing of the Deployment."""
+    def _restart_next_pod(self, lagging: Mapping[str, str]) -> list[str]:
+        """Delete the next pod, if one may go now. Return what the Deployment still lacks."""
         deployment = self._client.get(_client.DEPLOYMENTS.path(name="coredns", namespace=NAMESPACE))
         if deployment is None:
             return []
         pods = self._client.collection(
             _client.PODS.path(namespace=NAMESPACE), query={"labelSelector": "k8s-app=kube-dns"}
         )
-        replicas, since = deployment["spec"]["replicas"], self._options["since"]
+        replicas = deployment["spec"]["replicas"]
+        since = self._options["since"]
+
         pod = _restored_plan.next_restart(pods, lagging=lagging, replicas=replicas, since=since)
-        if pod and self._client.delete(
-            _client.PODS.path(name=pod["metadata"]["name"], namespace=NAMESPACE), uid=pod["metadata"]["uid"]
-        ):
-            self.words.append(f"delete the pod {NAMESPACE}/{pod['metadata']['name']}")
-        return [REPLACING] * _restored_plan.is_replacing(pods, replicas=replicas, since=since)
+        if pod:
+            name = pod["metadata"]["name"]
+            path = _client.PODS.path(name=name, namespace=NAMESPACE)
+            if self._client.delete(path, uid=pod["metadata"]["uid"]):
+                self.changes.append(f"delete the pod {NAMESPACE}/{name}")
+        if _restored_plan.is_replacing(pods, replicas=replicas, since=since):
+            return [REPLACING]
+        return []
 
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    seconds, last = _client.wait_part(module.params)
+    seconds, is_last_wait = _client.wait_part(module.params)
     try:
         dns = RestoredDns(_client.client_of(module.params), module.params)
         waiting = [] if module.check_mode else dns.wait(seconds)
     except _client.KubernetesError as error:
         module.fail_json(msg=f"The run cannot show that DNS follows the API: {error}. {REMEDY}")
-    result = {"changed": bool(dns.words), "diff": _diff.of_plan(dns.words), "waiting": waiting}
-    if waiting and last:
+    result = {"changed": bool(dns.changes), "diff": _diff.of_plan(dns.changes), "waiting": waiting}
+    if waiting and is_last_wait:
         module.fail_json(
             msg=f"DNS does not follow the API after {module.params['wait_timeout']} s: {'; '.join(waiting)}. {REMEDY}",
             **result,
         )
-    if dns.silent and not waiting:
+    if dns.unreachable and not waiting:
         module.warn(
-            f"These DNS servers do not answer this master, so the run has only waited two minutes for them: {', '.join(dns.silent)}."
+            "These DNS servers do not answer this master, so the run has only waited two minutes for them: "
+            f"{', '.join(dns.unreachable)}."
         )
     module.exit_json(**result)
 

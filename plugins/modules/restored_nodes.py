@@ -82,50 +82,58 @@ NAMESPACE = "kube-system"
 
 
 class RestoredNodes:
-    """The Nodes that the run has not restarted."""
+    """Brings the Nodes that the run has not restarted up to date after a restore of etcd."""
 
     def __init__(self, client: _client.Client, parameters: Mapping[str, Any], *, apply: bool) -> None:
         self._client = client
         self._restarted = set(parameters["restarted"])
         self._since = int(parameters["since"])
         self._apply = apply
-        self.words: list[str] = []
+        self.changes: list[str] = []
 
-    def tell_agents(self) -> None:
-        for name, node in self._nodes().items():
+    def notify_pool_agents(self) -> None:
+        """Label the Nodes of pools with the time of the restore, so that their agents notice it."""
+        for name, node in self._read_nodes().items():
             if _model.label(node, _model.POOL) and _model.label(node, _model.RESTORED_AT) != str(self._since):
-                self.words.append(f"tell the agent of {name} about the restore")
-                self._label(name)
+                self.changes.append(f"tell the agent of {name} about the restore")
+                self._label_node(name)
 
     def wait(self, seconds: float) -> list[str]:
-        """The nodes that may still have the former state when the time is over."""
-        end = time.monotonic() + seconds
+        """Wait for the nodes to catch up. Return those that may still have the state from before the restore."""
+        deadline = time.monotonic() + seconds
         while True:
-            nodes = self._nodes().items() if time.time() < self._since + _restored_plan.CATCH_UP_SECONDS else ()
-            pending = [
-                name
-                for name, node in nodes
-                if _restored_plan.is_ready(node) and _model.annotation(node, _model.REFRESHED) != str(self._since)
-            ]
-            if not pending or time.monotonic() >= end:
+            pending = self._list_pending()
+            if not pending or time.monotonic() >= deadline:
                 return pending
             time.sleep(POLL_SECONDS)
 
-    def evict(self) -> list[str]:
-        """Delete the pods of add-ons on the nodes that are NotReady. Returns these nodes."""
-        gone = [name for name, node in self._nodes().items() if not _restored_plan.is_ready(node)]
-        pods = self._client.collection(_client.PODS.path(namespace=NAMESPACE)) if gone else []
-        for about in (pod["metadata"] for pod in _restored_plan.stranded(pods, nodes=gone)):
-            self.words.append(f"delete the pod {NAMESPACE}/{about['name']}")
-            if self._apply:
-                self._client.delete(_client.PODS.path(name=about["name"], namespace=NAMESPACE), uid=about["uid"])
-        return gone
+    def _list_pending(self) -> list[str]:
+        if time.time() >= self._since + _restored_plan.CATCH_UP_SECONDS:
+            return []
+        pending = []
+        for name, node in self._read_nodes().items():
+            if _restored_plan.is_ready(node) and _model.annotation(node, _model.REFRESHED) != str(self._since):
+                pending.append(name)
+        return pending
 
-    def _nodes(self) -> dict[str, _model.Node]:
+    def delete_stranded_pods(self) -> list[str]:
+        """Delete the pods of add-ons on the nodes that are NotReady. Return these nodes."""
+        not_ready = [name for name, node in self._read_nodes().items() if not _restored_plan.is_ready(node)]
+        if not not_ready:
+            return []
+        pods = self._client.collection(_client.PODS.path(namespace=NAMESPACE))
+        for pod in _restored_plan.stranded(pods, nodes=not_ready):
+            name = pod["metadata"]["name"]
+            self.changes.append(f"delete the pod {NAMESPACE}/{name}")
+            if self._apply:
+                self._client.delete(_client.PODS.path(name=name, namespace=NAMESPACE), uid=pod["metadata"]["uid"])
+        return not_ready
+
+    def _read_nodes(self) -> dict[str, _model.Node]:
         nodes = self._client.collection(_client.NODES.path())
         return {node["metadata"]["name"]: node for node in nodes if node["metadata"]["name"] not in self._restarted}
 
-    def _label(self, name: str) -> None:
+    def _label_node(self, name: str) -> None:
         patch = {"metadata": {"labels": {_model.RESTORED_AT: str(self._since)}}}
         try:
             if self._apply:
@@ -137,21 +145,27 @@ class RestoredNodes:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
+    waiting = []
     with module.failing_on(_client.KubernetesError):
         nodes = RestoredNodes(_client.client_of(module.params), module.params, apply=not module.check_mode)
-        nodes.tell_agents()
-        seconds, last = _client.wait_part(module.params)
+        nodes.notify_pool_agents()
+        seconds, is_last_wait = _client.wait_part(module.params)
         pending = [] if module.check_mode else nodes.wait(seconds)
-        waiting = [f"{show_hosts(pending)}: Ready in the snapshot, but not known to follow the API"] if pending else []
-        if pending and last:
-            module.fail_json(
-                msg=f"etcd is restored, but {waiting[0]}. Check the clock of this master, and run the playbook site."
-            )
-        if not pending and (gone := nodes.evict()):
-            module.warn(
-                f"The snapshot has Nodes that are NotReady: {show_hosts(gone)}. If their machines are gone, run 'kubectl delete node'."
-            )
-    module.exit_json(changed=bool(nodes.words), diff=_diff.of_plan(nodes.words), waiting=waiting)
+        if pending:
+            problem = f"{show_hosts(pending)}: Ready in the snapshot, but not known to follow the API"
+            waiting.append(problem)
+            if is_last_wait:
+                module.fail_json(
+                    msg=f"etcd is restored, but {problem}. Check the clock of this master, and run the playbook site."
+                )
+        else:
+            not_ready = nodes.delete_stranded_pods()
+            if not_ready:
+                module.warn(
+                    f"The snapshot has Nodes that are NotReady: {show_hosts(not_ready)}. "
+                    "If their machines are gone, run 'kubectl delete node'."
+                )
+    module.exit_json(changed=bool(nodes.changes), diff=_diff.of_plan(nodes.changes), waiting=waiting)
 
 
 if __name__ == "__main__":

@@ -37,15 +37,13 @@ class Access:
     enabled: Optional[bool] = None
     absent: frozenset[str] = frozenset()
 
-    def as_data(self) -> dict[str, Any]:
-        """Plain data to compare, and to show in a diff."""
-        return {
-            "enabled": self.enabled,
-            "roles": {
-                name: [" ".join(entry).strip() for entry in sorted(self.roles[name])] for name in sorted(self.roles)
-            },
-            "users": {name: sorted(self.users[name]) for name in sorted(self.users)},
-        }
+    def to_dict(self) -> dict[str, Any]:
+        """Return plain, sorted data to show in a diff."""
+        roles = {}
+        for name in sorted(self.roles):
+            roles[name] = [" ".join(permission).strip() for permission in sorted(self.roles[name])]
+        users = {name: sorted(self.users[name]) for name in sorted(self.users)}
+        return {"enabled": self.enabled, "roles": roles, "users": users}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -53,55 +51,53 @@ class AccessStep:
     """One call of etcdctl, and its description for the user."""
 
     arguments: tuple[str, ...]
-    sentence: str
+    description: str
 
     def __str__(self) -> str:
-        return self.sentence
+        return self.description
 
 
 def parse(params: Mapping[str, Any]) -> Access:
-    """The wanted access control, from the options of the module."""
-    return Access(
-        roles={
-            role["name"]: frozenset(_permission(entry) for entry in role.get("permissions") or [])
-            for role in params["roles"]
-        },
-        users={
-            user["name"]: frozenset(user.get("roles") or [])
-            for user in params["users"]
-            if user.get("state") != "absent"
-        },
-        enabled=params["enabled"],
-        absent=frozenset(user["name"] for user in params["users"] if user.get("state") == "absent"),
-    )
+    """Read the wanted access control from the options of the module etcd_access."""
+    roles = {}
+    for role in params["roles"]:
+        permissions = role.get("permissions") or []
+        roles[role["name"]] = frozenset(_parse_permission(permission) for permission in permissions)
+
+    users = {}
+    absent_users = set()
+    for user in params["users"]:
+        if user.get("state") == "absent":
+            absent_users.add(user["name"])
+        else:
+            users[user["name"]] = frozenset(user.get("roles") or [])
+    return Access(roles=roles, users=users, enabled=params["enabled"], absent=frozenset(absent_users))
 
 
-def _permission(entry: Mapping[str, Any]) -> Permission:
-    prefix, key = entry.get("prefix"), entry.get("key")
-    if not (prefix or key):
+def _parse_permission(option: Mapping[str, Any]) -> Permission:
+    prefix = option.get("prefix")
+    key = option.get("key")
+    if not prefix and not key:
         raise AccessError("A permission has an empty key or prefix. For access to all keys, use the role root.")
-    return (entry["access"], prefix, prefix_end(prefix)) if prefix is not None else (entry["access"], str(key), "")
+    if prefix is not None:
+        return option["access"], prefix, prefix_end(prefix)
+    return option["access"], str(key), ""
 
 
 def plan(wanted: Access, current: Access, *, own_user: str) -> list[AccessStep]:
-    """Steps from the current to the wanted access control. Roles and users that are not mentioned stay unchanged.
+    """Plan the steps from the current to the wanted access control.
 
-    Args:
-        wanted: the wanted access control.
-        current: the current access control.
-        own_user: the user that the certificate of this host authenticates as.
+    Roles and users that are not mentioned stay unchanged. C(own_user) is the user that the certificate of this host
+    authenticates as.
     """
-    steps = [
-        step for name in sorted(wanted.roles) for step in _role_steps(name, wanted.roles[name], current.roles.get(name))
-    ]
-    steps += [
-        step for name in sorted(wanted.users) for step in _user_steps(name, wanted.users[name], current.users.get(name))
-    ]
-    steps += [
-        AccessStep(("user", "delete", name), f"Delete the user {name}.")
-        for name in sorted(wanted.absent)
-        if name in current.users
-    ]
+    steps: list[AccessStep] = []
+    for name in sorted(wanted.roles):
+        steps.extend(_plan_role(name, wanted.roles[name], current.roles.get(name)))
+    for name in sorted(wanted.users):
+        steps.extend(_plan_user(name, wanted.users[name], current.users.get(name)))
+    users_to_delete = sorted(name for name in wanted.absent if name in current.users)
+    steps.extend(AccessStep(("user", "delete", name), f"Delete the user {name}.") for name in users_to_delete)
+
     if wanted.enabled is None or wanted.enabled == current.enabled:
         return steps
     if not wanted.enabled:
@@ -118,32 +114,30 @@ def _refuse_to_lock_out(users: Mapping[str, frozenset[str]], own_user: str) -> N
         )
     if ROOT not in users.get(own_user, frozenset()):
         raise AccessError(
-            f"Switching access control on would lock this host out: its certificate authenticates as the user {own_user or '(none)'}, "
-            "which does not have the role root. "
+            "Switching access control on would lock this host out: its certificate authenticates as the user "
+            f"{own_user or '(none)'}, which does not have the role root. "
             "Give the user that role, or use a certificate with the common name root."
         )
 
 
-def _role_steps(
+def _plan_role(
     name: str, wanted: frozenset[Permission], current: Optional[frozenset[Permission]]
 ) -> Iterable[AccessStep]:
     if current is None:
         yield AccessStep(("role", "add", name), f"Add the role {name}.")
     existing = current or frozenset()
-    ranges = {entry[1:] for entry in wanted}
+    wanted_ranges = {(key, end) for _access, key, end in wanted}
     for access, key, end in sorted(existing - wanted):
         # A grant of other access to the same range replaces the former one.
-        if (key, end) not in ranges:
-            yield AccessStep(
-                ("role", "revoke-permission", name, key, *([end] if end else [])),
-                f"Take {access} of {_range(key, end)} from the role {name}.",
-            )
+        if (key, end) not in wanted_ranges:
+            revoke = ("role", "revoke-permission", name, *_build_range_arguments(key, end))
+            yield AccessStep(revoke, f"Take {access} of {_describe_range(key, end)} from the role {name}.")
     for access, key, end in sorted(wanted - existing):
-        arguments = ("role", "grant-permission", name, access, key, *([end] if end else []))
-        yield AccessStep(arguments, f"Give {access} of {_range(key, end)} to the role {name}.")
+        grant = ("role", "grant-permission", name, access, *_build_range_arguments(key, end))
+        yield AccessStep(grant, f"Give {access} of {_describe_range(key, end)} to the role {name}.")
 
 
-def _user_steps(name: str, wanted: frozenset[str], current: Optional[frozenset[str]]) -> Iterable[AccessStep]:
+def _plan_user(name: str, wanted: frozenset[str], current: Optional[frozenset[str]]) -> Iterable[AccessStep]:
     if current is None:
         yield AccessStep(
             ("user", "add", name, "--no-password"), f"Add the user {name}, which authenticates by certificate only."
@@ -155,11 +149,18 @@ def _user_steps(name: str, wanted: frozenset[str], current: Optional[frozenset[s
         yield AccessStep(("user", "revoke-role", name, role), f"Take the role {role} from the user {name}.")
 
 
-def _range(key: str, end: str) -> str:
+def _describe_range(key: str, end: str) -> str:
     return f"all keys from {key} to before {end}" if end else f"the key {key}"
 
 
+def _build_range_arguments(key: str, end: str) -> list[str]:
+    return [key, end] if end else [key]
+
+
 def common_name(text: str) -> str:
-    """Common name in the output of openssl for a subject, with one attribute in each line."""
-    pairs = (line.partition("=") for line in text.splitlines())
-    return next((value.strip() for name, _equals, value in pairs if name.strip() == "commonName"), "")
+    """Read the common name from a subject that openssl has printed with one attribute in each line."""
+    for line in text.splitlines():
+        name, _equals, value = line.partition("=")
+        if name.strip() == "commonName":
+            return value.strip()
+    return ""

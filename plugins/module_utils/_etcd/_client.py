@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: a client for etcd that uses etcdctl and the health endpoints, with mutual TLS.
+"""Private to quorate.kubernetes: an etcd client that uses etcdctl and the health endpoints, with mutual TLS.
 
 It does not use the JSON gateway, because that cannot authenticate users of etcd by their certificate.
 """
@@ -42,18 +42,25 @@ ETCD_ARGUMENTS: dict[str, Any] = {
     "key": {"type": "path", "default": "/etc/etcd/pki/operator.key", "no_log": False},
 }
 
-# A CORRUPT alarm makes this check fail on every member, even if its data is correct. So the alarm is evaluated separately.
+# A CORRUPT alarm makes this check fail on every member, even if its data is correct.
+# So the alarm is evaluated separately.
 READY = "/readyz?exclude=data_corruption"
 LIVE = "/livez"
 
 UNKNOWN_CA = (
-    "Members reject the certificate of this host, because they do not know its CA. They may still have a quorum, so do not restart them. If a rotation "
-    "has replaced the CA, run the playbook rotate_ca, which repairs the cluster."
+    "Members reject the certificate of this host, because they do not know its CA. "
+    "They may still have a quorum, so do not restart them. "
+    "If a rotation has replaced the CA, run the playbook rotate_ca, which repairs the cluster."
 )
 
 PROBE_SECONDS = 2.5
 COMMAND_SECONDS = 10.0
 POLL_SECONDS = 0.25
+
+_NO_ANSWER = _http.Answer(0, "")
+
+_Probe = tuple[str, str]
+"""A health request: the client URL of a member, and the path."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -65,7 +72,7 @@ class Connection:
         ca: path of the CA certificate of the members.
         certificate: path of the client certificate.
         key: path of its private key.
-        etcdctl: name or path of the program.
+        etcdctl: name or path of the binary.
     """
 
     endpoints: tuple[str, ...]
@@ -75,10 +82,11 @@ class Connection:
     etcdctl: str = "etcdctl"
 
     @staticmethod
-    def of(params: dict[str, Any]) -> Connection:
-        endpoints = dict.fromkeys([params["endpoint"], *params["endpoints"]])
+    def from_params(params: dict[str, Any]) -> Connection:
+        """Build the connection from the module options in ETCD_ARGUMENTS."""
+        unique_endpoints = dict.fromkeys([params["endpoint"], *params["endpoints"]])
         return Connection(
-            endpoints=tuple(endpoint for endpoint in endpoints if endpoint),
+            endpoints=tuple(endpoint for endpoint in unique_endpoints if endpoint),
             ca=params["ca"],
             certificate=params["certificate"],
             key=params["key"],
@@ -87,10 +95,9 @@ class Connection:
 
     @staticmethod
     def of_member(endpoints: Sequence[str]) -> Connection:
-        """The connection of a host with a member: first to its own member, with the certificate of the operator."""
-        return Connection.of(
-            {**{name: option.get("default") for name, option in ETCD_ARGUMENTS.items()}, "endpoints": endpoints}
-        )
+        """Build the connection of an etcd host: first to its own member, with the certificate of the operator."""
+        defaults = {name: option.get("default") for name, option in ETCD_ARGUMENTS.items()}
+        return Connection.from_params({**defaults, "endpoints": endpoints})
 
 
 class EtcdClient:
@@ -98,89 +105,106 @@ class EtcdClient:
 
     def __init__(self, connection: Connection) -> None:
         self.connection = connection
-        self._context: Any = None
+        self._tls_context: Any = None
 
     # --- reading ---
 
     def cluster(self) -> Cluster:
-        """The member list, the health of each member, and all alarms."""
-        entry = self.quorum_endpoint()
-        listed = parse_members(self.control(["member", "list"], endpoints=[entry]))
-        alarms = self.alarms(entry)
-        return dataclasses.replace(listed, health=_without_corrupt(self._health(listed.members), alarms), alarms=alarms)
+        """Read the member list, the health of each member, and all alarms."""
+        endpoint = self.quorum_endpoint()
+        cluster = parse_members(self.control(["member", "list"], endpoints=[endpoint]))
+        alarms = parse_alarms(self.control(["alarm", "list"], endpoints=[endpoint]))
+        health = self._read_health(cluster.members)
+        return dataclasses.replace(cluster, health=_mark_corrupt_members(health, alarms), alarms=alarms)
 
     def quorum_endpoint(self) -> str:
-        """The first endpoint that serves linearizable reads, so that its cluster has quorum."""
+        """Find the first endpoint that serves linearizable reads, which shows that its cluster has quorum."""
         answers = self._probe([(endpoint, READY) for endpoint in self.connection.endpoints])
-        causes = []
+        failures = []
         for endpoint, answer in zip(self.connection.endpoints, answers):
             if answer.status == 200:
                 return endpoint
-            causes.append(f"{endpoint}: {_cause(answer)}")
-        listed = "; ".join(causes)
-        reason = (
-            UNKNOWN_CA if "UNKNOWN_CA" in listed else "Either quorum is lost, or this host cannot reach the members."
-        )
-        raise NoQuorumError(f"No etcd member answers through the quorum ({listed}). {reason}")
+            failures.append(f"{endpoint}: {_describe_failure(answer)}")
+
+        details = "; ".join(failures)
+        reason = "Either quorum is lost, or this host cannot reach the members."
+        if "UNKNOWN_CA" in details:
+            reason = UNKNOWN_CA
+        raise NoQuorumError(f"No etcd member answers through the quorum ({details}). {reason}")
 
     def reachable(self) -> bool:
-        """Whether the cluster can be reached. In check mode on new hosts there is neither a cluster nor a certificate."""
+        """Return whether the cluster answers. In check mode, new hosts have neither a cluster nor a certificate."""
         try:
             self.quorum_endpoint()
         except (EtcdError, _host.HostError):
             return False
         return True
 
-    def alarms(self, entry: str) -> tuple[Alarm, ...]:
-        return parse_alarms(self.control(["alarm", "list"], endpoints=[entry]))
+    def _read_health(self, members: Sequence[Member]) -> dict[int, Health]:
+        """Read the health of each member that has ever started, by member ID."""
+        started = [member for member in members if member.clients]
+        probes = []
+        for member in started:
+            path = LIVE if member.learner else READY
+            probes.append((member.clients[0], path))
+        answers = dict(zip(probes, self._probe(probes)))
 
-    def _health(self, members: Sequence[Member]) -> dict[int, Health]:
-        asked = [(member.clients[0], LIVE if member.learner else READY) for member in members if member.clients]
-        answers = dict(zip(asked, self._probe(asked)))
-        # Send the second request only to members that answered and are not ready, to save a round trip in a healthy cluster.
-        not_ready = [
-            (url, LIVE) for (url, path), answer in answers.items() if path == READY and answer.status not in (0, 200)
-        ]
-        answers.update(zip(not_ready, self._probe(not_ready)))
-        statuses = self.statuses(sorted({url for (url, _path), answer in answers.items() if answer.status == 200}))
-        return {member.identity: _health_of(member, answers, statuses) for member in members if member.clients}
+        # Only members that answered and are not ready get a second request. A healthy cluster saves a round trip.
+        liveness_probes = []
+        for (url, path), answer in answers.items():
+            if path == READY and answer.status not in (0, 200):
+                liveness_probes.append((url, LIVE))
+        answers.update(zip(liveness_probes, self._probe(liveness_probes)))
 
-    def statuses(self, endpoints: Sequence[str]) -> dict[str, Status]:
-        """Status of each endpoint that answers."""
+        live_urls = {url for (url, _path), answer in answers.items() if answer.status == 200}
+        statuses = self.read_statuses(sorted(live_urls))
+        return {member.identity: _evaluate_health(member, answers, statuses) for member in started}
+
+    def read_statuses(self, endpoints: Sequence[str]) -> dict[str, Status]:
+        """Read the status of each endpoint that answers."""
         if not endpoints:
             return {}
-        done = self._run(["endpoint", "status"], endpoints=endpoints, timeout=COMMAND_SECONDS)
-        return parse_statuses(done.out) if done.out.strip() else {}
+        result = self._run(["endpoint", "status"], endpoints=endpoints, timeout=COMMAND_SECONDS)
+        if not result.out.strip():
+            return {}
+        return parse_statuses(result.out)
 
-    def _probe(self, questions: Sequence[tuple[str, str]]) -> Iterable[_http.Answer]:
-        """Send all requests at once. The answers come in their order, so a caller that stops early does not wait for a dead member."""
-        if not questions:
+    def _probe(self, probes: Sequence[_Probe]) -> Iterable[_http.Answer]:
+        """Send all requests at once.
+
+        The answers come lazily and in order, so a caller that stops early does not wait for a dead member.
+        """
+        if not probes:
             return []
-        if self._context is None:
+        if self._tls_context is None:
             connection = self.connection
-            self._context = _http.tls_context(ca=connection.ca, certificate=connection.certificate, key=connection.key)
-        pool = concurrent.futures.ThreadPoolExecutor(max_workers=len(questions))
-        answers = pool.map(
-            lambda question: _http.http_request("".join(question), context=self._context, timeout=PROBE_SECONDS),
-            questions,
-        )
+            self._tls_context = _http.tls_context(
+                ca=connection.ca, certificate=connection.certificate, key=connection.key
+            )
+
+        def send(probe: _Probe) -> _http.Answer:
+            url, path = probe
+            return _http.http_request(url + path, context=self._tls_context, timeout=PROBE_SECONDS)
+
+        pool = concurrent.futures.ThreadPoolExecutor(max_workers=len(probes))
+        answers = pool.map(send, probes)
         pool.shutdown(wait=False)
         return answers
 
-    def wait_for(self, holds: Callable[[Cluster], bool], *, timeout: float) -> Optional[Cluster]:
-        """Wait until a condition holds. Returns the last state of the cluster, or None if it never answered."""
-        seen: Optional[Cluster] = None
+    def wait_for(self, condition: Callable[[Cluster], bool], *, timeout: float) -> Optional[Cluster]:
+        """Wait until a condition holds. Return the last state of the cluster, or None if it never answered."""
+        last_state: Optional[Cluster] = None
 
         def check_condition() -> bool:
-            nonlocal seen
+            nonlocal last_state
             try:
-                seen = self.cluster()
+                last_state = self.cluster()
             except EtcdError:
                 return False
-            return holds(seen)
+            return condition(last_state)
 
         _host.wait_until(check_condition, timeout=timeout, poll=POLL_SECONDS)
-        return seen
+        return last_state
 
     # --- changing ---
 
@@ -188,10 +212,10 @@ class EtcdClient:
         self, arguments: Sequence[str], *, endpoints: Optional[Sequence[str]] = None, timeout: float = COMMAND_SECONDS
     ) -> str:
         """Run etcdctl and return its output. Without endpoints it uses one that has quorum."""
-        done = self._run(arguments, endpoints=endpoints or [self.quorum_endpoint()], timeout=timeout)
-        if done.code != 0:
-            raise EtcdError(f"'etcdctl {' '.join(arguments)}' failed: {cause_of(done.err)}.")
-        return done.out
+        result = self._run(arguments, endpoints=endpoints or [self.quorum_endpoint()], timeout=timeout)
+        if result.code != 0:
+            raise EtcdError(f"'etcdctl {' '.join(arguments)}' failed: {cause_of(result.err)}.")
+        return result.out
 
     def retry(
         self,
@@ -199,54 +223,66 @@ class EtcdClient:
         *,
         timeout: float,
         done: Optional[Callable[[], bool]] = None,
-        of_leader: bool = False,
+        to_leader: bool = False,
     ) -> str:
         """Run etcdctl, and retry after transient errors.
 
         Args:
             arguments: arguments of etcdctl.
             timeout: seconds after which it gives up.
-            done: tells whether the change has been made already. It is called before each retry, because the answer to a successful request may be lost.
-            of_leader: send the request to the leader, if there is one. A follower forwards it, but does not return the reason if the leader rejects it.
+            done: tells whether the change has been made already. It is called before each retry, because the answer to
+                a successful request may be lost.
+            to_leader: send the request to the leader, if there is one. A follower forwards it, but does not return the
+                reason if the leader rejects it.
         """
-        out: Optional[str] = None
+        output = ""
         failure: Optional[EtcdError] = None
 
         def attempt() -> bool:
-            nonlocal out, failure
+            nonlocal output, failure
             try:
-                succeeded = failure is not None and done is not None and done()
-                leader = self.cluster().leader if of_leader and not succeeded else None
-                out = "" if succeeded else self.control(arguments, endpoints=leader.clients if leader else None)
+                is_retry = failure is not None
+                if is_retry and done is not None and done():
+                    return True
+                leader = self.cluster().leader if to_leader else None
+                endpoints = leader.clients if leader else None
+                output = self.control(arguments, endpoints=endpoints)
             except EtcdError as error:
                 if not isinstance(error, NoQuorumError) and not is_transient(str(error)):
                     raise
                 failure = error
-            return out is not None
+                return False
+            return True
 
         if not _host.wait_until(attempt, timeout=timeout, poll=POLL_SECONDS):
             raise EtcdError(f"{failure} It was tried for {timeout:g} s.")
-        return out or ""
+        return output
 
     def move_leader(self, transferee: int, *, timeout: float) -> None:
-        """Move leadership to a member. Only the current leader accepts this request, so it is looked up before each attempt."""
+        """Move leadership to a member.
 
-        def moved() -> bool:
+        Only the current leader accepts this request, so it is looked up before each attempt.
+        """
+
+        def try_to_move() -> bool:
             try:
                 leader = self.cluster().leader
-                if leader is None or leader.identity == transferee:
-                    return leader is not None
+                if leader is None:
+                    return False
+                if leader.identity == transferee:
+                    return True
                 self.control(["move-leader", f"{transferee:x}"], endpoints=leader.clients)
             except EtcdError:
                 return False
             return True
 
-        if not _host.wait_until(moved, timeout=timeout, poll=POLL_SECONDS):
+        if not _host.wait_until(try_to_move, timeout=timeout, poll=POLL_SECONDS):
             raise EtcdError(f"Leadership could not be moved to the member {transferee:x} in {timeout:g} s.")
 
     def _run(self, arguments: Sequence[str], *, endpoints: Sequence[str], timeout: float) -> _host.Completed:
         connection = self.connection
-        # Set the options in the environment, not as flags. etcdctl fails if an option is set in both, and the login shell may have set some.
+        # Set the options in the environment, not as flags.
+        # etcdctl fails if an option is set in both, and the login shell may have set some.
         environment = {
             "ETCDCTL_CACERT": connection.ca,
             "ETCDCTL_CERT": connection.certificate,
@@ -261,73 +297,85 @@ class EtcdClient:
         return _host.run([connection.etcdctl, *arguments], environment=environment, timeout=timeout + 5, check=False)
 
 
-_NONE = _http.Answer(0, "")
-
-
-def _health_of(member: Member, answers: dict[tuple[str, str], _http.Answer], statuses: dict[str, Status]) -> Health:
+def _evaluate_health(member: Member, answers: dict[_Probe, _http.Answer], statuses: dict[str, Status]) -> Health:
     url = member.clients[0]
-    ready, live = answers.get((url, READY), _NONE), answers.get((url, LIVE), _NONE)
     status = statuses.get(url)
     if status is not None and status.identity != member.identity:
         return Health(live=False, ready=False, cause=f"another member ({status.identity:x}) answers at {url}")
-    is_ready = ready.status == 200
-    cause = (
-        ""
-        if is_ready
-        else "it is a learner"
-        if member.learner and live.status == 200
-        else _cause(live if member.learner else ready)
-    )
-    return Health(live=is_ready or live.status == 200, ready=is_ready, cause=cause, status=status)
+
+    readiness = answers.get((url, READY), _NO_ANSWER)
+    if readiness.status == 200:
+        return Health(live=True, ready=True, status=status)
+
+    liveness = answers.get((url, LIVE), _NO_ANSWER)
+    is_live = liveness.status == 200
+    if not member.learner:
+        cause = _describe_failure(readiness)
+    elif is_live:
+        cause = "it is a learner"
+    else:
+        cause = _describe_failure(liveness)
+    return Health(live=is_live, ready=False, cause=cause, status=status)
 
 
-def _without_corrupt(health: dict[int, Health], alarms: Sequence[Alarm]) -> dict[int, Health]:
+def _mark_corrupt_members(health: dict[int, Health], alarms: Sequence[Alarm]) -> dict[int, Health]:
     """Mark members with a CORRUPT alarm as not ready, although they answer."""
-    corrupt = {alarm.member for alarm in alarms if alarm.kind == CORRUPT}
     cause = "it has the alarm CORRUPT: its data differs from that of the others"
-    return {
-        identity: dataclasses.replace(one, ready=False, cause=cause) if identity in corrupt else one
-        for identity, one in health.items()
-    }
+    marked = dict(health)
+    for alarm in alarms:
+        if alarm.kind == CORRUPT and alarm.member in health:
+            marked[alarm.member] = dataclasses.replace(health[alarm.member], ready=False, cause=cause)
+    return marked
 
 
-def _cause(answer: _http.Answer) -> str:
-    words = " ".join(
-        line for line in answer.body.split("\n") if line and "excluded" not in line and not line.startswith("[+]")
-    )
-    return words[:300] if answer.status == 0 else f"it answers {answer.status}: {words[:300]}"
+def _describe_failure(answer: _http.Answer) -> str:
+    """Describe a failed health request, without the checks that have passed or were excluded."""
+    lines = answer.body.split("\n")
+    failed_checks = [line for line in lines if line and "excluded" not in line and not line.startswith("[+]")]
+    details = " ".join(failed_checks)[:300]
+    if answer.status == 0:
+        return details
+    return f"it answers {answer.status}: {details}"
 
 
 def data_of(directory: str, *, log: Optional[str] = None) -> _member_plan.Data:
-    """The member that a data directory belongs to, from the start of its write-ahead log."""
-    member = os.path.join(directory, "member")
-    files = _log.files(log or os.path.join(member, "wal"))
-    if ids := _log.ids(files):
-        return _member_plan.Data(filled=True, member=ids[0], cluster=ids[1])
-    if files:
+    """Find out which member a data directory belongs to, from the start of its write-ahead log."""
+    member_directory = os.path.join(directory, "member")
+    log_files = _log.files(log or os.path.join(member_directory, "wal"))
+    ids = _log.ids(log_files)
+    if ids:
+        member_id, cluster_id = ids
+        return _member_plan.Data(filled=True, member=member_id, cluster=cluster_id)
+    if log_files:
         return _member_plan.Data(filled=True)
     # A directory without a log belongs to no member. etcd creates the database before it finds out that it cannot join.
-    return _member_plan.Data(filled=bool(_files.data_in(member)), logged=False)
+    return _member_plan.Data(filled=bool(_files.data_in(member_directory)), has_log=False)
 
 
 def data_in_use(pid: int) -> _member_plan.Data:
-    """The data in the directories that a process of etcd was started with. They may differ from those in the inventory."""
-    words = (_files.read_file(f"/proc/{pid}/cmdline") or b"").decode("utf-8", "replace").split("\0")
-    flags = {name: value for name, _equals, value in (word.partition("=") for word in words)}
+    """Inspect the directories that an etcd process was started with. They may differ from those in the inventory."""
+    command_line = _files.read_file(f"/proc/{pid}/cmdline") or b""
+    flags = {}
+    for argument in command_line.decode("utf-8", "replace").split("\0"):
+        name, _equals, value = argument.partition("=")
+        flags[name] = value
     directory = flags.get("--data-dir")
-    return data_of(directory, log=flags.get("--wal-dir")) if directory else _member_plan.Data()
+    if not directory:
+        return _member_plan.Data()
+    return data_of(directory, log=flags.get("--wal-dir"))
 
 
 def state(connection: Connection) -> dict[str, Any]:
-    """The state of etcd, as the module etcd_info returns it. If the cluster does not respond, it has the cause."""
+    """Read the state of etcd, as the module etcd_info returns it. If the cluster does not respond, return the cause."""
     try:
-        return {"reachable": True, **describe(EtcdClient(connection).cluster())}
+        cluster = EtcdClient(connection).cluster()
+        return {"reachable": True, **describe(cluster)}
     except (EtcdError, _host.HostError) as error:
         return {"reachable": False, "cause": str(error)}
 
 
 def describe(cluster: Cluster) -> dict[str, Any]:
-    """The cluster as plain data, as the module etcd_info returns it."""
+    """Convert a cluster to the plain data that the module etcd_info returns."""
     leader = cluster.leader
     voters = [peer for peer in _member_plan.peers_of(cluster) if not peer.learner]
     healthy = sum(peer.healthy for peer in voters)
@@ -347,7 +395,7 @@ def describe(cluster: Cluster) -> dict[str, Any]:
 
 
 def _describe_member(cluster: Cluster, member: Member, leader: Optional[Member]) -> dict[str, Any]:
-    health = cluster.of(member)
+    health = cluster.get_health(member)
     status = health.status
     return {
         "cause": health.cause,

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what the throwaway etcd of a drill needs of its host, and how it is kept apart from the cluster."""
+"""Private to quorate.kubernetes: configures the throwaway etcd into which the playbook drill restores a snapshot.
+
+It runs on the host of a real member, so it must leave that member its disk space, its ports and its data.
+"""
 
 from __future__ import annotations
 
@@ -10,38 +13,45 @@ from collections.abc import Mapping, Sequence
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 
 DIRECTORY = "/var/lib/quorate/drill"
-SNAPSHOT, DATA, LOG = "snapshot.db", "data", "etcd.log"
-"""Names in the directory."""
+# Names in that directory.
+SNAPSHOT = "snapshot.db"
+DATA = "data"
+LOG = "etcd.log"
+
 
 # Unix sockets in the working directory. etcd demands a port, which becomes a part of the file name.
-CLIENT_URL, PEER_URL = "unixs://client:0", "unix://peer:0"
+CLIENT_URL = "unixs://client:0"
+PEER_URL = "unix://peer:0"
+
 NAME = "drill"
 
 RESERVE_BYTES = 1 << 30
-"""What stays free for the member of the host, at least. With less, the playbook status warns."""
+"""The minimum disk space that stays free for the real member. With less, the playbook status warns."""
 
 
 def room_problem(directory: str, *, size: int, free: int) -> str:
-    """Why a drill of a snapshot of this size does not fit on a disk; empty if it does."""
+    """Explain why the drill of a snapshot of this size does not fit on a disk. Return an empty string if it fits."""
     needed = 2 * size + _snapshot_plan.SPARE_BYTES
     # The member writes a second copy of its database when it is defragmented, or saves a snapshot.
     reserve = max(RESERVE_BYTES, size)
     if free >= needed + reserve:
         return ""
     return (
-        f"{directory} has {free >> 20} MiB left. The drill needs {needed >> 20} MiB, and leaves {reserve >> 20} MiB to the cluster. "
-        "Make room, or choose another member with --limit."
+        f"{directory} has {free >> 20} MiB left. The drill needs {needed >> 20} MiB, "
+        f"and leaves {reserve >> 20} MiB to the cluster. Make room, or choose another member with --limit."
     )
 
 
 def restore_arguments(*, token: str) -> Sequence[str]:
-    """Arguments of etcdutl. They are those of a real restore, for a cluster whose only member is the throwaway etcd."""
-    member = {"name": NAME, "initial_cluster": f"{NAME}={PEER_URL}", "peer_urls": PEER_URL, "token": token}
+    """Build the etcdutl arguments of a real restore, for a cluster whose only member is the throwaway etcd."""
+    member = _snapshot_plan.RestoredMember(
+        name=NAME, initial_cluster=f"{NAME}={PEER_URL}", peer_urls=PEER_URL, token=token
+    )
     return _snapshot_plan.restore_arguments(member, path=SNAPSHOT, target=DATA)
 
 
 def server_arguments(*, ca: str, certificate: str, key: str) -> Sequence[str]:
-    """Arguments of etcd. It needs TLS, because a snapshot with users knows root only by a client certificate."""
+    """Build the arguments of etcd. It needs TLS, because a snapshot with users knows root only by a certificate."""
     flags = {
         "name": NAME,
         "data-dir": DATA,
@@ -65,5 +75,10 @@ def server_arguments(*, ca: str, certificate: str, key: str) -> Sequence[str]:
 
 
 def environment(inherited: Mapping[str, str]) -> dict[str, str]:
-    """The environment of the programs. A variable such as ETCD_WAL_DIR of a login shell would lead them to the member of the host."""
-    return {**{name: value for name, value in inherited.items() if not name.startswith("ETCD")}, "GOMAXPROCS": "1"}
+    """Build the environment of the etcd binaries.
+
+    A variable of a login shell, such as ETCD_WAL_DIR, would lead them to the real member.
+    """
+    variables = {name: value for name, value in inherited.items() if not name.startswith("ETCD")}
+    variables["GOMAXPROCS"] = "1"
+    return variables

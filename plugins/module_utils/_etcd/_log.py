@@ -17,65 +17,99 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 # Bytes to read of each file. Both IDs are at its start.
 HEAD = 4096
 
+_LENGTH_BYTES = 8
+_METADATA_RECORD = 1
+
+# Protobuf fields of a record, and of the metadata in it.
+_TYPE_FIELD = 1
+_DATA_FIELD = 3
+_MEMBER_FIELD = 1
+_CLUSTER_FIELD = 2
+
+# Protobuf wire types.
+_VARINT = 0
+_BYTES = 2
+
 
 def files(directory: str) -> list[str]:
-    """Paths of the files of a log, the oldest first; empty if the directory does not exist."""
+    """List the files of a log, the oldest first. A missing directory has none."""
     if not os.path.isdir(directory):
         return []
     return [os.path.join(directory, name) for name in sorted(os.listdir(directory)) if name.endswith(".wal")]
 
 
 def ids(paths: Iterable[str]) -> Optional[tuple[int, int]]:
-    """Member ID and cluster ID in a log, from its first readable file; None if there is none."""
-    found = (parse_ids(_files.read_file(path, limit=HEAD) or b"") for path in paths)
-    return next((one for one in found if one), None)
-
-
-def parse_ids(head: bytes) -> Optional[tuple[int, int]]:
-    """Member ID and cluster ID in the first bytes of a log file; None if they cannot be read.
-
-    A log file starts with a checksum record and a metadata record. A record is a length field of eight bytes, a protobuf message and padding. The upper
-    byte of the length field holds the size of the padding. The message has a type, a checksum and data. The data of the metadata record is a message
-    with both IDs.
-    """
-    position = 0
-    while position + 8 <= len(head):
-        field = int.from_bytes(head[position : position + 8], "little")
-        length, padding = field & ((1 << 56) - 1), (field >> 56) & 7 if field >> 63 else 0
-        record = _protobuf(head[position + 8 : position + 8 + length])
-        if length == 0 or record is None:
-            return None
-        if record.get(1) == 1:
-            metadata = _protobuf(record.get(3, b"")) or {}
-            member, cluster = metadata.get(1), metadata.get(2)
-            return (member, cluster) if isinstance(member, int) and isinstance(cluster, int) else None
-        position += 8 + length + padding
+    """Read the member ID and the cluster ID from the first readable file of a log. Return None if there is none."""
+    for path in paths:
+        head = _files.read_file(path, limit=HEAD) or b""
+        member_and_cluster = parse_ids(head)
+        if member_and_cluster:
+            return member_and_cluster
     return None
 
 
-def _protobuf(message: Any) -> Optional[dict[int, Any]]:
-    """Values of a protobuf message by field number."""
+def parse_ids(head: bytes) -> Optional[tuple[int, int]]:
+    """Return the member ID and the cluster ID in the first bytes of a log file, or None if they cannot be read.
+
+    A log file starts with a checksum record and a metadata record. A record is a length field of eight bytes, a
+    protobuf message and padding. The message has a type, a checksum and data. The data of the metadata record is a
+    message with both IDs.
+    """
+    position = 0
+    while position + _LENGTH_BYTES <= len(head):
+        start = position + _LENGTH_BYTES
+        length, padding = _parse_length_field(head[position:start])
+        record = _parse_protobuf(head[start : start + length])
+        if length == 0 or record is None:
+            return None
+        if record.get(_TYPE_FIELD) == _METADATA_RECORD:
+            metadata = _parse_protobuf(record.get(_DATA_FIELD, b"")) or {}
+            member_id = metadata.get(_MEMBER_FIELD)
+            cluster_id = metadata.get(_CLUSTER_FIELD)
+            if isinstance(member_id, int) and isinstance(cluster_id, int):
+                return member_id, cluster_id
+            return None
+        position = start + length + padding
+    return None
+
+
+def _parse_length_field(field: bytes) -> tuple[int, int]:
+    """Return the sizes of the message and the padding. The upper byte holds the latter, if its top bit is set."""
+    length = int.from_bytes(field[:-1], "little")
+    upper_byte = field[-1]
+    padding = upper_byte & 7 if upper_byte & 0x80 else 0
+    return length, padding
+
+
+def _parse_protobuf(message: Any) -> Optional[dict[int, Any]]:
+    """Return the values of a message by field number, or None if it is damaged."""
     fields: dict[int, Any] = {}
     position = 0
     try:
         while position < len(message):
-            tag, position = _varint(message, position)
-            value, position = _varint(message, position)
-            if tag & 7 == 2:
-                value, position = message[position : position + value], position + value
-            elif tag & 7 != 0:
+            tag, position = _read_varint(message, position)
+            value, position = _read_varint(message, position)
+            number, wire_type = divmod(tag, 8)
+            if wire_type == _VARINT:
+                fields[number] = value
+            elif wire_type == _BYTES:
+                fields[number] = message[position : position + value]
+                position += value
+            else:
                 return None
-            fields[tag >> 3] = value
     except (IndexError, TypeError):
         return None
     return fields
 
 
-def _varint(message: bytes, position: int) -> tuple[int, int]:
-    value = shift = 0
+def _read_varint(message: bytes, position: int) -> tuple[int, int]:
+    """Return the integer at a position, and the position after it."""
+    value = 0
+    shift = 0
     while True:
         byte = message[position]
         value |= (byte & 0x7F) << shift
-        position, shift = position + 1, shift + 7
+        position += 1
+        shift += 7
         if byte < 0x80:
             return value, position

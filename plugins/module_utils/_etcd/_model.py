@@ -8,19 +8,24 @@ from __future__ import annotations
 import base64
 import dataclasses
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Optional
 
 # The defaults of etcd_data_directory and etcd_events_directory.
-DATA_DIRECTORY, EVENTS_DIRECTORY = "/var/lib/etcd", "/var/lib/etcd-events"
+DATA_DIRECTORY = "/var/lib/etcd"
+EVENTS_DIRECTORY = "/var/lib/etcd-events"
 
-NOSPACE, CORRUPT = "NOSPACE", "CORRUPT"
+
+NOSPACE = "NOSPACE"
+CORRUPT = "CORRUPT"
+
 ALARMS = {1: NOSPACE, 2: CORRUPT}
 # Member ID of a CORRUPT alarm if etcd cannot tell which member has the wrong data.
 UNKNOWN_MEMBER = 0
 ACCESS = {0: "read", 1: "write", 2: "readwrite"}
 
-# Parts of transient errors. For example, etcd adds a member only after a quorum has been connected for 5 s. It promotes a learner only if that is in sync.
+# Parts of transient errors. For example, etcd adds a member only after a quorum has been connected for 5 s.
+# It promotes a learner only if that is in sync.
 TRANSIENT = (
     "unhealthy cluster",
     "not enough started members",
@@ -41,6 +46,8 @@ TRANSIENT = (
     "transport is closing",
 )
 
+_MAX_ERROR_LENGTH = 600
+
 
 class EtcdError(Exception):
     """etcd refused a request, or did not answer."""
@@ -58,7 +65,8 @@ class Member:
         identity: its member ID.
         name: its name; empty until its first start.
         peers: its peer URLs.
-        clients: its client URLs. A member publishes them at its first start, as soon as there is a leader. Until then they are empty.
+        clients: its client URLs. A member publishes them at its first start, as soon as there is a leader. Until then
+            they are empty.
         learner: whether it has no vote.
     """
 
@@ -76,7 +84,22 @@ class Member:
 
 @dataclasses.dataclass(frozen=True)
 class Status:
-    """The status that one member reports. C(downgrade) is the target version of a downgrade that is enabled; empty if there is none."""
+    """The status that one member reports.
+
+    Attributes:
+        identity: its member ID.
+        version: the version of its binary.
+        storage: the version of its data format.
+        leader: ID of the leader that it knows; 0 for none.
+        term: its Raft term.
+        index: its Raft index.
+        size: bytes of its database file.
+        used: bytes of that file that are in use.
+        quota: the size limit of that file.
+        learner: whether it has no vote.
+        revision: the latest revision of its store.
+        downgrade: the target version of a downgrade that is enabled; empty if there is none.
+    """
 
     identity: int
     version: str
@@ -126,63 +149,84 @@ class Cluster:
     health: Mapping[int, Health] = dataclasses.field(default_factory=dict)
     alarms: tuple[Alarm, ...] = ()
 
-    def by_id(self, identity: int) -> Optional[Member]:
+    def find_member(self, identity: int) -> Optional[Member]:
         return next((member for member in self.members if member.identity == identity), None)
 
-    def of(self, member: Member) -> Health:
+    def get_health(self, member: Member) -> Health:
         return self.health.get(member.identity, Health(live=False, ready=False, cause="it has never started"))
 
     def is_healthy(self, member: Member) -> bool:
-        return self.of(member).live if member.learner else self.of(member).ready
+        """Return whether a voter is ready, or a learner is live."""
+        health = self.get_health(member)
+        return health.live if member.learner else health.ready
 
-    def voters(self) -> list[Member]:
+    def list_voters(self) -> list[Member]:
         return [member for member in self.members if not member.learner]
+
+    def list_members_with_status(self) -> list[tuple[Member, Status]]:
+        """List the members that have reported a status, each with that status."""
+        pairs = []
+        for member in self.members:
+            status = self.get_health(member).status
+            if status:
+                pairs.append((member, status))
+        return pairs
+
+    @property
+    def statuses(self) -> list[Status]:
+        """All statuses that were reported."""
+        return [health.status for health in self.health.values() if health.status]
 
     @property
     def leader(self) -> Optional[Member]:
-        """The leader that most members report."""
-        reported = [
-            status.leader for status in (health.status for health in self.health.values()) if status and status.leader
-        ]
-        if not reported:
+        """The leader that most members report. The lowest ID wins a tie."""
+        reported_ids = [status.leader for status in self.statuses if status.leader]
+        if not reported_ids:
             return None
-        return self.by_id(max(sorted(set(reported)), key=reported.count))
+        leader_id = max(sorted(reported_ids), key=reported_ids.count)
+        return self.find_member(leader_id)
 
-    def alarms_in_words(self, ignore: Iterable[str] = ()) -> list[str]:
-        names = {UNKNOWN_MEMBER: "an unknown member", **{member.identity: member.label for member in self.members}}
-        return [
-            f"{alarm.kind} on {names.get(alarm.member, format(alarm.member, 'x'))}"
-            for alarm in self.alarms
-            if alarm.kind not in set(ignore)
-        ]
+    def describe_alarm(self, alarm: Alarm) -> str:
+        """Return a text such as C(NOSPACE on etcd1). A removed member is named by its ID."""
+        member = self.find_member(alarm.member)
+        if member:
+            name = member.label
+        elif alarm.member == UNKNOWN_MEMBER:
+            name = "an unknown member"
+        else:
+            name = format(alarm.member, "x")
+        return f"{alarm.kind} on {name}"
 
-
-# --- parsing -----------------------------------------------------------------------------------------------------------
+    def describe_alarms(self, ignore: Collection[str] = ()) -> list[str]:
+        """Describe all alarms, except those of the kinds to ignore."""
+        return [self.describe_alarm(alarm) for alarm in self.alarms if alarm.kind not in ignore]
 
 
 def parse_members(text: str) -> Cluster:
-    answer = _parse(text)
-    members = [
-        Member(
-            identity=int(entry["ID"]),
-            name=entry.get("name", ""),
-            peers=tuple(entry.get("peerURLs", ())),
-            clients=tuple(entry.get("clientURLs", ())),
-            learner=bool(entry.get("isLearner", False)),
-        )
-        for entry in answer["members"]
-    ]
-    return Cluster(
-        int(answer["header"]["cluster_id"]), tuple(sorted(members, key=lambda member: (member.name, member.identity)))
+    """Parse the output of C(etcdctl member list). The result has no health and no alarms yet."""
+    answer = _parse_json(text)
+    members = [_parse_member(entry) for entry in answer["members"]]
+    members.sort(key=lambda member: (member.name, member.identity))
+    return Cluster(int(answer["header"]["cluster_id"]), tuple(members))
+
+
+def _parse_member(entry: Mapping[str, Any]) -> Member:
+    return Member(
+        identity=int(entry["ID"]),
+        name=entry.get("name", ""),
+        peers=tuple(entry.get("peerURLs", ())),
+        clients=tuple(entry.get("clientURLs", ())),
+        learner=bool(entry.get("isLearner", False)),
     )
 
 
 def parse_statuses(text: str) -> dict[str, Status]:
-    """Status by endpoint. Endpoints that did not answer are missing."""
-    return {entry["Endpoint"]: _status(entry["Status"]) for entry in _parse(text) or []}
+    """Parse the output of C(etcdctl endpoint status), by endpoint. Endpoints that did not answer are missing."""
+    return {entry["Endpoint"]: _parse_status(entry["Status"]) for entry in _parse_json(text) or []}
 
 
-def _status(entry: Mapping[str, Any]) -> Status:
+def _parse_status(entry: Mapping[str, Any]) -> Status:
+    downgrade = entry.get("downgradeInfo") or {}
     return Status(
         identity=int(entry["header"]["member_id"]),
         version=entry.get("version", ""),
@@ -195,50 +239,52 @@ def _status(entry: Mapping[str, Any]) -> Status:
         quota=int(entry.get("dbSizeQuota", 0)),
         learner=bool(entry.get("isLearner", False)),
         revision=int(entry["header"].get("revision", 0)),
-        downgrade=(entry.get("downgradeInfo") or {}).get("targetVersion", "")
-        if (entry.get("downgradeInfo") or {}).get("enabled")
-        else "",
+        downgrade=downgrade.get("targetVersion", "") if downgrade.get("enabled") else "",
     )
 
 
 def parse_alarms(text: str) -> tuple[Alarm, ...]:
-    entries = _parse(text).get("alarms", [])
-    return tuple(
-        Alarm(int(entry.get("memberID", 0)), ALARMS.get(int(entry.get("alarm", 0)), "UNKNOWN")) for entry in entries
-    )
+    """Parse the output of C(etcdctl alarm list)."""
+    alarms = []
+    for entry in _parse_json(text).get("alarms", []):
+        member_id = int(entry.get("memberID", 0))
+        kind = ALARMS.get(int(entry.get("alarm", 0)), "UNKNOWN")
+        alarms.append(Alarm(member_id, kind))
+    return tuple(alarms)
 
 
 def parse_value(text: str) -> Optional[bytes]:
-    """Value of a key; None if the key does not exist."""
-    pairs = _parse(text).get("kvs", [])
+    """Return the value in the output of C(etcdctl get), or None if the key does not exist."""
+    pairs = _parse_json(text).get("kvs", [])
     return base64.b64decode(pairs[0].get("value", "")) if pairs else None
 
 
 def parse_permissions(text: str) -> frozenset[tuple[str, str, str]]:
-    """Permissions of a role: kind of access, first key, end of the range (empty for a single key)."""
-    return frozenset(
-        (
-            ACCESS.get(int(entry.get("permType", 0)), "unknown"),
-            _text(entry.get("key", "")),
-            _text(entry.get("range_end", "")),
-        )
-        for entry in _parse(text).get("perm", [])
-    )
+    """Parse the permissions of a role: kind of access, first key, end of the range (empty for a single key)."""
+    permissions = set()
+    for entry in _parse_json(text).get("perm", []):
+        access = ACCESS.get(int(entry.get("permType", 0)), "unknown")
+        key = _decode_key(entry.get("key", ""))
+        range_end = _decode_key(entry.get("range_end", ""))
+        permissions.add((access, key, range_end))
+    return frozenset(permissions)
 
 
 def parse_names(text: str, kind: str) -> list[str]:
-    return list(_parse(text).get(kind, []))
+    """Return the list of C(users) or C(roles) in the output of etcdctl."""
+    return list(_parse_json(text).get(kind, []))
 
 
 def parse_flag(text: str, name: str) -> bool:
-    return bool(_parse(text).get(name, False))
+    """Return a boolean field in the output of etcdctl. A missing field is false."""
+    return bool(_parse_json(text).get(name, False))
 
 
-def _text(encoded: str) -> str:
+def _decode_key(encoded: str) -> str:
     return base64.b64decode(encoded).decode("utf-8", "surrogateescape")
 
 
-def _parse(text: str) -> Any:
+def _parse_json(text: str) -> Any:
     try:
         return json.loads(text)
     except ValueError as error:
@@ -246,43 +292,39 @@ def _parse(text: str) -> Any:
 
 
 def cause_of(stderr: str) -> str:
-    """The error message in the output of etcdctl, without its log lines."""
+    """Extract the error message from the output of an etcd binary. Use its JSON log only if there is nothing else."""
     lines = [line.strip() for line in stderr.splitlines() if line.strip()]
-    words = [
-        line[len("Error: ") :] if line.startswith("Error: ") else line for line in lines if not line.startswith("{")
-    ]
-    if words:
-        return "; ".join(words[-3:])[-600:]
-    return next((_logged(line) for line in reversed(lines)), "it gave no reason")
+    if not lines:
+        return "it gave no reason"
+    messages = [line.removeprefix("Error: ") for line in lines if not line.startswith("{")]
+    if messages:
+        return "; ".join(messages[-3:])[-_MAX_ERROR_LENGTH:]
+    return _parse_log_message(lines[-1])
 
 
-def _logged(line: str) -> str:
+def _parse_log_message(line: str) -> str:
     try:
         entry = json.loads(line)
     except ValueError:
-        return line[-600:]
-    return str(entry.get("error") or entry.get("msg") or line)[-600:]
+        return line[-_MAX_ERROR_LENGTH:]
+    return str(entry.get("error") or entry.get("msg") or line)[-_MAX_ERROR_LENGTH:]
 
 
 def is_transient(cause: str) -> bool:
-    """Whether an error is transient, so that the request may be retried."""
-    return any(words in cause.lower() for words in TRANSIENT)
-
-
-# --- order -------------------------------------------------------------------------------------------------------------
+    """Return whether an error is transient, so that the request may be retried."""
+    return any(fragment in cause.lower() for fragment in TRANSIENT)
 
 
 def leader_last(members: Sequence[Member], leader: Optional[Member]) -> list[Member]:
-    """The order in which members are changed: followers by name, then the leader."""
-    return sorted(
-        members,
-        key=lambda member: (leader is not None and member.identity == leader.identity, member.name, member.identity),
-    )
+    """Sort members into the order in which they are changed: followers by name, then the leader."""
+    leader_id = leader.identity if leader else None
+    return sorted(members, key=lambda member: (member.identity == leader_id, member.name, member.identity))
 
 
 def prefix_end(prefix: str) -> str:
-    """End of the range of all keys with a prefix."""
-    data = prefix.encode("utf-8", "surrogateescape")
-    while data and data[-1] == 0xFF:
-        data = data[:-1]
-    return (data[:-1] + bytes([data[-1] + 1])).decode("utf-8", "surrogateescape") if data else "\0"
+    """Compute the end of the range of all keys with a prefix. For etcd, a zero byte means that there is no end."""
+    data = prefix.encode("utf-8", "surrogateescape").rstrip(b"\xff")
+    if not data:
+        return "\0"
+    range_end = data[:-1] + bytes([data[-1] + 1])
+    return range_end.decode("utf-8", "surrogateescape")

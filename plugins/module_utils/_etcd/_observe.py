@@ -27,95 +27,132 @@ ETCD_PKI = "/etc/etcd/pki"
 def observe(
     directory: str | None, log: str | None, snapshots: str | None = None, *, used: Sequence[str] = ()
 ) -> Etcd | None:
-    """State of the host's etcd member, the IDs in its data, and its newest snapshot."""
+    """Observe the etcd member of this host.
+
+    Args:
+        directory: its data directory. Without one, nothing is observed.
+        log: the directory of its write-ahead log, if that is separate.
+        snapshots: the directory of its snapshots.
+        used: the directories that etcd has used on this host.
+    """
     if not directory:
         return None
     log = log or f"{directory}/member/wal"
-    member, cluster = etcd_ids(log)
-    trouble = etcd_trouble()
-    quorum = trouble is not None and (not trouble or etcd_quorum())
+    member_id, cluster_id = etcd_ids(log)
+    problem = etcd_trouble()
+    is_down = problem is None
+    quorum = _infer_quorum(problem, ETCD_HEALTH)
     return {
         "free": _files.free_bytes(directory),
-        "trouble": trouble,
+        "trouble": problem,
         "quorum": quorum,
-        "member": member,
-        "cluster": cluster,
+        "member": member_id,
+        "cluster": cluster_id,
         "snapshot": newest_snapshot(snapshots),
         "sd_card": _files.is_on_sd_card(log),
         "elsewhere": data_elsewhere(used, directory=directory, log=log),
-        "damage": _damage.observe("etcd.service", directory=directory, log=log) if trouble is None else "",
+        "damage": _damage.observe("etcd.service", directory=directory, log=log) if is_down else "",
     }
 
 
 def observe_events(directory: str) -> EtcdEvents:
-    """State of the host's member of the etcd for Events."""
+    """Observe this host's member of the etcd for Events."""
     log = f"{directory}/member/wal"
-    trouble = etcd_trouble(EVENTS_HEALTH)
+    problem = etcd_trouble(EVENTS_HEALTH)
+    is_down = problem is None
+    _member_id, cluster_id = etcd_ids(log)
     return {
         "free": _files.free_bytes(directory),
         "data": _files.probe(log) == "filled",
-        "cluster": etcd_ids(log)[1],
-        "trouble": trouble,
-        "quorum": trouble is not None and (not trouble or etcd_quorum(EVENTS_HEALTH)),
-        "percent": 0.0 if trouble is None else percent_of_quota(EVENTS_METRICS),
-        "damage": _damage.observe("etcd-events.service", directory=directory) if trouble is None else "",
+        "cluster": cluster_id,
+        "trouble": problem,
+        "quorum": _infer_quorum(problem, EVENTS_HEALTH),
+        "percent": 0.0 if is_down else percent_of_quota(EVENTS_METRICS),
+        "damage": _damage.observe("etcd-events.service", directory=directory) if is_down else "",
     }
 
 
+def _infer_quorum(health_problem: str | None, url: str) -> bool:
+    """Return whether a member has quorum. Only one that answers with a problem is asked again."""
+    if health_problem is None:
+        return False
+    if not health_problem:
+        return True
+    return etcd_quorum(url)
+
+
 def percent_of_quota(url: str, pki: str = ETCD_PKI) -> float:
-    """How full the database of a member is, by its metrics. 0 if they do not tell."""
-    answer = _ask(url, pki)
-    size, quota = (
-        float(found[1])
-        if answer and (found := re.search(rf"(?m)^{name} (\d+(\.\d+)?(e\+\d+)?)$", answer.body))
-        else 0.0
-        for name in ("etcd_mvcc_db_total_size_in_bytes", "etcd_server_quota_backend_bytes")
-    )
+    """Read from the metrics of a member how full its database is. Return 0 if they do not tell."""
+    answer = _request(url, pki)
+    if not answer:
+        return 0.0
+    size = _parse_metric(answer.body, "etcd_mvcc_db_total_size_in_bytes")
+    quota = _parse_metric(answer.body, "etcd_server_quota_backend_bytes")
     return 100 * size / quota if quota else 0.0
 
 
+def _parse_metric(metrics: str, name: str) -> float:
+    match = re.search(rf"(?m)^{name} (\d+(\.\d+)?(e\+\d+)?)$", metrics)
+    return float(match[1]) if match else 0.0
+
+
 def data_elsewhere(used: Sequence[str], *, directory: str, log: str) -> list[str]:
-    """Those of the directories that etcd has used, which have a database or a log that it would not find in the wanted ones."""
-    wanted = {os.path.realpath(log), os.path.realpath(f"{directory}/member/snap")}
-    parts = [(one, f"{one}/{part}") for one in used for part in ("member/snap", "member/wal", "wal")]
-    return list(
-        dict.fromkeys(
-            one for one, path in parts if _files.probe(path) == "filled" and os.path.realpath(path) not in wanted
-        )
-    )
+    """List the used directories with a database or a log that etcd would not find in the wanted directories."""
+    wanted_paths = {os.path.realpath(log), os.path.realpath(f"{directory}/member/snap")}
+    directories = []
+    for used_directory in used:
+        for subdirectory in ("member/snap", "member/wal", "wal"):
+            path = f"{used_directory}/{subdirectory}"
+            is_misplaced = _files.probe(path) == "filled" and os.path.realpath(path) not in wanted_paths
+            if is_misplaced and used_directory not in directories:
+                directories.append(used_directory)
+    return directories
 
 
 def newest_snapshot(directory: str | None) -> str | None:
-    """Name of the newest snapshot. The names are times, so the last one is the newest."""
-    names = os.listdir(directory) if directory and os.path.isdir(directory) else []
-    return max((name for name in names if name.endswith(".db")), default=None)
+    """Return the name of the newest snapshot. The names are times, so it is the last one."""
+    if not directory or not os.path.isdir(directory):
+        return None
+    names = [name for name in os.listdir(directory) if name.endswith(".db")]
+    return max(names, default=None)
 
 
 def etcd_ids(log: str) -> tuple[str | None, str | None]:
-    """Member ID and cluster ID in a write-ahead log, in hexadecimal as etcd prints them. Both are None if it cannot be read."""
+    """Read the member ID and the cluster ID of a write-ahead log, in hexadecimal. Both are None if that fails."""
     try:
         ids = _log.ids(_log.files(log))
     except (_host.HostError, OSError):
         ids = None
-    return (f"{ids[0]:x}", f"{ids[1]:x}") if ids else (None, None)
+    if not ids:
+        return None, None
+    member_id, cluster_id = ids
+    return f"{member_id:x}", f"{cluster_id:x}"
 
 
 def etcd_trouble(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> str | None:
-    """Health problem of an etcd member. Empty if it is healthy, which includes quorum. None if it does not respond."""
-    answer = _ask(url, pki)
+    """Ask a member why it is unhealthy.
+
+    Return an empty string if it is healthy, which includes quorum, and None if it does not respond.
+    """
+    answer = _request(url, pki)
     if answer is None:
         return None
     try:
         health = json.loads(answer.body)
     except ValueError:
         return None
-    return str(health.get("reason") or f"HTTP status {answer.status}") if health.get("health") != "true" else ""
+    if health.get("health") == "true":
+        return ""
+    return str(health.get("reason") or f"HTTP status {answer.status}")
 
 
 def etcd_quorum(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> bool:
-    """Whether a member has quorum. With an active alarm, etcd reports only the alarm, so the request excludes alarms."""
+    """Return whether a member has quorum.
+
+    With an active alarm, etcd reports only the alarm, so the request excludes alarms.
+    """
     return etcd_trouble(f"{url}?{WITHOUT_ALARMS}", pki) == ""
 
 
-def _ask(url: str, pki: str) -> _http.Answer | None:
+def _request(url: str, pki: str) -> _http.Answer | None:
     return _http.ask(url, ca=f"{pki}/ca.crt", certificate=f"{pki}/operator.crt", key=f"{pki}/operator.key")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: whether etcd keeps its quorum if one member is stopped, removed or added now.
+"""Private to quorate.kubernetes: decides whether etcd keeps its quorum if a member is stopped, removed or added.
 
 The voters come from etcd's member list, never from the inventory. Each member reports its own health.
 """
@@ -14,7 +14,12 @@ from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
 
-RESTART, REMOVE, ADD, CONFIRM, CONNECT = "restart", "remove", "add", "confirm", "connect"
+# The actions of the module etcd_quorum.
+RESTART = "restart"
+REMOVE = "remove"
+ADD = "add"
+CONFIRM = "confirm"
+CONNECT = "connect"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -61,194 +66,214 @@ class Decision:
 
 
 def quorum(voters: int) -> int:
-    """Number of voters that must agree."""
+    """Return the number of voters that must agree."""
     return voters // 2 + 1
 
 
-def voters_of(peers: Iterable[Peer]) -> list[Peer]:
+def _list_voters(peers: Iterable[Peer]) -> list[Peer]:
     return [peer for peer in peers if not peer.learner]
 
 
 def may_restart(peers: Sequence[Peer], name: str, *, alarms: Sequence[str] = (), downtime: int = 0) -> Decision:
-    """Whether this member may be restarted now.
+    """Decide whether this member may be restarted now.
 
     Args:
         peers: all members.
         name: the member to restart.
         alarms: active alarms, each with its member.
-        downtime: accept that etcd is down during the restart if it has at most this many voters. With one or two voters it cannot be avoided.
+        downtime: accept that etcd is down during the restart if it has at most this many voters. With one or two
+            voters it cannot be avoided.
     """
-    peer, voters = _find(peers, name), voters_of(peers)
+    peer = _find_peer(peers, name)
     if peer is None:
-        return _decision(False, peers, f"{name} may not be stopped as a member: {_member_names(peers)}")
+        return Decision(
+            False, _count_members(peers), f"{name} may not be stopped as a member: {_describe_members(peers)}"
+        )
     if peer.learner:
-        return _decision(True, peers, f"{name} may be stopped: it is a learner and has no vote.")
-    # An unhealthy member may only be slow, or have a new address, and still be needed for quorum. So the others must have quorum without it.
-    healthy_without = _healthy(voters) - peer.healthy
-    after = _counts(peers, healthy_after=healthy_without)
+        return Decision(True, _count_members(peers), f"{name} may be stopped: it is a learner and has no vote.")
+
+    # An unhealthy member may only be slow, or have a new address, and still be needed for quorum.
+    # So the others must have quorum without it.
+    other_voters = [voter for voter in _list_voters(peers) if voter is not peer]
+    counts = _count_members(peers, healthy_after=_count_healthy(other_voters))
+
     # NOSPACE does not prevent the restart of an unhealthy member, which may repair it. CORRUPT prevents every restart.
-    if [alarm for alarm in alarms if peer.healthy or alarm.startswith(_model.CORRUPT)]:
-        return Decision(
-            False,
-            after,
-            f"{name} may not be stopped: there are alarms: {', '.join(alarms)}. Run the playbook maintain_etcd first.",
+    is_corrupt = any(alarm.startswith(_model.CORRUPT) for alarm in alarms)
+    if is_corrupt or (alarms and peer.healthy):
+        explanation = (
+            f"{name} may not be stopped: there are alarms: {', '.join(alarms)}. Run the playbook maintain_etcd first."
         )
-    if healthy_without >= quorum(len(voters)):
-        return Decision(
-            True, after, f"{name} may be stopped: {_voter_health(peers)}; without {name} {_remaining(healthy_without)}."
+        return Decision(False, counts, explanation)
+
+    health = _describe_health(peers)
+    remaining = _describe_remaining(counts.healthy_after)
+    if counts.healthy_after >= counts.quorum:
+        return Decision(True, counts, f"{name} may be stopped: {health}; without {name} {remaining}.")
+
+    is_downtime_unavoidable = counts.voters == 1 or (counts.voters == 2 and counts.healthy == 2)
+    if not is_downtime_unavoidable:
+        reason = f"{health}; without {name} {remaining}. {_suggest_repair(other_voters)}"
+    elif counts.voters > downtime:
+        reason = (
+            f"{health}, so the cluster is down while {name} is. Accept the downtime explicitly, or add members first"
         )
-    if len(voters) == 1 or (len(voters) == 2 and healthy_without == 1 and peer.healthy):
-        if len(voters) <= downtime:
-            return Decision(
-                True,
-                after,
-                f"{name} may be stopped: the cluster is down during the restart, which was accepted. {_voter_health(peers)}.",
-            )
-        reason = f"{_voter_health(peers)}, so the cluster is down while {name} is. Accept the downtime explicitly, or add members first"
     else:
-        reason = f"{_voter_health(peers)}; without {name} {_remaining(healthy_without)}. {_bring_back(voter for voter in voters if voter is not peer)}"
-    return Decision(False, after, f"{name} may not be stopped: {reason}.")
+        explanation = f"{name} may be stopped: the cluster is down during the restart, which was accepted. {health}."
+        return Decision(True, counts, explanation)
+    return Decision(False, counts, f"{name} may not be stopped: {reason}.")
 
 
 def may_remove(peers: Sequence[Peer], name: str, *, force: bool = False) -> Decision:
-    """Whether this member may be removed now. One of two members may be removed only with force."""
-    peer, voters = _find(peers, name), voters_of(peers)
+    """Decide whether this member may be removed now. One of two members may be removed only with force."""
+    peer = _find_peer(peers, name)
+    health = _describe_health(peers)
     if peer is None:
-        return _decision(True, peers, f"There is no member {name} to remove: {_voter_health(peers)}.")
+        return Decision(True, _count_members(peers), f"There is no member {name} to remove: {health}.")
     if peer.learner:
-        return _decision(True, peers, f"{name} may be removed: it is a learner and has no vote.")
-    left = len(voters) - 1
-    healthy = _healthy(voters) - (1 if peer.healthy else 0)
-    after = _counts(peers, voters_after=left, healthy_after=healthy)
-    if left == 0:
+        return Decision(True, _count_members(peers), f"{name} may be removed: it is a learner and has no vote.")
+
+    other_voters = [voter for voter in _list_voters(peers) if voter is not peer]
+    counts = _count_members(peers, voters_after=len(other_voters), healthy_after=_count_healthy(other_voters))
+    if not other_voters:
         reason = (
             "it is the only voter, and without it there is no cluster. To delete the cluster, run the playbook reset"
         )
-    elif healthy < quorum(left):
-        others = [other for other in voters if other is not peer]
-        reason = f"{_voter_health(peers)}; of the {left} left {healthy} would be healthy, and their quorum is {quorum(left)}. {_bring_back(others)}"
-    elif len(voters) == 2 and not force:
-        reason = f"{_voter_health(peers)}, and if the other one fails during the change, etcd has no quorum. Add a member first, or force it"
-    else:
-        return Decision(
-            True,
-            after,
-            f"{name} may be removed: {_voter_health(peers)}; of the {left} left {healthy} are healthy, and their quorum is {quorum(left)}.",
+    elif counts.healthy_after < counts.quorum_after:
+        reason = (
+            f"{health}; of the {counts.voters_after} left {counts.healthy_after} would be healthy, "
+            f"and their quorum is {counts.quorum_after}. {_suggest_repair(other_voters)}"
         )
-    return Decision(False, after, f"{name} may not be removed: {reason}.")
+    elif counts.voters == 2 and not force:
+        reason = (
+            f"{health}, and if the other one fails during the change, etcd has no quorum. "
+            "Add a member first, or force it"
+        )
+    else:
+        explanation = (
+            f"{name} may be removed: {health}; of the {counts.voters_after} left {counts.healthy_after} are healthy, "
+            f"and their quorum is {counts.quorum_after}."
+        )
+        return Decision(True, counts, explanation)
+    return Decision(False, counts, f"{name} may not be removed: {reason}.")
 
 
 def may_remove_all(peers: Sequence[Peer], names: Sequence[str], *, force: bool = False) -> Decision:
-    """Whether all these members may be removed now, one after the other. The first one that may not be removed decides."""
+    """Decide whether all these members may be removed now, one after the other. The first refusal decides."""
     decision = may_remove(peers, names[0], force=force)
-    left = [peer for peer in peers if peer.name != names[0]]
-    return may_remove_all(left, names[1:], force=force) if decision.allowed and names[1:] else decision
+    if not decision.allowed or len(names) == 1:
+        return decision
+    remaining_peers = [peer for peer in peers if peer.name != names[0]]
+    return may_remove_all(remaining_peers, names[1:], force=force)
 
 
 def may_add(peers: Sequence[Peer], name: str) -> Decision:
-    """Whether a member may be added now. It joins as a learner."""
-    voters = voters_of(peers)
-    learners = [peer.name for peer in peers if peer.learner and peer.name != name]
-    after = _counts(peers, voters_after=len(voters) + 1, healthy_after=_healthy(voters) + 1)
-    if _healthy(voters) < len(voters):
-        reason = f"{_voter_health(peers)}, and members are added only while all are. {_bring_back(voters)}, or remove the members that do not come back"
-        return Decision(False, after, f"{name} may not be added: {reason}.")
-    if learners:
-        return Decision(
-            False,
-            after,
-            f"{name} may not be added: {_names(learners)} is still a learner, and only one member changes at a time.",
+    """Decide whether a member may be added now. It joins as a learner."""
+    voters = _list_voters(peers)
+    counts = _count_members(peers, voters_after=len(voters) + 1, healthy_after=_count_healthy(voters) + 1)
+    health = _describe_health(peers)
+    if counts.healthy < counts.voters:
+        reason = (
+            f"{health}, and members are added only while all are. "
+            f"{_suggest_repair(voters)}, or remove the members that do not come back"
         )
-    return Decision(
-        True,
-        after,
-        f"{name} may be added: {_voter_health(peers)}. It joins as a learner, and is promoted when it has caught up.",
-    )
+        return Decision(False, counts, f"{name} may not be added: {reason}.")
+
+    learners = [peer.name for peer in peers if peer.learner and peer.name != name]
+    if learners:
+        explanation = (
+            f"{name} may not be added: {_join_names(learners)} is still a learner, "
+            "and only one member changes at a time."
+        )
+        return Decision(False, counts, explanation)
+    explanation = f"{name} may be added: {health}. It joins as a learner, and is promoted when it has caught up."
+    return Decision(True, counts, explanation)
 
 
 def confirm(peers: Sequence[Peer], name: str, alarms: Sequence[str] = ()) -> Decision:
-    """Whether this member is healthy again after a restart, so that the next member may be restarted."""
-    peer, healthy = _find(peers, name), [peer for peer in voters_of(peers) if peer.healthy]
-    reported = {(peer.leader, peer.term) for peer in healthy}
+    """Decide whether this member is healthy again after a restart, so that the next member may be restarted."""
+    peer = _find_peer(peers, name)
+    healthy_voters = [voter for voter in _list_voters(peers) if voter.healthy]
+    reported_leaders = {(voter.leader, voter.term) for voter in healthy_voters}
     if peer is None:
-        reason = _member_names(peers)
+        reason = _describe_members(peers)
     elif peer.learner:
         reason = "it is still a learner"
     elif not peer.healthy:
         reason = f"it is not ready ({peer.cause})"
-    elif len(reported) > 1:
-        reason = "the members do not agree: " + "; ".join(
-            f"{peer.name} knows leader {peer.leader:x} in term {peer.term}" for peer in healthy
-        )
+    elif len(reported_leaders) > 1:
+        reports = [f"{voter.name} knows leader {voter.leader:x} in term {voter.term}" for voter in healthy_voters]
+        reason = "the members do not agree: " + "; ".join(reports)
     elif not peer.leader:
         reason = "no member knows a leader"
     elif alarms:
         reason = f"there are alarms: {', '.join(alarms)}. Run the playbook maintain_etcd first"
     else:
-        return _decision(
-            True,
-            peers,
-            f"{name} is back: {_voter_health(peers)}, and they agree on leader {peer.leader:x} in term {peer.term}.",
-        )
-    return _decision(False, peers, f"{name} has not come back: {reason}.")
+        health = _describe_health(peers)
+        explanation = f"{name} is back: {health}, and they agree on leader {peer.leader:x} in term {peer.term}."
+        return Decision(True, _count_members(peers), explanation)
+    return Decision(False, _count_members(peers), f"{name} has not come back: {reason}.")
 
 
-def _find(peers: Iterable[Peer], name: str) -> Optional[Peer]:
+def _find_peer(peers: Iterable[Peer], name: str) -> Optional[Peer]:
     return next((peer for peer in peers if peer.name == name), None)
 
 
-def _healthy(voters: Iterable[Peer]) -> int:
+def _count_healthy(voters: Iterable[Peer]) -> int:
     return sum(peer.healthy for peer in voters)
 
 
-def _decision(allowed: bool, peers: Sequence[Peer], explanation: str) -> Decision:
-    return Decision(allowed, _counts(peers), explanation)
-
-
-def _counts(
+def _count_members(
     peers: Sequence[Peer], *, voters_after: Optional[int] = None, healthy_after: Optional[int] = None
 ) -> Counts:
-    voters = voters_of(peers)
-    healthy = _healthy(voters)
-    count = len(voters) if voters_after is None else voters_after
+    """Count the members. The numbers after the change default to the current ones."""
+    voters = _list_voters(peers)
+    healthy = _count_healthy(voters)
+    if voters_after is None:
+        voters_after = len(voters)
+    if healthy_after is None:
+        healthy_after = healthy
     return Counts(
         voters=len(voters),
         healthy=healthy,
         learners=len(peers) - len(voters),
         quorum=quorum(len(voters)),
-        voters_after=count,
-        healthy_after=healthy if healthy_after is None else healthy_after,
-        quorum_after=quorum(count),
+        voters_after=voters_after,
+        healthy_after=healthy_after,
+        quorum_after=quorum(voters_after),
     )
 
 
-def _voter_health(peers: Sequence[Peer]) -> str:
-    voters = voters_of(peers)
-    names = _names(peer.name for peer in voters)
-    if len(voters) == 1 and voters[0].healthy:
+def _describe_health(peers: Sequence[Peer]) -> str:
+    voters = _list_voters(peers)
+    names = _join_names([voter.name for voter in voters])
+    majority = quorum(len(voters))
+    unhealthy = [voter for voter in voters if not voter.healthy]
+    if len(voters) == 1 and not unhealthy:
         return f"the only voter ({names}) is healthy, and quorum is 1"
-    if all(peer.healthy for peer in voters):
-        return f"all {len(voters)} voters ({names}) are healthy, and quorum is {quorum(len(voters))}"
-    unhealthy = ", ".join(
-        f"{peer.name} is not ({peer.cause or 'no cause given'})" for peer in voters if not peer.healthy
-    )
-    healthy = _healthy(voters)
-    return f"of {len(voters)} voters ({names}) {healthy} {'is' if healthy == 1 else 'are'} healthy, {unhealthy}, and quorum is {quorum(len(voters))}"
+    if not unhealthy:
+        return f"all {len(voters)} voters ({names}) are healthy, and quorum is {majority}"
+
+    causes = ", ".join(f"{voter.name} is not ({voter.cause or 'no cause given'})" for voter in unhealthy)
+    healthy = _count_healthy(voters)
+    verb = "is" if healthy == 1 else "are"
+    return f"of {len(voters)} voters ({names}) {healthy} {verb} healthy, {causes}, and quorum is {majority}"
 
 
-def _remaining(count: int) -> str:
+def _describe_remaining(count: int) -> str:
     return f"{count} {'remains' if count == 1 else 'remain'}"
 
 
-def _member_names(peers: Sequence[Peer]) -> str:
-    return f"the members are {_names(peer.name for peer in peers)}"
+def _describe_members(peers: Sequence[Peer]) -> str:
+    names = [peer.name for peer in peers]
+    return f"the members are {_join_names(names)}"
 
 
-def _bring_back(voters: Iterable[Peer]) -> str:
+def _suggest_repair(voters: Iterable[Peer]) -> str:
     unhealthy = [peer.name for peer in voters if not peer.healthy]
-    return f"Bring back {_names(unhealthy)} first" if unhealthy else "Add a member first"
+    return f"Bring back {_join_names(unhealthy)} first" if unhealthy else "Add a member first"
 
 
-def _names(names: Iterable[str]) -> str:
-    found = list(names)
-    return " and ".join([", ".join(found[:-1]), found[-1]]) if len(found) > 1 else "".join(found) or "none"
+def _join_names(names: Sequence[str]) -> str:
+    if len(names) > 1:
+        return ", ".join(names[:-1]) + " and " + names[-1]
+    return "".join(names) or "none"

@@ -10,16 +10,19 @@ import hashlib
 import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, Optional
+from typing import Any, Optional, TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
 
-# A snapshot is a database, which consists of whole pages, and its SHA-256 digest, which etcdctl appends.
+# A snapshot is named after the UTC time at which it was saved.
 NAME = re.compile(r"\d{8}T\d{6}Z\.db")
+
+# A snapshot is a database, which consists of whole pages, and its SHA-256 digest, which etcdctl appends.
 DIGEST_BYTES = 32
 PAGE_BYTES = 512
 
-# Revisions to skip in a restore, so that every new revision is higher than any that a client has seen. Clients then notice the restore, and list again.
+# Revisions to skip in a restore, so that every new revision is higher than any that a client has seen.
+# Clients then notice the restore, and list again.
 BUMP_REVISION = 1_000_000_000
 # More than etcd can write.
 REVISIONS_A_SECOND = 100_000
@@ -43,6 +46,21 @@ class Info:
     digest: int
 
 
+class RestoredMember(TypedDict):
+    """The member that a restore creates. Each value has the format of its flag of C(etcdutl snapshot restore)."""
+
+    name: str
+    initial_cluster: str
+    token: str
+    peer_urls: str
+
+
+class RestoreRecord(RestoredMember):
+    """Identifies a restore by its member and the digest of its snapshot. It is stored with the restored data."""
+
+    sha256: str
+
+
 def parse_info(text: str) -> Info:
     """Parse the JSON output of C(etcdutl snapshot status)."""
     try:
@@ -59,7 +77,7 @@ def parse_info(text: str) -> Info:
 
 
 def source(cluster: _model.Cluster, *, preferred: Optional[int]) -> _model.Member:
-    """The member to save a snapshot from: a healthy voter. A member with a CORRUPT alarm is not healthy.
+    """Choose the member to save a snapshot from: a healthy voter. A member with a CORRUPT alarm is not healthy.
 
     Args:
         cluster: the state of the cluster.
@@ -69,24 +87,36 @@ def source(cluster: _model.Cluster, *, preferred: Optional[int]) -> _model.Membe
         raise SnapshotError(
             "The data of the members differ, and etcd cannot tell whose is right (alarm CORRUPT). Nothing was saved."
         )
-    healthy = [member for member in cluster.voters() if cluster.is_healthy(member)]
+    healthy = [member for member in cluster.list_voters() if cluster.is_healthy(member)]
     if not healthy:
-        causes = "; ".join(f"{member.label}: {cluster.of(member).cause}" for member in cluster.voters())
+        causes = "; ".join(f"{member.label}: {cluster.get_health(member).cause}" for member in cluster.list_voters())
         raise SnapshotError(f"There is no healthy member to save from ({causes}). Nothing was saved.")
-    return next((member for member in healthy if member.identity == preferred), healthy[0])
+    for member in healthy:
+        if member.identity == preferred:
+            return member
+    return healthy[0]
 
 
 def expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]:
-    """Snapshots to delete, so that only the newest are kept. Files whose name is not a UTC time are ignored. 0 keeps all.
+    """List the snapshots to delete, so that only the newest are kept.
 
-    The one that was just saved, C(new), is the newest also if the clock is behind.
+    Args:
+        names: the files of a directory. Those whose name is not a UTC time are ignored.
+        keep: number of snapshots to keep. 0 keeps all.
+        new: the snapshot that was just saved. It is the newest, also if the clock is behind.
     """
-    snapshots = sorted((name for name in names if NAME.fullmatch(name)), key=lambda name: (name == new, name))
-    return snapshots[:-keep] if keep else []
+    if not keep:
+        return []
+    snapshots = [name for name in names if NAME.fullmatch(name)]
+    snapshots.sort(key=lambda name: (name == new, name))
+    return snapshots[:-keep]
 
 
 def has_digest(size: int) -> bool:
-    """Whether the file ends with a digest, by its size. A database that was copied from a data directory does not."""
+    """Return whether the file ends with a digest, by its size.
+
+    A database that was copied from a data directory does not.
+    """
     return size > PAGE_BYTES and size % PAGE_BYTES == DIGEST_BYTES
 
 
@@ -100,52 +130,67 @@ class Digests:
 
 def digests(database: Iterable[bytes], tail: bytes) -> Digests:
     """Compute the digests from the blocks of the database, and the digest that follows it."""
-    database_digest, whole = hashlib.sha256(), hashlib.sha256()
+    database_digest = hashlib.sha256()
+    file_digest = hashlib.sha256()
     for block in database:
         database_digest.update(block)
-        whole.update(block)
-    whole.update(tail)
-    return Digests(whole=whole.hexdigest(), matches=tail == database_digest.digest())
+        file_digest.update(block)
+    file_digest.update(tail)
+    return Digests(whole=file_digest.hexdigest(), matches=tail == database_digest.digest())
 
 
-def file_problem(path: str, found: Optional[Digests]) -> str:
-    """Why the file is not a valid snapshot; empty if it is. C(found) is None if the file has no digest, by its size."""
-    if found is None:
-        return f"{path} has no checksum at its end: it was cut off, or it is a copy of a data directory and not saved by etcdctl. Use another snapshot."
-    if not found.matches:
+def file_problem(path: str, file_digests: Optional[Digests]) -> str:
+    """Explain why a file is not a valid snapshot. Return an empty string if it is valid.
+
+    C(file_digests) is None if the size of the file shows that it has no digest.
+    """
+    if file_digests is None:
+        return (
+            f"{path} has no checksum at its end: it was cut off, or it is a copy of a data directory and not saved by "
+            "etcdctl. Use another snapshot."
+        )
+    if not file_digests.matches:
         return f"{path} is damaged: its content does not match the checksum at its end. Use another snapshot."
     return ""
 
 
-def version_problem(path: str, *, written: str, program: str) -> str:
-    """Why this version of etcd cannot read a snapshot; empty if it can.
+def version_problem(path: str, *, storage_version: str, binary_version: str) -> str:
+    """Explain why this version of etcd cannot read a snapshot. Return an empty string if it can.
 
     Args:
         path: the snapshot.
-        written: the storage version in the snapshot; empty before etcd 3.6.
-        program: the output of C(etcdutl version).
+        storage_version: the version in the snapshot; empty before etcd 3.6.
+        binary_version: the output of C(etcdutl version).
     """
-    has, reads = (re.search(r"(\d+)\.(\d+)", text) for text in (written, program))
-    if not has or not reads or [int(part) for part in has.groups()] <= [int(part) for part in reads.groups()]:
+    saved = re.search(r"(\d+)\.(\d+)", storage_version)
+    installed = re.search(r"(\d+)\.(\d+)", binary_version)
+    if not saved or not installed:
+        return ""
+    saved_minor = (int(saved[1]), int(saved[2]))
+    installed_minor = (int(installed[1]), int(installed[2]))
+    if saved_minor <= installed_minor:
         return ""
     return (
-        f"{path} was saved by etcd {has[0]}, and the binaries here are of {reads[0]}, which cannot read it. Restore it with etcd {has[0]} (the variable "
-        "cluster_versions), or use an older snapshot."
+        f"{path} was saved by etcd {saved[0]}, and the binaries here are of {installed[0]}, which cannot read it. "
+        f"Restore it with etcd {saved[0]} (the variable cluster_versions), or use an older snapshot."
     )
 
 
-def is_restored(record: Optional[Mapping[str, Any]], wanted: Mapping[str, Any]) -> bool:
-    """Whether an earlier restore already created the wanted member, by its record."""
+def is_restored(record: Optional[Mapping[str, Any]], wanted: RestoreRecord) -> bool:
+    """Return whether an earlier restore already created the wanted member, by its record."""
     return record is not None and all(record.get(name) == value for name, value in wanted.items())
 
 
 def revision_at(seconds: float) -> int:
-    """The least revision after a restore at this time. Clients may have seen those that followed an earlier restore, which no snapshot shows."""
+    """Compute the lowest revision that etcd may have after a restore at this time.
+
+    Clients may have seen the revisions that followed an earlier restore, which no snapshot shows.
+    """
     return int(seconds) * REVISIONS_A_SECOND
 
 
-def restore_arguments(wanted: Mapping[str, Any], *, path: str, target: str, bump: int = 0) -> Sequence[str]:
-    """Arguments of etcdutl that restore the data of one member. They skip at least C(bump) revisions."""
+def restore_arguments(wanted: RestoredMember, *, path: str, target: str, bump: int = 0) -> Sequence[str]:
+    """Build the etcdutl arguments that restore the data of one member. They skip at least C(bump) revisions."""
     return [
         "snapshot",
         "restore",
@@ -160,13 +205,14 @@ def restore_arguments(wanted: Mapping[str, Any], *, path: str, target: str, bump
     ]
 
 
-def check_member(wanted: Mapping[str, Any]) -> None:
+def check_member(wanted: RestoredMember) -> None:
     """Raise an error if the initial cluster does not contain this member with its address."""
     pairs = {f"{wanted['name']}={url}" for url in wanted["peer_urls"].split(",")}
     missing = sorted(pairs - set(wanted["initial_cluster"].split(",")))
     if missing:
         raise SnapshotError(
-            f"The initial cluster ({wanted['initial_cluster']}) lacks {', '.join(missing)}: give the same one to all members."
+            f"The initial cluster ({wanted['initial_cluster']}) lacks {', '.join(missing)}: "
+            "give the same one to all members."
         )
 
 
@@ -174,6 +220,7 @@ def check_restored(restored: Info, snapshot: Info) -> None:
     """Raise an error if the restored database has too few keys, or too low a revision."""
     if restored.revision < snapshot.revision + BUMP_REVISION or restored.keys < snapshot.keys:
         raise SnapshotError(
-            f"The restored database has revision {restored.revision} and {restored.keys} keys, where the snapshot has revision {snapshot.revision} and "
-            f"{snapshot.keys} keys. Nothing was changed; restore another snapshot."
+            f"The restored database has revision {restored.revision} and {restored.keys} keys, "
+            f"where the snapshot has revision {snapshot.revision} and {snapshot.keys} keys. "
+            "Nothing was changed; restore another snapshot."
         )

@@ -7,11 +7,15 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Collection, Mapping
+from typing import NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
 
-UNCHANGED, PATCH, UPGRADE, DOWNGRADE = "unchanged", "patch", "upgrade", "downgrade"
+UNCHANGED = "unchanged"
+PATCH = "patch"
+UPGRADE = "upgrade"
+DOWNGRADE = "downgrade"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -23,6 +27,13 @@ class Verdict:
     warnings: tuple[str, ...] = ()
 
 
+class DowngradeStep(NamedTuple):
+    """One call of etcdctl, and its description for the user."""
+
+    arguments: tuple[str, ...]
+    description: str
+
+
 def judge(members: Mapping[str, str], target: str) -> Verdict:
     """Check a change of all members to one version. After an interrupted run some may have that version already.
 
@@ -30,69 +41,74 @@ def judge(members: Mapping[str, str], target: str) -> Verdict:
         members: the version that each member reports.
         target: the wanted version.
     """
-    goal = _version.parse(target)
+    target_version = _version.parse(target)
     versions = {name: _version.parse(text) for name, text in sorted(members.items())}
-    others = {name: version for name, version in versions.items() if version != goal}
-    problems = _by_reason(
-        {name: _version.etcd_upgrade_problem(current=version, target=goal) for name, version in others.items()}
-    )
-    steps = {goal.minors_ahead_of(version) for version in others.values()} if not problems else set()
-    if {-1, 1} <= steps:
-        problems = [
-            f"Some members have an older and some a newer minor version than {goal}: finish the change that was started first."
-        ]
-    warnings = _by_reason(
-        {name: _version.etcd_upgrade_advice(current=version, target=goal) for name, version in others.items()}
-    )
-    return Verdict(_kind(others.values(), goal), tuple(problems), tuple(warnings))
+    pending = {name: version for name, version in versions.items() if version != target_version}
+
+    problem_by_member = {}
+    advice_by_member = {}
+    for name, version in pending.items():
+        problem_by_member[name] = _version.etcd_upgrade_problem(current=version, target=target_version)
+        advice_by_member[name] = _version.etcd_upgrade_advice(current=version, target=target_version)
+    problems = _group_by_reason(problem_by_member)
+    warnings = _group_by_reason(advice_by_member)
+
+    if not problems:
+        minor_steps = {target_version.minors_ahead_of(version) for version in pending.values()}
+        if -1 in minor_steps and 1 in minor_steps:
+            problems.append(
+                f"Some members have an older and some a newer minor version than {target_version}: "
+                "finish the change that was started first."
+            )
+    return Verdict(_classify_change(pending.values(), target_version), tuple(problems), tuple(warnings))
 
 
-def preparation(
-    members: Mapping[str, str], target: str, *, current_downgrade: str
-) -> list[tuple[tuple[str, ...], str]]:
-    """Calls of etcdctl that enable or cancel a downgrade, each with its description. They come before the first member gets another program.
+def preparation(members: Mapping[str, str], target: str, *, current_downgrade: str) -> list[DowngradeStep]:
+    """Plan the calls that enable or cancel a downgrade. They come before the first member gets another binary.
 
     Args:
         members: the version that each member reports.
         target: the wanted version.
         current_downgrade: target version of a downgrade that is already enabled; empty if there is none.
     """
-    goal = _version.parse(target)
-    minor = goal.minor_version
-    enabled = bool(current_downgrade) and _version.parse(current_downgrade).minor_version == minor
-    steps: list[tuple[tuple[str, ...], str]] = []
-    if current_downgrade and not enabled:
-        steps.append((("downgrade", "cancel"), f"Cancel the downgrade to {current_downgrade}."))
-    # If one member still has the older version, an upgrade was interrupted. The data still has the older format then, so no downgrade is needed.
-    if not enabled and all(_version.parse(version).minors_ahead_of(goal) > 0 for version in members.values()):
-        steps.append((("downgrade", "validate", minor), f"Check whether etcd can be downgraded to {minor}."))
-        steps.append(
-            (
-                ("downgrade", "enable", minor),
-                f"Enable the downgrade of the stored data to {minor}, so that its binaries can read it.",
-            )
-        )
+    target_version = _version.parse(target)
+    minor = target_version.minor_version
+    steps = []
+    if current_downgrade:
+        if _version.parse(current_downgrade).minor_version == minor:
+            return []
+        steps.append(DowngradeStep(("downgrade", "cancel"), f"Cancel the downgrade to {current_downgrade}."))
+
+    # If one member still has the older version, an upgrade was interrupted.
+    # The data still has the older format then, so no downgrade is needed.
+    if all(_version.parse(version).minors_ahead_of(target_version) > 0 for version in members.values()):
+        description = f"Check whether etcd can be downgraded to {minor}."
+        steps.append(DowngradeStep(("downgrade", "validate", minor), description))
+        description = f"Enable the downgrade of the stored data to {minor}, so that its binaries can read it."
+        steps.append(DowngradeStep(("downgrade", "enable", minor), description))
     return steps
 
 
 def is_mixed(versions: Mapping[str, str]) -> bool:
-    """Whether members have different minor versions, as during a version change."""
+    """Return whether members have different minor versions, as during a version change."""
     return len({_version.parse(version).minor_version for version in versions.values()}) > 1
 
 
-def _kind(versions: Collection[Version], goal: Version) -> str:
+def _classify_change(versions: Collection[Version], target_version: Version) -> str:
     if not versions:
         return UNCHANGED
-    if all(version.minor_version == goal.minor_version for version in versions):
+    if all(version.minor_version == target_version.minor_version for version in versions):
         return PATCH
     # If this resumes a downgrade, some members already have the older minor version, possibly in another patch release.
-    return DOWNGRADE if any(version.minors_ahead_of(goal) > 0 for version in versions) else UPGRADE
+    if any(version.minors_ahead_of(target_version) > 0 for version in versions):
+        return DOWNGRADE
+    return UPGRADE
 
 
-def _by_reason(reasons: Mapping[str, str]) -> list[str]:
-    """A sentence for each reason, with the members that it applies to."""
-    found: dict[str, list[str]] = {}
+def _group_by_reason(reasons: Mapping[str, str]) -> list[str]:
+    """Return a sentence for each reason, with the members that it applies to."""
+    members_by_reason: dict[str, list[str]] = {}
     for name, reason in reasons.items():
         if reason:
-            found.setdefault(reason, []).append(name)
-    return [f"{reason} (members: {', '.join(names)})." for reason, names in found.items()]
+            members_by_reason.setdefault(reason, []).append(name)
+    return [f"{reason} (members: {', '.join(names)})." for reason, names in members_by_reason.items()]

@@ -62,7 +62,7 @@ def member(
 
 def test_new_voter_must_be_ready_without_interruption(monkeypatch: pytest.MonkeyPatch) -> None:
     client = FakeClient(HEALTHY, HEALTHY, UNHEALTHY, HEALTHY, None, *[HEALTHY] * 50)
-    member(client, monkeypatch, timeout=5)._settle("m2", 0.1)
+    member(client, monkeypatch, timeout=5)._wait_until_stable("m2", 0.1)
     last_failure = max(at for at, healthy in client.requests if not healthy)
     assert client.requests[-1][0] - last_failure >= 0.1
     assert len(client.requests) > 6
@@ -70,7 +70,7 @@ def test_new_voter_must_be_ready_without_interruption(monkeypatch: pytest.Monkey
 
 def test_last_voter_must_be_ready_once(monkeypatch: pytest.MonkeyPatch) -> None:
     client = FakeClient(UNHEALTHY, HEALTHY)
-    member(client, monkeypatch, timeout=5)._settle("m2", 0)
+    member(client, monkeypatch, timeout=5)._wait_until_stable("m2", 0)
     assert len(client.requests) == 2
 
 
@@ -113,4 +113,4 @@ def test_voter_that_does_not_stay_ready_is_an_error(
     monkeypatch: pytest.MonkeyPatch, states: list[Health | None], seconds: float, words: str
 ) -> None:
     with pytest.raises(EtcdError, match=f"m2 was promoted, but.*{words}"):
-        member(FakeClient(*states), monkeypatch, timeout=0.05)._settle("m2", seconds)
+        member(FakeClient(*states), monkeypatch, timeout=0.05)._wait_until_stable("m2", seconds)

@@ -62,7 +62,7 @@ def test_health(
 ) -> None:
     responses = {(URL, _client.READY): ready, (URL, _client.LIVE): live}
     received = {request: response for request, response in responses.items() if response}
-    health = _client._health_of(member, received, {URL: status} if status else {})
+    health = _client._evaluate_health(member, received, {URL: status} if status else {})
     assert (health.live, health.ready, health.cause) == expected
 
 
@@ -70,7 +70,7 @@ def test_not_ready_if_another_member_responds_at_the_address() -> None:
     other_member = Status(
         identity=2, version="", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False
     )
-    health = _client._health_of(VOTER, {(URL, _client.READY): Answer(200, "ok")}, {URL: other_member})
+    health = _client._evaluate_health(VOTER, {(URL, _client.READY): Answer(200, "ok")}, {URL: other_member})
     assert not health.ready
     assert "another member (2)" in health.cause
 
@@ -84,7 +84,7 @@ def test_connection_lists_the_local_endpoint_first_without_duplicates() -> None:
         "key": "",
         "etcdctl": "etcdctl",
     }
-    assert _client.Connection.of(params).endpoints == ("b", "a", "c")
+    assert _client.Connection.from_params(params).endpoints == ("b", "a", "c")
 
 
 def test_describe() -> None:
@@ -152,7 +152,7 @@ def test_retry_can_send_the_request_to_the_leader(monkeypatch: pytest.MonkeyPatc
         client, "cluster", lambda: Cluster(1, (VOTER, other), {1: Health(live=True, ready=True, status=status)})
     )
     monkeypatch.setattr(client, "control", lambda _arguments, *, endpoints: str(endpoints))
-    assert client.retry(["member", "promote", "3"], timeout=1, of_leader=True) == str(other.clients)
+    assert client.retry(["member", "promote", "3"], timeout=1, to_leader=True) == str(other.clients)
 
 
 def test_retry_reports_the_last_error_after_the_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -172,7 +172,7 @@ def test_member_in_a_data_directory(tmp_path: Path, contents: str) -> None:
         log.write_bytes(real if contents == "log" else bytes(256))
     data = _client.data_of(str(tmp_path))
     assert data.filled is (contents in ("log", "damaged"))
-    assert data.logged is (contents in ("log", "damaged")) or not data.filled
+    assert data.has_log is (contents in ("log", "damaged")) or not data.filled
     assert (data.member, data.cluster) == (
         (3319814642761637952, 324952591200643719) if contents == "log" else (None, None)
     )
@@ -183,7 +183,7 @@ def test_database_without_a_log(tmp_path: Path) -> None:
     (tmp_path / "member" / "snap").mkdir(parents=True)
     (tmp_path / "member" / "snap" / "db").write_bytes(bytes(20480))
     data = _client.data_of(str(tmp_path))
-    assert (data.filled, data.logged) == (True, False)
+    assert (data.filled, data.has_log) == (True, False)
 
 
 def test_log_in_a_separate_directory(tmp_path: Path) -> None:

@@ -67,7 +67,7 @@ def host(name: str, *, data: str = "empty", running: bool = False) -> Host:
         "former": Data(filled=True, member=99, cluster=OWN_CLUSTER),
         "foreign": Data(filled=True, member=MEMBER_IDS[name], cluster=OTHER_CLUSTER),
         "unknown": Data(filled=True),
-        "no log": Data(filled=True, logged=False),
+        "no log": Data(filled=True, has_log=False),
     }
     return Host(name, (url(name),), data=contents[data], running=running)
 

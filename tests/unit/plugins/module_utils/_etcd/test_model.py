@@ -51,8 +51,8 @@ def test_members() -> None:
     assert (new.identity, new.name, new.learner, new.clients) == (LEARNER, "", True, ())
     assert (old.identity, old.name, old.learner, old.peers) == (MEMBER, "default", False, ("http://127.0.0.1:23800",))
     assert new.label == "the new member at http://127.0.0.1:23801"
-    assert cluster.by_id(MEMBER) is old
-    assert cluster.voters() == [old]
+    assert cluster.find_member(MEMBER) is old
+    assert cluster.list_voters() == [old]
 
 
 def test_statuses() -> None:
@@ -168,13 +168,13 @@ def test_learners_need_to_be_live_and_voters_to_be_ready() -> None:
     cluster = Cluster(CLUSTER, (voter, learner), {1: health(1, ready=False), 2: health(1, ready=False)})
     assert not cluster.is_healthy(voter)
     assert cluster.is_healthy(learner)
-    assert cluster.of(member("m9", 9)).cause == "it has never started"
+    assert cluster.get_health(member("m9", 9)).cause == "it has never started"
 
 
-def test_alarms_in_words() -> None:
+def test_describe_alarms() -> None:
     cluster = Cluster(CLUSTER, (member("m1", 1),), alarms=(Alarm(1, "NOSPACE"), Alarm(255, "CORRUPT")))
-    assert cluster.alarms_in_words() == ["NOSPACE on m1", "CORRUPT on ff"]
-    assert cluster.alarms_in_words(["NOSPACE"]) == ["CORRUPT on ff"]
+    assert cluster.describe_alarms() == ["NOSPACE on m1", "CORRUPT on ff"]
+    assert cluster.describe_alarms(["NOSPACE"]) == ["CORRUPT on ff"]
 
 
 @pytest.mark.parametrize(("prefix", "end"), [("/a", "/b"), ("/coreos.com/network", "/coreos.com/networl"), ("", "\0")])
