@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -20,28 +20,36 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
 
 NOT_CONFIRMED = (
-    "Only the snapshot was saved, because no master has confirmed that {pki_directory} is complete and current. Older archives were kept, and no "
-    "snapshot was sent. Run backup again when a master is reachable."
+    "Only the snapshot was saved, because no master has confirmed that {pki_directory} is complete and current. "
+    "Older archives were kept, and no snapshot was sent. Run backup again when a master is reachable."
 )
 INCOMPLETE = (
-    "Only the snapshot was saved, because {pki_directory} lacks {missing}. Older archives were kept, and no snapshot was sent. Bring that back from "
-    "an archive. If the key of a CA is lost, replace the CA with the playbook rotate_ca."
+    "Only the snapshot was saved, because {pki_directory} lacks {missing}. "
+    "Older archives were kept, and no snapshot was sent. Bring that back from an archive. "
+    "If the key of a CA is lost, replace the CA with the playbook rotate_ca."
 )
 NOT_FETCHED = (
-    "The snapshot is only on an etcd member, because etcd_snapshot_destination is empty. It was not checked against the keys, and does not count "
-    "as a backup."
+    "The snapshot is only on an etcd member, because etcd_snapshot_destination is empty. "
+    "It was not checked against the keys, and does not count as a backup."
 )
-LOCKED = (
-    "The snapshot {snapshot} is not a usable backup: {archive} lacks the key {name}, which encrypts its {resources}. {problems}No snapshot was sent. Put "
-    "that key into encryption/former.json of pki. If it is lost, delete or replace these objects. Then run backup again."
+MISSING_KEY = (
+    "The snapshot {snapshot} is not a usable backup: {archive} lacks the key {name}, which encrypts its {resources}. "
+    "{problems}No snapshot was sent. Put that key into encryption/former.json of pki. "
+    "If it is lost, delete or replace these objects. Then run backup again."
 )
-FOREIGN = "The snapshot has values that the provider {provider} encrypts. Its key {name} is not in pki, so keep that safe yourself."
+USER_KEY = (
+    "The snapshot has values that the provider {provider} encrypts. "
+    "Its key {name} is not in pki, so keep that safe yourself."
+)
 NO_VOLUMES = "The backup does not contain the data of {number} PersistentVolume{s}. Back that up separately."
-NOT_LATEST = "The snapshot {later} has a later time than the new one, so it counts as the latest. Correct the clock, or move that file away."
+NOT_LATEST = (
+    "The snapshot {later} has a later time than the new one, so it counts as the latest. "
+    "Correct the clock, or move that file away."
+)
 
 
 class ActionModule(_base.LocalAction):
-    """Say what the backup is worth."""
+    """Check that the saved keys decrypt the saved snapshot, and return how complete the backup is."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "archive": {"type": "path"},
@@ -54,49 +62,61 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        saved = "snapshot" if arguments["snapshot"] else "none"
-        if arguments["passphrase"] and not _memory.read().checked:
-            return {"backup": saved, "problem": NOT_CONFIRMED.format(**arguments)}
-        if arguments["passphrase"] and not arguments["archive"]:
-            missing = ", ".join(_generations.missing(_archive.files_of(arguments["pki_directory"])))
-            return {"backup": saved, "problem": INCOMPLETE.format(**arguments, missing=missing)}
+        problem = _explain_missing_archive(arguments)
+        if problem:
+            saved = "snapshot" if arguments["snapshot"] else "none"
+            return {"backup": saved, "problem": problem}
         if self._task.check_mode:
             return {"backup": "none", "problem": ""}
         if not arguments["snapshot"]:
             return {"backup": "none", "problem": "", "warnings": [NOT_FETCHED]}
-        if number := _count_volumes(Path(arguments["snapshot"])):
-            self._display.display(NO_VOLUMES.format(number=number, s="s" * (number > 1)))
-        topology = _cluster_topology.of(task_vars)
-        try:
-            warnings = list(_later_snapshot(Path(arguments["snapshot"]), remote=topology.get("remote") or {}))
-            if not arguments["archive"]:
-                return {"backup": "snapshot", "problem": "", "warnings": warnings}
-            needs = _snapshot.needs(_snapshot.values(Path(arguments["snapshot"])))
-            files = _saved_keys(arguments, topology)
-        except (
-            _archive.ArchiveError,
-            _client.StorageError,
-            _local.LocalError,
-            _snapshot.SnapshotError,
-            OSError,
-        ) as error:
-            raise _base.Refused(f"The backup was not recorded, because it could not be checked. {error}") from error
-        search = _keys.find(
-            needs, [_keys.Place(arguments["archive"], lambda: files)], passphrases=[arguments["pki_passphrase"]]
+
+        snapshot = Path(arguments["snapshot"])
+        volumes = _count_volumes(snapshot)
+        if volumes:
+            plural = "s" if volumes > 1 else ""
+            self._display.display(NO_VOLUMES.format(number=volumes, s=plural))
+        return _check_backup(snapshot, arguments, _cluster_topology.of(task_vars))
+
+
+def _explain_missing_archive(arguments: Mapping[str, Any]) -> str:
+    """Explain why the keys were not saved although a passphrase is set. Return an empty string otherwise."""
+    if not arguments["passphrase"]:
+        return ""
+    pki_directory = arguments["pki_directory"]
+    if not _memory.read().checked:
+        return NOT_CONFIRMED.format(pki_directory=pki_directory)
+    if not arguments["archive"]:
+        missing = _generations.missing(_archive.files_of(pki_directory))
+        return INCOMPLETE.format(pki_directory=pki_directory, missing=", ".join(missing))
+    return ""
+
+
+def _check_backup(snapshot: Path, arguments: Mapping[str, Any], topology: Topology) -> dict[str, Any]:
+    """Decrypt a value of the snapshot with each key from the archive. Return the result of the task."""
+    try:
+        warnings = _check_is_latest(snapshot, topology)
+        if not arguments["archive"]:
+            return {"backup": "snapshot", "problem": "", "warnings": warnings}
+        required_keys = _snapshot.needs(_snapshot.values(snapshot))
+        files = _read_saved_archive(arguments, topology)
+    except (_archive.ArchiveError, _client.StorageError, _local.LocalError, _snapshot.SnapshotError, OSError) as error:
+        raise _base.Refused(f"The backup was not recorded, because it could not be checked. {error}") from error
+
+    archive = _keys.Place(arguments["archive"], lambda: files)
+    search = _keys.find(required_keys, [archive], passphrases=[arguments["pki_passphrase"]])
+    lost_keys = [key for key in search.missing if key.provider == _encryption.SECRETBOX]
+    if lost_keys and not arguments["own_encryption"]:
+        message = MISSING_KEY.format(
+            snapshot=arguments["snapshot"],
+            archive=arguments["archive"],
+            name=lost_keys[0].name,
+            resources=", ".join(lost_keys[0].resources),
+            problems="".join(f"{problem} " for problem in search.problems),
         )
-        if lost := [
-            need
-            for need in search.missing
-            if need.provider == _encryption.SECRETBOX and not arguments["own_encryption"]
-        ]:
-            details = {
-                "name": lost[0].name,
-                "resources": ", ".join(lost[0].resources),
-                "problems": "".join(f"{one} " for one in search.problems),
-            }
-            return {"backup": "snapshot", "problem": LOCKED.format(**arguments, **details), "warnings": warnings}
-        warnings += [FOREIGN.format(provider=need.provider, name=need.name) for need in search.missing]
-        return {"backup": "whole", "problem": "", "warnings": warnings}
+        return {"backup": "snapshot", "problem": message, "warnings": warnings}
+    warnings += [USER_KEY.format(provider=key.provider, name=key.name) for key in search.missing]
+    return {"backup": "whole", "problem": "", "warnings": warnings}
 
 
 def _count_volumes(snapshot: Path) -> int:
@@ -107,19 +127,26 @@ def _count_volumes(snapshot: Path) -> int:
         return 0
 
 
-def _saved_keys(arguments: Mapping[str, Any], topology: Topology) -> dict[str, bytes]:
-    """The files of the archive. Raises an error unless the remote has the same."""
-    files = _archive.open_archive(_local.read(arguments["archive"]) or b"", arguments["passphrase"])
-    if topology.get("remote") and (state := _remote_state.build_state(topology, arguments)).read_newest_keys() != files:
-        raise _client.StorageError(
-            f"{state.storage.path} has other CAs or keys than {arguments['archive']}. Run backup again."
-        )
+def _read_saved_archive(arguments: Mapping[str, Any], topology: Topology) -> dict[str, bytes]:
+    """Return the files of the archive. Raise an error if the backup storage has other ones."""
+    content = _local.read(arguments["archive"]) or b""
+    files = _archive.open_archive(content, arguments["passphrase"])
+    if topology.get("remote"):
+        state = _remote_state.build_state(topology, arguments)
+        if state.read_newest_keys() != files:
+            raise _client.StorageError(
+                f"{state.storage.path} has other CAs or keys than {arguments['archive']}. Run backup again."
+            )
     return files
 
 
-def _later_snapshot(snapshot: Path, *, remote: Mapping[str, Any]) -> Iterator[str]:
-    later = max(
-        [snapshot.name, remote.get("snapshot", ""), *filter(_snapshot_plan.NAME.fullmatch, os.listdir(snapshot.parent))]
-    )
-    if later != snapshot.name:
-        yield NOT_LATEST.format(later=later)
+def _check_is_latest(snapshot: Path, topology: Topology) -> list[str]:
+    """Return a warning if the name of another snapshot, here or in the backup storage, has a later time."""
+    names = [name for name in os.listdir(snapshot.parent) if _snapshot_plan.NAME.fullmatch(name)]
+    storage = topology.get("remote")
+    if storage:
+        names.append(storage.get("snapshot", ""))
+    latest = max(names, default="")
+    if latest > snapshot.name:
+        return [NOT_LATEST.format(later=latest)]
+    return []

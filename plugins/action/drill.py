@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module drill."""
+"""Action plugin of the module drill. It tests that a backup can be restored, without touching the cluster."""
 
 from __future__ import annotations
 
+import math
 import shlex
 import tempfile
 import time
@@ -46,18 +47,17 @@ class ActionModule(_host_action.HostAction):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {"changed": False}
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
-        backups = _backups.Backups.of(arguments, task_vars)
+        backups = _backups.Backups.from_task(arguments, task_vars)
         try:
             self._display.display("Reading the snapshot and the keys")
             with tempfile.TemporaryDirectory(dir=_run_folder.path("drill").parent) as scratch:
                 path, source = find_snapshot(backups, arguments["snapshot"], scratch=Path(scratch))
                 result.update(snapshot=path.name, source=source)
-                result.update(
-                    self._drill(path, source=source, backups=backups, arguments=arguments, task_vars=task_vars)
-                )
+                outcome = self._drill(path, source=source, backups=backups, arguments=arguments, task_vars=task_vars)
+                result.update(outcome)
         except (DrillError, _snapshot.SnapshotError, _authority.AuthorityError, _client.StorageError, OSError) as error:
-            which = f" of {result['snapshot']} from {result['source']}" if "snapshot" in result else ""
-            return {**result, "failed": True, "msg": f"The drill{which} has failed. {error}"}
+            subject = f" of {result['snapshot']} from {result['source']}" if "snapshot" in result else ""
+            return {**result, "failed": True, "msg": f"The drill{subject} has failed. {error}"}
         return result
 
     def _drill(
@@ -69,50 +69,62 @@ class ActionModule(_host_action.HostAction):
         arguments: Mapping[str, Any],
         task_vars: dict[str, Any],
     ) -> dict[str, Any]:
-        file, host = _snapshot_files.facts(path), str(self._task.delegate_to or task_vars["inventory_hostname"])
-        if file["problem"]:
+        facts = _snapshot_files.facts(path)
+        if facts["problem"]:
             # A download is gone by the time somebody reads this.
-            raise DrillError(file["problem"].replace(str(path), path.name))
-        content, current = _proof.content_of(path), _authority.AuthorityStore(backups.pki_directory)
+            raise DrillError(facts["problem"].replace(str(path), path.name))
+        content = _proof.content_of(path)
         keys = _proof.keys_for(
             content,
-            archives(backups),
-            current=current,
+            _iter_archives(backups),
+            current=_authority.AuthorityStore(backups.pki_directory),
             passphrase=backups.pki_passphrase,
             own_encryption=arguments["own_encryption"],
         )
-        options = arguments["etcd"]
-        prepared = self._call(options, task_vars, state="prepared", size=file["size"])
-        age = _proof.age(time.time() - (newest_snapshot([path.name]) or path.stat().st_mtime))
-        snapshot = f"The snapshot {path.name} from {source} is {age} old."
-        if self._task.check_mode:
-            lines = [
-                "Check mode has restored nothing, so no drill has passed.",
-                snapshot,
-                f"{host} has room to restore it.",
-            ]
-        else:
-            if problem := self._send(
-                path, directory=options.get("directory", _drill_plan.DIRECTORY), size=file["size"], host=host
-            ):
-                self._call(options, task_vars, state="absent")
-                raise DrillError(f"Sending the snapshot to {host} failed: {problem}")
-            self._display.display(f"Restoring it into a throwaway etcd on {host}")
-            answer = self._call(options, task_vars, state="drilled", sha256=file["sha256"], names=list(content.digests))
-            _proof.check_answer(content, answer, host=host)
-            lines = [
-                "The drill has passed.",
-                snapshot,
-                f"A throwaway etcd on {host} has served its {count(content.objects, 'object')}.",
-            ]
-        return {
-            **{name: prepared[name] for name in ("changed", "diff") if name in prepared},
-            **({"warnings": warnings} if (warnings := _proof.unproved(keys)) else {}),
-            "objects": content.objects,
-            "statement": [*lines, *_proof.statement(content, keys)],
-        }
 
-    def _call(self, options: Mapping[str, Any], task_vars: dict[str, Any], **arguments: Any) -> dict[str, Any]:
+        host = str(self._task.delegate_to or task_vars["inventory_hostname"])
+        options = arguments["etcd"]
+        preparation = self._call_module(options, task_vars, state="prepared", size=facts["size"])
+        age = _describe_age(path, source)
+        if self._task.check_mode:
+            lines = ["Check mode has restored nothing, so no drill has passed.", age, f"{host} has room to restore it."]
+        else:
+            self._restore_on_host(path, facts=facts, content=content, host=host, options=options, task_vars=task_vars)
+            objects = count(content.objects, "object")
+            lines = ["The drill has passed.", age, f"A throwaway etcd on {host} has served its {objects}."]
+
+        result: dict[str, Any] = {name: preparation[name] for name in ("changed", "diff") if name in preparation}
+        warnings = _proof.unproved(keys)
+        if warnings:
+            result["warnings"] = warnings
+        result["objects"] = content.objects
+        result["statement"] = lines + _proof.statement(content, keys)
+        return result
+
+    def _restore_on_host(
+        self,
+        path: Path,
+        *,
+        facts: _snapshot_files.SnapshotFacts,
+        content: _proof.Content,
+        host: str,
+        options: Mapping[str, Any],
+        task_vars: dict[str, Any],
+    ) -> None:
+        """Send the snapshot, restore it into a throwaway etcd, and check what that etcd serves."""
+        directory = options.get("directory", _drill_plan.DIRECTORY)
+        problem = self._send(path, directory=directory, size=facts["size"], host=host)
+        if problem:
+            self._call_module(options, task_vars, state="absent")
+            raise DrillError(f"Sending the snapshot to {host} failed: {problem}")
+
+        self._display.display(f"Restoring it into a throwaway etcd on {host}")
+        answer = self._call_module(
+            options, task_vars, state="drilled", sha256=facts["sha256"], names=list(content.digests)
+        )
+        _proof.check_answer(content, answer, host=host)
+
+    def _call_module(self, options: Mapping[str, Any], task_vars: dict[str, Any], **arguments: Any) -> dict[str, Any]:
         answer = self._execute_module(MODULE, module_args={**options, **arguments}, task_vars=task_vars)
         if answer.get("failed"):
             raise DrillError(one_line(str(answer.get("msg"))))
@@ -124,37 +136,55 @@ class ActionModule(_host_action.HostAction):
         A copy in remote_tmp would outlast a killed run, on a disk whose free space nobody has checked.
         """
         target = shlex.quote(f"{directory}/{_drill_plan.SNAPSHOT}")
+        total_mib = math.ceil(size / (1 << 20))
         with path.open("rb") as file:
             for start in range(0, size, PART_BYTES):
-                self._display.display(f"Sending the snapshot to {host}: {start >> 20} of {-(-size >> 20)} MiB")
+                self._display.display(f"Sending the snapshot to {host}: {start >> 20} of {total_mib} MiB")
                 # With an offset, because a connection may repeat a command.
                 command = f"dd of={target} bs=1M seek={start >> 20} conv=nocreat,notrunc,fsync status=none"
-                done = self._low_level_execute_command(command, in_data=file.read(PART_BYTES))
-                if done["rc"]:
-                    return one_line(done["stderr"]) or "it gave no reason"
+                result = self._low_level_execute_command(command, in_data=file.read(PART_BYTES))
+                if result["rc"]:
+                    return one_line(result["stderr"]) or "it gave no reason"
         return ""
 
 
 def find_snapshot(backups: _backups.Backups, name: str, *, scratch: Path) -> tuple[Path, str]:
-    """The file of a snapshot, and where it is from. A file on the control node says nothing about that of the remote, so this is always downloaded."""
+    """Return the file of a snapshot, and where it is from.
+
+    A file on the control node says nothing about its copy in the backup storage, so that copy is always downloaded.
+    """
     if name != _backups.LATEST:
-        return (path := backups.snapshot(name)), str(path.parent)
-    if backups.remote is None:
+        path = backups.find_snapshot(name)
+        return path, str(path.parent)
+
+    if backups.storage is None:
         if not backups.snapshot_directory:
             raise DrillError(
-                "The control node has no snapshots, because etcd_snapshot_destination is empty. Remove it, and run backup."
+                "The control node has no snapshots, because etcd_snapshot_destination is empty. "
+                "Remove it, and run backup."
             )
-        if not (newest := backups.newest_local()):
+        newest = backups.find_newest_local_snapshot()
+        if newest is None:
             raise DrillError(f"There is no snapshot in {backups.snapshot_directory}. Run backup.")
         return newest, str(newest.parent)
-    if not (latest := max(_remote_state.select_snapshots(backups.remote.list_files()), default="")):
-        raise DrillError(f"There is no snapshot in {backups.remote.path}. Run backup.")
-    backups.remote.download(_remote_state.SNAPSHOTS + latest, scratch / latest)
-    return scratch / latest, backups.remote.path
+
+    names = _remote_state.select_snapshots(backups.storage.list_files())
+    if not names:
+        raise DrillError(f"There is no snapshot in {backups.storage.path}. Run backup.")
+    latest = max(names)
+    backups.storage.download(_remote_state.SNAPSHOTS + latest, scratch / latest)
+    return scratch / latest, backups.storage.path
 
 
-def archives(backups: _backups.Backups) -> Iterator[_keys.Place]:
-    """The copies of the keys that a disaster leaves, the newest first. The folder pki is never one of them."""
-    if backups.remote:
-        return _keys.in_remote(backups.remote, passphrase=backups.archive_passphrase)
+def _iter_archives(backups: _backups.Backups) -> Iterator[_keys.Place]:
+    """Yield the copies of the keys that a disaster leaves, the newest first. The directory pki is not one of them."""
+    if backups.storage:
+        return _keys.in_remote(backups.storage, passphrase=backups.archive_passphrase)
     return _keys.in_archives([backups.archive_directory], passphrase=backups.archive_passphrase)
+
+
+def _describe_age(path: Path, source: str) -> str:
+    time_in_name = newest_snapshot([path.name])
+    saved_at = time_in_name or path.stat().st_mtime
+    age = _proof.age(time.time() - saved_at)
+    return f"The snapshot {path.name} from {source} is {age} old."

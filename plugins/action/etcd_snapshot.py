@@ -18,53 +18,74 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _fo
 
 
 class ActionModule(_host_action.HostAction):
-    """Run the module, and copy the snapshot to the control node if the task asks for it. The task sets its file name there, never the host."""
+    """Run the module, and copy the snapshot to the control node if the task asks for it.
+
+    The task sets its file name there, never the host.
+    """
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = dict(self._task.args)
-        folder, keep = str(arguments.pop("destination", None) or ""), int(arguments.pop("destination_keep", None) or 0)
+        directory = str(arguments.pop("destination", None) or "")
+        keep = int(arguments.pop("destination_keep", None) or 0)
         sources = task_vars.get("ansible_inventory_sources") or []
-        folder = _snapshot_files.safe_folder(folder, sources=sources)
-        if folder and _snapshot_files.is_read_as_inventory(folder, sources=sources):
-            return {"failed": True, "msg": _inventory_folder_error(folder)}
-        fetches = bool(folder) and not self._task.check_mode
-        if fetches and self._connection.become:
+        directory = _snapshot_files.safe_folder(directory, sources=sources)
+        if directory and _snapshot_files.is_read_as_inventory(directory, sources=sources):
+            return {"failed": True, "msg": _explain_unsafe_directory(directory)}
+
+        should_fetch = bool(directory) and not self._task.check_mode
+        if should_fetch and self._connection.become:
             # The user that Ansible logs in as cannot read the snapshot itself.
             arguments["readable_copy"] = self.remote_path("snapshot.db")
         result = self._execute_module("quorate.kubernetes.etcd_snapshot", module_args=arguments, task_vars=task_vars)
-        if fetches and not result.get("failed"):
-            result.update(self._fetch(arguments, result, task_vars, folder=folder, keep=keep))
-        if result.get("changed") and not result.get("failed") and arguments.get("state", "present") == "present":
-            path = (result.get("fetched") or {}).get(
-                "path"
-            ) or f"{arguments['path']} on {self._task.delegate_to or self.notes.task.host}"
-            self.notes.add(kind="snapshot", name=path, action="save", host=_journal.CONTROL_NODE)
+        if should_fetch and not result.get("failed"):
+            result.update(self._fetch(arguments, result, task_vars, directory=directory, keep=keep))
+
+        is_save = arguments.get("state", "present") == "present"
+        if is_save and result.get("changed") and not result.get("failed"):
+            self._note_snapshot(arguments, result)
         return result
 
+    def _note_snapshot(self, arguments: dict[str, Any], result: dict[str, Any]) -> None:
+        """Write into the journal of the run where the new snapshot is."""
+        local_copy = result.get("fetched") or {}
+        location = local_copy.get("path")
+        if not location:
+            host = self._task.delegate_to or self.notes.task.host
+            location = f"{arguments['path']} on {host}"
+        self.notes.add(kind="snapshot", name=location, action="save", host=_journal.CONTROL_NODE)
+
     def _fetch(
-        self, arguments: dict[str, Any], saved: dict[str, Any], task_vars: dict[str, Any], *, folder: str, keep: int
+        self, arguments: dict[str, Any], saved: dict[str, Any], task_vars: dict[str, Any], *, directory: str, keep: int
     ) -> dict[str, Any]:
+        """Copy the snapshot to the control node. Return what to add to the result of the task."""
         source = str(arguments.get("readable_copy") or arguments["path"])
-        name, sha256 = os.path.basename(str(arguments["path"])), str((saved.get("snapshot") or {}).get("sha256", ""))
+        name = os.path.basename(str(arguments["path"]))
+        facts = saved.get("snapshot") or {}
+        sha256 = str(facts.get("sha256", ""))
         try:
-            shared = _folder_owners.claim_backups(folder, task_vars, apply=True)
+            sharing_warnings = _folder_owners.claim_backups(directory, task_vars, apply=True)
             path, removed = _snapshot_files.receive(
-                folder,
+                directory,
                 name,
                 fetch=lambda target: self._connection.fetch_file(source, target),
                 sha256=sha256,
-                keep=0 if shared else keep,
+                keep=0 if sharing_warnings else keep,
             )
         except (_snapshot_files.SnapshotError, _local.LocalError, AnsibleError, OSError) as error:
             return {
                 "failed": True,
-                "msg": f"Copying the snapshot {shlex.quote(source)} to {folder} on the control node failed: {error}",
+                "msg": f"Copying the snapshot {shlex.quote(source)} to {directory} on the control node failed: {error}",
             }
-        return {"fetched": {"path": path, "removed": removed}, **({"warnings": shared} if shared else {})}
+        result: dict[str, Any] = {"fetched": {"path": path, "removed": removed}}
+        if sharing_warnings:
+            result["warnings"] = sharing_warnings
+        return result
 
 
-def _inventory_folder_error(folder: str) -> str:
+def _explain_unsafe_directory(directory: str) -> str:
     return (
-        f"Nothing was saved. Ansible reads the files in {folder} as inventory, and a snapshot comes from a host: its content could run commands on the control "
-        "node. Name the inventory by its file, as in -i inventory/hosts.yml, or set etcd_snapshot_destination to a directory outside of the inventory."
+        f"Nothing was saved. Ansible reads the files in {directory} as inventory, and a snapshot comes from a host: "
+        "its content could run commands on the control node. "
+        "Name the inventory by its file, as in -i inventory/hosts.yml, "
+        "or set etcd_snapshot_destination to a directory outside of the inventory."
     )

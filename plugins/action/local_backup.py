@@ -20,16 +20,20 @@ ARGUMENT_SPEC: dict[str, Any] = {"paths": {"type": "list", "elements": "path", "
 
 
 def backup_names(paths: Iterable[str], *, now: float) -> dict[str, str]:
-    """New name for each existing path. Ansible does not read files as inventory whose name ends with .bak."""
-    there = _reset_plan.outermost(os.path.abspath(path) for path in paths if os.path.lexists(path))
-    return {path: _free(f"{path}.backup-{time_stamp(now)}", ".bak") for path in there}
+    """Choose a new name for each existing path. It ends with .bak, so that Ansible does not read it as inventory."""
+    existing = [os.path.abspath(path) for path in paths if os.path.lexists(path)]
+    names = {}
+    for path in _reset_plan.outermost(existing):
+        names[path] = _find_unused_name(f"{path}.backup-{time_stamp(now)}", ".bak")
+    return names
 
 
-def _free(name: str, ending: str) -> str:
-    number, candidate = 0, name + ending
+def _find_unused_name(stem: str, suffix: str) -> str:
+    number = 0
+    candidate = stem + suffix
     while os.path.lexists(candidate):
         number += 1
-        candidate = f"{name}-{number}{ending}"
+        candidate = f"{stem}-{number}{suffix}"
     return candidate
 
 
@@ -42,12 +46,18 @@ class ActionModule(_base.LocalAction):
         moves = backup_names(arguments["paths"], now=time.time())
         plan = [f"rename {path} to {target}" for path, target in moves.items()]
         result: dict[str, Any] = {"changed": bool(plan), "plan": plan, "backed_up": {}, "diff": _diff.of_plan(plan)}
-        for path, target in ({} if self._task.check_mode else moves).items():
+        if self._task.check_mode:
+            return _results.with_former_names(self._task.action, result)
+
+        for path, target in moves.items():
             try:
                 os.rename(path, target)
             except OSError as error:
-                words = f"Renaming {path} on the control node failed: {error.strerror}. It was not moved. Fix the cause and run again."
-                result.update(failed=True, msg=words)
+                message = (
+                    f"Renaming {path} on the control node failed: {error.strerror}. It was not moved. "
+                    "Fix the cause and run again."
+                )
+                result.update(failed=True, msg=message)
                 break
             result["backed_up"][path] = target
         return _results.with_former_names(self._task.action, result)

@@ -30,10 +30,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
 
-TOKEN_KEY_FLAGS = ("service-account-key-file", "service-account-signing-endpoint")
+SIGNING_KEY_FLAGS = ("service-account-key-file", "service-account-signing-endpoint")
 OWN_ENCRYPTION = (
-    f"masters_api_server_flags sets {_value_checks.ENCRYPTION_FLAG}, so the run cannot check or change encrypted values. That file has to have these "
-    "keys of the snapshot: {names}."
+    f"masters_api_server_flags sets {_value_checks.ENCRYPTION_FLAG}, "
+    "so the run cannot check or change encrypted values. That file has to have these keys of the snapshot: {names}."
 )
 
 
@@ -52,120 +52,180 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        backups = _backups.Backups.of(arguments, task_vars)
+        backups = _backups.Backups.from_task(arguments, task_vars)
+        path, facts = _find_valid_snapshot(backups, arguments["snapshot"])
         try:
-            path = backups.snapshot(arguments["snapshot"])
-            facts = _snapshot_files.facts(path)
-            if facts["problem"]:
-                raise _snapshot.SnapshotError(facts["problem"])
-        except _snapshot.SnapshotError as error:
-            usage = f"Name a snapshot with -e restore_snapshot=PATH. The playbooks save them in {backups.snapshot_directory}."
-            raise _base.Refused(f"Nothing was changed. {error} {usage}") from None
-        try:
-            found = self._fit(path, backups, arguments, topology=_cluster_topology.of(task_vars))
+            path_to_restore, notes = self._fit_snapshot(path, backups, arguments, _cluster_topology.of(task_vars))
         except (_snapshot.SnapshotError, _authority.AuthorityError, _x509.X509Error) as error:
-            raise _base.Refused(
-                f"Nothing was {'changed' if arguments['state'] == 'checked' else 'stopped'}. {error}"
-            ) from None
-        newest = backups.newest_local() if arguments["snapshot"] == _backups.LATEST else None
-        if newest and newest.name > path.name:
-            found["notes"].append(f"The control node has a newer snapshot than the backup storage: {newest}")
-        del facts["problem"]
-        return {**facts, **found, "snapshot": str(path), "minimum_revision": _snapshot_plan.revision_at(time.time())}
+            verb = "changed" if arguments["state"] == "checked" else "stopped"
+            raise _base.Refused(f"Nothing was {verb}. {error}") from None
 
-    def _fit(
-        self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], *, topology: Topology
-    ) -> dict[str, Any]:
-        pools, network = topology["pools"], topology["network"]
-        store = _authority.AuthorityStore(backups.pki_directory, backups.pki_passphrase)
-        is_own = _value_checks.ENCRYPTION_FLAG in _go_flags.normalize(arguments["api_server_flags"])
-        needs = _snapshot.needs(_snapshot.values(path))
-        search = backups.keys([] if is_own else needs, snapshot=path)
-        own_keys = [] if is_own else _keys_of(store)
-        current = _current(store, arguments, key=next(iter(own_keys), None), pools=pools)
-        # Those of pki too: one damaged value must not make the others of its key unreadable.
-        keys = None if is_own else {**{key.name: key for key in own_keys}, **search.keys}
-        plan = _restore_plan.Plan(current, keys)
-        for value in _snapshot.values(path):
-            plan.content(value)
-        flags = {
-            "api_flags": _go_flags.normalize(arguments["api_server_flags"]),
-            "controller_flags": _go_flags.normalize(arguments["controller_manager_flags"]),
+        if arguments["snapshot"] == _backups.LATEST:
+            newest = backups.find_newest_local_snapshot()
+            if newest and newest.name > path.name:
+                notes.append(f"The control node has a newer snapshot than the backup storage: {newest}")
+        return {
+            "size": facts["size"],
+            "sha256": facts["sha256"],
+            "modified": facts["modified"],
+            "path": str(path_to_restore),
+            "notes": notes,
+            "snapshot": str(path),
+            "minimum_revision": _snapshot_plan.revision_at(time.time()),
         }
-        if problem := _restore_report.other_networks(plan, pods=network["pods"], services=network["services"], **flags):
-            raise _snapshot.SnapshotError(problem)
-        if problem := _restore_report.missing_keys(plan.unreadable, search, lost=arguments["lost_keys"]):
-            raise _snapshot.SnapshotError(problem)
-        older = [
-            *_older_keys(backups.pki_directory, search, own_keys),
-            *_older_authority(store, plan),
-            *_older_tokens(pools, plan),
+
+    def _fit_snapshot(
+        self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], topology: Topology
+    ) -> tuple[Path, list[str]]:
+        """Fit the snapshot to the current keys. Return the file to restore, and the notes for the user."""
+        store = _authority.AuthorityStore(backups.pki_directory, backups.pki_passphrase)
+        has_own_encryption = _value_checks.ENCRYPTION_FLAG in _go_flags.normalize(arguments["api_server_flags"])
+        required_keys = _snapshot.needs(_snapshot.values(path))
+        if has_own_encryption:
+            search = _keys.Search()
+            pki_keys = []
+            decryption_keys = None
+        else:
+            search = backups.find_keys(required_keys, snapshot=path)
+            pki_keys = _read_encryption_keys(store)
+            # Use those of pki too: one damaged value must not make the others of its key unreadable.
+            decryption_keys = {key.name: key for key in pki_keys}
+            decryption_keys.update(search.keys)
+        current = _read_credentials(store, arguments, pki_keys=pki_keys, pools=topology["pools"])
+
+        # The first pass writes nothing. It only collects what the copy would change.
+        plan = _restore_plan.Plan(current, decryption_keys)
+        for value in _snapshot.values(path):
+            plan.transform(value)
+        _check_restorable(plan, search, arguments, topology)
+
+        newer_in_snapshot = [
+            *_find_newer_keys(backups.pki_directory, search, pki_keys),
+            *_find_newer_cas(store, plan),
+            *_find_newer_tokens(topology["pools"], plan),
         ]
-        if older and not arguments["older_keys"]:
-            raise _snapshot.SnapshotError(
-                f"This checkout is older than the snapshot, so CAs, keys or tokens that were dropped could return. {' '.join(older)} Get the newest "
-                "pki directory and inventory first. To use the older ones on purpose, add -e restore_older_keys=true"
-            )
-        notes = [
-            *(f"This checkout is older than the snapshot. {reason}" for reason in older),
-            *_restore_report.steps(plan, search),
-        ]
-        if is_own and needs:
-            notes.append(OWN_ENCRYPTION.format(names=", ".join(f"{need.name} ({need.provider})" for need in needs)))
-        if arguments["state"] == "checked" or not plan.changes or self._task.check_mode:
-            return {"path": str(path), "notes": notes}
-        # Ansible deletes this folder at the end of the run.
+        notes = _check_checkout_age(newer_in_snapshot, allow_older=arguments["older_keys"])
+        notes.extend(_restore_report.steps(plan, search))
+        if has_own_encryption and required_keys:
+            names = ", ".join(f"{key.name} ({key.provider})" for key in required_keys)
+            notes.append(OWN_ENCRYPTION.format(names=names))
+        if arguments["state"] == "checked" or not plan.has_changes or self._task.check_mode:
+            return path, notes
+
+        # Ansible deletes this directory at the end of the run.
         copy = _run_folder.path("restore.db")
-        _snapshot.copy(path, copy, change=_restore_plan.Plan(current, keys).content)
-        return {"path": str(copy), "notes": notes}
+        second_pass = _restore_plan.Plan(current, decryption_keys)
+        _snapshot.copy(path, copy, change=second_pass.transform)
+        return copy, notes
 
 
-def _keys_of(store: _authority.AuthorityStore) -> list[_encryption.Key]:
-    """The keys that the masters get. The first one encrypts."""
-    return (
-        [_encryption.Key.of(entry) for entry in store.encryption_entries()]
-        if store.read(_authority.ENCRYPTION_KEYS)
-        else []
-    )
+def _find_valid_snapshot(backups: _backups.Backups, name: str) -> tuple[Path, _snapshot_files.SnapshotFacts]:
+    try:
+        path = backups.find_snapshot(name)
+        facts = _snapshot_files.facts(path)
+        if facts["problem"]:
+            raise _snapshot.SnapshotError(facts["problem"])
+    except _snapshot.SnapshotError as error:
+        usage = (
+            f"Name a snapshot with -e restore_snapshot=PATH. The playbooks save them in {backups.snapshot_directory}."
+        )
+        raise _base.Refused(f"Nothing was changed. {error} {usage}") from None
+    return path, facts
 
 
-def _current(
+def _read_encryption_keys(store: _authority.AuthorityStore) -> list[_encryption.Key]:
+    """Read the keys that the masters get. The first one encrypts."""
+    if not store.read(_authority.ENCRYPTION_KEYS):
+        return []
+    return [_encryption.Key.of(entry) for entry in store.encryption_entries()]
+
+
+def _read_credentials(
     store: _authority.AuthorityStore,
     arguments: Mapping[str, Any],
     *,
-    key: _encryption.Key | None,
+    pki_keys: list[_encryption.Key],
     pools: Mapping[str, Pool],
 ) -> _restore_plan.Current:
-    has_own_signing_keys = any(flag in _go_flags.normalize(arguments["api_server_flags"]) for flag in TOKEN_KEY_FLAGS)
-    has_tokens = store.read(_authority.TOKEN_KEY) is not None
+    """Read from pki which CAs, keys and tokens the cluster has after the restore."""
+    has_token_key = store.read(_authority.TOKEN_KEY) is not None
+    ca_bundle = "".join(store.chain(name) for name in _model.ALL_AUTHORITIES)
+
+    api_flags = _go_flags.normalize(arguments["api_server_flags"])
+    signing_keys = None
+    if not any(flag in api_flags for flag in SIGNING_KEY_FLAGS):
+        signing_keys = _tokens.key_ids(store.service_account_trusted())
+
+    pool_tokens = {}
+    if has_token_key:
+        pool_tokens = {name: _pool_secrets.token(store, name, pool["token_version"]) for name, pool in pools.items()}
     return _restore_plan.Current(
-        key=key,
+        key=pki_keys[0] if pki_keys else None,
         resources=arguments["encrypted_resources"],
-        certificates=frozenset(_objects.certificates("".join(map(store.chain, _model.ALL_AUTHORITIES)).encode())),
-        signing_keys=None if has_own_signing_keys else _tokens.key_ids(store.service_account_trusted()),
-        pool_tokens={
-            name: _pool_secrets.token(store, name, pool["token_version"]) for name, pool in pools.items() if has_tokens
-        },
+        certificates=frozenset(_objects.certificates(ca_bundle.encode())),
+        signing_keys=signing_keys,
+        pool_tokens=pool_tokens,
     )
 
 
-def _older_keys(directory: str, search: _keys.Search, own: list[_encryption.Key]) -> Iterator[str]:
-    newest = max((key.created for key in own), default=-1.0)
+def _check_restorable(
+    plan: _restore_plan.Plan, search: _keys.Search, arguments: Mapping[str, Any], topology: Topology
+) -> None:
+    """Raise an error if the snapshot has other networks than the inventory, or values that no key decrypts."""
+    network_problem = _restore_report.other_networks(
+        plan,
+        pods=topology["network"]["pods"],
+        services=topology["network"]["services"],
+        api_flags=_go_flags.normalize(arguments["api_server_flags"]),
+        controller_flags=_go_flags.normalize(arguments["controller_manager_flags"]),
+    )
+    if network_problem:
+        raise _snapshot.SnapshotError(network_problem)
+    key_problem = _restore_report.missing_keys(plan.unreadable, search, lost=arguments["lost_keys"])
+    if key_problem:
+        raise _snapshot.SnapshotError(key_problem)
+
+
+def _check_checkout_age(reasons: list[str], *, allow_older: bool) -> list[str]:
+    """Raise an error if these reasons show that the checkout is older than the snapshot. If allowed, return notes."""
+    if reasons and not allow_older:
+        raise _snapshot.SnapshotError(
+            "This checkout is older than the snapshot, so CAs, keys or tokens that were dropped could return. "
+            f"{' '.join(reasons)} Get the newest pki directory and inventory first. "
+            "To use the older ones on purpose, add -e restore_older_keys=true"
+        )
+    return [f"This checkout is older than the snapshot. {reason}" for reason in reasons]
+
+
+def _find_newer_keys(directory: str, search: _keys.Search, pki_keys: list[_encryption.Key]) -> Iterator[str]:
+    """Yield a sentence for each encryption key of the snapshot that is newer than all in pki."""
+    newest_in_pki = max((key.created for key in pki_keys), default=-1.0)
     for name, key in search.keys.items():
-        if key.created > newest and search.places[name] != directory:
-            yield f"{directory} lacks the newer key {name}, which is in {search.places[name]}."
+        source = search.found_in[name]
+        if key.created > newest_in_pki and source != directory:
+            yield f"{directory} lacks the newer key {name}, which is in {source}."
 
 
-def _older_authority(store: _authority.AuthorityStore, plan: _restore_plan.Plan) -> Iterator[str]:
-    """The CA of the snapshot is newer than all that pki has. In the middle of a rotation a snapshot has one of these too."""
-    known = store.known("kubernetes")
-    then = _x509.read_bundle(plan.root_bundle) if known and _objects.certificates(plan.root_bundle) else []
-    for certificate in () if any(one in known for one in then) else then:
-        if certificate.not_valid_before_utc > max(one.not_valid_before_utc for one in known):
+def _find_newer_cas(store: _authority.AuthorityStore, plan: _restore_plan.Plan) -> Iterator[str]:
+    """Yield a sentence for each CA of the snapshot that is newer than all in pki."""
+    pki_cas = store.known("kubernetes")
+    if not pki_cas or not _objects.certificates(plan.root_bundle):
+        return
+    snapshot_cas = _x509.read_bundle(plan.root_bundle)
+    # A snapshot from the middle of a rotation has a CA of pki too.
+    if any(certificate in pki_cas for certificate in snapshot_cas):
+        return
+    newest_in_pki = max(certificate.not_valid_before_utc for certificate in pki_cas)
+    for certificate in snapshot_cas:
+        if certificate.not_valid_before_utc > newest_in_pki:
             yield f"{store.directory} lacks the newer CA {_x509.subject_name(certificate)}."
 
 
-def _older_tokens(pools: Mapping[str, Pool], plan: _restore_plan.Plan) -> Iterator[str]:
+def _find_newer_tokens(pools: Mapping[str, Pool], plan: _restore_plan.Plan) -> Iterator[str]:
+    """Yield a sentence for each pool that has a newer token in the snapshot than in the inventory."""
     for name, version in plan.token_versions.items():
         if name in pools and pools[name]["token_version"] < version:
-            yield f"The pool {name} has token_version {pools[name]['token_version']} in the inventory, but {version} in the snapshot."
+            yield (
+                f"The pool {name} has token_version {pools[name]['token_version']} in the inventory, "
+                f"but {version} in the snapshot."
+            )

@@ -47,6 +47,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 class LookupModule(LookupBase):
     """Verifies snapshots."""
 
-    def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[dict[str, Any]]:
+    def run(
+        self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any
+    ) -> list[_snapshot_files.SnapshotFacts]:
         self.set_options(var_options=variables, direct=kwargs)
-        return [_snapshot_files.facts(Path(str(term)).expanduser()) for term in terms]
+        paths = [Path(str(term)).expanduser() for term in terms]
+        return [_snapshot_files.facts(path) for path in paths]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds the latest snapshot of a cluster and its keys, on the control node and on the remote."""
+"""Private to quorate.kubernetes: finds snapshots and their keys, on the control node and in the backup storage."""
 
 from __future__ import annotations
 
@@ -30,90 +30,102 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 @dataclasses.dataclass(frozen=True)
 class Backups:
-    """Where the playbook backup saves. The attributes are the options in ARGUMENT_SPEC, the remote, and the folder of the cluster."""
+    """The locations to which the playbook backup saves.
+
+    C(directory) is the directory of the cluster, and C(storage) its backup storage, if it has one. The other
+    attributes are the options in ARGUMENT_SPEC.
+    """
 
     directory: str
     snapshot_directory: str
     archive_directory: str
     pki_directory: str
-    remote: _client.BackupStorage | None
+    storage: _client.BackupStorage | None
     archive_passphrase: str = dataclasses.field(repr=False)
     pki_passphrase: str = dataclasses.field(repr=False)
 
     @classmethod
-    def of(cls, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Backups:
-        topology, sources = _cluster_topology.of(task_vars), task_vars.get("ansible_inventory_sources") or []
+    def from_task(cls, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Backups:
+        topology = _cluster_topology.of(task_vars)
+        inventory_sources = task_vars.get("ansible_inventory_sources") or []
+        storage = None
+        if topology["remote"]:
+            storage = _client.BackupStorage(topology["remote"]["path"], arguments["remote_settings"])
         return cls(
             directory=topology["directory"],
-            remote=_client.BackupStorage(topology["remote"]["path"], arguments["remote_settings"])
-            if topology["remote"]
-            else None,
-            **{
-                name: _snapshot_files.safe_folder(arguments[name], sources=sources)
-                for name in ("snapshot_directory", "archive_directory")
-            },
-            **{name: arguments[name] for name in ("pki_directory", "archive_passphrase", "pki_passphrase")},
+            snapshot_directory=_snapshot_files.safe_folder(arguments["snapshot_directory"], sources=inventory_sources),
+            archive_directory=_snapshot_files.safe_folder(arguments["archive_directory"], sources=inventory_sources),
+            pki_directory=arguments["pki_directory"],
+            storage=storage,
+            archive_passphrase=arguments["archive_passphrase"],
+            pki_passphrase=arguments["pki_passphrase"],
         )
 
-    def snapshot(self, name: str) -> Path:
-        """The file for a path, which may be relative to the folder of the cluster, or for LATEST. Its checksum is not verified.
+    def find_snapshot(self, name: str) -> Path:
+        """Return the file of a snapshot. Its checksum is not verified.
 
-        The latest snapshot is the newest one of the remote, which is fetched. Without a remote it is the newest one of the control node.
+        The name is a path, which may be relative to the directory of the cluster, or LATEST. The latest snapshot is
+        fetched from the backup storage. Without a backup storage, it is the newest one of the control node.
         """
         if name != LATEST:
             return Path(self.directory, os.path.expanduser(name))
-        if self.remote is None:
-            if not (newest := self.newest_local()):
+        if self.storage is None:
+            newest = self.find_newest_local_snapshot()
+            if newest is None:
                 raise _snapshot.SnapshotError(
                     f"{self.snapshot_directory} has no snapshot, and cluster_remote is not set."
                 )
             return newest
         try:
-            return fetch_latest(self.remote, self.snapshot_directory, apply=True)[0]
+            path, _is_new = fetch_latest(self.storage, self.snapshot_directory, apply=True)
         except (_client.StorageError, _local.LocalError, OSError) as error:
             raise _snapshot.SnapshotError(str(error)) from error
+        return path
 
-    def newest_local(self) -> Path | None:
-        return max(
-            (path for path in Path(self.snapshot_directory).glob("*") if _snapshot_plan.NAME.fullmatch(path.name)),
-            default=None,
-        )
+    def find_newest_local_snapshot(self) -> Path | None:
+        paths = Path(self.snapshot_directory).glob("*")
+        snapshots = [path for path in paths if _snapshot_plan.NAME.fullmatch(path.name)]
+        return max(snapshots, default=None)
 
-    def keys(self, needs: Sequence[_snapshot.Need], *, snapshot: Path) -> _keys.Search:
-        """Search pki, then the archives of the control node, also those beside the snapshot and of replaced copies, then those of the remote."""
-        return _keys.find(needs, self._places(snapshot), passphrases=[self.pki_passphrase, self.archive_passphrase])
+    def find_keys(self, required_keys: Sequence[_snapshot.Need], *, snapshot: Path) -> _keys.Search:
+        """Search pki, then the archives on the control node, and then those in the backup storage."""
+        sources = self._iter_key_sources(snapshot)
+        return _keys.find(required_keys, sources, passphrases=[self.pki_passphrase, self.archive_passphrase])
 
-    def _places(self, snapshot: Path) -> Iterator[_keys.Place]:
+    def _iter_key_sources(self, snapshot: Path) -> Iterator[_keys.Place]:
         yield from _keys.in_directory(self.pki_directory)
-        folders = [
-            self.archive_directory,
-            str(snapshot.parent),
-            os.path.join(self.directory, _state.REPLACED_DIRECTORY),
-        ]
-        yield from _keys.in_archives(folders, passphrase=self.archive_passphrase)
-        if self.remote:
-            yield from _keys.in_remote(self.remote, passphrase=self.archive_passphrase)
+        replaced_copies = os.path.join(self.directory, _state.REPLACED_DIRECTORY)
+        directories = [self.archive_directory, str(snapshot.parent), replaced_copies]
+        yield from _keys.in_archives(directories, passphrase=self.archive_passphrase)
+        if self.storage:
+            yield from _keys.in_remote(self.storage, passphrase=self.archive_passphrase)
 
 
-def fetch_latest(remote: _client.BackupStorage, folder: str, *, apply: bool) -> tuple[Path, bool]:
-    """The path of the newest snapshot of a remote in a folder, and whether it had to be fetched. It gets this name after it was verified."""
-    names = _remote_state.select_snapshots(remote.list_files())
+def fetch_latest(storage: _client.BackupStorage, directory: str, *, apply: bool) -> tuple[Path, bool]:
+    """Fetch the newest snapshot of the backup storage. Return its path, and whether the directory lacked it."""
+    names = _remote_state.select_snapshots(storage.list_files())
     if not names:
-        raise _client.StorageError(f"{remote.path} has no snapshot.")
-    path = Path(folder, names[-1])
+        raise _client.StorageError(f"{storage.path} has no snapshot.")
+    path = Path(directory, names[-1])
     if path.exists():
         return path, False
     if apply:
-        _local.make_private_directory(folder)
-        new = path.with_name(f".{path.name}.part")
-        try:
-            remote.download(_remote_state.SNAPSHOTS + path.name, new)
-            if problem := _snapshot_files.facts(new)["problem"]:
-                raise _client.StorageError(
-                    f"The latest snapshot in {remote.path} is damaged. Download an older one, and name it. {problem}"
-                )
-            _local.set_mode(str(new), _local.FILE_MODE)
-            new.replace(path)
-        finally:
-            new.unlink(missing_ok=True)
+        _local.make_private_directory(directory)
+        _download(storage, path)
     return path, True
+
+
+def _download(storage: _client.BackupStorage, path: Path) -> None:
+    """Download a snapshot. It gets its final name only after it was verified."""
+    partial = path.with_name(f".{path.name}.part")
+    try:
+        storage.download(_remote_state.SNAPSHOTS + path.name, partial)
+        problem = _snapshot_files.facts(partial)["problem"]
+        if problem:
+            raise _client.StorageError(
+                f"The latest snapshot in {storage.path} is damaged. Download an older one, and name it. {problem}"
+            )
+        _local.set_mode(str(partial), _local.FILE_MODE)
+        partial.replace(path)
+    finally:
+        partial.unlink(missing_ok=True)

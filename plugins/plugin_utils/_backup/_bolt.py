@@ -1,36 +1,50 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads and writes files of bbolt, the database of etcd, as far as etcd uses it: buckets are not nested.
+"""Private to quorate.kubernetes: reads and writes files of bbolt, the database of etcd.
 
-A file consists of pages. The first two name the root of a B+ tree whose values are buckets, and each bucket is such a tree too. Only pages that
-these trees reach count. Free pages still have the data of former transactions.
+Nested buckets are not supported, because etcd has none.
+
+A file consists of pages. The first two name the root of a B+ tree whose values are buckets, and each bucket is such a
+tree too. Only pages that these trees reach count. Free pages still have the data of former transactions.
 """
 
 from __future__ import annotations
 
 import dataclasses
+import math
 import mmap
 import struct
 from collections.abc import Iterable, Iterator
 from typing import BinaryIO
 
 Item = tuple[bytes, bytes]
+"""A key and its value."""
 
-_MAGIC, _VERSION = 0xED0CDAED, 2
-_BRANCH, _LEAF, _META, _FREELIST = 0x01, 0x02, 0x04, 0x10
+_MAGIC = 0xED0CDAED
+_VERSION = 2
+
+# Page types.
+_BRANCH = 0x01
+_LEAF = 0x02
+_META = 0x04
+_FREELIST = 0x10
+
 _IS_BUCKET = 0x01
 _PAGE_SIZES = tuple(1 << power for power in range(12, 17))
 
-_PAGE = struct.Struct("<QHHI")
-"""Number, type, count of elements, and count of the further pages that they fill."""
+_PAGE_HEADER = struct.Struct("<QHHI")
+"""Number, type, count of elements, and count of the overflow pages that they fill."""
 _META_FIELDS = struct.Struct("<IIIIQQQQQ")
-"""Magic number, version, page size, flags, root, sequence, list of free pages, count of pages, and transaction. A checksum follows."""
+"""Magic number, version, page size, flags, root, sequence, list of free pages, count of pages, and transaction.
+
+A checksum follows.
+"""
 _BRANCH_ELEMENT = struct.Struct("<IIQ")
 """Distance to the key, its length, and the page of the child."""
 _LEAF_ELEMENT = struct.Struct("<IIII")
 """Flags, distance to the key, its length, and the length of the value that follows it."""
-_BUCKET = struct.Struct("<QQ")
+_BUCKET_HEADER = struct.Struct("<QQ")
 """Root and sequence. If the root is 0, the only page of the bucket follows."""
 _ELEMENT_BYTES = 16
 
@@ -41,6 +55,8 @@ class BoltError(Exception):
 
 @dataclasses.dataclass(frozen=True)
 class _Meta:
+    """A meta page: the root page and the number of pages after a transaction."""
+
     transaction: int
     page_size: int
     root: int
@@ -52,104 +68,126 @@ class Database:
 
     def __init__(self, data: bytes | mmap.mmap) -> None:
         self._data = data
-        self._meta = _newest_meta(data)
+        self._meta = _read_newest_meta(data)
 
-    def buckets(self) -> list[bytes]:
-        return [name for name, _value in self._tree(self._meta.root, flags=_IS_BUCKET)]
+    def list_buckets(self) -> list[bytes]:
+        return [name for name, _value in self._walk_tree(self._meta.root, flags=_IS_BUCKET)]
 
-    def items(self, bucket: bytes) -> Iterator[Item]:
-        """The keys and values of a bucket, sorted by key."""
-        header = dict(self._tree(self._meta.root, flags=_IS_BUCKET)).get(bucket)
-        if header is None or len(header) < _BUCKET.size:
+    def read_items(self, bucket: bytes) -> Iterator[Item]:
+        """Yield the keys and values of a bucket, sorted by key."""
+        headers = dict(self._walk_tree(self._meta.root, flags=_IS_BUCKET))
+        header = headers.get(bucket)
+        if header is None or len(header) < _BUCKET_HEADER.size:
             raise BoltError(f"it has no bucket {bucket.decode(errors='replace')}")
-        root, _sequence = _BUCKET.unpack_from(header)
-        return self._tree(root, flags=0) if root else iter(_leaf(header[_BUCKET.size :], flags=0))
+        root, _sequence = _BUCKET_HEADER.unpack_from(header)
+        if root:
+            return self._walk_tree(root, flags=0)
+        inline_page = header[_BUCKET_HEADER.size :]
+        return iter(_parse_leaf(inline_page, flags=0))
 
-    def _tree(self, root: int, *, flags: int) -> Iterator[Item]:
-        waiting, seen, last = [root], set(), b""
-        while waiting:
-            number = waiting.pop()
-            if number in seen:
+    def _walk_tree(self, root: int, *, flags: int) -> Iterator[Item]:
+        """Yield the items of a tree in order. Each has to have these flags."""
+        stack = [root]
+        visited = set()
+        previous_key = b""
+        while stack:
+            number = stack.pop()
+            if number in visited:
                 raise BoltError(f"page {number} is used twice")
-            seen.add(number)
-            page = self._page(number)
-            if _PAGE.unpack_from(page)[1] == _BRANCH:
-                waiting += reversed([child for _distance, _length, child in _elements(page, _BRANCH_ELEMENT)])
+            visited.add(number)
+            page = self._read_page(number)
+            page_type = _PAGE_HEADER.unpack_from(page)[1]
+            if page_type == _BRANCH:
+                children = [child for _distance, _length, child in _unpack_elements(page, _BRANCH_ELEMENT)]
+                stack += reversed(children)
                 continue
-            for key, value in _leaf(page, flags=flags):
-                if key <= last:
+            for key, value in _parse_leaf(page, flags=flags):
+                if key <= previous_key:
                     raise BoltError(f"the keys of page {number} are not in order")
-                last = key
+                previous_key = key
                 yield key, value
 
-    def _page(self, number: int) -> bytes:
-        size, pages = self._meta.page_size, self._meta.pages
+    def _read_page(self, number: int) -> bytes:
+        """Return a page together with its overflow pages."""
+        size = self._meta.page_size
+        pages = self._meta.pages
         if not 2 <= number < pages:
             raise BoltError(f"it has no page {number}")
-        own, _type, _count, further = _PAGE.unpack_from(self._data, number * size)
-        if own != number or number + further >= pages:
+        stored_number, _type, _count, overflow = _PAGE_HEADER.unpack_from(self._data, number * size)
+        if stored_number != number or number + overflow >= pages:
             raise BoltError(f"the header of page {number} is wrong")
-        return self._data[number * size : (number + further + 1) * size]
+        return self._data[number * size : (number + overflow + 1) * size]
 
 
-def _newest_meta(data: bytes | mmap.mmap) -> _Meta:
-    first = _meta_at(data, 0)
-    others = (_meta_at(data, size) for size in ([first.page_size] if first else _PAGE_SIZES))
-    meta = max(filter(None, [first, *others]), key=lambda one: one.transaction, default=None)
-    if meta is None:
+def _read_newest_meta(data: bytes | mmap.mmap) -> _Meta:
+    first = _read_meta(data, 0)
+    # If the first meta page is damaged, the page size is unknown, and so is the offset of the second one.
+    offsets = [first.page_size] if first else _PAGE_SIZES
+    candidates = [first]
+    candidates.extend(_read_meta(data, offset) for offset in offsets)
+    valid = [meta for meta in candidates if meta]
+    if not valid:
         raise BoltError("it does not begin like an etcd database")
-    if meta.pages * meta.page_size > len(data):
+    newest = max(valid, key=lambda meta: meta.transaction)
+    if newest.pages * newest.page_size > len(data):
         raise BoltError("it was cut off")
-    return meta
+    return newest
 
 
-def _meta_at(data: bytes | mmap.mmap, offset: int) -> _Meta | None:
-    start = offset + _PAGE.size
+def _read_meta(data: bytes | mmap.mmap, offset: int) -> _Meta | None:
+    start = offset + _PAGE_HEADER.size
     end = start + _META_FIELDS.size
     fields = data[start:end]
-    if data[end : end + 8] != _checksum(fields):
+    if data[end : end + 8] != _compute_checksum(fields):
         return None
     magic, version, page_size, _flags, root, _sequence, _free, pages, transaction = _META_FIELDS.unpack(fields)
-    return (
-        _Meta(transaction, page_size, root, pages)
-        if (magic, version) == (_MAGIC, _VERSION) and page_size in _PAGE_SIZES
-        else None
-    )
+    if magic != _MAGIC or version != _VERSION or page_size not in _PAGE_SIZES:
+        return None
+    return _Meta(transaction, page_size, root, pages)
 
 
-def _checksum(fields: bytes) -> bytes:
-    """FNV-1a with 64 bits."""
+def _compute_checksum(fields: bytes) -> bytes:
+    """Compute FNV-1a with 64 bits."""
     value = 0xCBF29CE484222325
     for byte in fields:
         value = (value ^ byte) * 0x100000001B3 % (1 << 64)
     return value.to_bytes(8, "little")
 
 
-def _elements(page: bytes, element: struct.Struct) -> Iterator[tuple[int, ...]]:
-    end = _PAGE.size + _PAGE.unpack_from(page)[2] * _ELEMENT_BYTES
+def _unpack_elements(page: bytes, element: struct.Struct) -> Iterator[tuple[int, ...]]:
+    count = _PAGE_HEADER.unpack_from(page)[2]
+    end = _PAGE_HEADER.size + count * _ELEMENT_BYTES
     if end > len(page):
         raise BoltError("a page has more elements than room")
-    return element.iter_unpack(page[_PAGE.size : end])
+    return element.iter_unpack(page[_PAGE_HEADER.size : end])
 
 
-def _leaf(page: bytes, *, flags: int) -> list[Item]:
-    if len(page) < _PAGE.size or _PAGE.unpack_from(page)[1] != _LEAF:
+def _parse_leaf(page: bytes, *, flags: int) -> list[Item]:
+    if len(page) < _PAGE_HEADER.size or _PAGE_HEADER.unpack_from(page)[1] != _LEAF:
         raise BoltError("a page has the wrong type")
     items = []
-    for index, (own_flags, distance, key_length, value_length) in enumerate(_elements(page, _LEAF_ELEMENT)):
-        key = _PAGE.size + index * _ELEMENT_BYTES + distance
-        value = key + key_length
-        if own_flags != flags or value + value_length > len(page):
+    for index, (item_flags, distance, key_length, value_length) in enumerate(_unpack_elements(page, _LEAF_ELEMENT)):
+        key_start = _PAGE_HEADER.size + index * _ELEMENT_BYTES + distance
+        value_start = key_start + key_length
+        value_end = value_start + value_length
+        if item_flags != flags or value_end > len(page):
             raise BoltError("an element of a page is wrong")
-        items.append((page[key:value], page[value : value + value_length]))
+        items.append((page[key_start:value_start], page[value_start:value_end]))
     return items
 
 
 def write(file: BinaryIO, buckets: Iterable[tuple[bytes, Iterable[Item]]]) -> None:
-    """Write a database into an empty file. The items of each bucket have to be sorted by key. The same items always result in the same bytes."""
+    """Write a database into an empty file.
+
+    The items of each bucket have to be sorted by key. The same items always result in the same bytes.
+    """
     writer = _Writer(file)
-    roots = {name: _BUCKET.pack(writer.tree(items, flags=0), 0) for name, items in buckets}
-    writer.finish(root=writer.tree(sorted(roots.items()), flags=_IS_BUCKET))
+    headers = {}
+    for name, items in buckets:
+        bucket_root = writer.write_tree(items, flags=0)
+        headers[name] = _BUCKET_HEADER.pack(bucket_root, 0)
+    root = writer.write_tree(sorted(headers.items()), flags=_IS_BUCKET)
+    writer.finish(root=root)
 
 
 class _Writer:
@@ -159,62 +197,87 @@ class _Writer:
 
     def __init__(self, file: BinaryIO) -> None:
         self._file = file
-        self._pages = 2
+        self._page_count = 2
 
-    def tree(self, items: Iterable[Item], *, flags: int) -> int:
+    def write_tree(self, items: Iterable[Item], *, flags: int) -> int:
         """Write a tree, and return the page of its root."""
-        level = [(group[0][0], self._leaf(group, flags=flags)) for group in self._groups(items)] or [
-            (b"", self._leaf([], flags=flags))
-        ]
+        level = []
+        for group in self._group_into_leaves(items):
+            first_key = group[0][0]
+            level.append((first_key, self._write_leaf(group, flags=flags)))
+        if not level:
+            return self._write_leaf([], flags=flags)
         while len(level) > 1:
-            # bbolt needs at least two children in each branch, so they are shared evenly.
-            most = max(3, (self.PAGE_SIZE - _PAGE.size) // (_ELEMENT_BYTES + max(len(key) for key, _page in level)))
-            count = -(-len(level) // most)
-            groups = [level[len(level) * index // count : len(level) * (index + 1) // count] for index in range(count)]
-            level = [(group[0][0], self._branch(group)) for group in groups]
-        return level[0][1]
+            level = self._write_parents(level)
+        _first_key, root = level[0]
+        return root
+
+    def _write_parents(self, children: list[tuple[bytes, int]]) -> list[tuple[bytes, int]]:
+        """Write the branches above one level of a tree. Each page of a level is given as its first key and number."""
+        longest_key = max(len(key) for key, _number in children)
+        max_children = max(3, (self.PAGE_SIZE - _PAGE_HEADER.size) // (_ELEMENT_BYTES + longest_key))
+        branch_count = math.ceil(len(children) / max_children)
+        parents = []
+        # bbolt needs at least two children in each branch, so they are shared evenly.
+        for index in range(branch_count):
+            start = len(children) * index // branch_count
+            end = len(children) * (index + 1) // branch_count
+            first_key = children[start][0]
+            parents.append((first_key, self._write_branch(children[start:end])))
+        return parents
 
     def finish(self, *, root: int) -> None:
-        free = self._append(_FREELIST, 0, b"")
+        """Write an empty list of free pages, and both meta pages."""
+        freelist = self._append_page(_FREELIST, 0, b"")
         self._file.seek(0)
         for number in (0, 1):
-            fields = _META_FIELDS.pack(_MAGIC, _VERSION, self.PAGE_SIZE, 0, root, 0, free, self._pages, number)
-            self._file.write(
-                (_PAGE.pack(number, _META, 0, 0) + fields + _checksum(fields)).ljust(self.PAGE_SIZE, b"\0")
-            )
+            fields = _META_FIELDS.pack(_MAGIC, _VERSION, self.PAGE_SIZE, 0, root, 0, freelist, self._page_count, number)
+            page = _PAGE_HEADER.pack(number, _META, 0, 0) + fields + _compute_checksum(fields)
+            self._file.write(page.ljust(self.PAGE_SIZE, b"\0"))
 
-    def _groups(self, items: Iterable[Item]) -> Iterator[list[Item]]:
-        """Items that fill a page. Large ones share their pages too, because a page for each would waste up to half of the quota of etcd."""
+    def _group_into_leaves(self, items: Iterable[Item]) -> Iterator[list[Item]]:
+        """Yield the items of each leaf. A leaf ends when the next item does not fit, and little of it is left empty.
+
+        Large items share their pages too, because a page for each would waste up to half of the quota of etcd.
+        """
         group: list[Item] = []
-        used = _PAGE.size
+        used = _PAGE_HEADER.size
         for key, value in items:
             size = _ELEMENT_BYTES + len(key) + len(value)
             room = (self.PAGE_SIZE - used) % self.PAGE_SIZE
             if group and size > room and room * 8 <= used:
                 yield group
-                group, used = [], _PAGE.size
+                group = []
+                used = _PAGE_HEADER.size
             group.append((key, value))
             used += size
         if group:
             yield group
 
-    def _leaf(self, items: list[Item], *, flags: int) -> int:
-        elements, distance = [], len(items) * _ELEMENT_BYTES
+    def _write_leaf(self, items: list[Item], *, flags: int) -> int:
+        parts = []
+        distance = len(items) * _ELEMENT_BYTES
         for key, value in items:
-            elements.append(_LEAF_ELEMENT.pack(flags, distance, len(key), len(value)))
+            parts.append(_LEAF_ELEMENT.pack(flags, distance, len(key), len(value)))
             distance += len(key) + len(value) - _ELEMENT_BYTES
-        return self._append(_LEAF, len(items), b"".join([*elements, *(key + value for key, value in items)]))
+        parts.extend(key + value for key, value in items)
+        return self._append_page(_LEAF, len(items), b"".join(parts))
 
-    def _branch(self, children: list[tuple[bytes, int]]) -> int:
-        elements, distance = [], len(children) * _ELEMENT_BYTES
+    def _write_branch(self, children: list[tuple[bytes, int]]) -> int:
+        parts = []
+        distance = len(children) * _ELEMENT_BYTES
         for key, page in children:
-            elements.append(_BRANCH_ELEMENT.pack(distance, len(key), page))
+            parts.append(_BRANCH_ELEMENT.pack(distance, len(key), page))
             distance += len(key) - _ELEMENT_BYTES
-        return self._append(_BRANCH, len(children), b"".join([*elements, *(key for key, _page in children)]))
+        parts.extend(key for key, _number in children)
+        return self._append_page(_BRANCH, len(children), b"".join(parts))
 
-    def _append(self, kind: int, count: int, body: bytes) -> int:
-        number, pages = self._pages, -(-(_PAGE.size + len(body)) // self.PAGE_SIZE)
+    def _append_page(self, page_type: int, count: int, body: bytes) -> int:
+        """Append a page with the overflow pages that it needs, and return its number."""
+        number = self._page_count
+        pages = math.ceil((_PAGE_HEADER.size + len(body)) / self.PAGE_SIZE)
+        page = _PAGE_HEADER.pack(number, page_type, count, pages - 1) + body
         self._file.seek(number * self.PAGE_SIZE)
-        self._file.write((_PAGE.pack(number, kind, count, pages - 1) + body).ljust(pages * self.PAGE_SIZE, b"\0"))
-        self._pages += pages
+        self._file.write(page.ljust(pages * self.PAGE_SIZE, b"\0"))
+        self._page_count += pages
         return number

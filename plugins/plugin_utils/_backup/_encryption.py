@@ -30,29 +30,39 @@ class Key:
 
     @classmethod
     def of(cls, entry: Mapping[str, Any]) -> Key:
-        """The key of an entry of C(keys.json)."""
+        """Read an entry of C(keys.json)."""
         return cls(str(entry["name"]), base64.b64decode(entry["secret"]), float(entry.get("created", 0)))
 
 
 def encrypted_by(content: bytes) -> tuple[str, str] | None:
-    """The provider and the name of the key. None if the value is not encrypted."""
-    found = _PREFIX.match(content)
-    return (found[1].decode(), found[2].decode(errors="replace")) if found else None
+    """Return the provider and the name of the key that encrypt a value, or None if it is not encrypted."""
+    match = _PREFIX.match(content)
+    if not match:
+        return None
+    provider, key_name = match.groups()
+    return provider.decode(), key_name.decode(errors="replace")
 
 
 def decrypt(content: bytes, key: Key) -> bytes | None:
-    """The object in a value. None if this key does not decrypt it."""
-    if not content.startswith(prefix := _prefix(key)):
+    """Return the object in a value, or None if this key does not decrypt it."""
+    prefix = _build_prefix(key)
+    if not content.startswith(prefix):
         return None
-    box = len(prefix) + _secretbox.NONCE_BYTES
-    return _secretbox.unseal(content[box:], key=key.secret, nonce=content[len(prefix) : box])
+    nonce_end = len(prefix) + _secretbox.NONCE_BYTES
+    nonce = content[len(prefix) : nonce_end]
+    return _secretbox.unseal(content[nonce_end:], key=key.secret, nonce=nonce)
 
 
 def encrypt(plain: bytes, key: Key) -> bytes:
-    """The value for an object. Its nonce is derived from both, so the result is always the same, and other objects get other nonces."""
-    nonce = hmac.digest(hmac.digest(key.secret, b"nonce", "sha256"), plain, "sha256")[: _secretbox.NONCE_BYTES]
-    return _prefix(key) + nonce + _secretbox.seal(plain, key=key.secret, nonce=nonce)
+    """Return the value to store for an object.
+
+    The nonce is derived from the object and the key. So the result is always the same, and other objects get other
+    nonces.
+    """
+    nonce_key = hmac.digest(key.secret, b"nonce", "sha256")
+    nonce = hmac.digest(nonce_key, plain, "sha256")[: _secretbox.NONCE_BYTES]
+    return _build_prefix(key) + nonce + _secretbox.seal(plain, key=key.secret, nonce=nonce)
 
 
-def _prefix(key: Key) -> bytes:
+def _build_prefix(key: Key) -> bytes:
     return f"k8s:enc:{SECRETBOX}:v1:{key.name}:".encode()

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import functools
 import json
@@ -17,9 +18,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
 
-_FILES = (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS)
-_ARCHIVES = "*.pki.vault"
-_ERRORS = (_archive.ArchiveError, _vault.VaultError, _client.StorageError, _local.LocalError, OSError)
+_KEY_FILES = (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS)
+_ARCHIVE_GLOB = "*.pki.vault"
+_READ_ERRORS = (_archive.ArchiveError, _vault.VaultError, _client.StorageError, _local.LocalError, OSError)
 
 Files = Mapping[str, bytes]
 """Files of pki, by their names in it."""
@@ -27,7 +28,7 @@ Files = Mapping[str, bytes]
 
 @dataclasses.dataclass(frozen=True)
 class Place:
-    """A copy of pki. It is read only if the places before it lack a key."""
+    """A copy of pki that may have keys. It is read only if the sources before it lack a key."""
 
     name: str
     read: Callable[[], Files]
@@ -38,99 +39,129 @@ class Search:
     """The result of a search for keys.
 
     Attributes:
-        keys: those that were found, by name. Each has decrypted the sample of its need.
-        places: where each of them was found, by name.
-        missing: the needs for which no key was found.
-        searched: the places that were read.
-        problems: a sentence for each place or file that could not be read. It might have a missing key.
+        keys: those that were found, by name. Each has decrypted a sample value of the snapshot.
+        found_in: where each of them was found, by name.
+        missing: the required keys that were not found.
+        searched: the sources that were read.
+        problems: a sentence for each source or file that could not be read. It might have a missing key.
     """
 
     keys: dict[str, _encryption.Key] = dataclasses.field(default_factory=dict)
-    places: dict[str, str] = dataclasses.field(default_factory=dict)
+    found_in: dict[str, str] = dataclasses.field(default_factory=dict)
     missing: list[_snapshot.Need] = dataclasses.field(default_factory=list)
     searched: list[str] = dataclasses.field(default_factory=list)
     problems: list[str] = dataclasses.field(default_factory=list)
 
 
 def in_directory(directory: str) -> Iterator[Place]:
-    """The folder pki itself."""
-    yield Place(
-        directory, lambda: {name: content for name in _FILES if (content := _local.read(os.path.join(directory, name)))}
-    )
+    """Yield the directory pki itself as a source."""
+    yield Place(directory, functools.partial(_read_directory, directory))
 
 
-def in_archives(folders: Iterable[str], *, passphrase: str) -> Iterator[Place]:
-    """The archives of the playbook backup in folders of the control node, the newest first."""
-    paths = {path for folder in folders for path in Path(folder).resolve().glob(_ARCHIVES)}
-    for path in sorted(paths, key=lambda one: (one.name, one), reverse=True):
+def in_archives(directories: Iterable[str], *, passphrase: str) -> Iterator[Place]:
+    """Yield the archives of the playbook backup in directories of the control node, the newest first."""
+    paths: set[Path] = set()
+    for directory in directories:
+        paths.update(Path(directory).resolve().glob(_ARCHIVE_GLOB))
+    for path in sorted(paths, key=lambda archive: (archive.name, archive), reverse=True):
         yield Place(str(path), functools.partial(_read_archive, path, passphrase))
 
 
-def in_remote(remote: _client.BackupStorage, *, passphrase: str) -> Iterator[Place]:
-    """The archives of a remote, the newest first."""
+def in_remote(storage: _client.BackupStorage, *, passphrase: str) -> Iterator[Place]:
+    """Yield the archives in the backup storage, the newest first. If it fails, yield a source that raises the error."""
     try:
-        names = remote.list_files()
+        names = storage.list_files()
     except _client.StorageError as error:
-        yield Place(remote.path, functools.partial(_raise, error))
+        yield Place(storage.path, functools.partial(_raise, error))
         return
-    for name in sorted(filter(_state.ARCHIVE_NAME.fullmatch, names), reverse=True):
-        yield Place(f"{name} in {remote.path}", functools.partial(_read_remote, remote, name, passphrase))
+    archive_names = [name for name in names if _state.ARCHIVE_NAME.fullmatch(name)]
+    for name in sorted(archive_names, reverse=True):
+        yield Place(f"{name} in {storage.path}", functools.partial(_read_from_storage, storage, name, passphrase))
 
 
-def find(needs: Sequence[_snapshot.Need], places: Iterable[Place], *, passphrases: Sequence[str]) -> Search:
-    """Read one place after the other, until each need has a key.
+def find(required_keys: Sequence[_snapshot.Need], sources: Iterable[Place], *, passphrases: Sequence[str]) -> Search:
+    """Read one source after the other, until all required keys of the provider secretbox are found.
 
     Args:
-        needs: of a snapshot.
-        places: where to look.
-        passphrases: to try for files of pki that are encrypted, pki_passphrase first.
+        required_keys: the keys that encrypt values of a snapshot.
+        sources: where to look.
+        passphrases: those to try for encrypted files of pki, pki_passphrase first.
     """
-    search = Search(missing=list(needs))
-    remaining = iter(places)
-    while any(need.provider == _encryption.SECRETBOX for need in search.missing) and (place := next(remaining, None)):
-        keys = _keys_in(place, search, passphrases=passphrases)
-        for need in list(search.missing):
-            if key := next((key for key in keys if _encryption.decrypt(need.sample.content, key) is not None), None):
-                search.keys[need.name], search.places[need.name] = key, place.name
-                search.missing.remove(need)
+    search = Search(missing=list(required_keys))
+    remaining_sources = iter(sources)
+    # Check before the next source is taken, because taking it may contact the backup storage.
+    while any(required.provider == _encryption.SECRETBOX for required in search.missing):
+        source = next(remaining_sources, None)
+        if source is None:
+            break
+        candidates = _read_keys(source, search, passphrases=passphrases)
+        for required in list(search.missing):
+            key = _find_matching_key(required.sample, candidates)
+            if key:
+                search.keys[required.name] = key
+                search.found_in[required.name] = source.name
+                search.missing.remove(required)
     return search
 
 
-def _keys_in(place: Place, search: Search, *, passphrases: Sequence[str]) -> list[_encryption.Key]:
+def _find_matching_key(sample: _snapshot.Value, candidates: Iterable[_encryption.Key]) -> _encryption.Key | None:
+    for key in candidates:
+        if _encryption.decrypt(sample.content, key) is not None:
+            return key
+    return None
+
+
+def _read_keys(source: Place, search: Search, *, passphrases: Sequence[str]) -> list[_encryption.Key]:
+    """Return the current and former keys of a source. Note in the search that it was read, or why it was not."""
     try:
-        files = place.read()
-    except _ERRORS as error:
-        search.problems.append(f"{place.name} cannot be read: {str(error).rstrip('.')}.")
+        files = source.read()
+    except _READ_ERRORS as error:
+        search.problems.append(f"{source.name} cannot be read: {str(error).rstrip('.')}.")
         return []
-    search.searched.append(place.name)
+    search.searched.append(source.name)
+
     keys = []
-    for name in (name for name in _FILES if name in files):
+    for name in _KEY_FILES:
+        if name not in files:
+            continue
         try:
-            keys += [_encryption.Key.of(entry) for entry in json.loads(_decrypted(files[name], passphrases))]
+            entries = json.loads(_decrypt_file(files[name], passphrases))
+            keys += [_encryption.Key.of(entry) for entry in entries]
         except _vault.VaultError as error:
-            search.problems.append(f"{name} in {place.name} cannot be read: {error}.")
+            search.problems.append(f"{name} in {source.name} cannot be read: {error}.")
         except (ValueError, KeyError, TypeError):
-            search.problems.append(f"{name} in {place.name} is no list of keys.")
+            search.problems.append(f"{name} in {source.name} is no list of keys.")
     return keys
 
 
-def _decrypted(content: bytes, passphrases: Sequence[str]) -> bytes:
-    first, *others = [one for one in passphrases if one] or [""]
-    try:
-        return _vault.decrypted(content, first)
-    except _vault.VaultError:
-        if not others:
-            raise
-        return _decrypted(content, others)
+def _decrypt_file(content: bytes, passphrases: Sequence[str]) -> bytes:
+    """Try each passphrase. If none fits, raise the error of the last one."""
+    candidates = [passphrase for passphrase in passphrases if passphrase]
+    if not candidates:
+        candidates = [""]
+    for passphrase in candidates[:-1]:
+        with contextlib.suppress(_vault.VaultError):
+            return _vault.decrypted(content, passphrase)
+    return _vault.decrypted(content, candidates[-1])
+
+
+def _read_directory(directory: str) -> Files:
+    files = {}
+    for name in _KEY_FILES:
+        content = _local.read(os.path.join(directory, name))
+        if content:
+            files[name] = content
+    return files
 
 
 def _read_archive(path: Path, passphrase: str) -> Files:
     return _archive.open_archive(path.read_bytes(), passphrase)
 
 
-def _read_remote(remote: _client.BackupStorage, name: str, passphrase: str) -> Files:
+def _read_from_storage(storage: _client.BackupStorage, name: str, passphrase: str) -> Files:
     # An archive that is not encrypted would do no harm here: its keys count only if they decrypt.
-    files = _archive.unpacked(_vault.decrypted(remote.read(name), passphrase), below="")
+    archive = _vault.decrypted(storage.read(name), passphrase)
+    files = _archive.unpacked(archive, below="")
     return {path.removeprefix("pki/"): content for path, content in files.items()}
 
 

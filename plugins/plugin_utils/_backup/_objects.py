@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: reads and changes objects in the form in which API servers store them.
 
-That is a prefix and an envelope in Protocol Buffers, which has the object. What is stored in another form has no data here.
+That is a prefix and an envelope in Protocol Buffers, which has the object. What is stored in another form has no data
+here.
 """
 
 from __future__ import annotations
@@ -16,34 +17,49 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 
 PREFIX = b"k8s\0"
-_OBJECT = 2
-_DATA, _TYPE, _IMMUTABLE = 2, 3, 5
-_NAME, _VALUE = 1, 2
-_SPEC = 2
-SERVICE_CIDRS, POD_CIDRS = 1, 7
-"""Fields in the spec of a ServiceCIDR, and of a Node."""
+
+# The number of the protobuf field of the envelope that holds the object.
+_OBJECT_FIELD = 2
+
+# Fields of a Secret. A ConfigMap has its data in the same field.
+_DATA_FIELD = 2
+_TYPE_FIELD = 3
+_IMMUTABLE_FIELD = 5
+
+# Fields of an entry of that data.
+_NAME_FIELD = 1
+_VALUE_FIELD = 2
+
+# The spec of an object, and the networks in that of a ServiceCIDR and of a Node.
+_SPEC_FIELD = 2
+SERVICE_CIDRS = 1
+POD_CIDRS = 7
+
 
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\\s]+)-----END CERTIFICATE-----")
 
 
 def data(stored: bytes) -> dict[str, bytes]:
-    entries = _protobuf.all_of(_object(stored), _DATA)
-    return {
-        _protobuf.one_of(entry, _NAME).decode(errors="replace"): _protobuf.one_of(entry, _VALUE) for entry in entries
-    }
+    """Return the data of a Secret or ConfigMap."""
+    entries = {}
+    for entry in _protobuf.all_of(_unwrap(stored), _DATA_FIELD):
+        name = _protobuf.one_of(entry, _NAME_FIELD).decode(errors="replace")
+        entries[name] = _protobuf.one_of(entry, _VALUE_FIELD)
+    return entries
 
 
 def type_of(secret: bytes) -> str:
-    return _protobuf.one_of(_object(secret), _TYPE).decode(errors="replace")
+    return _protobuf.one_of(_unwrap(secret), _TYPE_FIELD).decode(errors="replace")
 
 
 def is_immutable(secret: bytes) -> bool:
-    return bool(dict(_protobuf.fields(_object(secret))).get(_IMMUTABLE))
+    fields = dict(_protobuf.fields(_unwrap(secret)))
+    return bool(fields.get(_IMMUTABLE_FIELD))
 
 
 def networks(stored: bytes, field: int) -> list[Network]:
-    """The networks in a field of the spec. A damaged object has none."""
-    spec = _protobuf.one_of(_object(stored), _SPEC)
+    """Return the networks in a field of the spec. A damaged object has none."""
+    spec = _protobuf.one_of(_unwrap(stored), _SPEC_FIELD)
     try:
         return [ipaddress.ip_network(text.decode(), strict=False) for text in _protobuf.all_of(spec, field)]
     except ValueError:
@@ -51,27 +67,34 @@ def networks(stored: bytes, field: int) -> list[Network]:
 
 
 def without(stored: bytes, name: str) -> bytes:
-    """The object without an entry of its data."""
-    entries = [
-        entry for entry in _protobuf.all_of(_object(stored), _DATA) if _protobuf.one_of(entry, _NAME) == name.encode()
-    ]
-    changed = _protobuf.message_of(
-        field for field in _protobuf.fields(_object(stored)) if field[0] != _DATA or field[1] not in entries
-    )
-    envelope = {**dict(_protobuf.fields(stored.removeprefix(PREFIX))), _OBJECT: changed}
+    """Return a Secret or ConfigMap without one entry of its data."""
+    kept_fields: list[_protobuf.Field] = []
+    for number, value in _protobuf.fields(_unwrap(stored)):
+        if number == _DATA_FIELD and isinstance(value, bytes):
+            entry_name = _protobuf.one_of(value, _NAME_FIELD)
+            if entry_name == name.encode():
+                continue
+        kept_fields.append((number, value))
+
+    envelope = dict(_protobuf.fields(stored.removeprefix(PREFIX)))
+    envelope[_OBJECT_FIELD] = _protobuf.message_of(kept_fields)
     return PREFIX + _protobuf.message_of(envelope.items())
 
 
 def certificates(content: bytes) -> set[bytes]:
-    """The base64 of each PEM certificate anywhere in the content, also inside of JSON."""
+    """Return the base64 of each PEM certificate anywhere in the content, also inside of JSON."""
     return {re.sub(rb"\\n|\s", b"", body) for body in _CERTIFICATE.findall(content)}
 
 
-def _object(stored: bytes) -> bytes:
+def _unwrap(stored: bytes) -> bytes:
+    """Return the object in the envelope. It is empty if the value is damaged, or has another form."""
+    if not stored.startswith(PREFIX):
+        return b""
     try:
-        found = _protobuf.one_of(stored.removeprefix(PREFIX), _OBJECT) if stored.startswith(PREFIX) else b""
-        for entry in _protobuf.all_of(found, _DATA):
-            _protobuf.one_of(entry, _NAME)
+        message = _protobuf.one_of(stored.removeprefix(PREFIX), _OBJECT_FIELD)
+        # Parse the entries once, so that damage shows here and not in a caller.
+        for entry in _protobuf.all_of(message, _DATA_FIELD):
+            _protobuf.one_of(entry, _NAME_FIELD)
     except _protobuf.ProtobufError:
         return b""  # One damaged object must not prevent a restore.
-    return found
+    return message

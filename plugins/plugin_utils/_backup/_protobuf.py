@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads and writes messages of Protocol Buffers without their schema. etcd and Kubernetes store them."""
+"""Private to quorate.kubernetes: reads and writes messages of Protocol Buffers without their schema.
+
+etcd and Kubernetes store them.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,9 @@ from collections.abc import Iterable, Iterator
 Field = tuple[int, int | bytes]
 """The number of a field, and its value. Text and nested messages are bytes."""
 
-_INTEGER, _BYTES = 0, 2
+# Wire types. A tag has the wire type in its lowest three bits, and the number of the field above them.
+_VARINT = 0
+_BYTES = 2
 
 
 class ProtobufError(Exception):
@@ -18,39 +23,48 @@ class ProtobufError(Exception):
 
 
 def fields(message: bytes) -> Iterator[Field]:
+    """Yield the fields of a message in their order."""
     position = 0
     while position < len(message):
-        tag, position = _read_integer(message, position)
-        value, position = _read_integer(message, position)
-        if tag & 7 == _INTEGER:
-            yield tag >> 3, value
-        elif tag & 7 == _BYTES and position + value <= len(message):
-            yield tag >> 3, message[position : position + value]
+        tag, position = _read_varint(message, position)
+        value, position = _read_varint(message, position)
+        number = tag >> 3
+        wire_type = tag & 7
+        if wire_type == _VARINT:
+            yield number, value
+        elif wire_type == _BYTES and position + value <= len(message):
+            yield number, message[position : position + value]
             position += value
         else:
             raise ProtobufError("a field of a record is wrong")
 
 
-def all_of(message: bytes, number: int) -> list[bytes]:
-    """The values of a repeated field that has bytes."""
-    return [value for own, value in fields(message) if own == number and isinstance(value, bytes)]
+def all_of(message: bytes, field_number: int) -> list[bytes]:
+    """Return the values of a repeated field that has bytes."""
+    return [value for number, value in fields(message) if number == field_number and isinstance(value, bytes)]
 
 
-def one_of(message: bytes, number: int) -> bytes:
-    """The value of a field that has bytes. Empty if the message lacks it."""
-    return next(reversed(all_of(message, number)), b"")
+def one_of(message: bytes, field_number: int) -> bytes:
+    """Return the last value of a field that has bytes. It is empty if the message lacks the field."""
+    values = all_of(message, field_number)
+    return values[-1] if values else b""
 
 
 def message_of(entries: Iterable[Field]) -> bytes:
-    return b"".join(
-        _integer(number << 3 | _BYTES) + _integer(len(value)) + value
-        if isinstance(value, bytes)
-        else _integer(number << 3) + _integer(value)
-        for number, value in entries
-    )
+    """Encode fields as a message."""
+    parts = []
+    for number, value in entries:
+        if isinstance(value, bytes):
+            tag = number << 3 | _BYTES
+            parts.append(_encode_varint(tag) + _encode_varint(len(value)) + value)
+        else:
+            tag = number << 3 | _VARINT
+            parts.append(_encode_varint(tag) + _encode_varint(value))
+    return b"".join(parts)
 
 
-def _read_integer(message: bytes, position: int) -> tuple[int, int]:
+def _read_varint(message: bytes, position: int) -> tuple[int, int]:
+    """Return the integer at a position, and the position after it."""
     value = 0
     for index, byte in enumerate(message[position : position + 10]):
         value |= (byte & 0x7F) << 7 * index
@@ -59,9 +73,10 @@ def _read_integer(message: bytes, position: int) -> tuple[int, int]:
     raise ProtobufError("a record was cut off")
 
 
-def _integer(value: int) -> bytes:
+def _encode_varint(value: int) -> bytes:
     result = bytearray()
     while value >= 0x80:
         result.append(value & 0x7F | 0x80)
         value >>= 7
-    return bytes([*result, value])
+    result.append(value)
+    return bytes(result)

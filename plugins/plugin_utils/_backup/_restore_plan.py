@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: decides what becomes of each value of a snapshot, so that it fits the current keys of the cluster.
+"""Private to quorate.kubernetes: fits each value of a snapshot to the current CAs, keys and tokens of the cluster.
 
-The control node applies this to a copy of the snapshot, before anything stops. So no master gets a former key, no API server ever serves a
-dropped CA or token, and the data in etcd is readable wherever a restore is interrupted. No webhook of the snapshot can refuse a change either.
+The control node applies this to a copy of the snapshot, before anything stops. So no master gets a former key, no API
+server ever serves a dropped CA or token, and the data in etcd is readable wherever a restore is interrupted. No webhook
+of the snapshot can refuse a change either.
 """
 
 from __future__ import annotations
@@ -24,13 +25,19 @@ _SECRETS = f"/registry/secrets/{_pools.NAMESPACE}/"
 _BOOTSTRAP_TOKEN = f"{_SECRETS}bootstrap-token-"
 _POOL_DEFINITION = _SECRETS + _pools.secret_name("")
 _POOL_SETTINGS = f"/registry/configmaps/{_pools.NAMESPACE}/{_pools.APPROVER_OBJECT}"
-_SERVICE_CIDR, _NODES = "/registry/servicecidrs/kubernetes", "/registry/minions/"
+_SERVICE_CIDR = "/registry/servicecidrs/kubernetes"
+_NODES = "/registry/minions/"
+
 _ROOT_CA = "/registry/configmaps/kube-system/kube-root-ca.crt"
-_PUBLISHES_CAS = re.compile(
-    r"/registry/configmaps/([^/]+/kube-root-ca\.crt|kube-system/(extension-apiserver-authentication|quorate-kubelet-ca))"
+_CA_BUNDLES = re.compile(
+    r"/registry/configmaps/([^/]+/kube-root-ca\.crt"
+    r"|kube-system/(extension-apiserver-authentication|quorate-kubelet-ca))"
     r"|/registry/clustertrustbundles/kubernetes\.io:kube-apiserver-serving:.*"
 )
-"""Objects that the control plane or the run creates again if they are missing. API servers never remove a CA from theirs."""
+"""Objects that the control plane or the run creates again if they are missing.
+
+API servers never remove a CA from theirs.
+"""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,10 +45,12 @@ class Current:
     """What the cluster uses and trusts after the restore.
 
     Attributes:
-        key: encrypts. None if pki has none yet, or if the API servers have an encryption configuration of the user.
+        key: the key that encrypts. None if pki has none yet, or if the API servers have an encryption configuration of
+            the user.
         resources: those that the API servers encrypt, as in C(masters_encrypted_resources).
-        certificates: of the trusted CAs, as L(_objects.certificates) returns them.
-        signing_keys: the IDs of the keys that verify tokens of service accounts. None if the user configures these keys.
+        certificates: the trusted CAs, as L(_objects.find_certificates) returns them.
+        signing_keys: the IDs of the keys that verify tokens of service accounts. None if the user configures these
+            keys.
         pool_tokens: the token of each pool.
     """
 
@@ -52,19 +61,24 @@ class Current:
     pool_tokens: Mapping[str, str] = dataclasses.field(repr=False)
 
     def encrypts(self, resource: str) -> bool:
-        """Whether a resource is surely encrypted. A path does not show the group of a built-in resource, so wildcards count only for Secrets."""
-        names = ["secrets" if name in ("*.", "*.*") else name for name in self.resources]
-        return any(
-            resource in (plural, f"{group}/{plural}") for plural, _dot, group in (name.partition(".") for name in names)
-        )
+        """Return whether a resource is surely encrypted.
+
+        A path does not show the group of a built-in resource, so wildcards count only for Secrets.
+        """
+        for pattern in self.resources:
+            name = "secrets" if pattern in ("*.", "*.*") else pattern
+            plural, _dot, group = name.partition(".")
+            if resource in (plural, f"{group}/{plural}"):
+                return True
+        return False
 
 
 class Plan:
-    """Decides on one value after the other, and remembers what it has found.
+    """Transforms the values of a snapshot one after the other, and collects what it has changed and found.
 
     Args:
         current: what the values have to fit.
-        keys: decrypt the values, by name. None leaves encrypted values as they are.
+        keys: the keys that decrypt the values, by name. None leaves encrypted values as they are.
 
     Attributes:
         encrypted: the number of values that get the current key.
@@ -90,39 +104,57 @@ class Plan:
         self.node_subnets: list[_objects.Network] = []
 
     @property
-    def changes(self) -> bool:
+    def has_changes(self) -> bool:
         return bool(self.encrypted or self.outdated or self.renewed or self.unreadable)
 
-    def content(self, value: _snapshot.Value) -> bytes | None:
-        """What to restore in place of a value. None leaves it out."""
-        found = _encryption.encrypted_by(value.content)
-        if not value.resource or (found and self._keys is None):
+    def transform(self, value: _snapshot.Value) -> bytes | None:
+        """Return the content to restore in place of a value, or None to leave it out."""
+        if not value.resource:
             return value.content
-        if not found:
-            return self._stored(value, value.content, former=None)
-        key = (self._keys or {}).get(found[1])
+        encryption = _encryption.encrypted_by(value.content)
+        if encryption is None:
+            return self._transform_plain(value, value.content, former_key=None)
+        if self._keys is None:
+            return value.content
+
+        _provider, key_name = encryption
+        key = self._keys.get(key_name)
         plain = _encryption.decrypt(value.content, key) if key else None
         if plain is None:
-            self.unreadable[found[1]].append(value.path)
+            self.unreadable[key_name].append(value.path)
             return None
-        return self._stored(value, plain, former=key)
+        return self._transform_plain(value, plain, former_key=key)
 
-    def _stored(self, value: _snapshot.Value, plain: bytes, *, former: _encryption.Key | None) -> bytes | None:
-        self._note(value.path, plain)
+    def _transform_plain(
+        self, value: _snapshot.Value, plain: bytes, *, former_key: _encryption.Key | None
+    ) -> bytes | None:
+        self._collect_facts(value.path, plain)
         if self._is_outdated(value.path, plain):
             self.outdated.append(value.path)
             return None
-        is_renewed = value.resource == "secrets" and self._has_dead_token(plain)
-        if is_renewed:
+
+        needs_new_token = value.resource == "secrets" and self._has_invalid_token(plain)
+        if needs_new_token:
             self.renewed.append(value.path)
             plain = _objects.without(plain, "token")
-        key = (self._current.key or former) if former or self._current.encrypts(value.resource) else None
-        self.encrypted += key != former
-        if key == former and not is_renewed:
+
+        key = self._choose_key(value.resource, former_key)
+        if key != former_key:
+            self.encrypted += 1
+        elif not needs_new_token:
             return value.content
         return _encryption.encrypt(plain, key) if key else plain
 
-    def _note(self, path: str, plain: bytes) -> None:
+    def _choose_key(self, resource: str, former_key: _encryption.Key | None) -> _encryption.Key | None:
+        """Choose the key of a restored value. A value that was encrypted stays encrypted."""
+        if former_key:
+            return self._current.key or former_key
+        if self._current.encrypts(resource):
+            return self._current.key
+        return None
+
+    def _collect_facts(self, path: str, plain: bytes) -> None:
+        """Remember what an object says about the cluster at the time of the snapshot."""
         if path == _ROOT_CA:
             self.root_bundle = _objects.data(plain).get("ca.crt", b"")
         if path == _SERVICE_CIDR:
@@ -135,25 +167,31 @@ class Plan:
                 self.token_versions = {name: int(pool["token_version"]) for name, pool in pools.items()}
 
     def _is_outdated(self, path: str, plain: bytes) -> bool:
-        tokens = self._current.pool_tokens
+        """Return whether an object has a CA, a token or a pool that the cluster has dropped."""
         if path.startswith(_BOOTSTRAP_TOKEN):
-            data = {name: value.decode(errors="replace") for name, value in _objects.data(plain).items()}
-            is_of_pool = data.get("auth-extra-groups", "").startswith(_pools.token_group(""))
-            return is_of_pool and f"{data.get('token-id')}.{data.get('token-secret')}" not in tokens.values()
-        is_definition = path.startswith(_POOL_DEFINITION) and "definition.json" in _objects.data(plain)
-        if is_definition and path.removeprefix(_POOL_DEFINITION) not in tokens:
-            return True
-        return (
-            bool(is_definition or _PUBLISHES_CAS.fullmatch(path))
-            and not _objects.certificates(plain) <= self._current.certificates
-        )
+            return self._is_dropped_pool_token(plain)
+        if path.startswith(_POOL_DEFINITION) and "definition.json" in _objects.data(plain):
+            pool = path.removeprefix(_POOL_DEFINITION)
+            return pool not in self._current.pool_tokens or self._has_dropped_ca(plain)
+        if _CA_BUNDLES.fullmatch(path):
+            return self._has_dropped_ca(plain)
+        return False
 
-    def _has_dead_token(self, secret: bytes) -> bool:
-        if (
-            self._current.signing_keys is None
-            or _objects.type_of(secret) != _tokens.SECRET_TYPE
-            or _objects.is_immutable(secret)
-        ):
+    def _is_dropped_pool_token(self, secret: bytes) -> bool:
+        data = {name: value.decode(errors="replace") for name, value in _objects.data(secret).items()}
+        belongs_to_pool = data.get("auth-extra-groups", "").startswith(_pools.token_group(""))
+        token = f"{data.get('token-id')}.{data.get('token-secret')}"
+        return belongs_to_pool and token not in self._current.pool_tokens.values()
+
+    def _has_dropped_ca(self, plain: bytes) -> bool:
+        return not _objects.certificates(plain).issubset(self._current.certificates)
+
+    def _has_invalid_token(self, secret: bytes) -> bool:
+        """Return whether a Secret has a service account token of a dropped signing key, and can get a new one."""
+        if self._current.signing_keys is None:
             return False
-        signer = _tokens.key_id(_objects.data(secret).get("token", b"").decode(errors="replace"))
-        return bool(signer) and signer not in self._current.signing_keys
+        if _objects.type_of(secret) != _tokens.SECRET_TYPE or _objects.is_immutable(secret):
+            return False
+        token = _objects.data(secret).get("token", b"").decode(errors="replace")
+        signing_key = _tokens.key_id(token)
+        return bool(signing_key) and signing_key not in self._current.signing_keys

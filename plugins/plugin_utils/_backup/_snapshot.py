@@ -1,9 +1,12 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads the values in a snapshot of etcd, and writes a copy with other values. It needs no program of etcd.
+"""Private to quorate.kubernetes: reads the values in a snapshot of etcd, and writes a copy with other values.
 
-etcd stores each write as a record under its revision. Only the last record of a path counts, and none if that is a tombstone.
+It needs no etcd binary.
+
+etcd stores each write as a record under its revision. Only the last record of a path counts, and none if that is a
+tombstone.
 """
 
 from __future__ import annotations
@@ -23,7 +26,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 
 RECORDS = b"key"
 """The bucket with the records."""
-PATH_FIELD, CONTENT_FIELD = 1, 5
+PATH_FIELD = 1
+CONTENT_FIELD = 5
+
 TOMBSTONE = b"t"
 _REVISION_BYTES = 17
 
@@ -43,9 +48,9 @@ class Value:
 
     @property
     def resource(self) -> str:
-        """Such as C(secrets) or C(example.com/widgets). Empty if the value is not of Kubernetes."""
-        found = _RESOURCE.match(self.path)
-        return found[1] if found else ""
+        """The resource, such as C(secrets) or C(example.com/widgets). Empty if it is no Kubernetes object."""
+        match = _RESOURCE.match(self.path)
+        return match[1] if match else ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -54,7 +59,7 @@ class Need:
 
     Attributes:
         provider: C(secretbox), unless the API servers had an encryption configuration of the user.
-        name: of the key.
+        name: the name of the key.
         resources: the number of values that it encrypts, by resource.
         sample: one of these values: the smallest Secret, or the smallest value if there is no Secret.
     """
@@ -66,41 +71,63 @@ class Need:
 
 
 def values(path: Path) -> Iterator[Value]:
-    """The values that etcd has after a restore, in the order in which they were written. The checksum of the file is not verified."""
-    with _opened(path) as database:
-        yield from (value for _revision, _record, value in _live(database) if value.path)
+    """Yield the values that etcd has after a restore, in the order in which they were written.
+
+    The checksum of the file is not verified.
+    """
+    with _open_database(path) as database:
+        for _revision, _record, value in _read_live_records(database):
+            if value.path:
+                yield value
 
 
-def needs(found: Iterable[Value]) -> list[Need]:
-    """The keys that encrypt values of Kubernetes, sorted by name."""
+def needs(stored_values: Iterable[Value]) -> list[Need]:
+    """List the keys that encrypt values of Kubernetes, sorted by provider and name."""
     counts: dict[tuple[str, str], collections.Counter[str]] = collections.defaultdict(collections.Counter)
     samples: dict[tuple[str, str], Value] = {}
-    for value in found:
-        if (key := _encryption.encrypted_by(value.content)) and value.resource:
-            counts[key][value.resource] += 1
-            samples[key] = min(
-                samples.get(key, value), value, key=lambda one: (one.resource != "secrets", len(one.content))
-            )
-    return [Need(*key, resources=dict(sorted(counts[key].items())), sample=samples[key]) for key in sorted(counts)]
+    for value in stored_values:
+        key = _encryption.encrypted_by(value.content)
+        if not key or not value.resource:
+            continue
+        counts[key][value.resource] += 1
+        if key not in samples or _rank_sample(value) < _rank_sample(samples[key]):
+            samples[key] = value
+
+    required_keys = []
+    for key in sorted(counts):
+        provider, name = key
+        resources = dict(sorted(counts[key].items()))
+        required_keys.append(Need(provider, name, resources=resources, sample=samples[key]))
+    return required_keys
+
+
+def _rank_sample(value: Value) -> tuple[bool, int]:
+    """Return a sort key that prefers Secrets, and then small values."""
+    return value.resource != "secrets", len(value.content)
 
 
 def copy(source: Path, target: Path, *, change: Callable[[Value], bytes | None]) -> None:
-    """Write a snapshot without former revisions. C(change) returns the content of each value, or None to leave it out."""
+    """Copy a snapshot without its former revisions. C(change) returns each new content, or None to leave it out."""
+    with _open_database(source) as database:
 
-    def records(database: _bolt.Database) -> Iterator[_bolt.Item]:
-        for revision, record, value in _live(database):
-            content = change(value)
-            if content == value.content:
-                yield revision, record
-            elif content is not None:
-                fields = {**dict(_protobuf.fields(record)), CONTENT_FIELD: content}
-                yield revision, _protobuf.message_of(sorted(fields.items()))
+        def read_bucket(name: bytes) -> Iterator[_bolt.Item]:
+            if name == RECORDS:
+                return _change_records(database, change)
+            return database.read_items(name)
 
-    with _opened(source) as database:
-        write(
-            target,
-            ((name, records(database) if name == RECORDS else database.items(name)) for name in database.buckets()),
-        )
+        buckets = ((name, read_bucket(name)) for name in database.list_buckets())
+        write(target, buckets)
+
+
+def _change_records(database: _bolt.Database, change: Callable[[Value], bytes | None]) -> Iterator[_bolt.Item]:
+    for revision, record, value in _read_live_records(database):
+        content = change(value)
+        if content == value.content:
+            yield revision, record
+        elif content is not None:
+            fields = dict(_protobuf.fields(record))
+            fields[CONTENT_FIELD] = content
+            yield revision, _protobuf.message_of(sorted(fields.items()))
 
 
 def write(path: Path, buckets: Iterable[tuple[bytes, Iterable[_bolt.Item]]]) -> None:
@@ -109,13 +136,14 @@ def write(path: Path, buckets: Iterable[tuple[bytes, Iterable[_bolt.Item]]]) -> 
         with open(path, "w+b", opener=lambda name, flags: os.open(name, flags, _local.FILE_MODE)) as file:
             _bolt.write(file, buckets)
             file.seek(0)
-            file.write(hashlib.file_digest(file, "sha256").digest())
+            checksum = hashlib.file_digest(file, "sha256").digest()
+            file.write(checksum)
     except OSError as error:
         raise SnapshotError(f"{path} cannot be written on the control node: {error.strerror}.") from None
 
 
 @contextlib.contextmanager
-def _opened(path: Path) -> Iterator[_bolt.Database]:
+def _open_database(path: Path) -> Iterator[_bolt.Database]:
     try:
         with path.open("rb") as file:
             if not os.fstat(file.fileno()).st_size:
@@ -128,11 +156,18 @@ def _opened(path: Path) -> Iterator[_bolt.Database]:
         raise SnapshotError(f"{path} is damaged, or is no etcd snapshot: {error}. Use another snapshot.") from None
 
 
-def _live(database: _bolt.Database) -> Iterator[tuple[bytes, bytes, Value]]:
-    """The revision, the record and the value of each path that exists. An earlier restore has left a record with an empty path."""
-    last = {_protobuf.one_of(record, PATH_FIELD): revision for revision, record in database.items(RECORDS)}
-    live = {revision for revision in last.values() if revision[_REVISION_BYTES:] != TOMBSTONE}
-    for revision, record in database.items(RECORDS):
-        if revision in live:
+def _read_live_records(database: _bolt.Database) -> Iterator[tuple[bytes, bytes, Value]]:
+    """Yield the revision, the record and the value of each path that exists.
+
+    An earlier restore has left a record with an empty path.
+    """
+    last_revisions = {}
+    for revision, record in database.read_items(RECORDS):
+        last_revisions[_protobuf.one_of(record, PATH_FIELD)] = revision
+    live_revisions = {revision for revision in last_revisions.values() if revision[_REVISION_BYTES:] != TOMBSTONE}
+
+    for revision, record in database.read_items(RECORDS):
+        if revision in live_revisions:
             path = _protobuf.one_of(record, PATH_FIELD).decode(errors="replace")
-            yield revision, record, Value(path, _protobuf.one_of(record, CONTENT_FIELD))
+            content = _protobuf.one_of(record, CONTENT_FIELD)
+            yield revision, record, Value(path, content)

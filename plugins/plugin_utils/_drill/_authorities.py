@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: checks that an archive has the CAs and keys with which new hosts are built after a disaster."""
+"""Private to quorate.kubernetes: checks that an archive has the CAs and keys to build new hosts after a disaster."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
 
 
-class _Archived(_authority.AuthorityStore):
-    """The files of an archive. They stay in memory."""
+class _ArchiveStore(_authority.AuthorityStore):
+    """A store of CAs that reads the files of an archive. They stay in memory."""
 
     def __init__(self, files: _keys.Files, passphrase: str) -> None:
         super().__init__("", passphrase)
@@ -28,42 +28,52 @@ class _Archived(_authority.AuthorityStore):
 
 
 def authorities(current: _authority.AuthorityStore) -> list[str]:
-    """The CAs that a cluster has."""
+    """List the CAs that a cluster has."""
     return [name for name in _model.ALL_AUTHORITIES if name in _model.AUTHORITIES or current.exists(name)]
 
 
 def problems(files: _keys.Files, *, current: _authority.AuthorityStore, passphrase: str) -> list[str]:
-    """What a restore would miss in the files of an archive, a sentence each.
+    """Return a sentence for everything that a restore would miss in an archive.
 
     Args:
-        files: of the archive.
-        current: the folder pki. It only tells which CAs the hosts trust.
-        passphrase: of the keys in these files.
+        files: the files of the archive.
+        current: the directory pki. It only tells which CAs the hosts trust.
+        passphrase: the passphrase of the keys in these files.
     """
-    signing = [name for name in authorities(current) if f"{name}/{_authority.PROGRAM}" not in files]
-    needed = [
-        *(f"{name}/{_authority.CERTIFICATE}" for name in authorities(current)),
-        *(f"{name}/{_authority.KEY}" for name in signing),
-        _authority.SIGNING_KEY,
-        _authority.ENCRYPTION_KEYS,
-        *([_authority.TOKEN_KEY] if current.read(_authority.TOKEN_KEY) else []),
-    ]
-    if missing := [name for name in needed if name not in files]:
+    ca_names = authorities(current)
+    # A CA with an external signer has no key file.
+    cas_with_key = [name for name in ca_names if f"{name}/{_authority.PROGRAM}" not in files]
+
+    required_files = [f"{name}/{_authority.CERTIFICATE}" for name in ca_names]
+    required_files += [f"{name}/{_authority.KEY}" for name in cas_with_key]
+    required_files += [_authority.SIGNING_KEY, _authority.ENCRYPTION_KEYS]
+    if current.read(_authority.TOKEN_KEY):
+        required_files.append(_authority.TOKEN_KEY)
+    missing = [name for name in required_files if name not in files]
+    if missing:
         return [f"It lacks {', '.join(missing)}."]
-    archived = _Archived(files, passphrase)
+
+    archived = _ArchiveStore(files, passphrase)
     try:
-        for name in signing:
+        # Load each key, to find those that are damaged or have another passphrase.
+        for name in cas_with_key:
             archived.signer(name)
         archived.service_account_key()
         archived.encryption_keys()
-        return list(_outdated(archived, current))
+        return list(_find_outdated_cas(archived, current))
     except _authority.AuthorityError as error:
         return [str(error)]
 
 
-def _outdated(archived: _authority.AuthorityStore, current: _authority.AuthorityStore) -> Iterator[str]:
-    """A restore refuses the workers that have survived, if another CA has signed their certificates."""
+def _find_outdated_cas(archived: _authority.AuthorityStore, current: _authority.AuthorityStore) -> Iterator[str]:
+    """Yield a sentence for each current CA that the archive lacks.
+
+    A restore refuses the workers that have survived, if another CA has signed their certificates.
+    """
     for name in authorities(current):
         issuer = current.issuer(name)
-        if issuer and issuer.fingerprint not in map(_x509.fingerprint, archived.known(name)):
+        if not issuer:
+            continue
+        fingerprints = [_x509.fingerprint(certificate) for certificate in archived.known(name)]
+        if issuer.fingerprint not in fingerprints:
             yield f"Its CA {name} is not the one that the cluster has now."

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what a drill proves.
+"""Private to quorate.kubernetes: the checks of the playbook drill, which tests that a backup can be restored.
 
-The control node reads the snapshot itself, and decrypts one value for each key. The throwaway etcd has to have the same values. So only their digests
-come from the host, and no key goes there.
+The control node reads the snapshot itself, and decrypts one value for each key. The throwaway etcd has to have the same
+values. So only their digests come from the host, and no key goes there.
 """
 
 from __future__ import annotations
@@ -33,56 +33,58 @@ class DrillError(Exception):
 
 @dataclasses.dataclass(frozen=True)
 class Content:
-    """What a snapshot has.
+    """A summary of the content of a snapshot.
 
     Attributes:
         objects: number of the objects of Kubernetes.
         secrets: number of the Secrets among them.
-        needs: the keys that encrypt them.
-        digests: SHA-256 of some values, by their paths: the sample of each need, and one Secret.
+        required_keys: the keys that encrypt them.
+        digests: SHA-256 of some values, by their paths: the sample of each key, and one Secret.
     """
 
     objects: int
     secrets: int
-    needs: Sequence[_snapshot.Need]
+    required_keys: Sequence[_snapshot.Need]
     digests: Mapping[str, str]
 
 
 @dataclasses.dataclass(frozen=True)
 class Keys:
-    """What the archives have.
+    """The CAs and keys that were found in the archives.
 
     Attributes:
-        archive: the newest one.
-        authorities: the CAs in it.
-        places: the archive that has each key of the snapshot, by the name of the key.
-        foreign: the keys of an encryption configuration of the user, which no archive has.
+        archive: the newest archive.
+        ca_names: the CAs in it.
+        found_in: the archive that has each key of the snapshot, by the name of the key.
+        user_keys: the keys of an encryption configuration of the user, which no archive has.
     """
 
     archive: str
-    authorities: Sequence[str]
-    places: Mapping[str, str]
-    foreign: Sequence[_snapshot.Need]
+    ca_names: Sequence[str]
+    found_in: Mapping[str, str]
+    user_keys: Sequence[_snapshot.Need]
 
 
 def content_of(path: Path) -> Content:
+    """Count the objects of a snapshot and choose sample values, without holding all of them in memory."""
     resources: collections.Counter[str] = collections.Counter()
     samples: list[_snapshot.Value] = []
 
-    def counted() -> Iterator[_snapshot.Value]:
+    def read_and_count() -> Iterator[_snapshot.Value]:
         for value in _snapshot.values(path):
             resources[value.resource] += 1
             if value.resource == SECRETS and not samples:
                 samples.append(value)
             yield value
 
-    needs = _snapshot.needs(counted())
-    if not (objects := resources.total() - resources[""]):
+    required_keys = _snapshot.needs(read_and_count())
+    objects = resources.total() - resources[""]
+    if not objects:
         raise DrillError("It has no Kubernetes object. Run backup when the API servers run.")
-    digests = {
-        one.path: hashlib.sha256(one.content).hexdigest() for one in (*samples, *(need.sample for need in needs))
-    }
-    return Content(objects=objects, secrets=resources[SECRETS], needs=needs, digests=digests)
+
+    samples.extend(key.sample for key in required_keys)
+    digests = {sample.path: hashlib.sha256(sample.content).hexdigest() for sample in samples}
+    return Content(objects=objects, secrets=resources[SECRETS], required_keys=required_keys, digests=digests)
 
 
 def keys_for(
@@ -96,75 +98,92 @@ def keys_for(
     """Check the newest archive, and decrypt a value with each key.
 
     Args:
-        content: of the snapshot.
-        archives: the newest first.
-        current: the folder pki. No key is taken from it.
-        passphrase: of the keys in an archive.
+        content: the summary of the snapshot.
+        archives: the archives of the keys, the newest first.
+        current: the directory pki. No key is taken from it.
+        passphrase: the passphrase of the keys in an archive.
         own_encryption: whether the API servers have an encryption configuration of the user.
     """
-    older = iter(archives)
-    if (newest := next(older, None)) is None:
+    remaining_archives = iter(archives)
+    newest = next(remaining_archives, None)
+    if newest is None:
         raise DrillError(
-            "The backup has no archive of the CAs and keys. If the control node is lost, nobody can restore the cluster or read its Secrets. "
+            "The backup has no archive of the CAs and keys. "
+            "If the control node is lost, nobody can restore the cluster or read its Secrets. "
             "Set pki_archive_passphrase, and run backup."
         )
+    files = _read_archive(newest)
+    problems = _authorities.problems(files, current=current, passphrase=passphrase)
+    if problems:
+        raise DrillError(f"A restore cannot use the archive {newest.name}. {' '.join(problems)} Run backup.")
+
+    already_read = _keys.Place(newest.name, lambda: files)
+    sources = itertools.chain([already_read], remaining_archives)
+    search = _keys.find(content.required_keys, sources, passphrases=[passphrase])
+    missing = [one_line(key.name) for key in search.missing if key.provider == _encryption.SECRETBOX]
+    if missing and not own_encryption:
+        problem = f"No archive has the key {', '.join(missing)}, which encrypts values in the snapshot."
+        raise DrillError(" ".join([problem, *search.problems, "Run backup, which saves a snapshot with its keys."]))
+    ca_names = _authorities.authorities(current)
+    return Keys(archive=newest.name, ca_names=ca_names, found_in=search.found_in, user_keys=search.missing)
+
+
+def _read_archive(archive: _keys.Place) -> _keys.Files:
     try:
-        files = newest.read()
+        return archive.read()
     except (_archive.ArchiveError, _authority.AuthorityError, _client.StorageError, OSError) as error:
         raise DrillError(
-            f"The archive {newest.name} cannot be opened: {str(error).rstrip('.')}. Correct pki_archive_passphrase, or run backup."
+            f"The archive {archive.name} cannot be opened: {str(error).rstrip('.')}. "
+            "Correct pki_archive_passphrase, or run backup."
         ) from None
-    if problems := _authorities.problems(files, current=current, passphrase=passphrase):
-        raise DrillError(f"A restore cannot use the archive {newest.name}. {' '.join(problems)} Run backup.")
-    search = _keys.find(
-        content.needs, itertools.chain([_keys.Place(newest.name, lambda: files)], older), passphrases=[passphrase]
-    )
-    if missing := [
-        one_line(need.name) for need in search.missing if need.provider == _encryption.SECRETBOX and not own_encryption
-    ]:
-        what = f"No archive has the key {', '.join(missing)}, which encrypts values in the snapshot."
-        raise DrillError(" ".join([what, *search.problems, "Run backup, which saves a snapshot with its keys."]))
-    return Keys(
-        archive=newest.name, authorities=_authorities.authorities(current), places=search.places, foreign=search.missing
-    )
 
 
 def check_answer(content: Content, answer: Mapping[str, Any], *, host: str) -> None:
     """Raise an error unless the throwaway etcd has what the file has. C(answer) is from a host, and may be anything."""
     if answer.get("objects") != content.objects:
-        what = f"has {one_line(str(answer.get('objects')))} objects, but the snapshot has {content.objects}"
+        difference = f"has {one_line(str(answer.get('objects')))} objects, but the snapshot has {content.objects}"
     elif answer.get("digests") != content.digests:
-        what = "has returned other values than the snapshot has"
+        difference = "has returned other values than the snapshot has"
     else:
         return
     raise DrillError(
-        f"The throwaway etcd on {host} {what}. Try another member with --limit. If it fails too, run backup."
+        f"The throwaway etcd on {host} {difference}. Try another member with --limit. If it fails too, run backup."
     )
 
 
 def unproved(keys: Keys) -> list[str]:
+    """Return a warning for each key that the drill cannot test."""
     return [
-        f"Not proved: the key {one_line(need.name)} of the provider {need.provider} is in no archive. Keep and test a copy of it yourself."
-        for need in keys.foreign
+        f"Not proved: the key {one_line(key.name)} of the provider {key.provider} is in no archive. "
+        "Keep and test a copy of it yourself."
+        for key in keys.user_keys
     ]
 
 
 def statement(content: Content, keys: Keys) -> list[str]:
-    """What was decrypted, and what the newest archive has."""
-    lines = [
-        f"The key {one_line(need.name)} from {keys.places[need.name]} decrypts {'a Secret' if SECRETS in need.resources else 'an object'}."
-        for need in content.needs
-        if need not in keys.foreign
-    ]
+    """Return the lines of the report that say what was decrypted, and what the newest archive has."""
+    lines = []
+    for key in content.required_keys:
+        if key not in keys.user_keys:
+            sample = "a Secret" if SECRETS in key.resources else "an object"
+            lines.append(f"The key {one_line(key.name)} from {keys.found_in[key.name]} decrypts {sample}.")
+
+    encrypted_secrets = sum(key.resources.get(SECRETS, 0) for key in content.required_keys)
+    plain_secrets = content.secrets - encrypted_secrets
     if not content.secrets:
         lines.append("The snapshot has no Secret, so none was decrypted.")
-    elif plain := content.secrets - sum(need.resources.get(SECRETS, 0) for need in content.needs):
-        lines.append(f"Secrets that are not encrypted, and need no key: {plain} of {content.secrets}.")
-    archive = f"{keys.archive} has the CAs {', '.join(keys.authorities)}, the service account signing key and the encryption keys."
-    return [*lines, *unproved(keys), archive]
+    elif plain_secrets:
+        lines.append(f"Secrets that are not encrypted, and need no key: {plain_secrets} of {content.secrets}.")
+
+    lines.extend(unproved(keys))
+    ca_names = ", ".join(keys.ca_names)
+    lines.append(f"{keys.archive} has the CAs {ca_names}, the service account signing key and the encryption keys.")
+    return lines
 
 
 def age(seconds: float) -> str:
     if seconds < 2 * HOUR:
         return f"{max(seconds, 0) // 60:.0f} min"
-    return f"{seconds // HOUR:.0f} h" if seconds < 48 * HOUR else f"{seconds // (24 * HOUR):.0f} days"
+    if seconds < 48 * HOUR:
+        return f"{seconds // HOUR:.0f} h"
+    return f"{seconds // (24 * HOUR):.0f} days"

@@ -146,7 +146,7 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
     assert {value.path: value.content for value in _snapshot.values(snapshot) if value.resource == "secrets"} == in_etcd
     plan = _restore_plan.Plan(_restore_plan.Current(None, [], frozenset(), None, {}), None)
     for value in _snapshot.values(snapshot):
-        plan.content(value)
+        plan.transform(value)
     assert list(map(str, [*plan.service_networks, *plan.node_subnets])) == [
         "10.96.0.0/16",
         "10.244.1.0/24",

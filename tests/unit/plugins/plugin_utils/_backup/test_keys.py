@@ -55,7 +55,7 @@ def test_current_and_former_keys_of_pki_are_found_and_no_other_place_is_read(tmp
     (tmp_path / FORMER).write_bytes(_vault.encrypted(listed(FIRST, SECOND), "old"))
     places = [*_keys.in_directory(str(tmp_path)), _keys.Place("later", pytest.fail)]
     search = _keys.find(needs_of(FIRST, THIRD), places, passphrases=["new", "old"])
-    assert (search.places, search.missing, search.problems) == (
+    assert (search.found_in, search.missing, search.problems) == (
         dict.fromkeys([FIRST["name"], THIRD["name"]], str(tmp_path)),
         [],
         [],
@@ -65,7 +65,9 @@ def test_current_and_former_keys_of_pki_are_found_and_no_other_place_is_read(tmp
 def test_key_with_the_right_name_counts_only_if_it_decrypts():
     namesake = place("other cluster", {**SECOND, "name": FIRST["name"]})
     assert _keys.find(needs_of(FIRST), [namesake], passphrases=[]).missing == needs_of(FIRST)
-    assert _keys.find(needs_of(FIRST), [namesake, place("own", FIRST)], passphrases=[]).places == {FIRST["name"]: "own"}
+    assert _keys.find(needs_of(FIRST), [namesake, place("own", FIRST)], passphrases=[]).found_in == {
+        FIRST["name"]: "own"
+    }
 
 
 def test_newest_archive_that_opens_is_used_and_the_others_are_reported(tmp_path):
@@ -76,7 +78,7 @@ def test_newest_archive_that_opens_is_used_and_the_others_are_reported(tmp_path)
     search = _keys.find(
         needs_of(FIRST), _keys.in_archives([str(tmp_path), str(tmp_path / "none")], passphrase="right"), passphrases=[]
     )
-    assert search.places == {FIRST["name"]: str(tmp_path / "20260102T000000Z.pki.vault")}
+    assert search.found_in == {FIRST["name"]: str(tmp_path / "20260102T000000Z.pki.vault")}
     assert ["20260103" in problem and "passphrase" in problem for problem in search.problems] == [True]
 
 
@@ -89,7 +91,7 @@ def test_archives_of_the_remote_are_searched_from_the_newest():
         {f"state/00000{number}-20260101T000000Z-ab.vault": state(one) for number, one in enumerate(contents)}
     )
     search = _keys.find(needs_of(FIRST), _keys.in_remote(remote, passphrase="right"), passphrases=[])
-    assert search.places == {FIRST["name"]: "state/000001-20260101T000000Z-ab.vault in bucket"}
+    assert search.found_in == {FIRST["name"]: "state/000001-20260101T000000Z-ab.vault in bucket"}
     assert (len(search.searched), len(search.problems)) == (3, 1)
 
 

@@ -29,7 +29,7 @@ def decide(path, content, *, keys=(OLD, NEW), **current):
     plan = _restore_plan.Plan(
         dataclasses.replace(CURRENT, **current), None if keys is None else {key.name: key for key in keys}
     )
-    return plan.content(_snapshot.Value(path, content)), plan
+    return plan.transform(_snapshot.Value(path, content)), plan
 
 
 def under(key, plain=b"object"):
@@ -54,7 +54,7 @@ def under(key, plain=b"object"):
 )
 def test_key_of_a_value(path, before, current, after):
     content, plan = decide(f"/registry/{path}", under(before), **current)
-    assert (content, plan.changes) == (under(after), before != after)
+    assert (content, plan.has_changes) == (under(after), before != after)
 
 
 @pytest.mark.parametrize("key", [LOST, NAMESAKE])
@@ -153,7 +153,7 @@ SERVICES, DUAL = ["10.96.0.0/16"], ["10.96.0.0/16", "fd00:96::/112"]
 def test_networks_of_the_snapshot_have_to_fit_the_inventory(services, subnets, inventory, expected):
     _content, plan = decide("/registry/servicecidrs/kubernetes", with_networks(_objects.SERVICE_CIDRS, *services))
     for number, subnet in enumerate(subnets):
-        plan.content(_snapshot.Value(f"/registry/minions/w{number}", with_networks(_objects.POD_CIDRS, subnet)))
+        plan.transform(_snapshot.Value(f"/registry/minions/w{number}", with_networks(_objects.POD_CIDRS, subnet)))
     usual = {"pods": ["10.244.0.0/16"], "services": SERVICES, "api_flags": [], "controller_flags": []}
     problem = _restore_report.other_networks(plan, **{**usual, **inventory})
     assert expected in problem if expected else not problem
