@@ -102,15 +102,15 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._adop
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
 PLANS = {
-    "begun": AdoptedHost.begun,
-    "staged": AdoptedHost.staged,
-    "trusted": AdoptedHost.trusted,
-    "vacated": AdoptedHost.vacated,
-    "reinstated": AdoptedHost.reinstated,
-    "settled": AdoptedHost.settled,
-    "returned": AdoptedHost.returned,
-    "keyless": AdoptedHost.keyless,
-    "forgotten": AdoptedHost.forgotten,
+    "begun": AdoptedHost.plan_begin,
+    "staged": AdoptedHost.plan_record_stage,
+    "trusted": AdoptedHost.plan_mutual_trust,
+    "vacated": AdoptedHost.plan_release_from_kubeadm,
+    "reinstated": AdoptedHost.plan_return_to_kubeadm,
+    "settled": AdoptedHost.plan_record_owner,
+    "returned": AdoptedHost.plan_finish_rollback,
+    "keyless": AdoptedHost.plan_delete_credentials,
+    "forgotten": AdoptedHost.plan_archive_record,
 }
 HOST = {
     "api_port": "int",
@@ -151,18 +151,25 @@ NEEDS = {
 
 
 def work(host: AdoptedHost, params: Mapping[str, Any], *, apply: bool, result: dict[str, Any]) -> None:
-    if params["state"] == "observed":
-        result["observed"] = host.observed()
+    """Plan and apply the steps of a state. C(result) is filled in place, so that a failure still reports the plan."""
+    state = params["state"]
+    if state == "observed":
+        result["observed"] = host.observe()
         return
-    steps = list(PLANS[params["state"]](host))
-    words = [step.words for step in steps]
-    result.update(changed=bool(steps), plan=words, diff=_diff.of_plan(words))
-    for step in steps if apply else ():
-        step.do()
-    if params["state"] == "settled":
-        result["restarted"] = host.restarted()
-    elif params["state"] == "reinstated":
-        result["kubelet_started"] = int(_units.unit_states(["kubelet.service"])["kubelet.service"].activated)
+
+    plan_steps = PLANS[state]
+    steps = list(plan_steps(host))
+    plan = [step.description for step in steps]
+    result.update(changed=bool(steps), plan=plan, diff=_diff.of_plan(plan))
+    if apply:
+        for step in steps:
+            step.do()
+
+    if state == "settled":
+        result["restarted"] = host.find_restarted_containers()
+    elif state == "reinstated":
+        kubelet = _units.unit_states(["kubelet.service"])["kubelet.service"]
+        result["kubelet_started"] = int(kubelet.activated)
 
 
 def main() -> None:

@@ -85,13 +85,13 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._adop
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 
 STATES = {
-    "vacated": AdoptedObjects.vacated,
-    "intact": AdoptedObjects.intact,
-    "reinstated": AdoptedObjects.reinstated,
-    "adopted": AdoptedObjects.adopted,
-    "returned": AdoptedObjects.returned,
-    "revoked": AdoptedObjects.revoked,
-    "finished": AdoptedObjects.finished,
+    "vacated": AdoptedObjects.remove_daemon_pods,
+    "intact": AdoptedObjects.prepare_rollback,
+    "reinstated": AdoptedObjects.restore_daemon_pods,
+    "adopted": AdoptedObjects.label_all_nodes,
+    "returned": AdoptedObjects.restore_daemon_sets,
+    "revoked": AdoptedObjects.revoke_access,
+    "finished": AdoptedObjects.finish_adoption,
 }
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
@@ -109,14 +109,23 @@ POLL_SECONDS = 0.5
 def main() -> None:
     required_if = [("state", state, ["node"]) for state in ("vacated", "reinstated")]
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, required_if=required_if, supports_check_mode=True)
-    (seconds, last), apply = _client.wait_part(module.params), not module.check_mode
-    end = time.monotonic() + seconds
+    ensure_state = STATES[module.params["state"]]
+    apply = not module.check_mode
+    seconds, is_last_attempt = _client.wait_part(module.params)
+    deadline = time.monotonic() + seconds
     with module.failing_on(_client.KubernetesError):
         objects = AdoptedObjects(_client.client_of(module.params), module.params, apply=apply)
-        while (waiting := STATES[module.params["state"]](objects)) and apply and time.monotonic() < end:
+        waiting = ensure_state(objects)
+        while waiting and apply and time.monotonic() < deadline:
             time.sleep(POLL_SECONDS)
-    result = {"changed": bool(objects.words), "diff": _diff.of_plan(objects.words), "waiting": waiting if apply else []}
-    if result["waiting"] and last:
+            waiting = ensure_state(objects)
+
+    result = {
+        "changed": bool(objects.changes),
+        "diff": _diff.of_plan(objects.changes),
+        "waiting": waiting if apply else [],
+    }
+    if result["waiting"] and is_last_attempt:
         problem = f"After {module.params['wait_timeout']} s (adopt_timeout), {'; '.join(waiting)}."
         module.fail_json(
             msg=f"{problem} See 'kubectl get pods --all-namespaces --output=wide', and run again.", **result

@@ -1,13 +1,16 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the steps that move one host between kubeadm and the collection. Each plan can be resumed from any step."""
+"""Private to quorate.kubernetes: the steps that move one host between kubeadm and the collection.
+
+Each plan can be resumed from any step.
+"""
 
 from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Mapping
-from typing import Any, cast
+from typing import Any, Optional, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import (
     _containers,
@@ -28,92 +31,120 @@ OF_PODS = ("containerd-shim-runc-v2", "runc")
 
 
 def read_record() -> Record | None:
-    found = _files.read_json(_model.RECORD)
-    if os.path.lexists(_model.RECORD) and not (
-        isinstance(found, dict) and found.keys() >= Record.__annotations__.keys()
-    ):
+    """Read the adoption record of this host. Return None if no adoption has begun."""
+    stored = _files.read_json(_model.RECORD)
+    is_complete = isinstance(stored, dict) and stored.keys() >= Record.__annotations__.keys()
+    if os.path.lexists(_model.RECORD) and not is_complete:
         raise _host.HostError(
             f"{_model.RECORD} is damaged, so it is unknown how far this host was adopted. Bring it back from a backup."
         )
-    return cast("Record | None", found)
+    return cast(Optional[Record], stored)
 
 
 class AdoptedHost:
-    """This host. The options are those of the module adopted_host."""
+    """Plans the steps for each state of the module adopted_host, from the options of that module.
+
+    Planning changes nothing. The module collects all steps of a plan before it runs the first one.
+    """
 
     def __init__(self, options: Mapping[str, Any]) -> None:
-        self._options, self._host, self._part = options, options["host"], options["part"]
+        self._options = options
+        self._host = options["host"]
+        self._part = options["part"]
         self.warnings: list[str] = []
 
     @property
     def _record(self) -> Record:
-        if (found := read_record()) is None:
+        record = read_record()
+        if record is None:
             raise _host.HostError(f"{_model.RECORD} is missing, so the adoption of this host has not begun.")
-        return found
+        return record
 
-    def _pods(self, part: str) -> _static_pods.StaticPods:
+    def _get_static_pods(self, part: str) -> _static_pods.StaticPods:
         port = ETCD_PORT if part == _model.ETCD else self._host["api_port"]
         return _static_pods.StaticPods(part, self._host["name"], port, self._host["timeout"])
 
-    def _note(self, words: str, **fields: Any) -> Iterator[Step]:
-        if (wanted := {**self._record, **fields}) != self._record:
-            yield step(f"record {words}", _files.write_json, _model.RECORD, wanted)
+    def _plan_record_update(self, description: str, **fields: Any) -> Iterator[Step]:
+        updated = {**self._record, **fields}
+        if updated != self._record:
+            yield step(f"record {description}", _files.write_json, _model.RECORD, updated)
 
-    def _note_owner(self, owner: str, **fields: Any) -> Iterator[Step]:
+    def _plan_owner_update(self, owner: str, **fields: Any) -> Iterator[Step]:
         owners = self._record["owners"]
-        if self._part == _model.NODE and owner == _model.MOVING != owners[self._part]:
+        if self._part == _model.NODE and owner == _model.MOVING and owners[self._part] != _model.MOVING:
+            # The IDs show later whether the move has restarted containers.
             fields["containers"] = _containers.steady()
-        return self._note(f"the owner of {self._part}: {owner}", owners={**owners, self._part: owner}, **fields)
+        return self._plan_record_update(
+            f"the owner of {self._part}: {owner}", owners={**owners, self._part: owner}, **fields
+        )
 
-    def observed(self) -> _model.Observed:
-        record, has_components = read_record(), bool(_observe.read_records())
+    def observe(self) -> _model.Observed:
+        """Report how far the adoption has come, and what would prevent a move or a rollback."""
+        record = read_record()
+        has_components = bool(_observe.read_records())
+        down = []
+        if self._host["is_master"]:
+            down = [part for part in _model.STATIC_PODS if not self._get_static_pods(part).is_listening()]
+        expired = _credentials.expired() if record and has_components else []
+        copied = record["copied"] if record else []
+        missing = [_copies.DIRECTORY + path for path in copied if not _copies.exists(path)]
         return {
             "record": record,
             "has_components": has_components,
-            "down": [part for part in _model.STATIC_PODS if self._host["is_master"] and not self._pods(part).listens()],
-            "expired": _credentials.expired() if record and has_components else [],
-            "missing": [
-                _copies.DIRECTORY + path for path in (record["copied"] if record else ()) if not _copies.exists(path)
-            ],
+            "down": down,
+            "expired": expired,
+            "missing": missing,
         }
 
-    def begun(self) -> Iterator[Step]:
-        unheld, record = _services.unheld_packages(), read_record()
+    def plan_begin(self) -> Iterator[Step]:
+        """Copy the configuration, write the record, and put the packages of kubeadm on hold."""
+        unheld = _services.unheld_packages()
+        record = read_record()
+        admission = self._options["admission"]
         if record is None:
-            owners = dict.fromkeys(_model.PARTS if self._host["is_master"] else [_model.NODE], _model.KUBEADM)
-            new = {
-                **self._options["admission"],
+            parts = _model.PARTS if self._host["is_master"] else [_model.NODE]
+            to_copy = list(_copies.files_in(_copies.SHARED))
+            new_record = {
+                **admission,
                 "stage": _model.BEGUN,
-                "owners": owners,
+                "owners": dict.fromkeys(parts, _model.KUBEADM),
                 "held": unheld,
                 "masks": [],
                 "containers": {},
+                "copied": to_copy,
+                "directories": _copies.directory_states(),
             }
-            new.update(copied=list(_copies.files_in(_copies.SHARED)), directories=_copies.directory_states())
-            yield step(f"copy the configuration to {_copies.DIRECTORY}", _copies.keep, *new["copied"])
-            yield step("record the adoption", _files.write_json, _model.RECORD, new)
+            yield step(f"copy the configuration to {_copies.DIRECTORY}", _copies.keep, *to_copy)
+            yield step("record the adoption", _files.write_json, _model.RECORD, new_record)
         else:
-            admission = self._options["admission"] if self._options["admission"]["fixed"] else {}
-            yield from self._note(
-                "the adoption", **admission, stage=_model.BEGUN, held=sorted({*record["held"], *unheld})
-            )
+            admitted_fields = admission if admission["fixed"] else {}
+            held = sorted({*record["held"], *unheld})
+            yield from self._plan_record_update("the adoption", **admitted_fields, stage=_model.BEGUN, held=held)
         yield from _services.mark("hold", unheld)
 
-    def staged(self) -> Iterator[Step]:
+    def plan_record_stage(self) -> Iterator[Step]:
+        """Record a stage. A host counts as adopted only if all its parts have moved."""
         stage = self._options["stage"]
         if stage == _model.ADOPTED:
             self._require_owner(_model.COLLECTION)
-            if self._record["stage"] != stage and (names := _containers.restarted(self._record["containers"])):
-                self.warnings.append(
-                    f"These containers have ended or restarted since their node was adopted: {', '.join(names)}."
-                )
-        return self._note(f"the stage {stage}", stage=stage)
+            if self._record["stage"] != stage:
+                self._warn_of_restarts()
+        return self._plan_record_update(f"the stage {stage}", stage=stage)
+
+    def _warn_of_restarts(self) -> None:
+        names = _containers.restarted(self._record["containers"])
+        if names:
+            self.warnings.append(
+                f"These containers have ended or restarted since their node was adopted: {', '.join(names)}."
+            )
 
     def _require_owner(self, wanted: str) -> None:
-        if left := [part for part, owner in self._record["owners"].items() if owner != wanted]:
-            raise _host.HostError(f"The run has not moved these parts of this host: {', '.join(left)}. Run again.")
+        unmoved = [part for part, owner in self._record["owners"].items() if owner != wanted]
+        if unmoved:
+            raise _host.HostError(f"The run has not moved these parts of this host: {', '.join(unmoved)}. Run again.")
 
-    def trusted(self) -> Iterator[Step]:
+    def plan_mutual_trust(self) -> Iterator[Step]:
+        """Prepare the components that kubeadm still runs to work with those of the collection."""
         owners = self._record["owners"]
         if owners.get(_model.ETCD) == _model.KUBEADM:
             yield from _credentials.lend_to_etcd()
@@ -122,35 +153,41 @@ class AdoptedHost:
         if owners.get(_model.CONTROL_PLANE) == _model.KUBEADM:
             yield from _credentials.detach_kubelet(self._host["endpoint"])
 
-    def vacated(self) -> Iterator[Step]:
+    def plan_release_from_kubeadm(self) -> Iterator[Step]:
+        """Make room for the units of a part: mask the drop-ins of a node, or stop the static pods of a master."""
         if self._part == _model.NODE:
-            masks = {*self._record["masks"], *(path for name in _model.SERVICES for path in _services.masks(name))}
-            yield from self._note_owner(_model.MOVING, masks=sorted(masks))
-            yield from (one for name in _model.SERVICES for one in _services.mask(name))
+            masks = set(self._record["masks"])
+            for name in _model.SERVICES:
+                masks.update(_services.masks(name))
+            yield from self._plan_owner_update(_model.MOVING, masks=sorted(masks))
+            for name in _model.SERVICES:
+                yield from _services.mask(name)
             return
-        yield from self._note_owner(_model.MOVING)
-        yield from self._pods(self._part).stop()
+        yield from self._plan_owner_update(_model.MOVING)
+        yield from self._get_static_pods(self._part).plan_stop()
         if self._part == _model.ETCD:
             yield from _static_pods.hand_over(self._host["etcd_directory"], "etcd")
 
-    def reinstated(self) -> Iterator[Step]:
+    def plan_return_to_kubeadm(self) -> Iterator[Step]:
+        """Remove the units of a part, and start what kubeadm ran in their place."""
         if self._part != _model.NODE:
-            self._pods(self._part).refuse_lost_manifests()
-        yield from self._note_owner(_model.MOVING)
+            self._get_static_pods(self._part).refuse_lost_manifests()
+        yield from self._plan_owner_update(_model.MOVING)
         yield from _services.withdraw(self._part, masked=self._record["masks"])
         if self._part == _model.ETCD:
             yield from _static_pods.hand_over(self._host["etcd_directory"], "root")
         if self._part != _model.NODE:
-            yield from self._pods(self._part).start()
+            yield from self._get_static_pods(self._part).plan_start()
 
-    def settled(self) -> Iterator[Step]:
-        return self._note_owner(self._options["owner"])
+    def plan_record_owner(self) -> Iterator[Step]:
+        """Record that a part has arrived at its new owner."""
+        return self._plan_owner_update(self._options["owner"])
 
-    def restarted(self) -> list[str]:
+    def find_restarted_containers(self) -> list[str]:
         return _containers.restarted(self._record["containers"]) if self._part == _model.NODE else []
 
-    def returned(self) -> Iterator[Step]:
-        """Users, snapshots and audit logs stay."""
+    def plan_finish_rollback(self) -> Iterator[Step]:
+        """Remove what is left of the collection once kubeadm runs all parts. Users, snapshots and audit logs stay."""
         if read_record() is None:
             return
         self._require_owner(_model.KUBEADM)
@@ -161,16 +198,18 @@ class AdoptedHost:
         yield step("remove empty directories", _services.remove_empty_directories, [*files, *self._record["masks"]])
         yield from _services.mark("unhold", self._record["held"])
         yield step(f"remove the records in {_files.STATE_DIRECTORY}", _reset_apply.remove_records)
-        yield from self.forgotten()
+        yield from self.plan_archive_record()
 
-    def keyless(self) -> Iterator[Step]:
+    def plan_delete_credentials(self) -> Iterator[Step]:
+        """Delete the keys and kubeconfigs of kubeadm. No rollback is possible afterwards."""
         self._require_owner(_model.COLLECTION)
-        paths, used = _credentials.obsolete()
-        self.warnings += [
-            f"{path} stays, because the container {name} mounts it. Nothing renews it." for path, name in used.items()
-        ]
-        return (step(f"delete {path}", _files.remove_file, path) for path in paths)
+        to_delete, mounted = _credentials.obsolete()
+        for path, container in mounted.items():
+            self.warnings.append(f"{path} stays, because the container {container} mounts it. Nothing renews it.")
+        for path in to_delete:
+            yield step(f"delete {path}", _files.remove_file, path)
 
-    def forgotten(self) -> Iterator[Step]:
+    def plan_archive_record(self) -> Iterator[Step]:
+        """Move the record and the copies aside, which ends the adoption of this host."""
         if read_record() is not None:
             yield step(f"back up {_model.DIRECTORY}", _files.back_up, _model.DIRECTORY)

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds the running containers of pods. It reads their bundles, so it needs neither containerd nor the API."""
+"""Private to quorate.kubernetes: finds the running containers of pods.
+
+It reads their bundles, so it needs neither containerd nor the API.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +23,8 @@ STEADY_SECONDS = 60
 
 @dataclasses.dataclass(frozen=True)
 class Container:
+    """A container or the sandbox of a pod. C(identity) is its ID, which changes with each restart."""
+
     name: str  # NAMESPACE/POD/CONTAINER
     pod_uid: str
     identity: str
@@ -29,39 +34,65 @@ class Container:
 
     @property
     def key(self) -> str:
+        """What identifies the container across restarts."""
         return f"{self.name} {self.pod_uid}"
 
 
 def running() -> Iterator[Container]:
-    for bundle in _bundles():
+    """Yield the running containers and sandboxes of this host."""
+    for bundle in _find_bundles():
         # A container may end at any time.
         with contextlib.suppress(KeyError, TypeError, ValueError):
-            spec, pid = _files.read_json(f"{bundle}/config.json"), int(_files.read_file(f"{bundle}/init.pid") or b"")
-            keys = ("sandbox-uid", "sandbox-namespace", "sandbox-name", "container-name")
-            annotations = {"io.kubernetes.cri.container-name": "(sandbox)", **spec["annotations"]}
-            uid, *names = (annotations[f"io.kubernetes.cri.{key}"] for key in keys)
-            if started := _processes.started(pid):
-                mounts = tuple(one.get("source", "") for one in spec["mounts"])
-                yield Container("/".join(names), uid, os.path.basename(bundle), pid, started, mounts)
+            container = _read_bundle(bundle)
+            if container:
+                yield container
 
 
-def _bundles() -> list[str]:
-    """A shim works in the bundle of its sandbox. The others are beside it."""
-    folders = set()
+def _read_bundle(bundle: str) -> Container | None:
+    spec = _files.read_json(f"{bundle}/config.json")
+    pid = int(_files.read_file(f"{bundle}/init.pid") or b"")
+    annotations = spec["annotations"]
+    pod_uid = annotations["io.kubernetes.cri.sandbox-uid"]
+    namespace = annotations["io.kubernetes.cri.sandbox-namespace"]
+    pod = annotations["io.kubernetes.cri.sandbox-name"]
+    name = annotations.get("io.kubernetes.cri.container-name", "(sandbox)")
+    started = _processes.started(pid)
+    if not started:
+        return None
+    mounts = tuple(mount.get("source", "") for mount in spec["mounts"])
+    return Container(f"{namespace}/{pod}/{name}", pod_uid, os.path.basename(bundle), pid, started, mounts)
+
+
+def _find_bundles() -> list[str]:
+    """Find the OCI bundles. The working directory of a shim is that of its sandbox, and the others are beside it."""
+    directories = set()
     for pid in _processes.every():
         if os.path.basename(_processes.program(pid)).startswith("containerd-shim"):
             with contextlib.suppress(OSError):
-                folders.add(os.path.dirname(os.readlink(f"/proc/{pid}/cwd")))
-    return [bundle for folder in folders for bundle in glob.glob(f"{glob.escape(folder)}/*")]
+                directories.add(os.path.dirname(os.readlink(f"/proc/{pid}/cwd")))
+    bundles = []
+    for directory in directories:
+        bundles += glob.glob(f"{glob.escape(directory)}/*")
+    return bundles
 
 
 def steady() -> dict[str, str]:
-    return {one.key: one.identity for one in running() if time.time() - one.started > STEADY_SECONDS}
+    """Return the ID of each container that has run for a while, by its key."""
+    return {
+        container.key: container.identity for container in running() if time.time() - container.started > STEADY_SECONDS
+    }
 
 
 def restarted(before: Mapping[str, str]) -> list[str]:
-    """The containers that have ended, although their pod still has its sandbox. That of a completed or deleted pod is stopped."""
-    now = {one.key: one.identity for one in running()}
-    pods = {key.rpartition(" ")[2] for key in now}
-    ended = (key.rpartition(" ") for key, identity in before.items() if now.get(key) != identity)
-    return sorted(name for name, _space, uid in ended if uid in pods)
+    """Return the names of the containers that have ended, although their pod still runs.
+
+    The sandbox of a completed or deleted pod is stopped, so its containers do not count.
+    """
+    current_ids = {container.key: container.identity for container in running()}
+    running_pods = {key.rpartition(" ")[2] for key in current_ids}
+    names = []
+    for key, former_id in before.items():
+        name, _space, pod_uid = key.rpartition(" ")
+        if current_ids.get(key) != former_id and pod_uid in running_pods:
+            names.append(name)
+    return sorted(names)

@@ -23,7 +23,7 @@ SHARED = (
     "/etc/containerd",
     "/etc/etcd/pki",
     *(f"/etc/kubernetes/pki/{name}.crt" for name in ("ca", "ca-chain", "etcd-ca", "front-proxy-ca")),
-    *(f"/etc/kubernetes/{one.name}" for one in _component_table.components() if one.role != "etcd"),
+    *(f"/etc/kubernetes/{component.name}" for component in _component_table.components() if component.role != "etcd"),
     "/etc/modules-load.d",
     "/etc/needrestart/conf.d",
     "/etc/sysctl.d",
@@ -39,29 +39,42 @@ DIRECTORIES = ("/etc/cni/net.d", "/var/lib/kubelet")
 
 
 def directory_states() -> dict[str, list[str]]:
-    return {path: list(state) for path in DIRECTORIES if (state := _files.directory_state(path))}
+    """Return mode, owner and group of each directory whose mode the roles set."""
+    states = {}
+    for path in DIRECTORIES:
+        state = _files.directory_state(path)
+        if state:
+            states[path] = list(state)
+    return states
 
 
 def undo_directories(former: Mapping[str, list[str]]) -> Iterator[_model.Step]:
+    """Give directories their former mode, owner and group."""
     for path, state in directory_states().items():
-        if former.get(path, state) != state:
+        if path in former and former[path] != state:
             mode, owner, group = former[path]
             restore = functools.partial(_files.set_attributes, path, mode=mode, owner=owner, group=group)
             yield _model.Step(f"restore owner and mode of {path}", restore)
 
 
 def files_in(paths: Iterable[str]) -> Iterator[str]:
-    """The regular files among these paths and below them, and the links to such files."""
+    """Yield the regular files among these paths and below them, and the links to such files."""
     for path in paths:
-        below = (os.path.join(folder, name) for folder, _folders, names in os.walk(path) for name in names)
-        yield from filter(os.path.isfile, (path, *sorted(below)))
+        descendants = []
+        for parent, _directories, names in os.walk(path):
+            descendants += [os.path.join(parent, name) for name in names]
+        for candidate in [path, *sorted(descendants)]:
+            if os.path.isfile(candidate):
+                yield candidate
 
 
 def exists(path: str) -> bool:
+    """Return whether a file has a copy."""
     return os.path.lexists(DIRECTORY + path)
 
 
 def keep(*paths: str) -> None:
+    """Copy files, with their owner and mode. Earlier copies are replaced."""
     for directory in (_files.STATE_DIRECTORY, _model.DIRECTORY):
         if not os.path.isdir(directory):
             _files.make_directory(directory, mode="0700")
@@ -72,7 +85,7 @@ def keep(*paths: str) -> None:
 def undo(paths: Iterable[str]) -> Iterator[_model.Step]:
     """Put back each file that has a copy, and remove the others."""
     for path in dict.fromkeys(paths):
-        if _state(path) == _state(DIRECTORY + path):
+        if _read_state(path) == _read_state(DIRECTORY + path):
             continue
         if exists(path):
             yield _model.step(f"restore {path}", _copy, DIRECTORY + path, path)
@@ -80,16 +93,17 @@ def undo(paths: Iterable[str]) -> Iterator[_model.Step]:
             yield _model.step(f"remove {path}", _files.remove_file, path)
 
 
-def _state(path: str) -> tuple[str, ...] | None:
-    found = _files.file_state(path)
-    return None if found is None else (found.digest, found.mode, found.owner, found.group)
+def _read_state(path: str) -> tuple[str, ...] | None:
+    state = _files.file_state(path)
+    return None if state is None else (state.digest, state.mode, state.owner, state.group)
 
 
 def _copy(source: str, target: str) -> None:
     _files.make_directory_of(target)
     if os.path.islink(source):
         _files.make_link(target, os.readlink(source))
-    elif found := _files.file_state(source):
-        _files.write_file(
-            target, _files.read_file(source) or b"", mode=found.mode, owner=found.owner, group=found.group
-        )
+        return
+    state = _files.file_state(source)
+    if state:
+        content = _files.read_file(source) or b""
+        _files.write_file(target, content, mode=state.mode, owner=state.owner, group=state.group)

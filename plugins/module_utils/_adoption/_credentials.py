@@ -18,29 +18,33 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption impor
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _units
 
-CONFIGURATION, PKI, KUBELET = _survey_model.DIRECTORY, _survey_model.PKI, "/var/lib/kubelet/pki"
+CONFIGURATION = _survey_model.DIRECTORY
+PKI = _survey_model.PKI
+KUBELET = "/var/lib/kubelet/pki"
 
 CA_KEYS = tuple(f"{PKI}/{name}.key" for name in _survey_model.AUTHORITIES.values())
-PAIRS = tuple(
-    f"{PKI}/{name}"
-    for name in (
-        "apiserver",
-        "apiserver-etcd-client",
-        "apiserver-kubelet-client",
-        "front-proxy-client",
-        "etcd/peer",
-        "etcd/server",
-    )
+PAIRS = (
+    f"{PKI}/apiserver",
+    f"{PKI}/apiserver-etcd-client",
+    f"{PKI}/apiserver-kubelet-client",
+    f"{PKI}/front-proxy-client",
+    f"{PKI}/etcd/peer",
+    f"{PKI}/etcd/server",
 )
+"""A pair is a certificate and its key, named by their path without the suffix."""
 KUBECONFIGS = tuple(
     f"{CONFIGURATION}/{name}.conf"
     for name in ("bootstrap-kubelet", "controller-manager", "kubelet", "scheduler", "super-admin")
 )
 """Without admin.conf, which people and kube-vip use."""
 
-PEER, SERVING = f"{PKI}/etcd/peer", f"{KUBELET}/kubelet"
+PEER = f"{PKI}/etcd/peer"
+SERVING = f"{KUBELET}/kubelet"
 LENT = {PEER: "/etc/etcd/pki/peer", SERVING: "/etc/kubernetes/kubelet/serving"}
-"""Our members accept only peers with our common name, and our API servers verify kubelets. With our certificates, those of kubeadm pass."""
+"""Our members accept only peers with our common name, and our API servers verify kubelets.
+
+With our certificates, those of kubeadm pass.
+"""
 
 OF_KUBELET = f"{CONFIGURATION}/kubelet.conf"
 
@@ -48,101 +52,142 @@ RELOAD_SECONDS = 10
 RESTART = _model.step("restart kubelet", _units.systemctl, "restart", "kubelet.service")
 
 
-def _files_of(*pairs: str) -> list[str]:
-    return [f"{pair}.{suffix}" for pair in pairs for suffix in ("key", "crt")]
+def _list_pair_files(*pairs: str) -> list[str]:
+    paths = []
+    for pair in pairs:
+        paths += [f"{pair}.key", f"{pair}.crt"]
+    return paths
 
 
-REPLACED = (*_files_of(*LENT), OF_KUBELET)
+REPLACED = (*_list_pair_files(*LENT), OF_KUBELET)
 
 
-def _ask(server: str) -> _http.Answer:
-    return _http.http_request(f"{server}/healthz", context=_http.tls_context(ca=f"{PKI}/ca.crt"))
+def _request_health(server: str) -> _http.Answer:
+    """Ask a server for its health. The status is 0 if it is down, or if the CA has not signed its certificate."""
+    context = _http.tls_context(ca=f"{PKI}/ca.crt")
+    return _http.http_request(f"{server}/healthz", context=context)
 
 
-def _keep_once(paths: Iterable[str]) -> None:
-    _copies.keep(*(path for path in paths if not _copies.exists(path)))
+def _save_originals(paths: Iterable[str]) -> None:
+    unsaved = [path for path in paths if not _copies.exists(path)]
+    _copies.keep(*unsaved)
 
 
-def _lend(pair: str) -> None:
-    _keep_once(_files_of(pair))
-    contents = [_files.read_file(path) or b"" for path in _files_of(LENT[pair])]
+def _replace_pair(pair: str) -> None:
+    """Overwrite a pair of kubeadm with that of the collection."""
+    _save_originals(_list_pair_files(pair))
+    contents = [_files.read_file(path) or b"" for path in _list_pair_files(LENT[pair])]
     if not all(contents):
         raise _host.HostError(f"{LENT[pair]}.crt or its key is missing. Run again.")
-    for path, content in zip(_files_of(pair), contents):
+    for path, content in zip(_list_pair_files(pair), contents):
         _files.write_file(path, content, mode="0600")
 
 
 def lend_to_etcd() -> Iterator[_model.Step]:
-    """etcd reads its certificate for each connection."""
-    if list(map(_files.read_file, _files_of(PEER))) != list(map(_files.read_file, _files_of(LENT[PEER]))):
-        yield _model.step(f"replace {PEER}.crt and its key", _lend, PEER)
+    """Give kubeadm's etcd our peer certificate. It needs no restart, because it reads the file for each connection."""
+    current = [_files.read_file(path) for path in _list_pair_files(PEER)]
+    wanted = [_files.read_file(path) for path in _list_pair_files(LENT[PEER])]
+    if current != wanted:
+        yield _model.step(f"replace {PEER}.crt and its key", _replace_pair, PEER)
 
 
 def lend_to_kubelet(url: str, *, timeout: int) -> Iterator[_model.Step]:
-    def replace() -> None:
-        _lend(SERVING)
-        if not _host.wait_until(lambda: _ask(url).status != 0, timeout=RELOAD_SECONDS):
-            RESTART.do()
-            if not _host.wait_until(lambda: _ask(url).status != 0, timeout=timeout):
-                raise _host.HostError(
-                    f"kubelet does not serve {SERVING}.crt at {url} ({_ask(url).body}). See 'journalctl --unit kubelet'."
-                )
+    """Give kubeadm's kubelet our serving certificate, unless the CA has signed its own."""
 
-    if not _ask(url).status:
+    def is_trusted() -> bool:
+        return _request_health(url).status != 0
+
+    def replace() -> None:
+        _replace_pair(SERVING)
+        if _host.wait_until(is_trusted, timeout=RELOAD_SECONDS):
+            return
+        RESTART.do()
+        if not _host.wait_until(is_trusted, timeout=timeout):
+            reason = _request_health(url).body
+            raise _host.HostError(
+                f"kubelet does not serve {SERVING}.crt at {url} ({reason}). See 'journalctl --unit kubelet'."
+            )
+
+    if not is_trusted():
         yield _model.step(f"replace {SERVING}.crt and its key", replace)
 
 
 def detach_kubelet(endpoint: str) -> Iterator[_model.Step]:
-    """The kubelet of a master knows only its own API server. If a run is killed while that is down, the pods there would leave their Services."""
+    """Point the kubelet of a master to the endpoint of the cluster.
+
+    With kubeadm it knows only its own API server. If a run were killed while that is down, the pods there would leave
+    their Services.
+    """
     text = _files.read_file(OF_KUBELET) or b""
-    wanted = re.sub(rb"(?m)^( +server: ).*$", lambda found: found[1] + endpoint.encode(), text)
+    wanted = re.sub(rb"(?m)^( +server: ).*$", lambda match: match[1] + endpoint.encode(), text)
 
     def write() -> None:
-        _keep_once([OF_KUBELET])
+        _save_originals([OF_KUBELET])
         _files.write_file(OF_KUBELET, wanted, mode="0600")
 
-    if wanted != text and _ask(endpoint).status:
+    if wanted != text and _request_health(endpoint).status:
         yield _model.step(f"set the server in {OF_KUBELET} to {endpoint}", write)
         yield RESTART
 
 
 def take_back() -> Iterator[_model.Step]:
-    yield from _copies.undo(filter(_copies.exists, REPLACED))
+    """Put back the certificates and the kubeconfig that the adoption has replaced."""
+    saved = [path for path in REPLACED if _copies.exists(path)]
+    yield from _copies.undo(saved)
     if _copies.exists(OF_KUBELET):
         yield RESTART
 
 
 def expired() -> list[str]:
-    """Those that a rollback needs, and that end within an hour. Nothing renews them while the collection runs the host."""
-    paths = [*(f"{pair}.crt" for pair in PAIRS), f"{KUBELET}/kubelet-client-current.pem"]
-    originals = filter(os.path.exists, (_copies.DIRECTORY * _copies.exists(path) + path for path in paths))
-    return [
-        path
-        for path in originals
-        if _host.run(["openssl", "x509", "-noout", "-checkend", "3600", "-in", path], check=False).code
-    ]
+    """Return the certificates that a rollback needs, and that expire within an hour.
+
+    Nothing renews them while the collection runs the host.
+    """
+    paths = [f"{pair}.crt" for pair in PAIRS]
+    paths.append(f"{KUBELET}/kubelet-client-current.pem")
+    expiring = []
+    for path in paths:
+        original = _copies.DIRECTORY + path if _copies.exists(path) else path
+        if not os.path.exists(original):
+            continue
+        completed = _host.run(["openssl", "x509", "-noout", "-checkend", "3600", "-in", original], check=False)
+        if completed.code:
+            expiring.append(original)
+    return expiring
 
 
 def obsolete() -> tuple[list[str], dict[str, str]]:
-    """The files to delete at the end, and those that stay, each with the container that mounts it. CA keys never stay."""
-    keys = {content for path in CA_KEYS if (content := _files.read_file(path))}
-    sizes = set(map(len, keys))
-    copies = [
-        path
-        for path in _copies.files_in([CONFIGURATION])
-        if os.path.getsize(path) in sizes and _files.read_file(path) in keys
-    ]
-    # The originals go last, because the next run needs them to find the copies.
-    of_authorities = sorted(
-        {*copies, *map(os.path.realpath, copies), *CA_KEYS}, key=lambda path: (path in CA_KEYS, path)
-    )
+    """Return the files to delete at the end, and those that stay, each with the container that mounts it.
+
+    CA keys never stay.
+    """
+    ca_keys = _find_ca_key_files()
     # Backup jobs and monitoring often use the certificates of etcd.
-    others = [
-        *_files_of(*(pair for pair in PAIRS if pair != f"{PKI}/etcd/server")),
-        f"{PKI}/{_survey_model.TOKEN_KEY}",
-        *KUBECONFIGS,
-        *sorted(glob.glob(f"{KUBELET}/kubelet*")),
-    ]
-    others += [_copies.DIRECTORY + path for path in REPLACED]
-    used = {path: one.name for one in _containers.running() for path in one.mounts if path in others}
-    return [path for path in (*others, *of_authorities) if os.path.lexists(path) and path not in used], used
+    pairs = [pair for pair in PAIRS if pair != f"{PKI}/etcd/server"]
+    credentials = _list_pair_files(*pairs)
+    credentials.append(f"{PKI}/{_survey_model.TOKEN_KEY}")
+    credentials += KUBECONFIGS
+    credentials += sorted(glob.glob(f"{KUBELET}/kubelet*"))
+    credentials += [_copies.DIRECTORY + path for path in REPLACED]
+
+    mounted = {}
+    for container in _containers.running():
+        for path in container.mounts:
+            if path in credentials:
+                mounted[path] = container.name
+    to_delete = [path for path in credentials + ca_keys if os.path.lexists(path) and path not in mounted]
+    return to_delete, mounted
+
+
+def _find_ca_key_files() -> list[str]:
+    """Return the CA keys and all copies of them in kubeadm's directory, in the order of deletion."""
+    contents = [_files.read_file(path) for path in CA_KEYS]
+    keys = {content for content in contents if content}
+    sizes = {len(key) for key in keys}
+    paths = set(CA_KEYS)
+    for path in _copies.files_in([CONFIGURATION]):
+        if os.path.getsize(path) in sizes and _files.read_file(path) in keys:
+            paths.add(path)
+            paths.add(os.path.realpath(path))
+    # The originals go last, because the next run needs them to find the copies.
+    return sorted(paths, key=lambda path: (path in CA_KEYS, path))

@@ -15,12 +15,25 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption impor
 DIRECTORY = "/var/lib/quorate/adoption"
 RECORD = f"{DIRECTORY}/state.json"
 
-BEGUN, ADOPTED, RETURNING, FINISHING = STAGES = ("begun", "adopted", "returning", "finishing")
+BEGUN = "begun"
+ADOPTED = "adopted"
+RETURNING = "returning"
+FINISHING = "finishing"
+STAGES = (BEGUN, ADOPTED, RETURNING, FINISHING)
 
-CONTROL_PLANE, ETCD, NODE = PARTS = ("control_plane", "etcd", "node")
-"""What changes its owner in one step, in the order of an adoption. kubeadm's API server only knows its own member, and ours knows all."""
+CONTROL_PLANE = "control_plane"
+ETCD = "etcd"
+NODE = "node"
+PARTS = (CONTROL_PLANE, ETCD, NODE)
+"""What changes its owner in one step, in the order of an adoption.
 
-KUBEADM, MOVING, COLLECTION = ("kubeadm", "moving", "collection")
+kubeadm's API server only knows its own member, and ours knows all.
+"""
+
+# The owners of a part.
+KUBEADM = "kubeadm"
+MOVING = "moving"
+COLLECTION = "collection"
 
 STATIC_PODS: Mapping[str, tuple[str, ...]] = {
     CONTROL_PLANE: (_survey_model.SCHEDULER, _survey_model.CONTROLLERS, _survey_model.API_SERVER),
@@ -31,6 +44,8 @@ SERVICES = ("containerd", "kubelet")
 
 
 class Record(TypedDict):
+    """The progress of the adoption of one host, and what a rollback has to restore."""
+
     stage: str
     since: int  # when the adoption began, by the clock of the control node
     owners: dict[str, str]  # of each part that the host has
@@ -44,6 +59,8 @@ class Record(TypedDict):
 
 
 class Observed(TypedDict):
+    """What a host reports before an adoption, a rollback or the finish is planned."""
+
     record: Record | None
     has_components: bool  # of the collection
     down: list[str]  # the parts of a master whose port is closed
@@ -53,13 +70,21 @@ class Observed(TypedDict):
 
 @dataclasses.dataclass(frozen=True)
 class Step:
-    words: str
+    """One planned change of a host."""
+
+    description: str
     do: Callable[[], object]
 
 
-def step(words: str, function: Callable[..., object], *arguments: Any) -> Step:
-    return Step(words, lambda: function(*arguments))
+def step(description: str, function: Callable[..., object], *arguments: Any) -> Step:
+    """Return a step that calls a function with these arguments."""
+    return Step(description, lambda: function(*arguments))
 
 
 def part_of(component: str) -> str:
-    return ETCD if component == "etcd" else CONTROL_PLANE if component in _component_table.of_role("masters") else NODE
+    """Return the part with which a component changes its owner."""
+    if component == "etcd":
+        return ETCD
+    if component in _component_table.of_role("masters"):
+        return CONTROL_PLANE
+    return NODE

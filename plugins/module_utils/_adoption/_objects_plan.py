@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: how an adoption changes the objects that kubeadm has created. The results are merge patches."""
+"""Private to quorate.kubernetes: how an adoption changes the objects that kubeadm has created.
+
+The results are merge patches.
+"""
 
 from __future__ import annotations
 
@@ -11,91 +14,114 @@ from collections.abc import Mapping
 from typing import Any
 
 LABEL = "quorate.io/adopted"
-"""Of the nodes on which units have replaced the pods of the DaemonSets."""
+"""Marks the nodes on which units have replaced the pods of the DaemonSets."""
 STRATEGY = "quorate.io/former-update-strategy"
 
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 NOT_ADOPTED = {"key": LABEL, "operator": "DoesNotExist"}
 
 
-def annotation(thing: Mapping[str, Any], name: str) -> str | None:
-    found: str | None = (thing["metadata"].get("annotations") or {}).get(name)
-    return found
+def annotation(api_object: Mapping[str, Any], name: str) -> str | None:
+    annotations: Mapping[str, str] = api_object["metadata"].get("annotations") or {}
+    return annotations.get(name)
 
 
 def is_adopted(node: Mapping[str, Any]) -> bool:
     return LABEL in (node["metadata"].get("labels") or {})
 
 
-def _affinity(daemon_set: Mapping[str, Any]) -> tuple[dict[str, Any], list[dict[str, Any]]]:
-    """A copy of the affinity, and its terms for nodes, of which one has to match."""
+def _copy_affinity(daemon_set: Mapping[str, Any]) -> tuple[dict[str, Any], list[dict[str, Any]]]:
+    """Return a copy of the affinity, and the node selector terms inside that copy. A node has to match one term."""
     affinity = copy.deepcopy(daemon_set["spec"]["template"]["spec"].get("affinity") or {})
-    return affinity, affinity.setdefault("nodeAffinity", {}).setdefault(REQUIRED, {}).setdefault(
-        "nodeSelectorTerms", [{}]
-    )
+    node_affinity = affinity.setdefault("nodeAffinity", {})
+    selector = node_affinity.setdefault(REQUIRED, {})
+    terms = selector.setdefault("nodeSelectorTerms", [{}])
+    return affinity, terms
 
 
-def _patch(*, affinity: Any, strategy: str, noted: str | None) -> dict[str, Any]:
+def _build_patch(*, affinity: Any, strategy: str, former_strategy: str | None) -> dict[str, Any]:
     spec = {"updateStrategy": {"type": strategy}, "template": {"spec": {"affinity": affinity}}}
-    return {"metadata": {"annotations": {STRATEGY: noted}}, "spec": spec}
+    return {"metadata": {"annotations": {STRATEGY: former_strategy}}, "spec": spec}
 
 
 def excluding(daemon_set: Mapping[str, Any]) -> dict[str, Any] | None:
-    """Keeps a DaemonSet off adopted nodes. With OnDelete, its pods on the other nodes are not replaced for that."""
-    (affinity, terms), strategy = _affinity(daemon_set), daemon_set["spec"]["updateStrategy"]["type"]
-    lacking = [term for term in terms if NOT_ADOPTED not in term.setdefault("matchExpressions", [])]
-    for term in lacking:
-        term["matchExpressions"].append(NOT_ADOPTED)
-    return (
-        _patch(affinity=affinity, strategy="OnDelete", noted=annotation(daemon_set, STRATEGY) or strategy)
-        if lacking
-        else None
-    )
+    """Return the patch that keeps a DaemonSet off adopted nodes, or None if it needs none.
+
+    With the strategy OnDelete, the change does not replace its pods on the other nodes.
+    """
+    affinity, terms = _copy_affinity(daemon_set)
+    strategy = daemon_set["spec"]["updateStrategy"]["type"]
+    is_changed = False
+    for term in terms:
+        expressions = term.setdefault("matchExpressions", [])
+        if NOT_ADOPTED not in expressions:
+            expressions.append(NOT_ADOPTED)
+            is_changed = True
+    if not is_changed:
+        return None
+    former_strategy = annotation(daemon_set, STRATEGY) or strategy
+    return _build_patch(affinity=affinity, strategy="OnDelete", former_strategy=former_strategy)
 
 
 def restoring(daemon_set: Mapping[str, Any]) -> dict[str, Any] | None:
-    if not (strategy := annotation(daemon_set, STRATEGY)):
+    """Return the patch that lets a DaemonSet run on all its nodes again, or None if it was not changed."""
+    strategy = annotation(daemon_set, STRATEGY)
+    if not strategy:
         return None
-    affinity, terms = _affinity(daemon_set)
+    affinity, terms = _copy_affinity(daemon_set)
     for term in terms:
-        if left := [one for one in term.pop("matchExpressions", []) if one != NOT_ADOPTED]:
-            term["matchExpressions"] = left
+        expressions = term.pop("matchExpressions", [])
+        remaining = [expression for expression in expressions if expression != NOT_ADOPTED]
+        if remaining:
+            term["matchExpressions"] = remaining
     if not any(terms):
-        affinity["nodeAffinity"] = {REQUIRED: None} if len(affinity["nodeAffinity"]) > 1 else None
-    return _patch(affinity=affinity if any(affinity.values()) else None, strategy=strategy, noted=None)
+        # In a merge patch, None removes a field.
+        has_other_rules = len(affinity["nodeAffinity"]) > 1
+        affinity["nodeAffinity"] = {REQUIRED: None} if has_other_rules else None
+    return _build_patch(affinity=affinity if any(affinity.values()) else None, strategy=strategy, former_strategy=None)
 
 
 def owner(pod: Mapping[str, Any]) -> str:
-    """NAMESPACE/NAME of its DaemonSet; empty if it has none."""
-    names = (one["name"] for one in pod["metadata"].get("ownerReferences") or [] if one["kind"] == "DaemonSet")
-    return next((f"{pod['metadata']['namespace']}/{name}" for name in names), "")
+    """Return NAMESPACE/NAME of the DaemonSet of a pod, or an empty string."""
+    metadata = pod["metadata"]
+    for reference in metadata.get("ownerReferences") or []:
+        if reference["kind"] == "DaemonSet":
+            return f"{metadata['namespace']}/{reference['name']}"
+    return ""
 
 
-def inheriting(thing: Mapping[str, Any], *, manager: str) -> dict[str, Any] | None:
-    """Gives the fields of kubeadm to a manager. Its next apply then removes those that it does not set, such as a port of CoreDNS."""
-    entries = thing["metadata"].get("managedFields") or []
-    joined = [one for one in entries if one["manager"] in ("kubeadm", manager) and not one.get("subresource")]
-    if all(one["manager"] == manager for one in joined):
+def inheriting(api_object: Mapping[str, Any], *, manager: str) -> dict[str, Any] | None:
+    """Return the patch that gives the fields of kubeadm to another field manager, or None if kubeadm has none.
+
+    The next apply of that manager then removes the fields that it does not set, such as a port of CoreDNS.
+    """
+    entries = api_object["metadata"].get("managedFields") or []
+    to_merge = [entry for entry in entries if entry["manager"] in ("kubeadm", manager) and not entry.get("subresource")]
+    if all(entry["manager"] == manager for entry in to_merge):
         return None
-    own = {
-        **joined[0],
+    merged = {
+        **to_merge[0],
         "manager": manager,
         "operation": "Apply",
-        "fieldsV1": _union([one["fieldsV1"] for one in joined]),
+        "fieldsV1": _merge_field_sets([entry["fieldsV1"] for entry in to_merge]),
     }
-    return {"metadata": {"managedFields": [own, *(one for one in entries if one not in joined)]}}
+    others = [entry for entry in entries if entry not in to_merge]
+    return {"metadata": {"managedFields": [merged, *others]}}
 
 
-def _union(trees: list[Mapping[str, Any]]) -> dict[str, Any]:
-    return {
-        name: _union([one[name] for one in trees if name in one])
-        for name in dict.fromkeys(key for one in trees for key in one)
-    }
+def _merge_field_sets(trees: list[Mapping[str, Any]]) -> dict[str, Any]:
+    subtrees_by_name: dict[str, list[Mapping[str, Any]]] = {}
+    for tree in trees:
+        for name, subtree in tree.items():
+            subtrees_by_name.setdefault(name, []).append(subtree)
+    return {name: _merge_field_sets(subtrees) for name, subtrees in subtrees_by_name.items()}
 
 
 def is_of_kubeadm(token: Mapping[str, Any]) -> bool:
-    """Pools have bootstrap tokens too."""
+    """Return whether kubeadm has created a bootstrap token. Pools have such tokens too."""
     data = token.get("data") or {}
-    return b":kubeadm:" in base64.b64decode(data.get("auth-extra-groups", "")) or b"kubeadm-certs" in base64.b64decode(
-        data.get("description", "")
-    )
+    groups = base64.b64decode(data.get("auth-extra-groups", ""))
+    if b":kubeadm:" in groups:
+        return True
+    description = base64.b64decode(data.get("description", ""))
+    return b"kubeadm-certs" in description

@@ -22,45 +22,62 @@ PACKAGES = ("containerd", "containerd.io", "kubeadm", "kubelet")
 
 
 def unheld_packages() -> list[str]:
+    """Return the installed packages that are not on hold yet. A host without apt has none."""
     if not shutil.which("apt-mark", path=_host.SEARCH_PATH):
         return []
-    lines = _host.run(
-        ["dpkg-query", "--show", "--showformat=${Package} ${Status}\n", *PACKAGES], check=False
-    ).out.splitlines()
+    command = ["dpkg-query", "--show", "--showformat=${Package} ${Status}\n", *PACKAGES]
+    lines = _host.run(command, check=False).out.splitlines()
     return [line.split()[0] for line in lines if line.endswith(" install ok installed")]
 
 
 def mark(verb: str, packages: Sequence[str]) -> Iterator[_model.Step]:
+    """Put packages on hold, or release them. C(verb) is hold or unhold."""
     if packages:
         yield _model.step(f"{verb} the packages {', '.join(packages)}", _locks.run, ["apt-mark", verb, *packages])
 
 
-def _text(path: str) -> str:
+def _read_text(path: str) -> str:
     return (_files.read_file(path) or b"").decode("utf-8", "replace")
 
 
-def _paths(name: str, attribute: str) -> list[str]:
+def _read_unit_paths(name: str, attribute: str) -> list[str]:
     return _host.run(["systemctl", "show", "--value", f"--property={attribute}", f"{name}.service"]).out.split()
 
 
 def masks(name: str) -> dict[str, str]:
-    """The drop-ins that set the command line of a unit, such as 10-kubeadm.conf. Each is under the path that would hide it."""
-    found = {f"{Component(name).unit_path}.d/{os.path.basename(path)}": path for path in _paths(name, "DropInPaths")}
-    return {mask: path for mask, path in found.items() if "ExecStart" in dict(_unit_file.directives(_text(path)))}
+    """Return the drop-ins that set the command line of a unit, such as 10-kubeadm.conf.
+
+    Each is listed under the path of its mask: an empty drop-in with the same name, which hides it.
+    """
+    drop_ins = {}
+    for path in _read_unit_paths(name, "DropInPaths"):
+        mask_path = f"{Component(name).unit_path}.d/{os.path.basename(path)}"
+        drop_ins[mask_path] = path
+    return {mask_path: path for mask_path, path in drop_ins.items() if _sets_command_line(path)}
+
+
+def _sets_command_line(path: str) -> bool:
+    directives = dict(_unit_file.directives(_read_text(path)))
+    return "ExecStart" in directives
 
 
 def mask(name: str) -> Iterator[_model.Step]:
-    if found := masks(name):
-        yield _model.step(
-            f"move the settings of {', '.join(found.values())} into {Component(name).unit_path}", _mask, name, found
-        )
+    """Hide the drop-ins that would replace the command line of the collection."""
+    drop_ins = masks(name)
+    if drop_ins:
+        description = f"move the settings of {', '.join(drop_ins.values())} into {Component(name).unit_path}"
+        yield _model.step(description, _mask, name, drop_ins)
 
 
-def _mask(name: str, found: Mapping[str, str]) -> None:
-    """The unit keeps its meaning until it is replaced. A kubelet that started without its flags would end all pods."""
-    whole = "\n".join(map(_text, [*_paths(name, "FragmentPath"), *found.values()]))
-    _files.write_file(Component(name).unit_path, whole.encode())
-    for path in found:
+def _mask(name: str, drop_ins: Mapping[str, str]) -> None:
+    """Merge the drop-ins into the unit file, and then hide them.
+
+    So the unit keeps its meaning until it is replaced. A kubelet that started without its flags would end all pods.
+    """
+    sources = [*_read_unit_paths(name, "FragmentPath"), *drop_ins.values()]
+    merged_unit = "\n".join(_read_text(path) for path in sources)
+    _files.write_file(Component(name).unit_path, merged_unit.encode())
+    for path in drop_ins:
         _files.make_directory_of(path)
         _files.write_file(
             path, b"# It hides the drop-in of this name, which would replace the command line of quorate.kubernetes.\n"
@@ -69,28 +86,51 @@ def _mask(name: str, found: Mapping[str, str]) -> None:
 
 
 def withdraw(part: str, *, masked: Sequence[str]) -> Iterator[_model.Step]:
-    """Remove the components of a part, and start the former units of a node. The records go last, so that another run can go on."""
-    records = {name: one for name, one in _observe.read_records().items() if _model.part_of(name) == part}
-    files = [path for one in records.values() for path in one.get("files", [])]
-    timers = [os.path.basename(path) for path in files if path.endswith((".timer", ".path")) and os.path.exists(path)]
-    yield from (_model.step(f"stop {name}", _units.systemctl, "disable", "--now", name) for name in timers)
-    units = [_reset_plan.Unit(name) for name in records if Component(name).unit_path in files]
+    """Remove the components of a part, and start the former units of a node.
+
+    The records go last, so that another run can go on.
+    """
+    records = {name: record for name, record in _observe.read_records().items() if _model.part_of(name) == part}
+    files = []
+    for record in records.values():
+        files += record.get("files", [])
+    yield from _plan_stops(list(records), files)
+
+    if part == _model.NODE:
+        unit_files = [Component(name).unit_path for name in _model.SERVICES]
+        # The masks go first. A kubelet that started without its flags would end all pods.
+        files = [*masked, *files, *unit_files]
+    restore_steps = list(_copies.undo(files))
+    yield from restore_steps
+    if restore_steps or records:
+        yield _model.step("reload systemd", _units.systemctl, "daemon-reload")
+
+    for unit in _find_former_units(list(records), files):
+        yield _model.step(f"start the former {unit}", _start, unit)
+    for name, record in records.items():
+        yield _model.step(f"forget {name}", _remove_record, name, record)
+
+
+def _plan_stops(components: Sequence[str], files: Sequence[str]) -> Iterator[_model.Step]:
+    """Stop the timers and path units among the files, and then the services."""
+    for path in files:
+        if path.endswith((".timer", ".path")) and os.path.exists(path):
+            trigger = os.path.basename(path)
+            yield _model.step(f"stop {trigger}", _units.systemctl, "disable", "--now", trigger)
+    units = [_reset_plan.Unit(name) for name in components if Component(name).unit_path in files]
     for unit in sorted(units, key=_reset_plan.stop_rank):
         if os.path.exists(Component(unit.name).unit_path):
             yield _model.step(f"stop {unit.service}", _stop, unit.name)
-    if part == _model.NODE:
-        # First, for the reason in _mask.
-        files = [*masked, *files, *(Component(name).unit_path for name in _model.SERVICES)]
-    undone = list(_copies.undo(files))
-    yield from undone
-    if undone or records:
-        yield _model.step("reload systemd", _units.systemctl, "daemon-reload")
-    former = [f"{name}.service" for name in _model.SERVICES if name in records]
-    former += [
-        name for name in map(os.path.basename, files) if _copies.exists(f"{UNIT_DIRECTORY}/timers.target.wants/{name}")
-    ]
-    yield from (_model.step(f"start the former {unit}", _start, unit) for unit in former)
-    yield from (_model.step(f"forget {name}", _forget, name, record) for name, record in records.items())
+
+
+def _find_former_units(components: Sequence[str], files: Sequence[str]) -> list[str]:
+    """Return the services and enabled timers that the host had under the same names before the adoption."""
+    units = [f"{name}.service" for name in _model.SERVICES if name in components]
+    for path in files:
+        name = os.path.basename(path)
+        if _copies.exists(f"{UNIT_DIRECTORY}/timers.target.wants/{name}"):
+            units.append(name)
+    return units
 
 
 def _stop(name: str) -> None:
@@ -106,12 +146,13 @@ def _start(unit: str) -> None:
     _units.systemctl("restart", unit)
 
 
-def _forget(name: str, record: Mapping[str, Any]) -> None:
+def _remove_record(name: str, record: Mapping[str, Any]) -> None:
     remove_empty_directories(record.get("files", []))
     _files.remove_file(_observe.record_path(name))
 
 
 def remove_empty_directories(files: Sequence[str]) -> None:
+    """Remove the directories of these files if they are empty, and no other software shares them."""
     for path in sorted(_reset_plan.own_directories(files, ()), reverse=True):
         if path not in _reset_plan.SHARED_DIRECTORIES:
             _reset_apply.remove_directory(path)

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads the objects that describe a kubeadm cluster from the API server of this host. It reads no Secret."""
+"""Private to quorate.kubernetes: reads the objects that describe a kubeadm cluster from the API server of this host.
+
+It reads no Secret.
+"""
 
 from __future__ import annotations
 
@@ -21,76 +24,97 @@ FLANNEL_ADDRESS = "flannel.alpha.coreos.com/public-ip"
 
 
 def observe(server: str) -> dict[str, Any]:
-    client = _client.Client(server, context=_client.client_context(_administrator()))
-
-    def every(resource: _client.Resource) -> list[dict[str, Any]]:
-        path = _client.ApiPath.parse(f"{resource.prefix}/{resource.plural}")
-        return [item for page in _client.pages(client, path, size=200) for item in page.get("items") or ()]
-
-    def one(resource: _client.Resource, name: str) -> dict[str, Any]:
-        return client.get(resource.path(name=name, namespace=SYSTEM)) or {}
-
-    daemon_sets, dns = every(_client.DAEMON_SETS), one(_client.DEPLOYMENTS, "coredns")
-    settings = one(_client.CONFIG_MAPS, "kubeadm-config").get("data", {}).get("ClusterConfiguration", "")
+    """Return the version, the endpoint, the nodes and the system workloads of the cluster."""
+    client = _client.Client(server, context=_client.client_context(_read_admin_identity()))
+    daemon_sets = _fetch_all(client, _client.DAEMON_SETS)
+    dns = _fetch_system_object(client, _client.DEPLOYMENTS, "coredns")
+    kubeadm_config = _fetch_system_object(client, _client.CONFIG_MAPS, "kubeadm-config")
+    settings = kubeadm_config.get("data", {}).get("ClusterConfiguration", "")
     endpoint = "".join(re.findall(r"""(?m)^controlPlaneEndpoint: *["']?([^\s"']*)""", settings))
+    version = client.get(_client.ApiPath("version")) or {}
     return {
-        "version": (client.get(_client.ApiPath("version")) or {}).get("gitVersion", ""),
+        "version": version.get("gitVersion", ""),
         "has_kubeadm_config": bool(settings),
         "endpoint": endpoint,
-        "endpoint_addresses": _resolved(endpoint.partition(":")[0]),
-        "nodes": {node["metadata"]["name"]: _node(node) for node in every(_client.NODES)},
+        "endpoint_addresses": _resolve(endpoint.partition(":")[0]),
+        "nodes": {node["metadata"]["name"]: _summarize_node(node) for node in _fetch_all(client, _client.NODES)},
         "daemon_sets": [item["metadata"]["name"] for item in daemon_sets],
-        "proxy": [_workload(client, item) for item in daemon_sets if _runs(item, "kube-proxy")],
-        "flannel": [_workload(client, item) for item in daemon_sets if _runs(item, "flanneld")],
-        "dns": [_workload(client, dns)] if dns else [],
-        "dns_service": one(_client.SERVICES, "kube-dns").get("spec", {}),
-        "deployments": [
-            item["metadata"]["name"] for item in client.collection(_client.DEPLOYMENTS.path(namespace=SYSTEM))
-        ],
-        "requests": sorted(
-            {(item["spec"]["signerName"], item["spec"].get("username", "")) for item in every(_client.SIGNING_REQUESTS)}
-        ),
+        "proxy": [_read_workload(client, item) for item in daemon_sets if _runs_binary(item, "kube-proxy")],
+        "flannel": [_read_workload(client, item) for item in daemon_sets if _runs_binary(item, "flanneld")],
+        "dns": [_read_workload(client, dns)] if dns else [],
+        "dns_service": _fetch_system_object(client, _client.SERVICES, "kube-dns").get("spec", {}),
+        "deployments": _fetch_deployment_names(client),
+        "requests": _fetch_signing_requests(client),
     }
 
 
-def _administrator() -> _client.Identity:
-    """Hosts have no parser for YAML. kubeadm writes each of these values on one line."""
-    found = dict(re.findall(rb"client-(certificate|key)-data: *(\S+)", _files.read_file(ADMIN) or b""))
-    if len(found) != 2:
+def _fetch_all(client: _client.Client, resource: _client.Resource) -> list[dict[str, Any]]:
+    path = _client.ApiPath.parse(f"{resource.prefix}/{resource.plural}")
+    items: list[dict[str, Any]] = []
+    for page in _client.pages(client, path, size=200):
+        items.extend(page.get("items") or ())
+    return items
+
+
+def _fetch_system_object(client: _client.Client, resource: _client.Resource, name: str) -> dict[str, Any]:
+    return client.get(resource.path(name=name, namespace=SYSTEM)) or {}
+
+
+def _fetch_deployment_names(client: _client.Client) -> list[str]:
+    deployments = client.collection(_client.DEPLOYMENTS.path(namespace=SYSTEM))
+    return [deployment["metadata"]["name"] for deployment in deployments]
+
+
+def _fetch_signing_requests(client: _client.Client) -> list[tuple[str, str]]:
+    """Return each combination of signer and user among the CertificateSigningRequests."""
+    specs = [request["spec"] for request in _fetch_all(client, _client.SIGNING_REQUESTS)]
+    return sorted({(spec["signerName"], spec.get("username", "")) for spec in specs})
+
+
+def _read_admin_identity() -> _client.Identity:
+    """Read the client certificate of kubeadm's administrator."""
+    kubeconfig = _files.read_file(ADMIN) or b""
+    # Hosts have no parser for YAML. kubeadm writes each of these values on one line.
+    encoded = dict(re.findall(rb"client-(certificate|key)-data: *(\S+)", kubeconfig))
+    if len(encoded) != 2:
         raise _host.HostError(f"{ADMIN} is missing, or has no client certificate")
-    certificate, key = (base64.b64decode(found[name]).decode() for name in (b"certificate", b"key"))
-    return _client.Identity(
-        certificate=certificate, key=key, trusted=(_files.read_file(f"{PKI}/ca.crt") or b"").decode()
-    )
+    certificate = base64.b64decode(encoded[b"certificate"]).decode()
+    key = base64.b64decode(encoded[b"key"]).decode()
+    ca = _files.read_file(f"{PKI}/ca.crt") or b""
+    return _client.Identity(certificate=certificate, key=key, trusted=ca.decode())
 
 
-def _resolved(name: str) -> list[str]:
+def _resolve(name: str) -> list[str]:
+    if not name:
+        return []
     try:
-        return sorted(socket.gethostbyname_ex(name)[2]) if name else []
+        _hostname, _aliases, addresses = socket.gethostbyname_ex(name)
     except OSError:
         return []
+    return sorted(addresses)
 
 
-def _runs(workload: Mapping[str, Any], program: str) -> bool:
-    containers = workload["spec"]["template"]["spec"]["containers"]
-    return any(
-        re.search(rf"(^|[/ ]){program}( |$)", " ".join(one.get("command") or [one["name"]])) for one in containers
-    )
+def _runs_binary(workload: Mapping[str, Any], binary: str) -> bool:
+    for container in workload["spec"]["template"]["spec"]["containers"]:
+        command = container.get("command") or [container["name"]]
+        if re.search(rf"(^|[/ ]){binary}( |$)", " ".join(command)):
+            return True
+    return False
 
 
-def _marks(item: Mapping[str, Any]) -> list[str]:
-    """What tells who manages an object: the keys of its labels and annotations, its field managers, and the kinds of its owners."""
+def _list_management_hints(item: Mapping[str, Any]) -> list[str]:
+    """Return what shows who manages an object: label and annotation keys, field managers, and kinds of owners."""
     metadata = item["metadata"]
     managers = [entry.get("manager", "") for entry in metadata.get("managedFields", ())]
     owners = [f"owner {entry['kind']}" for entry in metadata.get("ownerReferences", ())]
     return sorted({*metadata.get("labels", ()), *metadata.get("annotations", ()), *managers, *owners})
 
 
-def _node(node: Mapping[str, Any]) -> dict[str, Any]:
+def _summarize_node(node: Mapping[str, Any]) -> dict[str, Any]:
     status = node["status"]
     return {
         "labels": node["metadata"].get("labels", {}),
-        "marks": _marks(node),
+        "marks": _list_management_hints(node),
         "taints": node["spec"].get("taints", []),
         "addresses": [entry["address"] for entry in status.get("addresses", ()) if entry["type"] == "InternalIP"],
         "flannel_address": node["metadata"].get("annotations", {}).get(FLANNEL_ADDRESS, ""),
@@ -101,15 +125,23 @@ def _node(node: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def _workload(client: _client.Client, item: Mapping[str, Any]) -> dict[str, Any]:
-    namespace, template = item["metadata"]["namespace"], item["spec"]["template"]
+def _read_workload(client: _client.Client, item: Mapping[str, Any]) -> dict[str, Any]:
+    """Summarize a DaemonSet or Deployment, with the files of the ConfigMaps that it mounts."""
+    namespace = item["metadata"]["namespace"]
+    template = item["spec"]["template"]
     names = [volume["configMap"]["name"] for volume in template["spec"].get("volumes", ()) if "configMap" in volume]
-    maps = [found for name in names if (found := client.get(_client.CONFIG_MAPS.path(name=name, namespace=namespace)))]
+    file_hints = []
+    files = {}
+    for name in names:
+        config_map = client.get(_client.CONFIG_MAPS.path(name=name, namespace=namespace))
+        if config_map:
+            file_hints += _list_management_hints(config_map)
+            files.update(config_map.get("data", {}))
     return {
         "name": f"{namespace}/{item['metadata']['name']}",
-        "marks": _marks(item),
-        "file_marks": [mark for found in maps for mark in _marks(found)],
-        "files": {name: text for found in maps for name, text in found.get("data", {}).items()},
+        "marks": _list_management_hints(item),
+        "file_marks": file_hints,
+        "files": files,
         "pod": template["spec"],
         "labels": template["metadata"].get("labels", {}),
         "wanted": item["spec"].get("replicas", item["status"].get("desiredNumberScheduled")),

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: asks the etcd member of a kubeadm master, which has no etcdctl. The numbers are fields of etcd's rpc.proto."""
+"""Private to quorate.kubernetes: asks the etcd member of a kubeadm master, which has no etcdctl.
+
+The numbers are fields of etcd's rpc.proto.
+"""
 
 from __future__ import annotations
 
@@ -16,30 +19,39 @@ SHOWN_KEYS = 5
 
 
 def observe(prefix: str) -> dict[str, Any]:
-    """Version, members, alarms, and some keys outside the prefix of Kubernetes. Reading those fails without a quorum."""
-    client = f"{PKI}/apiserver-etcd-client"
-    context = _http.tls_context(ca=f"{PKI}/etcd/ca.crt", certificate=f"{client}.crt", key=f"{client}.key")
+    """Return the version, members, alarms, and some keys outside the prefix of Kubernetes.
 
-    def ask(method: str, request: bytes = b"") -> bytes:
+    Reading keys fails without a quorum.
+    """
+    client_pair = f"{PKI}/apiserver-etcd-client"
+    context = _http.tls_context(ca=f"{PKI}/etcd/ca.crt", certificate=f"{client_pair}.crt", key=f"{client_pair}.key")
+
+    def call(method: str, request: bytes = b"") -> bytes:
         return _grpc.call(ENDPOINT, f"etcdserverpb.{method}", request, context=context, timeout=15)
 
-    def keys(first: str, end: str) -> list[str]:
-        answer = ask("KV/Range", _grpc.encode((1, first.encode()), (2, end.encode()), (3, SHOWN_KEYS), (8, 1)))
-        return [_grpc.data(pair, 1).decode(errors="replace") for pair in _grpc.values(answer, 2)]
+    def list_keys(first: str, end: str) -> list[str]:
+        # The fields are key, range_end, limit and keys_only.
+        request = _grpc.encode((1, first.encode()), (2, end.encode()), (3, SHOWN_KEYS), (8, 1))
+        pairs = _grpc.values(call("KV/Range", request), 2)
+        return [_grpc.data(pair, 1).decode(errors="replace") for pair in pairs]
 
-    folder = f"/{prefix.strip('/')}/"
+    version = _grpc.data(call("Maintenance/Status"), 2).decode()
+    members = _grpc.values(call("Cluster/MemberList"), 2)
+    alarms = _grpc.values(call("Maintenance/Alarm"), 2)
+    has_authentication = bool(_grpc.integer(call("Auth/AuthStatus"), 2))
+    key_prefix = f"/{prefix.strip('/')}/"
+    keys_before = list_keys("\0", key_prefix)
+    keys_after = list_keys(_model.prefix_end(key_prefix), "\0")
     return {
-        "version": _grpc.data(ask("Maintenance/Status"), 2).decode(),
-        "members": [_member(member) for member in _grpc.values(ask("Cluster/MemberList"), 2)],
-        "alarms": [
-            _model.ALARMS.get(_grpc.integer(alarm, 2), "UNKNOWN") for alarm in _grpc.values(ask("Maintenance/Alarm"), 2)
-        ],
-        "authenticates": bool(_grpc.integer(ask("Auth/AuthStatus"), 2)),
-        "other_keys": [*keys("\0", folder), *keys(_model.prefix_end(folder), "\0")],
+        "version": version,
+        "members": [_parse_member(member) for member in members],
+        "alarms": [_model.ALARMS.get(_grpc.integer(alarm, 2), "UNKNOWN") for alarm in alarms],
+        "authenticates": has_authentication,
+        "other_keys": keys_before + keys_after,
     }
 
 
-def _member(message: bytes) -> dict[str, Any]:
+def _parse_member(message: bytes) -> dict[str, Any]:
     return {
         "name": _grpc.data(message, 2).decode(),
         "peers": [url.decode() for url in _grpc.values(message, 3)],

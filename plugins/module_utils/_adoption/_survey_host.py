@@ -40,160 +40,211 @@ START_SECONDS = 5
 
 TRACES = {"collection": f"{_files.STATE_DIRECTORY}/components", "kubespray": f"{DIRECTORY}/ssl/ca.crt"}
 LIMITS = ("fs.inotify.max_user_instances", "fs.inotify.max_user_watches")
-_PUBLIC = re.compile(r"-----BEGIN (?:CERTIFICATE|PUBLIC KEY)-----[^-]+-----END [A-Z ]+-----\n?")
-_ASSIGNED = re.compile(r"""(?:^|[\s"'=])([A-Za-z_]\w*)(?==)""")
+_PUBLIC_PEM = re.compile(r"-----BEGIN (?:CERTIFICATE|PUBLIC KEY)-----[^-]+-----END [A-Z ]+-----\n?")
+_ASSIGNED_VARIABLE = re.compile(r"""(?:^|[\s"'=])([A-Za-z_]\w*)(?==)""")
 
 
 def observe(modules: Sequence[str]) -> dict[str, Any]:
+    """Observe the host. Stop early if another installer manages it, or if kubelet does not run.
+
+    C(modules) are the kernel modules that the collection needs.
+    """
     traces = [name for name, path in TRACES.items() if os.path.isfile(path) or _files.names_in(path)]
-    kubelet = None if traces else _unit("kubelet", _kubelet)
+    kubelet = None if traces else _observe_unit("kubelet", _observe_kubelet)
     if kubelet is None:
         return {"traces": traces}
-    public = [
-        *(f"{name}.crt" for name in _survey_model.AUTHORITIES.values()),
-        "apiserver.crt",
-        _survey_model.TOKEN_PUBLIC_KEY,
-    ]
-    processes = _static_processes()
-    return {
+
+    public_files = [f"{name}.crt" for name in _survey_model.AUTHORITIES.values()]
+    public_files += ["apiserver.crt", _survey_model.TOKEN_PUBLIC_KEY]
+    processes = _observe_static_pods()
+    answer = {
         "traces": traces,
-        "system": _machine(modules),
+        "system": _observe_system(modules),
         "kubelet": kubelet,
-        "containerd": _unit("containerd", _containerd),
-        # kubelet reads every file whose name does not begin with a dot.
-        "manifests": {
-            name: _text(f"{MANIFESTS}/{name}") for name in _files.names_in(MANIFESTS) if not name.startswith(".")
-        },
+        "containerd": _observe_unit("containerd", _observe_containerd),
+        "manifests": _read_manifests(),
         "processes": processes,
-        "public": {name: "".join(_PUBLIC.findall(_text(f"{PKI}/{name}"))) for name in public},
+        "public": {name: _read_public_pem(f"{PKI}/{name}") for name in public_files},
         "missing_keys": [name for name in _survey_model.PRIVATE_KEYS if not os.path.isfile(f"{PKI}/{name}")],
-        **(_cluster(processes) if API_SERVER in processes else {}),
     }
+    if API_SERVER in processes:
+        answer.update(_observe_cluster(processes))
+    return answer
 
 
 def keys() -> dict[str, str]:
-    """The private keys of the cluster by their file names, and the configuration of its encryption."""
-    server = _static_processes().get(API_SERVER)
+    """Return the private keys of the cluster by their file names, and the configuration of its encryption."""
+    server = _observe_static_pods().get(API_SERVER)
     if server is None:
         raise _host.HostError("its API server does not run")
-    found = {name: _text(f"{PKI}/{name}") for name in _survey_model.PRIVATE_KEYS}
-    return {**found, _survey_model.ENCRYPTION: server["files"].get(_survey_model.ENCRYPTION, "")}
+    private_keys = {name: _read_text(f"{PKI}/{name}") for name in _survey_model.PRIVATE_KEYS}
+    return {**private_keys, _survey_model.ENCRYPTION: server["files"].get(_survey_model.ENCRYPTION, "")}
 
 
-def _text(path: str) -> str:
-    content = (_files.read_file(path, LARGEST_FILE + 1) if os.path.isfile(path) else None) or b""
+def _read_text(path: str) -> str:
+    if not os.path.isfile(path):
+        return ""
+    content = _files.read_file(path, LARGEST_FILE + 1) or b""
     if len(content) > LARGEST_FILE:
         raise _host.HostError(f"{path} has more than {LARGEST_FILE} bytes")
     return content.decode(errors="replace")
 
 
-def _machine(modules: Sequence[str]) -> dict[str, Any]:
-    loads = shutil.which("modprobe", path=_host.SEARCH_PATH) and os.path.isdir(f"/lib/modules/{os.uname().release}")
+def _read_public_pem(path: str) -> str:
+    """Return the certificates and public keys in a file, which may also have a private key."""
+    return "".join(_PUBLIC_PEM.findall(_read_text(path)))
+
+
+def _read_manifests() -> dict[str, str]:
+    # kubelet reads every file whose name does not begin with a dot.
+    names = [name for name in _files.names_in(MANIFESTS) if not name.startswith(".")]
+    return {name: _read_text(f"{MANIFESTS}/{name}") for name in names}
+
+
+def _read_sysctl(name: str) -> int:
+    path = "/proc/sys/" + name.replace(".", "/")
+    return int(_read_text(path) or 0)
+
+
+def _observe_system(modules: Sequence[str]) -> dict[str, Any]:
+    has_modprobe = shutil.which("modprobe", path=_host.SEARCH_PATH) is not None
+    can_load_modules = has_modprobe and os.path.isdir(f"/lib/modules/{os.uname().release}")
     return {
         "hostname": socket.gethostname().lower(),
         "addresses": [str(address.ip) for _interface, address in _network.addresses()],
-        "has_swap": len(_text("/proc/swaps").splitlines()) > 1,
-        "unloadable": list(_system.unloadable(modules) if loads else modules),
-        "limits": {name: int(_text(f"/proc/sys/{name.replace('.', '/')}") or 0) for name in LIMITS},
+        "has_swap": len(_read_text("/proc/swaps").splitlines()) > 1,
+        "unloadable": list(_system.unloadable(modules) if can_load_modules else modules),
+        "limits": {name: _read_sysctl(name) for name in LIMITS},
         "resolver": _system.resolver()["path"],
         "glibc": platform.libc_ver()[1],
         "cni": _system.first_cni_configuration(),
     }
 
 
-def _unit(name: str, details: Callable[[int, Mapping[str, str]], dict[str, Any]]) -> dict[str, Any] | None:
-    """None if the unit does not run."""
-    properties = "MainPID,KillMode,Environment,EnvironmentFiles,DropInPaths,LimitNOFILESoft"
-    shown = _host.run(["systemctl", "show", f"--property={properties}", f"{name}.service"]).out
-    values = dict(re.findall(r"(?m)^(\w+)=(.*)$", shown))
-    if not (pid := int(values.get("MainPID", 0))):
+def _observe_unit(name: str, details: Callable[[int, Mapping[str, str]], dict[str, Any]]) -> dict[str, Any] | None:
+    """Observe a service, or return None if it does not run. C(details) adds more, from its PID and flags."""
+    names = "MainPID,KillMode,Environment,EnvironmentFiles,DropInPaths,LimitNOFILESoft"
+    output = _host.run(["systemctl", "show", f"--property={names}", f"{name}.service"]).out
+    properties = dict(re.findall(r"(?m)^(\w+)=(.*)$", output))
+    pid = int(properties.get("MainPID", 0))
+    if not pid:
         return None
-    arguments, environment = _processes.arguments(pid)[1:], _processes.environment(pid)
-    assigned = "\n".join(
-        [values.get("Environment", ""), *map(_text, re.findall(r"(?m)^EnvironmentFiles=(\S+)", shown))]
-    )
-    staying = "\n".join(
-        text
-        for text in map(_text, values.get("DropInPaths", "").split())
-        if not re.search(r"(?m)^\s*ExecStart\s*=", text)
-    )
-    lost = set(_ASSIGNED.findall(assigned)).intersection(environment).difference(_ASSIGNED.findall(staying))
+
+    arguments = _processes.arguments(pid)[1:]
+    environment = _processes.environment(pid)
+    # This property has one line for each file.
+    environment_files = re.findall(r"(?m)^EnvironmentFiles=(\S+)", output)
+    lost_variables = _find_lost_variables(properties, environment_files)
+    proxy_variables = ("http_proxy", "https_proxy", "no_proxy")
     return {
         "arguments": arguments,
-        "kill_mode": values.get("KillMode", ""),
-        "open_files": values.get("LimitNOFILESoft", ""),
-        "lost_environment": sorted(lost),
-        "proxy": {
-            key.lower(): value
-            for key, value in environment.items()
-            if key.lower() in ("http_proxy", "https_proxy", "no_proxy")
-        },
+        "kill_mode": properties.get("KillMode", ""),
+        "open_files": properties.get("LimitNOFILESoft", ""),
+        "lost_environment": sorted(lost_variables.intersection(environment)),
+        "proxy": {key.lower(): value for key, value in environment.items() if key.lower() in proxy_variables},
         **details(pid, _survey_model.last_values(arguments)),
     }
 
 
-def _is_newer(path: str, pid: int) -> bool:
-    return os.path.isfile(path) and os.path.getmtime(path) > (_processes.started(pid) or 0) + START_SECONDS
+def _find_lost_variables(properties: Mapping[str, str], environment_files: Sequence[str]) -> set[str]:
+    """Return the environment variables that a unit would lose. An adoption keeps only drop-ins without ExecStart."""
+    variables = set(_ASSIGNED_VARIABLE.findall(properties.get("Environment", "")))
+    for path in environment_files:
+        variables.update(_ASSIGNED_VARIABLE.findall(_read_text(path)))
+    for path in properties.get("DropInPaths", "").split():
+        drop_in = _read_text(path)
+        if not re.search(r"(?m)^\s*ExecStart\s*=", drop_in):
+            variables.difference_update(_ASSIGNED_VARIABLE.findall(drop_in))
+    return variables
 
 
-def _kubelet(pid: int, flags: Mapping[str, str]) -> dict[str, Any]:
+def _is_newer_than_process(path: str, pid: int) -> bool:
+    if not os.path.isfile(path):
+        return False
+    started = _processes.started(pid) or 0
+    return os.path.getmtime(path) > started + START_SECONDS
+
+
+def _observe_kubelet(pid: int, flags: Mapping[str, str]) -> dict[str, Any]:
     path = flags.get("config", "")
-    config = _text(path)
-    named = flags.get("tls-cert-file") or "".join(re.findall(r"""(?m)^tlsCertFile: *["']?([^\s"']*)""", config))
-    serving = named or f"{flags.get('cert-dir', '/var/lib/kubelet/pki')}/kubelet-server-current.pem"
-    return {"config": config, "is_outdated": _is_newer(path, pid), "serving": "".join(_PUBLIC.findall(_text(serving)))}
+    config = _read_text(path)
+    certificate = flags.get("tls-cert-file")
+    if not certificate:
+        certificate = "".join(re.findall(r"""(?m)^tlsCertFile: *["']?([^\s"']*)""", config))
+    if not certificate:
+        directory = flags.get("cert-dir", "/var/lib/kubelet/pki")
+        certificate = f"{directory}/kubelet-server-current.pem"
+    return {
+        "config": config,
+        "is_outdated": _is_newer_than_process(path, pid),
+        "serving": _read_public_pem(certificate),
+    }
 
 
-def _containerd(pid: int, flags: Mapping[str, str]) -> dict[str, Any]:
-    """Asks the binary that runs. A package may have replaced its file."""
-    program, path = f"/proc/{pid}/exe", flags.get("config") or flags.get("c") or "/etc/containerd/config.toml"
+def _observe_containerd(pid: int, flags: Mapping[str, str]) -> dict[str, Any]:
+    """Ask the running binary for its configuration. A package may have replaced the file on disk."""
+    binary = f"/proc/{pid}/exe"
+    path = flags.get("config") or flags.get("c") or "/etc/containerd/config.toml"
     # An error may quote the file, which may have passwords.
-    dump = _host.run([program, "--config", path, "config", "dump"], check=False)
+    dump = _host.run([binary, "--config", path, "config", "dump"], check=False)
     if dump.code:
         raise _host.HostError(f"containerd cannot read {path}. The command containerd config dump shows why")
     return {
         "config": dump.out,
-        "default": _host.run([program, "config", "default"]).out,
-        "is_outdated": _is_newer(path, pid),
+        "default": _host.run([binary, "config", "default"]).out,
+        "is_outdated": _is_newer_than_process(path, pid),
     }
 
 
-def _static_processes() -> dict[str, dict[str, Any]]:
-    """Other pods may run the same programs, so the process counts that has the most arguments of the manifest."""
-    running = {pid: arguments for pid in _processes.every() if (arguments := _processes.arguments(pid))}
-    found = {}
+def _observe_static_pods() -> dict[str, dict[str, Any]]:
+    """Return the arguments of each running static pod, and the content of the files that its flags name."""
+    command_lines = {pid: _processes.arguments(pid) for pid in _processes.every()}
+    pods = {}
     for name in _survey_model.STATIC_PODS:
-        manifest = _text(f"{MANIFESTS}/{name}.yaml")
-        ranked = [
-            (sum(one in manifest for one in own), pid)
-            for pid, own in running.items()
-            if os.path.basename(own[0]) == name
-        ]
-        if manifest and ranked:
-            pid = max(ranked)[1]
-            flags = _survey_model.last_values(running[pid][1:])
-            files = {
-                flag: _text(f"/proc/{pid}/root/{flags[flag]}")
-                for flag in _survey_model.FILE_FLAGS.get(name, ())
-                if flags.get(flag)
-            }
-            found[name] = {"arguments": running[pid][1:], "files": files}
-    return found
+        pid = _find_static_pod_pid(name, command_lines)
+        if pid is None:
+            continue
+        arguments = command_lines[pid][1:]
+        flags = _survey_model.last_values(arguments)
+        files = {}
+        for flag in _survey_model.FILE_FLAGS.get(name, ()):
+            if flags.get(flag):
+                files[flag] = _read_text(f"/proc/{pid}/root/{flags[flag]}")
+        pods[name] = {"arguments": arguments, "files": files}
+    return pods
 
 
-def _cluster(processes: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+def _find_static_pod_pid(name: str, command_lines: Mapping[int, Sequence[str]]) -> int | None:
+    """Return the process that has the most arguments of the manifest. Other pods may run the same binary."""
+    manifest = _read_text(f"{MANIFESTS}/{name}.yaml")
+    candidates = []
+    for pid, command_line in command_lines.items():
+        if command_line and os.path.basename(command_line[0]) == name:
+            matches = sum(argument in manifest for argument in command_line)
+            candidates.append((matches, pid))
+    if not manifest or not candidates:
+        return None
+    _matches, pid = max(candidates)
+    return pid
+
+
+def _observe_cluster(processes: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
     flags = _survey_model.last_values(processes[API_SERVER]["arguments"])
     # The certificate of kubeadm is not valid for 127.0.0.1.
     address = flags.get("advertise-address") or socket.gethostname()
-    server = f"https://{f'[{address}]' if ':' in address else address}:{flags.get('secure-port', 6443)}"
-    return {
-        "api": _attempt(_survey_api.observe, server),
-        "etcd": _attempt(_survey_etcd.observe, flags.get("etcd-prefix", "/registry")) if ETCD in processes else None,
-    }
+    if ":" in address:
+        address = f"[{address}]"
+    port = flags.get("secure-port", 6443)
+    api = _try_observe(_survey_api.observe, f"https://{address}:{port}")
+    etcd = None
+    if ETCD in processes:
+        etcd = _try_observe(_survey_etcd.observe, flags.get("etcd-prefix", "/registry"))
+    return {"api": api, "etcd": etcd}
 
 
-def _attempt(ask: Callable[[str], dict[str, Any]], argument: str) -> dict[str, Any]:
+def _try_observe(observer: Callable[[str], dict[str, Any]], argument: str) -> dict[str, Any]:
+    """Return the observation, or its error for the report of the survey."""
     try:
-        return ask(argument)
+        return observer(argument)
     except (_host.HostError, _client.KubernetesError, OSError) as error:
         return {"error": str(error)}

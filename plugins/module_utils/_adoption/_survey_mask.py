@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: hides the answer of a host from the logs of Ansible.
 
-With -vvv, a connection prints what a module returns, but not the arguments that it pipes to the module. So the answer is masked with a random
-argument, which is used once. The connection itself protects both on the network.
+With -vvv, a connection prints what a module returns, but not the arguments that it pipes to the module. So the answer
+is masked with a random argument, which is used once. The connection itself protects both on the network.
 """
 
 from __future__ import annotations
@@ -16,13 +16,17 @@ from typing import Any
 
 
 def masked(value: Any, mask: str) -> str:
-    return base64.b64encode(_combined(json.dumps(value).encode(), mask)).decode()
+    """Encode a value as text that can only be read with the mask."""
+    content = json.dumps(value).encode()
+    return base64.b64encode(_xor_with_mask(content, mask)).decode()
 
 
 def unmasked(text: str, mask: str) -> Any:
-    return json.loads(_combined(base64.b64decode(text), mask))
+    content = _xor_with_mask(base64.b64decode(text), mask)
+    return json.loads(content)
 
 
-def _combined(content: bytes, mask: str) -> bytes:
+def _xor_with_mask(content: bytes, mask: str) -> bytes:
     stream = hashlib.shake_256(mask.encode()).digest(len(content))
-    return (int.from_bytes(content, "big") ^ int.from_bytes(stream, "big")).to_bytes(len(content), "big")
+    number = int.from_bytes(content, "big") ^ int.from_bytes(stream, "big")
+    return number.to_bytes(len(content), "big")

@@ -8,21 +8,23 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 DIRECTORY = "/etc/kubernetes"
-MANIFESTS, PKI = f"{DIRECTORY}/manifests", f"{DIRECTORY}/pki"
-API_SERVER, CONTROLLERS, SCHEDULER, ETCD = STATIC_PODS = (
-    "kube-apiserver",
-    "kube-controller-manager",
-    "kube-scheduler",
-    "etcd",
-)
+MANIFESTS = f"{DIRECTORY}/manifests"
+PKI = f"{DIRECTORY}/pki"
+API_SERVER = "kube-apiserver"
+CONTROLLERS = "kube-controller-manager"
+SCHEDULER = "kube-scheduler"
+ETCD = "etcd"
+STATIC_PODS = (API_SERVER, CONTROLLERS, SCHEDULER, ETCD)
 
 AUTHORITIES = {"kubernetes": "ca", "etcd": "etcd/ca", "front_proxy": "front-proxy-ca"}
 """The files of each CA below L(PKI), without their suffix."""
 
-TOKEN_KEY, TOKEN_PUBLIC_KEY = "sa.key", "sa.pub"
+TOKEN_KEY = "sa.key"
+TOKEN_PUBLIC_KEY = "sa.pub"
 PRIVATE_KEYS = (*(f"{name}.key" for name in AUTHORITIES.values()), TOKEN_KEY)
 
-ENCRYPTION, OIDC_CA = "encryption-provider-config", "oidc-ca-file"
+ENCRYPTION = "encryption-provider-config"
+OIDC_CA = "oidc-ca-file"
 FILE_FLAGS = {
     API_SERVER: (
         "admission-control-config-file",
@@ -38,21 +40,23 @@ FILE_FLAGS = {
 
 
 def flags(arguments: Sequence[str]) -> dict[str, list[str]]:
-    """All values of each flag. Arguments that belong to no flag have the empty name."""
-    found: dict[str, list[str]] = {}
-    waiting = ""
+    """Return all values of each flag. Arguments that belong to no flag have the empty name."""
+    values: dict[str, list[str]] = {}
+    flag_without_value = ""
     for argument in arguments:
         if argument.startswith("-") and argument != "-":
             name, equals, value = argument.lstrip("-").partition("=")
             name = name.replace("_", "-")
-            found.setdefault(name, []).append(value if equals else "true")
-            waiting = "" if equals else name
-        elif waiting:
-            found[waiting][-1], waiting = argument, ""
+            values.setdefault(name, []).append(value if equals else "true")
+            flag_without_value = "" if equals else name
+        elif flag_without_value:
+            values[flag_without_value][-1] = argument
+            flag_without_value = ""
         elif argument:
-            found.setdefault("", []).append(argument)
-    return found
+            values.setdefault("", []).append(argument)
+    return values
 
 
 def last_values(arguments: Sequence[str]) -> dict[str, str]:
+    """Return the last value of each flag."""
     return {name: values[-1] for name, values in flags(arguments).items()}
