@@ -30,16 +30,17 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
-        read = _observation.registered(hostvars, topology["hosts"], "remove_nodes", key="nodes")
+        topology = _cluster_topology.of(task_vars)
+        hostvars = task_vars["hostvars"]
+        nodes_info = _observation.registered(hostvars, topology["hosts"], "remove_nodes", key="nodes")
         state = _removal_plan.ClusterState(
             leaving={name: host["kinds"] for name, host in topology["leaving"].items()},
             inventory=list(hostvars),
             dead=arguments["dead"],
             etcd=_observation.registered(hostvars, topology["hosts"], "remove_etcd", key="members")["members"],
-            nodes=read["nodes"],
-            volumes=plain(read.get("volumes", {})),
-            volumes_problem=read.get("problem", ""),
+            nodes=nodes_info["nodes"],
+            volumes=plain(nodes_info.get("volumes", {})),
+            volumes_problem=nodes_info.get("problem", ""),
         )
         request = _removal_plan.Request(
             tuple(arguments["hosts"]),

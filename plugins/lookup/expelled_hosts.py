@@ -60,6 +60,7 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         store = _authority.AuthorityStore(str(terms[0]))
         try:
-            return [dict(_bans.find(variables or {}, store, files=self.get_option("files")).lines)]
+            bans = _bans.find(variables or {}, store, files=self.get_option("files"))
+            return [dict(bans.lines)]
         except (_authority.AuthorityError, _local.LocalError, _record.RecordError) as error:
             raise AnsibleLookupError(str(error)) from error

@@ -152,22 +152,27 @@ class ExpelledNodes:
         }
         self._pods = _drain_apply.pods_on(self._client, self._names)
 
-    def accepted(self) -> list[str]:
-        """API servers that still accept a user of the nodes, one line each. Ignores stopped ones, which read their configuration at the start."""
+    def find_accepting_servers(self) -> list[str]:
+        """Return a line for each API server that still accepts a user of the nodes.
+
+        Stopped ones are ignored, because they read their configuration when they start.
+        """
         with ThreadPoolExecutor(max_workers=max(1, len(self._servers))) as pool:
-            answers = list(pool.map(self._why_not_refused, self._servers))
+            answers = list(pool.map(self._check_server, self._servers))
         return [answer for answer in answers if answer]
 
-    def _why_not_refused(self, server: str) -> str:
+    def _check_server(self, server: str) -> str:
         accepted = []
         for user, context in self._users.items():
-            status = self._status(server, context)
+            status = self._request_status(server, context)
             if status == 0:
                 break
-            accepted += [user] if status == 200 else []
+            if status == 200:
+                accepted.append(user)
         return f"the API server of {server} still lets in {', '.join(accepted)}" if accepted else ""
 
-    def _status(self, server: str, context: Any) -> int:
+    def _request_status(self, server: str, context: Any) -> int:
+        """Return the HTTP status that an API server gives to a user, or 0 if it does not answer."""
         client = _client.Client(self._servers[server], context=context, timeout=ANSWER_SECONDS, patience=0)
         try:
             client.text(PUBLIC_PATH)
@@ -177,25 +182,32 @@ class ExpelledNodes:
             client.close()
         return 200
 
-    def objects(self) -> dict[str, tuple[_client.ApiPath, str]]:
-        """Path and UID of each object to delete, by a description of the step. Nodes come first, or DaemonSets would create new pods on them."""
-        found = {}
+    def find_objects(self) -> dict[str, tuple[_client.ApiPath, str]]:
+        """Return the path and UID of each object to delete, by a description of the step.
+
+        Nodes come first, or DaemonSets would create new pods on them.
+        """
+        to_delete = {}
         for node in self._client.collection(_client.NODES.path()):
-            name, uid = node["metadata"]["name"], node["metadata"]["uid"]
+            name = node["metadata"]["name"]
+            uid = node["metadata"]["uid"]
             if name in self._names:
-                found[f"delete the Node {name}"] = (_client.NODES.path(name=name), uid)
+                to_delete[f"delete the Node {name}"] = (_client.NODES.path(name=name), uid)
         for request in self._client.collection(_client.SIGNING_REQUESTS.path()):
-            name, uid = request["metadata"]["name"], request["metadata"]["uid"]
+            name = request["metadata"]["name"]
+            uid = request["metadata"]["uid"]
             if request["spec"].get("username") in self._users:
-                found[f"delete the certificate signing request {name}"] = (
+                to_delete[f"delete the certificate signing request {name}"] = (
                     _client.SIGNING_REQUESTS.path(name=name),
                     uid,
                 )
         for pod in self._pods:
-            name, namespace, uid = (pod["metadata"][key] for key in ("name", "namespace", "uid"))
+            name = pod["metadata"]["name"]
+            namespace = pod["metadata"]["namespace"]
+            uid = pod["metadata"]["uid"]
             path = _client.PODS.path(name=name, namespace=namespace)
-            found[f"delete the pod {namespace}/{name} on {pod['spec']['nodeName']}"] = (path, uid)
-        return found
+            to_delete[f"delete the pod {namespace}/{name} on {pod['spec']['nodeName']}"] = (path, uid)
+        return to_delete
 
     def delete(self, objects: Iterable[tuple[_client.ApiPath, str]]) -> None:
         """Delete objects without a grace period, because the kubelets of the nodes may never confirm it.
@@ -206,36 +218,46 @@ class ExpelledNodes:
         for path, uid in objects:
             self._client.delete(path, grace_period=0, uid=uid)
 
-    def exposed(self) -> dict[str, list[str]]:
-        """Service accounts and Secrets of the pods."""
-        return {name: list(names) for name, names in dataclasses.asdict(_exposure.exposed_by(self._pods)).items()}
+    def list_exposed(self) -> dict[str, list[str]]:
+        """Return the service accounts and Secrets of the pods."""
+        exposure = dataclasses.asdict(_exposure.exposed_by(self._pods))
+        return {kind: list(names) for kind, names in exposure.items()}
 
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
-    """Do the work of the module, and return its result."""
+    """Wait until all API servers refuse the nodes. Then delete their objects, and return the result of the module."""
     nodes = ExpelledNodes(parameters)
-    seconds, last = _client.wait_part(parameters)
-    end = time.monotonic() + seconds
+    seconds, is_last_attempt = _client.wait_part(parameters)
     # In check mode, the API servers were not configured to refuse the nodes.
-    while waiting := [] if check_mode else nodes.accepted():
-        if time.monotonic() >= end:
-            return {
-                "changed": False,
-                "waiting": waiting,
-                **(_failure(waiting, parameters["wait_timeout"]) if last else {}),
-            }
-        time.sleep(POLL_SECONDS)
-    objects = nodes.objects()
+    waiting = [] if check_mode else _wait_for_refusal(nodes, seconds)
+    if waiting:
+        result = {"changed": False, "waiting": waiting}
+        if is_last_attempt:
+            result.update(_build_failure(waiting, parameters["wait_timeout"]))
+        return result
+
+    objects = nodes.find_objects()
     if not check_mode:
         nodes.delete(objects.values())
     diff = _diff.of_plan(objects)
-    return {"changed": bool(objects), "plan": list(objects), "diff": diff, "waiting": [], **nodes.exposed()}
+    return {"changed": bool(objects), "plan": list(objects), "diff": diff, "waiting": [], **nodes.list_exposed()}
 
 
-def _failure(waiting: list[str], seconds: int) -> dict[str, Any]:
+def _wait_for_refusal(nodes: ExpelledNodes, seconds: float) -> list[str]:
+    """Return the API servers that still accept the nodes when the time is up."""
+    deadline = time.monotonic() + seconds
+    while True:
+        accepting = nodes.find_accepting_servers()
+        if not accepting or time.monotonic() >= deadline:
+            return accepting
+        time.sleep(POLL_SECONDS)
+
+
+def _build_failure(waiting: list[str], seconds: int) -> dict[str, Any]:
     msg = (
-        f"Nothing was deleted, because {'; '.join(waiting)} after {seconds} s. API servers refuse expelled hosts by the file that their flag "
-        "--authorization-config names. If they run with other flags, run the playbook site with --limit masters, and then this one again."
+        f"Nothing was deleted, because {'; '.join(waiting)} after {seconds} s. "
+        "API servers refuse expelled hosts by the file that their flag --authorization-config names. "
+        "If they run with other flags, run the playbook site with --limit masters, and then this one again."
     )
     return {"failed": True, "msg": msg}
 

@@ -149,8 +149,9 @@ LOCKS = ("components", "certificates", "artifacts")
 def work(reset: _host_reset.HostReset, *, apply: bool, result: dict[str, Any]) -> None:
     """Plan and apply the reset, while no other module can change the host."""
     with ExitStack() as locks:
-        for name in LOCKS if apply else ():
-            locks.enter_context(_files.locked(name))
+        if apply:
+            for name in LOCKS:
+                locks.enter_context(_files.locked(name))
         steps = reset.plan()
         plan = [str(step) for step in steps]
         result.update(plan=plan, changed=bool(steps), diff=_diff.of_plan(plan))
@@ -170,7 +171,8 @@ def main() -> None:
         if module.params["pods_only"] and not module.check_mode:
             # Otherwise the module components would take the stopped units for running.
             records = _observe.read_records()
-            result.update(ended_at=time.time(), observation=_observe.observe(records, records, _files.Digests().load()))
+            result["ended_at"] = time.time()
+            result["observation"] = _observe.observe(records, records, _files.Digests().load())
     for warning in reset.warnings:
         module.warn(warning)
     for directory, names in reset.foreign.items():

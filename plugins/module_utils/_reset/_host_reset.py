@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import itertools
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
@@ -19,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import (
 
 
 class HostReset:
-    """Everything that the collection installed on this host."""
+    """The reset of this host, with the options of the module host_reset. Call C(plan), and then C(apply)."""
 
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
@@ -34,7 +35,8 @@ class HostReset:
         self._observed = _reset_observe.observe(directories)
         if self._params["pods_only"] and self._params.get("rebuild_runtime"):
             data = self._find_runtime_data()
-            mounts = _reset_observe.mounted(path for paths in data.values() for path in paths)
+            data_paths = itertools.chain.from_iterable(data.values())
+            mounts = _reset_observe.mounted(data_paths)
             return _reset_plan.plan_rebuild(self._observed, directories=data, mounts=mounts)
         if self._params["pods_only"]:
             return _reset_plan.plan_pods(self._observed)
@@ -46,13 +48,14 @@ class HostReset:
 
     @property
     def foreign(self) -> dict[str, list[str]]:
+        """The files of others in each directory of the collection. They stay."""
         return _reset_plan.foreign(self._observed)
 
     def apply(self, steps: list[_reset_plan.ResetStep]) -> None:
         for step in steps:
-            self._apply(step.verb, step.target)
+            self._apply_step(step.verb, step.target)
 
-    def _apply(self, verb: str, target: str) -> None:
+    def _apply_step(self, verb: str, target: str) -> None:
         if verb == "stop":
             _reset_apply.stop(target)
         elif verb == "disable":
@@ -62,15 +65,19 @@ class HostReset:
         elif verb == "reload":
             self._reload()
         elif verb in ("clear", "delete"):
-            self._clear(target, _files.names_in(target) if verb == "clear" else _files.data_in(target))
+            names = _files.names_in(target) if verb == "clear" else _files.data_in(target)
+            self._clear(target, names)
         elif verb == "back up":
             self.backed_up[target] = _reset_apply.back_up_data(target)
         elif verb == "move aside the runtime data in":
             self._move_aside(target)
         elif verb == "remove records in":
             _reset_apply.remove_records()
-        elif warning := _reset_apply.REMOVALS[verb](target):
-            self.warnings.append(warning)
+        else:
+            remove = _reset_apply.REMOVALS[verb]
+            warning = remove(target)
+            if warning:
+                self.warnings.append(warning)
 
     def _move_aside(self, directory: str) -> None:
         # The runtime may have created and mounted more between the plan and its stop.
@@ -85,10 +92,10 @@ class HostReset:
             )
 
     def _clear(self, directory: str, names: list[str]) -> None:
-        volumes = [*self._params.get("volume_paths", ()), *(volume["path"] for volume in self.volumes)]
-        self.warnings += [
-            f"{path} is kept, because it is a volume." for path in _reset_apply.clear(directory, names, volumes=volumes)
-        ]
+        volumes = list(self._params.get("volume_paths", ()))
+        volumes += [volume["path"] for volume in self.volumes]
+        kept = _reset_apply.clear(directory, names, volumes=volumes)
+        self.warnings += [f"{path} is kept, because it is a volume." for path in kept]
 
     def _reload(self) -> None:
         """Make systemd forget the units."""

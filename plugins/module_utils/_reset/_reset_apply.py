@@ -24,7 +24,10 @@ GONE_SECONDS = 10.0
 
 
 def stop(unit: str) -> None:
-    """Stop a unit, and kill it if it does not stop in time. An API server without etcd, for example, does not stop by itself."""
+    """Stop a unit, and kill it if it does not stop in time.
+
+    An API server without etcd, for example, does not stop by itself.
+    """
 
     def has_ended() -> bool:
         return _units.unit_states([unit])[unit].ended
@@ -49,18 +52,20 @@ def terminate_pod_processes(grace: float) -> None:
                 os.kill(pid, signal_number)
         if _host.wait_until(lambda: not _reset_observe.pod_processes(), timeout=seconds):
             return
-    left = ", ".join(
-        f"{pid} ({program or 'unknown program'})" for pid, program in _reset_observe.pod_processes().items()
+    remaining = ", ".join(
+        f"{pid} ({binary or 'unknown program'})" for pid, binary in _reset_observe.pod_processes().items()
     )
-    raise _host.HostError(f"Ending the processes of pods failed: {left} did not end. Restart the host and run again.")
+    raise _host.HostError(
+        f"Ending the processes of pods failed: {remaining} did not end. Restart the host and run again."
+    )
 
 
 def remove_cgroup(path: str) -> None:
     """Remove a cgroup and the cgroups inside. It may be gone already, or busy until its last process has ended."""
 
     def is_gone() -> bool:
-        for folder, _folders, _names in os.walk(path, topdown=False):
-            remove_directory(folder)
+        for directory, _directories, _names in os.walk(path, topdown=False):
+            remove_directory(directory)
         return not os.path.exists(path)
 
     if not _host.wait_until(is_gone, timeout=GONE_SECONDS):
@@ -68,7 +73,7 @@ def remove_cgroup(path: str) -> None:
 
 
 def remove_namespace(path: str) -> str:
-    """Remove a named network namespace. Returns a warning if its file cannot be removed now."""
+    """Remove a named network namespace. Return a warning if its file cannot be removed now."""
     _host.run(["umount", path], check=False)
     try:
         _files.remove_file(path)
@@ -86,6 +91,7 @@ def remove_interface(name: str) -> None:
 
 
 def remove_rules(family: str) -> None:
+    """Remove our chains from iptables or ip6tables."""
     rules, _count = _remains.without_our_rules(_reset_observe.output_of(f"{family}-save"))
     if rules:
         _host.run([f"{family}-restore", "--noflush", "--wait", "30"], stdin=rules.encode())
@@ -93,24 +99,28 @@ def remove_rules(family: str) -> None:
 
 def unmount(path: str) -> None:
     """Remove the topmost mount at a path."""
+    if _host.run(["umount", path], check=False).code == 0:
+        return
     # Not os.path.ismount, which misses a bind mount within one file system, such as that of a local volume.
-    if _host.run(["umount", path], check=False).code == 0 or path not in _reset_observe.mounted(
-        [os.path.dirname(path)]
-    ):
+    if path not in _reset_observe.mounted([os.path.dirname(path)]):
         return
     # It is busy. A lazy unmount detaches it now, and ends when no process uses it any more.
     _host.run(["umount", "--lazy", path])
 
 
 def clear(path: str, names: Sequence[str], *, volumes: Sequence[str] = ()) -> list[str]:
-    """Delete these entries of a directory. Then remove the directory if it is empty, and neither a mount point nor a link.
+    """Delete these entries of a directory.
 
-    Volumes whose data is inside are kept. Returns where they are.
+    Then remove the directory if it is empty, and neither a mount point nor a link.
+
+    Volumes whose data is inside are kept. Return where they are.
     """
     # Do not delete the content of mounts, which may be volumes with user data.
-    if mounted := _reset_observe.mounted([path]):
+    mounted = _reset_observe.mounted([path])
+    if mounted:
         raise _host.HostError(
-            f"{path} was not deleted, because something is still mounted there: {', '.join(mounted)}. Unmount it and run again."
+            f"{path} was not deleted, because something is still mounted there: {', '.join(mounted)}. "
+            "Unmount it and run again."
         )
     kept = _volumes_observe.inside(path, volumes)
     _delete_entries(path, names, kept=kept)
@@ -122,15 +132,15 @@ def clear(path: str, names: Sequence[str], *, volumes: Sequence[str] = ()) -> li
 def _delete_entries(path: str, names: Iterable[str], *, kept: Sequence[str] = ()) -> None:
     try:
         for name in names:
-            inside = os.path.join(path, name)
-            if inside in kept:
+            entry = os.path.join(path, name)
+            if entry in kept:
                 continue
-            if any(volume.startswith(f"{inside}/") for volume in kept):
-                _delete_entries(inside, os.listdir(inside), kept=kept)
-            elif os.path.isdir(inside) and not os.path.islink(inside):
-                shutil.rmtree(inside)
+            if any(volume.startswith(f"{entry}/") for volume in kept):
+                _delete_entries(entry, os.listdir(entry), kept=kept)
+            elif os.path.isdir(entry) and not os.path.islink(entry):
+                shutil.rmtree(entry)
             else:
-                os.unlink(inside)
+                os.unlink(entry)
     except OSError as error:
         raise _host.HostError(
             f"Deleting {error.filename or path} failed: {error.strerror}. Correct this and run again."
@@ -138,7 +148,7 @@ def _delete_entries(path: str, names: Iterable[str], *, kept: Sequence[str] = ()
 
 
 def back_up_data(path: str) -> str:
-    """Back up data by renaming its directory, and let only root read it: the user ID of its owner may be reused for another user."""
+    """Back up data by renaming its directory. Only root may read it, because the ID of its owner may be reused."""
     target = _files.back_up(path)
     if target is None:
         raise _host.HostError(f"{path} vanished before it could be backed up. Run again.")
@@ -152,8 +162,12 @@ def remove_directory(path: str) -> None:
         os.rmdir(path)
 
 
-def _run(*arguments: str) -> None:
-    _host.run(arguments)
+def remove_route(route: str) -> None:
+    _host.run(("ip", "route", "delete", *route.split()))
+
+
+def remove_table(table: str) -> None:
+    _host.run(("nft", "delete", "table", *table.split()))
 
 
 def remove_user(name: str) -> None:
@@ -168,7 +182,8 @@ def remove_records() -> None:
     """Remove the records. The record of components goes last, since an interrupted reset needs it to continue."""
     state = _files.STATE_DIRECTORY
     names = [name for name in os.listdir(state) if name in _reset_observe.RECORDS or _reset_plan.is_leftover(name)]
-    _delete_entries(state, sorted(names, key=lambda name: name == _reset_observe.RECORDS[0]))
+    names.sort(key=lambda name: name == _reset_observe.COMPONENT_RECORDS)
+    _delete_entries(state, names)
     remove_directory(state)
 
 
@@ -186,9 +201,9 @@ REMOVALS: Mapping[str, Callable[[str], str | None]] = {
     "remove directory": remove_directory,
     "remove interface": remove_interface,
     "remove network namespace": remove_namespace,
-    "remove route": lambda route: _run("ip", "route", "delete", *route.split()),
+    "remove route": remove_route,
     "remove rules": remove_rules,
-    "remove table": lambda table: _run("nft", "delete", "table", *table.split()),
+    "remove table": remove_table,
     "remove user": remove_user,
     "unmount": unmount,
 }

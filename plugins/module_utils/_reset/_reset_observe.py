@@ -22,8 +22,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _ob
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _remains, _reset_plan
 
 FAMILIES = ("iptables", "ip6tables")
+COMPONENT_RECORDS = "components"
 RECORDS = (
-    "components",
+    COMPONENT_RECORDS,
     "drill",
     "history",
     "records.json",
@@ -44,8 +45,11 @@ SETTINGS = "/etc/"
 # kubelet writes it for a shutdownGracePeriod of the user.
 LOGIND_DROP_IN = "/etc/systemd/logind.conf.d/99-kubelet.conf"
 # With cgroups of version 1 there is one in each hierarchy, and systemd removes only some of them.
-POD_CGROUPS = tuple(
-    f"/sys/fs/cgroup/{hierarchy}{name}" for hierarchy in ("", "*/") for name in ("kubepods", "kubepods.slice")
+POD_CGROUPS = (
+    "/sys/fs/cgroup/kubepods",
+    "/sys/fs/cgroup/kubepods.slice",
+    "/sys/fs/cgroup/*/kubepods",
+    "/sys/fs/cgroup/*/kubepods.slice",
 )
 
 
@@ -56,72 +60,87 @@ def observe(runtime_directories: Sequence[str]) -> _reset_plan.Observed:
         return _reset_plan.Observed()
     records = _components_observe.read_records()
     is_node = bool(_reset_plan.NODE_COMPONENTS.intersection(records))
-    runtime = (*runtime_directories, *_data_of_runtimes(runtime_directories)) if is_node else ()
-    configured = [path for record in records.values() for path in record.get("directories", []) if path not in runtime]
-    files = _possible_files(records)
-    directories = _reset_plan.own_directories(
-        files, [*configured, *(_reset_plan.SHARED_DIRECTORIES if is_node else ())]
-    )
+    runtime = []
+    shared = []
+    if is_node:
+        runtime = [*runtime_directories, *_find_runtime_directories(runtime_directories)]
+        shared = list(_reset_plan.SHARED_DIRECTORIES)
+    configured = []
+    for record in records.values():
+        configured += [path for path in record.get("directories", []) if path not in runtime]
+    files = _list_possible_files(records)
+    directories = _reset_plan.own_directories(files, configured + shared)
+    directories += without_files(directories)
+    data_directories = [
+        path for path in _reset_plan.outermost(configured) if _reset_plan.is_data(path, runtime=runtime)
+    ]
+
     names = _files.data_in(state)
     kept = [name for name in names if name not in RECORDS and not _reset_plan.is_leftover(name)]
+    has_records = len(kept) < len(names)
+    is_empty = not names and can_be_removed(state)
     return _reset_plan.Observed(
-        units=_units_of(records),
+        units=_observe_units(records),
         files=tuple(path for path in files if os.path.lexists(path)),
-        entries={
-            path: tuple(_files.names_in(path))
-            for path in (*directories, *without_files(directories))
-            if can_be_removed(path)
-        },
-        data=tuple(
-            path
-            for path in _reset_plan.outermost(configured)
-            if _reset_plan.is_data(path, runtime=runtime) and _files.data_in(path)
-        ),
+        entries={path: tuple(_files.names_in(path)) for path in directories if can_be_removed(path)},
+        data=tuple(path for path in data_directories if _files.data_in(path)),
         users=tuple(_users.made_users()),
-        runtime=_runtime(runtime) if is_node else _reset_plan.Runtime(),
-        records=(not names and can_be_removed(state)) or len(kept) < len(names),
+        runtime=_observe_pod_remains(runtime) if is_node else _reset_plan.Runtime(),
+        records=has_records or is_empty,
         kept=tuple(sorted(kept)),
         state_directory=state,
     )
 
 
 def without_files(directories: Iterable[str]) -> list[str]:
-    """Those of these directories in C(/etc), and of those below, that contain no files. Settings leave them when the inventory drops them."""
+    """Return the directories in C(/etc) that contain no files, among these and below them.
+
+    They are left behind when the inventory drops a setting.
+    """
     tops = _reset_plan.outermost(path for path in directories if path.startswith(SETTINGS))
-    entries = {path: [*names, *files] for top in tops for path, names, files in os.walk(top)}
+    entries = {}
+    for top in tops:
+        for path, subdirectories, files in os.walk(top):
+            entries[path] = subdirectories + files
     return _reset_plan.emptied(entries, ())
 
 
-def _data_of_runtimes(known: Sequence[str]) -> list[str]:
-    """Directories of the container runtimes that the collection has installed, without those that are known already."""
-    programs = {os.path.basename(path) for path in _artifacts_observe.record()}
-    return [
-        path
-        for program, paths in _reset_plan.RUNTIME_DATA.items()
-        if program in programs
-        for path in paths
-        if path not in known
-    ]
+def _find_runtime_directories(known: Sequence[str]) -> list[str]:
+    """Return the directories of the installed container runtimes that are not known yet."""
+    installed = {os.path.basename(path) for path in _artifacts_observe.record()}
+    directories = []
+    for binary, paths in _reset_plan.RUNTIME_DATA.items():
+        if binary in installed:
+            directories += [path for path in paths if path not in known]
+    return directories
 
 
-def _possible_files(records: dict[str, dict[str, Any]]) -> list[str]:
-    """Files in the records, in the order of removal: files of components, then keys and certificates, then programs."""
-    certificates, artifacts = _pki_observe.read_record(), _artifacts_observe.record()
-    paths = [path for record in records.values() for path in record.get("files", [])]
+def _list_possible_files(records: dict[str, dict[str, Any]]) -> list[str]:
+    """Return the recorded files in the order of removal: those of components, keys and certificates, binaries."""
+    certificates = _pki_observe.read_record()
+    artifacts = _artifacts_observe.record()
+    paths = []
+    for record in records.values():
+        paths += record.get("files", [])
     if "kubelet" in records:
         paths.append(LOGIND_DROP_IN)
-    pairs = [path for path, entry in certificates["certificates"].items() for path in (path, entry["key"])]
-    paths += [*pairs, *certificates["trust"], *certificates["retired"]]
-    paths += [
-        path for path, mode in artifacts.items() if mode != _artifacts_observe.LINK or _is_our_link(path, artifacts)
-    ]
+    for path, entry in certificates["certificates"].items():
+        paths += [path, entry["key"]]
+    paths += certificates["trust"] + certificates["retired"]
+    for path, mode in artifacts.items():
+        if mode != _artifacts_observe.LINK or _is_our_link(path, artifacts):
+            paths.append(path)
+
     # Include the temporary files that an interrupted run may have left.
-    return [name for path in dict.fromkeys(paths) for name in (path, path + _pki_apply.NEW, _temporary_path(path))]
+    files = []
+    for path in dict.fromkeys(paths):
+        files += [path, path + _pki_apply.NEW, _get_temporary_path(path)]
+    return files
 
 
-def _temporary_path(path: str) -> str:
-    folder, name = os.path.split(path)
-    return os.path.join(folder, f".{name}.new")
+def _get_temporary_path(path: str) -> str:
+    directory, name = os.path.split(path)
+    return os.path.join(directory, f".{name}.new")
 
 
 def _is_our_link(path: str, artifacts: dict[str, str]) -> bool:
@@ -129,7 +148,7 @@ def _is_our_link(path: str, artifacts: dict[str, str]) -> bool:
     return state.startswith("link:") and state.partition(":")[2] in artifacts
 
 
-def _units_of(records: dict[str, dict[str, Any]]) -> tuple[_reset_plan.Unit, ...]:
+def _observe_units(records: dict[str, dict[str, Any]]) -> tuple[_reset_plan.Unit, ...]:
     components = {name: _components_model.Component(name=name) for name in records}
     states = _units.unit_states(component.service for component in components.values())
     units = []
@@ -148,50 +167,70 @@ def _units_of(records: dict[str, dict[str, Any]]) -> tuple[_reset_plan.Unit, ...
 
 
 def can_be_removed(path: str) -> bool:
+    """Return whether a path is a directory, and neither a mount point nor a link."""
     return os.path.isdir(path) and not _files.leads_elsewhere(path)
 
 
-def _runtime(directories: Sequence[str]) -> _reset_plan.Runtime:
-    subnets = (_files.read_file(SUBNET_FILE) or b"").decode("utf-8", "replace")
-    networks = {"-4": _remains.pod_network(subnets), "-6": _remains.pod_network(subnets, ipv6=True)}
-    routes = "\n".join(
-        output_of("ip", family, "route", "show", "root", network) for family, network in networks.items() if network
-    )
-    slices = _units.unit_states(["kubepods.slice"])
+def _observe_pod_remains(directories: Sequence[str]) -> _reset_plan.Runtime:
+    routes = _find_pod_routes()
+    pod_slice = _units.unit_states(["kubepods.slice"])["kubepods.slice"]
     return _reset_plan.Runtime(
         processes=len(pod_processes()),
-        slice=slices["kubepods.slice"].active == "active",
-        cgroups=tuple(sorted(path for pattern in POD_CGROUPS for path in glob.glob(pattern))),
+        slice=pod_slice.active == "active",
+        cgroups=tuple(_find_pod_cgroups()),
         mounts=tuple(mounted(directories)),
-        links=tuple(_links()),
-        routes=tuple(_remains.pod_routes(routes)),
-        namespaces=tuple(
-            os.path.join(_reset_plan.NAMESPACES, name)
-            for name in _files.names_in(_reset_plan.NAMESPACES)
-            if name.startswith("cni-")
-        ),
-        chains={family: _remains.without_our_rules(output_of(f"{family}-save"))[1] for family in FAMILIES},
+        links=tuple(_find_interfaces()),
+        routes=tuple(routes),
+        namespaces=tuple(_find_pod_namespaces()),
+        chains={family: _count_our_chains(family) for family in FAMILIES},
         tables=tuple(_remains.our_tables(output_of("nft", "list", "tables"))),
-        directories=tuple(
-            path for path in directories if (os.path.isdir(path) if can_be_removed(path) else _files.names_in(path))
-        ),
+        directories=tuple(path for path in directories if can_be_removed(path) or _files.names_in(path)),
     )
 
 
-def _links() -> list[str]:
-    """Network interfaces of the collection, after the veth interfaces that connect pods to them."""
+def _find_pod_routes() -> list[str]:
+    subnets = (_files.read_file(SUBNET_FILE) or b"").decode("utf-8", "replace")
+    networks = {"-4": _remains.pod_network(subnets), "-6": _remains.pod_network(subnets, ipv6=True)}
+    routes = []
+    for family, network in networks.items():
+        if network:
+            output = output_of("ip", family, "route", "show", "root", network)
+            routes += _remains.pod_routes(output)
+    return routes
+
+
+def _find_pod_cgroups() -> list[str]:
+    paths = []
+    for pattern in POD_CGROUPS:
+        paths += glob.glob(pattern)
+    return sorted(paths)
+
+
+def _find_pod_namespaces() -> list[str]:
+    names = _files.names_in(_reset_plan.NAMESPACES)
+    return [os.path.join(_reset_plan.NAMESPACES, name) for name in names if name.startswith("cni-")]
+
+
+def _count_our_chains(family: str) -> int:
+    _rules, count = _remains.without_our_rules(output_of(f"{family}-save"))
+    return count
+
+
+def _find_interfaces() -> list[str]:
+    """Return the network interfaces of the collection, after the veth interfaces that connect pods to them."""
     ours = sorted(name for name in os.listdir(INTERFACES) if _remains.is_our_link(name))
-    lower = [
-        name.partition("_")[2]
-        for link in ours
-        for name in _files.names_in(f"{INTERFACES}/{link}")
-        if name.startswith("lower_veth")
-    ]
-    return [*lower, *ours]
+    veths = []
+    for interface in ours:
+        names = _files.names_in(f"{INTERFACES}/{interface}")
+        veths += [name.removeprefix("lower_") for name in names if name.startswith("lower_veth")]
+    return veths + ours
 
 
 def output_of(*arguments: str) -> str:
-    """Output of a program; empty if it is not installed, since nothing can have used it then."""
+    """Return the output of a program.
+
+    The result is empty if it is not installed, since nothing can have used it then.
+    """
     if shutil.which(arguments[0], path=_host.SEARCH_PATH) is None:
         return ""
     return _host.run(arguments).out
@@ -202,20 +241,19 @@ def mountinfo() -> str:
 
 
 def mounted(directories: Iterable[str]) -> list[str]:
-    """Mount points below these directories, the last one first."""
+    """Return the mount points below these directories, the last one first."""
     roots = {os.path.realpath(path) for path in directories}
     return _remains.to_unmount(_remains.mounts(mountinfo()), roots)
 
 
 def pod_processes() -> dict[int, str]:
-    """Processes of pods and of container shims, each with the path of its program."""
-    found = {}
+    """Return the processes of pods and of container shims, each with the path of its program."""
+    processes = {}
     for pid in _processes.every():
         cgroup = (_files.read_file(f"/proc/{pid}/cgroup") or b"").decode("utf-8", "replace")
-        program = _processes.program(pid)
+        binary = _processes.program(pid)
+        is_shim = os.path.basename(binary).startswith(_outdated_pods.SHIMS)
         # A containerd of another product, such as Docker, has its own shim, which must not be killed.
-        if _remains.is_of_pod(cgroup) or (
-            os.path.basename(program).startswith(_outdated_pods.SHIMS) and program in _artifacts_observe.record()
-        ):
-            found[pid] = program
-    return found
+        if _remains.is_of_pod(cgroup) or (is_shim and binary in _artifacts_observe.record()):
+            processes[pid] = binary
+    return processes

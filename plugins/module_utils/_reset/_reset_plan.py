@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: plans the steps that remove everything of the collection from a host.
 
-The plan depends only on what is on the host, and the records are removed last. So the next run finishes a reset that was interrupted.
+The plan depends only on what is on the host, and the records are removed last. So the next run finishes a reset that
+was interrupted.
 """
 
 from __future__ import annotations
@@ -37,7 +38,10 @@ RUNTIME_DATA: Mapping[str, tuple[str, ...]] = {
     "crio": ("/var/lib/crio", "/run/crio"),
     "dockerd": ("/var/lib/docker", "/run/docker", "/var/lib/cri-dockerd"),
 }
-"""More directories with data of pods, by the program that made them. Without this program the data belongs to somebody else, such as to another Docker."""
+"""More directories with data of pods, by the program that made them.
+
+Without this program the data belongs to somebody else, such as to another Docker.
+"""
 
 NETWORK_DATA = "/var/lib/cni"
 
@@ -49,7 +53,8 @@ NAMESPACES = "/run/netns"
 SHARED_DIRECTORIES = (NAMESPACES, "/etc/cni/net.d", "/usr/libexec/kubernetes/kubelet-plugins/volume/exec")
 """Directories that a node uses together with other programs. Files of those programs stay."""
 
-# A running kubelet would restart the pods. A program stops slowly if another one that it needs is already down, so those are stopped last.
+# A running kubelet would restart the pods.
+# A program stops slowly if another one that it needs is already down, so those are stopped last.
 _STOP_FIRST = ("kubelet",)
 _STOP_LAST = (
     "kube-apiserver",
@@ -62,15 +67,29 @@ _STOP_LAST = (
 )
 
 # Directories of every Linux system, besides those directly below the root. They stay even if they are empty.
-_STANDARD = frozenset(
+_STANDARD_DIRECTORIES = frozenset(
     [
-        *(f"/etc/{name}" for name in ("default", "modules-load.d", "ssl", "sysctl.d", "systemd", "systemd/system")),
-        *(f"/etc/{name}" for name in ("NetworkManager", "NetworkManager/conf.d")),
-        *(
-            f"/usr/{name}"
-            for name in ("bin", "lib", "libexec", "local", "local/bin", "local/lib", "local/sbin", "sbin")
-        ),
-        *(f"/var/{name}" for name in ("cache", "lib", "log", "spool", "tmp")),
+        "/etc/default",
+        "/etc/modules-load.d",
+        "/etc/ssl",
+        "/etc/sysctl.d",
+        "/etc/systemd",
+        "/etc/systemd/system",
+        "/etc/NetworkManager",
+        "/etc/NetworkManager/conf.d",
+        "/usr/bin",
+        "/usr/lib",
+        "/usr/libexec",
+        "/usr/local",
+        "/usr/local/bin",
+        "/usr/local/lib",
+        "/usr/local/sbin",
+        "/usr/sbin",
+        "/var/cache",
+        "/var/lib",
+        "/var/log",
+        "/var/spool",
+        "/var/tmp",  # noqa: S108 - nothing is written there
     ]
 )
 
@@ -87,7 +106,8 @@ class Unit:
 
     Attributes:
         name: name of the component.
-        own: whether the collection installed the unit file. If not, the unit belongs to the operating system and keeps running.
+        own: whether the collection installed the unit file. If not, the unit belongs to the operating system and keeps
+            running.
         running: whether it runs.
         enabled: whether it is enabled, and can be disabled.
         stale: whether systemd still lists it as failed, or has loaded a unit file that is gone.
@@ -118,7 +138,8 @@ class Runtime:
         namespaces: files of network namespaces.
         chains: number of chains for each of C(iptables) and C(ip6tables).
         tables: tables of nftables, each as family and name.
-        directories: runtime directories that exist. One that cannot be removed, such as a mount point, is listed only if it is not empty.
+        directories: runtime directories that exist. One that cannot be removed, such as a mount point, is listed only
+            if it is not empty.
     """
 
     processes: int = 0
@@ -169,25 +190,24 @@ class ResetStep:
     details: str = ""
 
     def __str__(self) -> str:
-        return f"{self.verb} {self.target}" + (f" ({self.details})" if self.details else "")
+        if self.details:
+            return f"{self.verb} {self.target} ({self.details})"
+        return f"{self.verb} {self.target}"
 
 
 def plan(observed: Observed, *, delete_data: bool) -> list[ResetStep]:
-    """All steps in their order; empty if nothing of the collection is left."""
+    """Return all steps in their order. The result is empty if nothing of the collection is left."""
     files = [*observed.files, *leftovers(observed.entries, observed.files)]
-    steps = [*_stop(observed.units), *_remove_pod_remains(observed.runtime)]
+    steps = [*_plan_stop_and_disable(observed.units), *_plan_pod_cleanup(observed.runtime)]
     steps += [ResetStep("remove", path) for path in files]
-    if any(unit.stale or unit.running or unit.enabled for unit in observed.units if unit.own) or _touches_systemd(
-        files
-    ):
+    has_loaded_units = any(unit.stale or unit.running or unit.enabled for unit in observed.units if unit.own)
+    if has_loaded_units or _touches_systemd(files):
         steps.append(ResetStep("reload", "systemd"))
     steps += [ResetStep("clear", path) for path in observed.runtime.directories]
     data_verb = "delete" if delete_data else "back up"
     steps += [ResetStep(data_verb, path) for path in observed.data]
-    steps += [
-        ResetStep("remove directory", path)
-        for path in emptied(observed.entries, _removed_paths(observed, delete_data=delete_data))
-    ]
+    removed = _list_removed_paths(observed, delete_data=delete_data)
+    steps += [ResetStep("remove directory", path) for path in emptied(observed.entries, removed)]
     steps += [ResetStep("remove user", name) for name in observed.users]
     if observed.records:
         steps.append(ResetStep("remove records in", observed.state_directory))
@@ -197,57 +217,72 @@ def plan(observed: Observed, *, delete_data: bool) -> list[ResetStep]:
 
 
 def plan_pods(observed: Observed) -> list[ResetStep]:
-    """Steps that end all pods of a node, so that they start again with another container runtime or subnet. Volumes and images stay.
+    """Return the steps that end all pods of a node, so that they start again with another container runtime or subnet.
 
-    The old runtime is stopped last. So if the run is interrupted before, the next one finds it running, and repeats these steps.
+    Volumes and images stay.
+
+    The old runtime is stopped last. So if the run is interrupted before, the next one finds it running, and repeats
+    these steps.
     """
     running = [unit for unit in observed.units if unit.own and unit.running and unit.name in NODE_COMPONENTS]
-    stops = [ResetStep("stop", unit.service) for unit in sorted(running, key=stop_rank)]
-    last = [f"{name}.service" for name in RUNTIMES]
+    running.sort(key=stop_rank)
     # kubelet uses the volumes again that it has mounted.
     mounts = tuple(path for path in observed.runtime.mounts if not path.startswith("/var/lib/kubelet/"))
-    return [
-        *(step for step in stops if step.target not in last),
-        *_remove_pod_remains(dataclasses.replace(observed.runtime, mounts=mounts)),
-        *(ResetStep("clear", path) for path in observed.runtime.directories if path in (NETWORK_DATA, SUBNET_DATA)),
-        *(step for step in stops if step.target in last),
-    ]
+
+    steps = [ResetStep("stop", unit.service) for unit in running if unit.name not in RUNTIMES]
+    steps += _plan_pod_cleanup(dataclasses.replace(observed.runtime, mounts=mounts))
+    steps += _plan_network_cleanup(observed.runtime)
+    steps += [ResetStep("stop", unit.service) for unit in running if unit.name in RUNTIMES]
+    return steps
 
 
 def plan_rebuild(observed: Observed, *, directories: Iterable[str], mounts: Sequence[str]) -> list[ResetStep]:
-    """Steps after which the container runtime starts without data. C(mounts) are those inside its data, so volumes stay mounted."""
+    """Return the steps after which the container runtime starts without data.
+
+    C(mounts) are those inside its data, so volumes stay mounted.
+    """
     # Once it is stopped, container-images imports the archives again with the next start of the node.
     units = [unit for unit in observed.units if unit.own and unit.name in (*NODE_COMPONENTS, "container-images")]
-    return [
-        *(ResetStep("stop", unit.service) for unit in sorted(units, key=stop_rank) if unit.running),
-        *_remove_pod_remains(dataclasses.replace(observed.runtime, mounts=tuple(mounts))),
-        # A Docker that has crashed leaves its containerd running, with the old database open.
-        *(ResetStep("kill what is left of", unit.service) for unit in units if unit.name in RUNTIMES),
-        *(ResetStep("clear", path) for path in observed.runtime.directories if path in (NETWORK_DATA, SUBNET_DATA)),
-        *(ResetStep("move aside the runtime data in", directory) for directory in directories),
-    ]
+    steps = [ResetStep("stop", unit.service) for unit in sorted(units, key=stop_rank) if unit.running]
+    steps += _plan_pod_cleanup(dataclasses.replace(observed.runtime, mounts=tuple(mounts)))
+    # A Docker that has crashed leaves its containerd running, with the old database open.
+    steps += [ResetStep("kill what is left of", unit.service) for unit in units if unit.name in RUNTIMES]
+    steps += _plan_network_cleanup(observed.runtime)
+    steps += [ResetStep("move aside the runtime data in", directory) for directory in directories]
+    return steps
+
+
+def _plan_network_cleanup(runtime: Runtime) -> list[ResetStep]:
+    return [ResetStep("clear", path) for path in runtime.directories if path in (NETWORK_DATA, SUBNET_DATA)]
 
 
 def foreign(observed: Observed) -> dict[str, list[str]]:
-    """For each directory of the collection, the names that do not belong to the collection. They stay."""
-    gone = {*_removed_paths(observed, delete_data=True), *observed.entries}
-    found = {
-        directory: [name for name in names if posixpath.join(directory, name) not in gone and ".backup-" not in name]
-        for directory, names in observed.entries.items()
-        if directory not in SHARED_DIRECTORIES and directory not in observed.data
-    }
-    return {directory: names for directory, names in found.items() if names}
+    """Return the names in each directory of the collection that do not belong to it. They stay."""
+    ours = {*_list_removed_paths(observed, delete_data=True), *observed.entries}
+    names_by_directory = {}
+    for directory, names in observed.entries.items():
+        if directory in SHARED_DIRECTORIES or directory in observed.data:
+            continue
+        others = [name for name in names if posixpath.join(directory, name) not in ours and ".backup-" not in name]
+        if others:
+            names_by_directory[directory] = others
+    return names_by_directory
 
 
-def _removed_paths(observed: Observed, *, delete_data: bool) -> list[str]:
-    files = [*observed.files, *leftovers(observed.entries, observed.files)]
-    runtime = [*observed.runtime.namespaces, *observed.runtime.directories]
-    return [*files, *runtime, *(observed.data if delete_data else ())]
+def _list_removed_paths(observed: Observed, *, delete_data: bool) -> list[str]:
+    paths = list(observed.files)
+    paths += leftovers(observed.entries, observed.files)
+    paths += observed.runtime.namespaces
+    paths += observed.runtime.directories
+    if delete_data:
+        paths += observed.data
+    return paths
 
 
-def _stop(units: Sequence[Unit]) -> list[ResetStep]:
+def _plan_stop_and_disable(units: Sequence[Unit]) -> list[ResetStep]:
     steps = []
-    for unit in sorted((unit for unit in units if unit.own), key=stop_rank):
+    own_units = [unit for unit in units if unit.own]
+    for unit in sorted(own_units, key=stop_rank):
         if unit.running:
             steps.append(ResetStep("stop", unit.service))
         if unit.enabled:
@@ -256,14 +291,22 @@ def _stop(units: Sequence[Unit]) -> list[ResetStep]:
 
 
 def stop_rank(unit: Unit) -> tuple[int, str]:
+    """Return the key that sorts units into the order in which they are stopped."""
+    if unit.name in _STOP_FIRST:
+        return 0, unit.name
     if unit.name in _STOP_LAST:
         return 2 + _STOP_LAST.index(unit.name), unit.name
-    return (0 if unit.name in _STOP_FIRST else 1), unit.name
+    return 1, unit.name
 
 
-def _remove_pod_remains(runtime: Runtime) -> list[ResetStep]:
-    """Remove what pods have left. The order matters: a process keeps its mounts and cgroup busy, and a route needs its interface."""
-    steps = [ResetStep("end", "the processes of pods", str(runtime.processes))] if runtime.processes else []
+def _plan_pod_cleanup(runtime: Runtime) -> list[ResetStep]:
+    """Remove what pods have left.
+
+    The order matters: a process keeps its mounts and cgroup busy, and a route needs its interface.
+    """
+    steps = []
+    if runtime.processes:
+        steps.append(ResetStep("end", "the processes of pods", str(runtime.processes)))
     if runtime.slice:
         steps.append(ResetStep("stop", "kubepods.slice"))
     steps += [ResetStep("remove cgroup", path) for path in runtime.cgroups]
@@ -279,13 +322,14 @@ def _touches_systemd(files: Iterable[str]) -> bool:
     return any(path.startswith("/etc/systemd/system/") for path in files)
 
 
-# --- files and directories ---------------------------------------------------------------------------------------------
+# --- files and directories --------------------------------------------------------------------------------------------
 
 
 def own_directories(files: Iterable[str], directories: Iterable[str]) -> list[str]:
-    """Directories of the collection: those given, those of its files, and their parents, without standard directories of Linux."""
+    """Return these directories, those of these files, and all their parents, but no standard directory of Linux."""
     found: dict[str, None] = {}
-    for path in [*directories, *(posixpath.dirname(path) for path in files)]:
+    parents = [posixpath.dirname(path) for path in files]
+    for path in [*directories, *parents]:
         while not _is_standard(path) and path not in found:
             found[path] = None
             path = posixpath.dirname(path)
@@ -293,14 +337,14 @@ def own_directories(files: Iterable[str], directories: Iterable[str]) -> list[st
 
 
 def _is_standard(path: str) -> bool:
-    return path.count("/") < 2 or path in _STANDARD
+    return path.count("/") < 2 or path in _STANDARD_DIRECTORIES
 
 
 def leftovers(entries: Mapping[str, Sequence[str]], files: Collection[str]) -> list[str]:
-    """Temporary files of a run that was interrupted while it wrote them."""
-    paths = [
-        posixpath.join(directory, name) for directory, names in entries.items() for name in names if is_leftover(name)
-    ]
+    """Return the temporary files of a run that was interrupted while it wrote them."""
+    paths = []
+    for directory, names in entries.items():
+        paths += [posixpath.join(directory, name) for name in names if is_leftover(name)]
     return [path for path in paths if path not in files]
 
 
@@ -309,17 +353,18 @@ def is_leftover(name: str) -> bool:
 
 
 def emptied(entries: Mapping[str, Sequence[str]], gone: Iterable[str]) -> list[str]:
-    """Directories that are empty once some paths are removed, the deepest first."""
-    removed, found = set(gone), []
+    """Return the directories that are empty once some paths are removed, the deepest first."""
+    removed = set(gone)
+    empty = []
     for directory in sorted(entries, key=lambda path: (-path.count("/"), path)):
         if directory not in removed and all(posixpath.join(directory, name) in removed for name in entries[directory]):
-            found.append(directory)
+            empty.append(directory)
             removed.add(directory)
-    return found
+    return empty
 
 
 def outermost(paths: Iterable[str]) -> list[str]:
-    """The paths that are not inside one of the others."""
+    """Return the paths that are not inside one of the others."""
     chosen: list[str] = []
     for path in sorted(set(paths)):
         if not any(path.startswith(f"{outer}/") for outer in chosen):
@@ -328,7 +373,7 @@ def outermost(paths: Iterable[str]) -> list[str]:
 
 
 def is_data(path: str, *, runtime: Collection[str]) -> bool:
-    """Whether a directory of a component holds data, and not configuration or runtime state of pods."""
+    """Return whether a directory of a component holds data, and not configuration or runtime state of pods."""
     return not path.startswith(("/etc/", "/run/")) and path not in runtime
 
 
@@ -337,5 +382,6 @@ def check_directories(paths: Iterable[str]) -> None:
     for path in paths:
         if not path.startswith("/") or posixpath.normpath(path) != path or _is_standard(path):
             raise ResetError(
-                f"{path!r} cannot be cleared: give the absolute path of a directory that only pods use. Nothing was changed."
+                f"{path!r} cannot be cleared: give the absolute path of a directory that only pods use. "
+                "Nothing was changed."
             )

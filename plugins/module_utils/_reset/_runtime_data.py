@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds the images, containers and databases of a container runtime, and moves them aside.
+"""Private to quorate.kubernetes: moves the images, containers and databases of a container runtime aside.
 
 Its directory is often the largest disk of a node, so users keep volumes there too. Only the runtime's own entries move.
 """
@@ -9,16 +9,18 @@ Its directory is often the largest disk of a node, so users keep volumes there t
 from __future__ import annotations
 
 import glob
+import itertools
 import os
 from collections.abc import Collection, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _settings_file
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 
-_OF_CONTAINERD = ("io.containerd.*", "runc", "tmpmounts")
+_CONTAINERD_ENTRIES = ("io.containerd.*", "runc", "tmpmounts")
 _STORAGE_DRIVERS = ("btrfs", "fuse-overlayfs", "overlay", "overlay2", "vfs", "zfs")
-_OF_CRIO = tuple(driver + part for driver in _STORAGE_DRIVERS for part in ("", "-containers", "-images", "-layers"))
-_OF_DOCKER = (
+_CRIO_SUFFIXES = ("", "-containers", "-images", "-layers")
+_CRIO_ENTRIES = tuple(driver + suffix for driver, suffix in itertools.product(_STORAGE_DRIVERS, _CRIO_SUFFIXES))
+_DOCKER_ENTRIES = (
     *_STORAGE_DRIVERS,
     "buildkit",
     "containerd",
@@ -31,22 +33,22 @@ _OF_DOCKER = (
 
 
 def find(components: Collection[str]) -> dict[str, list[str]]:
-    """The paths with data of these runtimes, by their directory."""
+    """Return the paths with data of these runtimes, by their directory."""
     patterns: dict[str, Sequence[str]] = {}
     if "containerd" in components:
         settings = _settings_file.of_toml(_read("/etc/containerd/config.toml"))
-        patterns[settings.get("state") or "/run/containerd"] = _OF_CONTAINERD
-        patterns[settings.get("root") or "/var/lib/containerd"] = _OF_CONTAINERD
+        patterns[settings.get("state") or "/run/containerd"] = _CONTAINERD_ENTRIES
+        patterns[settings.get("root") or "/var/lib/containerd"] = _CONTAINERD_ENTRIES
     if "crio" in components:
         settings = _settings_file.of_toml(_read("/etc/crio/crio.conf"))
         patterns["/run/crio"] = ("exits", "namespaces")
-        patterns[settings.get("crio.runroot") or "/run/crio/storage"] = _OF_CRIO
-        patterns[settings.get("crio.root") or "/var/lib/crio/storage"] = _OF_CRIO
+        patterns[settings.get("crio.runroot") or "/run/crio/storage"] = _CRIO_ENTRIES
+        patterns[settings.get("crio.root") or "/var/lib/crio/storage"] = _CRIO_ENTRIES
     if "docker" in components:
         settings = _settings_file.of_yaml(_read("/etc/docker/daemon.json"))
         patterns["/var/lib/cri-dockerd"] = ("sandbox",)
         patterns[settings.get("exec-root") or "/run/docker"] = ("containerd", "netns", "runtime-*")
-        patterns[settings.get("data-root") or "/var/lib/docker"] = _OF_DOCKER
+        patterns[settings.get("data-root") or "/var/lib/docker"] = _DOCKER_ENTRIES
     found = {os.path.normpath(directory): _match(directory, names) for directory, names in patterns.items()}
     return {directory: paths for directory, paths in found.items() if paths}
 
@@ -56,11 +58,14 @@ def _read(path: str) -> str:
 
 
 def _match(directory: str, patterns: Sequence[str]) -> list[str]:
-    return sorted(path for pattern in patterns for path in glob.glob(os.path.join(glob.escape(directory), pattern)))
+    paths = []
+    for pattern in patterns:
+        paths += glob.glob(os.path.join(glob.escape(directory), pattern))
+    return sorted(paths)
 
 
 def move_aside(directory: str, paths: Sequence[str]) -> str:
-    """Move paths to a backup copy inside their directory, which may be a mount point. Returns the path of the copy."""
+    """Move paths to a backup copy inside their directory, which may be a mount point. Return the path of the copy."""
     copy = _files.backup_path(directory, folder=directory)
     try:
         os.mkdir(copy, 0o700)
@@ -72,6 +77,7 @@ def move_aside(directory: str, paths: Sequence[str]) -> str:
         _files.sync_directory(directory)
     except OSError as error:
         raise _host.HostError(
-            f"Moving the data in {directory} aside failed: {error}. Nothing was deleted. Correct this, and run the same command again."
+            f"Moving the data in {directory} aside failed: {error}. Nothing was deleted. "
+            "Correct this, and run the same command again."
         ) from error
     return copy

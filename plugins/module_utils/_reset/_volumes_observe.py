@@ -18,37 +18,49 @@ OF_PODS = "pods/*/volumes/kubernetes.io~local-volume/*"
 
 
 def observe(runtime_directories: Iterable[str], storage_directory: str | None) -> list[Volume]:
-    """The local volumes of kubelet's pods, and those of local-path-provisioner, whose directories are named VOLUME_NAMESPACE_CLAIM."""
-    points = [
-        point for path in runtime_directories for point in glob.glob(f"{glob.escape(os.path.realpath(path))}/{OF_PODS}")
-    ]
+    """Return the local volumes of kubelet's pods, and those of local-path-provisioner.
+
+    The provisioner names its directories VOLUME_NAMESPACE_CLAIM.
+    """
+    points = []
+    for path in runtime_directories:
+        directory = glob.escape(os.path.realpath(path))
+        points += glob.glob(f"{directory}/{OF_PODS}")
     sources = _remains.sources(_reset_observe.mountinfo(), points) if points else {}
-    found = {}
+    volumes = {}
     # Mounted ones come last, because only they have a path.
     for point in sorted(points, key=lambda point: point in sources):
         name = os.path.basename(point)
-        found[name] = Volume(name=name, claim="", path=sources.get(point, ""))
+        volumes[name] = Volume(name=name, claim="", path=sources.get(point, ""))
     if storage_directory:
         for entry in _files.names_in(storage_directory):
             name, *claim = entry.split("_")
             if len(claim) == 2:
-                found[name] = Volume(name=name, claim="/".join(claim), path=os.path.join(storage_directory, entry))
-    return [found[name] for name in sorted(found)]
+                volumes[name] = Volume(name=name, claim="/".join(claim), path=os.path.join(storage_directory, entry))
+    return [volumes[name] for name in sorted(volumes)]
 
 
 def inside(directory: str, volumes: Collection[str]) -> list[str]:
-    """The paths below a directory that are one of these volumes. It compares inodes, because a link or a bind mount gives a volume another path."""
-    wanted = set()
+    """Return the paths below a directory that are one of these volumes.
+
+    It compares inodes, because a link or a bind mount gives a volume another path.
+    """
+    volume_inodes = set()
     for path in volumes:
         with contextlib.suppress(OSError, ValueError):
             status = os.stat(path)
-            wanted.add((status.st_dev, status.st_ino))
-    found = []
-    for folder, folders, files in os.walk(directory) if wanted else ():
-        for name in [*folders, *files]:
+            volume_inodes.add((status.st_dev, status.st_ino))
+    if not volume_inodes:
+        return []
+
+    paths = []
+    for parent, subdirectories, files in os.walk(directory):
+        for name in subdirectories + files:
+            path = os.path.join(parent, name)
             with contextlib.suppress(FileNotFoundError):
-                status = os.lstat(path := os.path.join(folder, name))
-                if (status.st_dev, status.st_ino) in wanted:
-                    found.append(path)
-        folders[:] = [name for name in folders if os.path.join(folder, name) not in found]
-    return sorted(found)
+                status = os.lstat(path)
+                if (status.st_dev, status.st_ino) in volume_inodes:
+                    paths.append(path)
+        # Do not descend into volumes.
+        subdirectories[:] = [name for name in subdirectories if os.path.join(parent, name) not in paths]
+    return sorted(paths)
