@@ -129,45 +129,65 @@ LIST_SECONDS = 30
 
 
 def testify(question: Mapping[str, Any]) -> dict[str, Any]:
-    """The answer to a question of C(plugin_utils/_witness/_host_report.py). Of files with secrets it has only digests and the names of keys."""
+    """Answer a question of C(plugin_utils/_witness/_host_report.py).
+
+    Of files with secrets, the answer has only digests and the names of keys.
+    """
     records = _components_observe.read_records()
-    secrets = {path: content for path in question["digests"] if (content := _files.read_file(path))}
-    is_master, server = "kube-apiserver" in records, f"https://127.0.0.1:{question['port']}"
+    digests = _hash_files(question["digests"])
     connection = _client.Connection.of_member(question["endpoints"])
-    balancer = _text(question["balancer"])
-    nodes = (
-        _kubernetes_observe.node_addresses(server, selector=question["nodes"], timeout=LIST_SECONDS)
-        if question["nodes"]
-        else None
-    )
+    balancer = _read_text(question["balancer"])
+    nodes = None
+    if question["nodes"]:
+        server = f"https://127.0.0.1:{question['port']}"
+        nodes = _kubernetes_observe.node_addresses(server, selector=question["nodes"], timeout=LIST_SECONDS)
+    contents = {path: _read_text(path) for path in question["contents"]}
+    encryption_keys = _components_observe.named_keys([question["encryption"]])
+
+    members = None
+    if "etcd" in records:
+        members = _peers_observe.members(connection, expected=question["members"])
+    masters = None
+    if "kube-apiserver" in records:
+        masters = _peers_observe.masters(port=question["port"], balancer=balancer, expected=question["masters"])
+    etcd_client_config = "".join(_read_text(path) for path in question["storage"])
+    endpoints = _peers_observe.endpoints(etcd_client_config, expected=list(question["members"].values()))
+
+    binaries = question["programs"]
+    component_config = "\n".join(_read_text(path) for path in binaries["files"])
     return {
         "components": sorted(records),
-        "contents": {path: _text(path) for path in question["contents"]},
-        "digests": {path: hashlib.sha256(content).hexdigest() for path, content in secrets.items()},
-        "encryption_keys": _components_observe.named_keys([question["encryption"]]),
-        "members": _peers_observe.members(connection, expected=question["members"]) if "etcd" in records else None,
-        "masters": _peers_observe.masters(port=question["port"], balancer=balancer, expected=question["masters"])
-        if is_master
-        else None,
-        "endpoints": _peers_observe.endpoints(
-            "".join(map(_text, question["storage"])), expected=list(question["members"].values())
-        ),
+        "contents": contents,
+        "digests": digests,
+        "encryption_keys": encryption_keys,
+        "members": members,
+        "masters": masters,
+        "endpoints": endpoints,
         "nodes": list(nodes or ()),
-        "versions": _versions.named(
-            "\n".join(map(_text, question["programs"]["files"])), directory=question["programs"]["directory"]
-        ),
+        "versions": _versions.named(component_config, directory=binaries["directory"]),
     }
 
 
-def _text(path: str) -> str:
-    return (_files.read_file(path) or b"")[:LONGEST_FILE].decode("utf-8", "replace")
+def _hash_files(paths: list[str]) -> dict[str, str]:
+    """Return the digest of each file that exists and is not empty."""
+    digests = {}
+    for path in paths:
+        content = _files.read_file(path)
+        if content:
+            digests[path] = hashlib.sha256(content).hexdigest()
+    return digests
+
+
+def _read_text(path: str) -> str:
+    content = _files.read_file(path) or b""
+    return content[:LONGEST_FILE].decode("utf-8", "replace")
 
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(_host.HostError, OSError, prefix="Reading the state of this host failed"):
-        testimony = testify(module.params["question"])
-    module.exit_json(changed=False, testimony=testimony)
+        report = testify(module.params["question"])
+    module.exit_json(changed=False, testimony=report)
 
 
 if __name__ == "__main__":

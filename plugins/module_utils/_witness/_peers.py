@@ -1,14 +1,14 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the members of etcd and the masters whose name or address an inventory does not have."""
+"""Private to quorate.kubernetes: finds etcd members and masters whose name or address the inventory lacks."""
 
 from __future__ import annotations
 
 import re
 import urllib.parse
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from typing import Any
+from typing import TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Member
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
@@ -24,42 +24,59 @@ Probe = Callable[[Sequence[Target]], Iterable[bool]]
 """Says of each address whether its port is open."""
 
 
-def members(listed: Iterable[Member], *, expected: Mapping[str, str], probe: Probe) -> list[dict[str, Any]]:
-    """Learners are left out. They have no vote, and the next run removes one whose join was interrupted."""
-    urls = {
-        one.name or f"{one.identity:x}": urllib.parse.urlsplit(one.peers[0])
-        for one in listed
-        if one.peers and not one.learner
-    }
-    return _others(
-        {name: (url.hostname or "", url.port or 0) for name, url in urls.items()}, expected=expected, probe=probe
-    )
+class UnexpectedPeer(TypedDict):
+    """A member or master that the inventory lacks, or has at another address."""
+
+    name: str
+    address: str
+    runs: bool  # whether its port is open
+
+
+def members(listed: Iterable[Member], *, expected: Mapping[str, str], probe: Probe) -> list[UnexpectedPeer]:
+    """Return the voters that are not among the expected ones, which are addresses by name.
+
+    Learners are left out. They have no vote, and the next run removes one whose join was interrupted.
+    """
+    targets = {}
+    for member in listed:
+        if member.peers and not member.learner:
+            name = member.name or f"{member.identity:x}"
+            url = urllib.parse.urlsplit(member.peers[0])
+            targets[name] = (url.hostname or "", url.port or 0)
+    return _probe_unexpected(targets, expected=expected, probe=probe)
 
 
 def masters(
     nodes: Mapping[str, Target], *, balancer: str, expected: Mapping[str, str], probe: Probe
-) -> list[dict[str, Any]]:
-    """The masters among the Nodes, and in the configuration of the load balancer.
+) -> list[UnexpectedPeer]:
+    """Return the unexpected masters among the Nodes, and in the configuration of the load balancer.
 
-    The API may have the Node of a master that a restore has left behind, and the load balancer a master that was reset. So one that does not run
-    counts only if both know it.
+    The API may have the Node of a master that a restore has left behind, and the load balancer a master that was reset.
+    So a master that does not run counts only if both know it.
     """
-    balanced = {node_name(name): (address, int(port)) for name, address, port in SERVER.findall(balancer)}
-    others = _others({**balanced, **nodes}, expected=expected, probe=probe)
-    return [one for one in others if one["runs"] or one["name"] in balanced.keys() & nodes.keys()]
+    backends = {node_name(name): (address, int(port)) for name, address, port in SERVER.findall(balancer)}
+    known_to_both = backends.keys() & nodes.keys()
+    peers = _probe_unexpected({**backends, **nodes}, expected=expected, probe=probe)
+    return [peer for peer in peers if peer["runs"] or peer["name"] in known_to_both]
 
 
-def endpoints(configuration: str, *, expected: Collection[str], probe: Probe) -> list[dict[str, Any]]:
-    """The running members that an API server uses, at other addresses than the expected ones. Their names are not known."""
-    found = {
-        address: (address, int(port)) for address, port in ENDPOINT.findall(configuration) if address not in expected
-    }
-    return [one for one in _others(found, expected={}, probe=probe) if one["runs"]]
+def endpoints(configuration: str, *, expected: Collection[str], probe: Probe) -> list[UnexpectedPeer]:
+    """Return the running members that an API server uses at unexpected addresses. Their names are not known."""
+    targets = {}
+    for address, port in ENDPOINT.findall(configuration):
+        if address not in expected:
+            targets[address] = (address, int(port))
+    peers = _probe_unexpected(targets, expected={}, probe=probe)
+    return [peer for peer in peers if peer["runs"]]
 
 
-def _others(found: Mapping[str, Target], *, expected: Mapping[str, str], probe: Probe) -> list[dict[str, Any]]:
-    others = {name: target for name, target in found.items() if expected.get(name) != target[0]}
-    return [
-        {"name": name, "address": others[name][0], "runs": runs}
-        for name, runs in zip(others, probe(list(others.values())))
-    ]
+def _probe_unexpected(
+    targets: Mapping[str, Target], *, expected: Mapping[str, str], probe: Probe
+) -> list[UnexpectedPeer]:
+    unexpected = {name: (address, port) for name, (address, port) in targets.items() if expected.get(name) != address}
+    answers = probe(list(unexpected.values()))
+    peers = []
+    for name, is_listening in zip(unexpected, answers):
+        address, _port = unexpected[name]
+        peers.append(UnexpectedPeer(name=name, address=address, runs=is_listening))
+    return peers

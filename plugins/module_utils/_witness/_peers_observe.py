@@ -1,15 +1,17 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: asks etcd and the API for the members and masters of the cluster. It needs no quorum and no running API."""
+"""Private to quorate.kubernetes: asks etcd and the API for the members and masters of the cluster.
+
+It needs no quorum and no running API.
+"""
 
 from __future__ import annotations
 
 import concurrent.futures
-import contextlib
 import socket
 from collections.abc import Collection, Mapping, Sequence
-from typing import Any
+from typing import TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
@@ -17,22 +19,32 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._witness import _peers
 
 
-def members(connection: _client.Connection, *, expected: Mapping[str, str]) -> dict[str, Any] | None:
-    """None if no member answers."""
-    client, is_current = _client.EtcdClient(connection), True
+class PeerObservation(TypedDict):
+    """The unexpected members or masters that a host knows of."""
+
+    is_current: bool  # whether a quorum or the API has answered
+    others: list[_peers.UnexpectedPeer]
+
+
+def members(connection: _client.Connection, *, expected: Mapping[str, str]) -> PeerObservation | None:
+    """Ask etcd for its members, or only the local member if there is no quorum. Return None if none answers."""
+    client = _client.EtcdClient(connection)
+    is_current = True
     try:
         try:
             text = client.control(["member", "list"])
         except _model.NoQuorumError:
-            own, is_current = connection.endpoints[:1], False
-            text = client.control(["member", "list", "--consistency=s"], endpoints=own, timeout=_client.PROBE_SECONDS)
+            is_current = False
+            local = connection.endpoints[:1]
+            text = client.control(["member", "list", "--consistency=s"], endpoints=local, timeout=_client.PROBE_SECONDS)
         listed = _model.parse_members(text).members
     except (_model.EtcdError, _host.HostError):
         return None
     return {"is_current": is_current, "others": _peers.members(listed, expected=expected, probe=_probe)}
 
 
-def masters(*, port: int, balancer: str, expected: Mapping[str, str]) -> dict[str, Any]:
+def masters(*, port: int, balancer: str, expected: Mapping[str, str]) -> PeerObservation:
+    """Ask the local API server for the masters. C(balancer) is the configuration of the load balancer."""
     addresses = _observe.node_addresses(f"https://127.0.0.1:{port}", selector=_peers.MASTER_LABEL)
     nodes = {name: (address, port) for name, address in (addresses or {}).items()}
     return {
@@ -41,17 +53,22 @@ def masters(*, port: int, balancer: str, expected: Mapping[str, str]) -> dict[st
     }
 
 
-def endpoints(configuration: str, *, expected: Collection[str]) -> list[dict[str, Any]]:
+def endpoints(configuration: str, *, expected: Collection[str]) -> list[_peers.UnexpectedPeer]:
+    """Probe the unexpected etcd endpoints in the configuration of an API server."""
     return _peers.endpoints(configuration, expected=expected, probe=_probe)
 
 
 def _probe(targets: Sequence[_peers.Target]) -> list[bool]:
     with concurrent.futures.ThreadPoolExecutor(max_workers=len(targets) or 1) as pool:
-        return list(pool.map(_listens, targets))
+        return list(pool.map(_is_listening, targets))
 
 
-def _listens(target: _peers.Target) -> bool:
-    if target[0]:
-        with contextlib.suppress(OSError), socket.create_connection(target, timeout=_http.ANSWER_SECONDS):
+def _is_listening(target: _peers.Target) -> bool:
+    address, _port = target
+    if not address:
+        return False
+    try:
+        with socket.create_connection(target, timeout=_http.ANSWER_SECONDS):
             return True
-    return False
+    except OSError:
+        return False

@@ -9,5 +9,9 @@ import re
 
 
 def named(text: str, *, directory: str) -> list[str]:
-    """PACKAGE/VERSION of each directory of binaries that a unit or a configuration names. Former versions stay on the disk, but not in these files."""
-    return sorted(set(re.findall(rf"{re.escape(directory)}/(\w+/[0-9][0-9A-Za-z.+~-]*)", text)))
+    """Return PACKAGE/VERSION of each directory of binaries that a unit or a configuration names.
+
+    Former versions stay on the disk, but not in these files.
+    """
+    pattern = rf"{re.escape(directory)}/(\w+/[0-9][0-9A-Za-z.+~-]*)"
+    return sorted(set(re.findall(pattern, text)))
