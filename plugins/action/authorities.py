@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module authorities. It creates missing authorities on the control node. No host is contacted."""
+"""Action plugin of the module authorities. It creates missing CAs on the control node. No host is contacted."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
@@ -46,7 +47,7 @@ FACT = "pki_authorities"
 
 
 class ActionModule(_base.LocalAction):
-    """Create missing authorities. Fail if hosts have certificates of a missing one."""
+    """Create missing CAs. Fail if hosts have certificates of a missing one."""
 
     ARGUMENT_SPEC = ARGUMENT_SPEC
     ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError, _record.RecordError)
@@ -57,56 +58,91 @@ class ActionModule(_base.LocalAction):
             passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"]
         )
         observed = _observation.of_hosts(arguments["hosts"], task_vars["hostvars"], run=_observation.run_of(task_vars))
-        topology, known = _cluster_topology.find(task_vars), _cluster_topology.hosts_of(task_vars)
+        topology = _cluster_topology.find(task_vars)
+        cluster_hosts = _cluster_topology.hosts_of(task_vars)
         pools = topology.get("pools", {}) if topology else {}
         maker = _authority_apply.AuthorityMaker(store, settings, pools=bool(pools))
-        if topology and (moved := _moved_members.problem(topology, observed)):
-            return {"failed": True, "msg": moved}
-        hosts = {name: one.get("certificates") for name, one in observed.items()}
-        _foreign_certificates.refuse(store, {name: certificates or {} for name, certificates in hosts.items()})
-        denials = _bans.find(task_vars, store)
-        denials.refuse([host["name"] for host in known.values()] if denials.unrecorded else ())
+        apply = not self._task.check_mode
+
+        address_problem = _moved_members.problem(topology, observed) if topology else ""
+        if address_problem:
+            return {"failed": True, "msg": address_problem}
+        certificates = {name: observation.get("certificates") for name, observation in observed.items()}
+        _foreign_certificates.refuse(store, {name: entries or {} for name, entries in certificates.items()})
+        bans = _bans.find(task_vars, store)
+        names_to_check = [host["name"] for host in cluster_hosts.values()] if bans.unrecorded else []
+        bans.refuse(names_to_check)
         warnings = maker.check()
         if not arguments["restores"]:
-            warnings += _folder_owners.check_authorities(
-                store, task_vars, observed, kubeconfig=arguments["kubeconfig"] or ""
-            )
+            kubeconfig = arguments["kubeconfig"] or ""
+            warnings += _folder_owners.check_authorities(store, task_vars, observed, kubeconfig=kubeconfig)
+
         steps = maker.steps()
         if steps:
-            _authority_apply.refuse_lost(maker, store, hosts)
+            _authority_apply.refuse_lost(maker, store, certificates)
             _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
-        # Before the keys, because a cluster with keys and without a record has the narrow pod network.
-        recorded = _scale_record.record(store, topology, apply=not self._task.check_mode) if topology else []
-        if not self._task.check_mode:
-            steps = maker.carry_out() if steps else steps
+
+        changes: list[str] = []
+        if topology:
+            # Before the keys, because a cluster with keys and without a record has the narrow pod network.
+            changes += _scale_record.record(store, topology, apply=apply)
+        if apply:
+            if steps:
+                steps = maker.carry_out()
             _folder_owners.claim_authorities(store, task_vars)
-        warnings += denials.record(apply=not self._task.check_mode)
-        members = {name: one for name, one in observed.items() if name in known}
-        cut_off = _rotation_repair.find(store, topology, members) if topology else []
-        repair = _rotation_repair.plan(_rotation.Rotation(store, settings), cut_off)
-        for step in () if self._task.check_mode else repair.steps.values():
-            step.do()
+        changes += [step.description for step in steps]
+        warnings += bans.record(apply=apply)
+
+        cluster_observations = {name: observation for name, observation in observed.items() if name in cluster_hosts}
+        repair = self._repair_rotation(store, settings, topology, cluster_observations)
         _memory.refresh_pki(store)
-        if own := [*recorded, *(step.words for step in steps)]:
-            self.notes.add(kind="folder", name=store.directory, action="write", details=own, host=_journal.CONTROL_NODE)
-        # It shows in no change of a host, but it is drift.
+        self._note_changes(store, changes, repair)
+        warnings += repair.warnings
+        if repair.downtime:
+            warnings.append(repair.downtime)
+
+        plan = changes + [step.description for step in repair.steps.values()]
+        result = {
+            "changed": bool(plan),
+            "plan": plan,
+            "diff": _diff.of_plan(plan),
+            "ansible_facts": {FACT: _build_facts(store, pools)},
+        }
+        if warnings:
+            result["warnings"] = warnings
+        return result
+
+    def _repair_rotation(
+        self,
+        store: _authority.AuthorityStore,
+        settings: _authority_apply.Settings,
+        topology: _cluster_topology.Topology | None,
+        observations: Mapping[str, Observation],
+    ) -> _rotation_repair.Repair:
+        """Cross-sign a CA again if etcd members or API servers have missed its rotation."""
+        cut_off = _rotation_repair.find(store, topology, observations) if topology else []
+        repair = _rotation_repair.plan(_rotation.Rotation(store, settings), cut_off)
+        if not self._task.check_mode:
+            for step in repair.steps.values():
+                step.do()
+        return repair
+
+    def _note_changes(
+        self, store: _authority.AuthorityStore, changes: list[str], repair: _rotation_repair.Repair
+    ) -> None:
+        if changes:
+            self.notes.add(
+                kind="folder", name=store.directory, action="write", details=changes, host=_journal.CONTROL_NODE
+            )
+        # A repair shows in no change of a host, but it is drift.
         for name in repair.steps:
             self.notes.add(
                 kind="authority", name=name, action="cross_sign", content=store.trusted(name), host=_journal.CLUSTER
             )
-        warnings += filter(None, [*repair.warnings, repair.downtime])
-        words = [*own, *(step.words for step in repair.steps.values())]
-        return {
-            "changed": bool(words),
-            "plan": words,
-            "diff": _diff.of_plan(words),
-            "ansible_facts": {FACT: _facts(store, pools)},
-            **({"warnings": warnings} if warnings else {}),
-        }
 
 
-def _facts(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) -> dict[str, Any]:
-    """Public data of the authorities for the roles. In check mode, values are empty if an authority does not exist yet."""
+def _build_facts(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) -> dict[str, Any]:
+    """Return the public data of the CAs for the roles. In check mode, values are empty if a CA does not exist yet."""
     facts: dict[str, Any] = {}
     for authority in _model.AUTHORITIES:
         issuer = store.issuer(authority)

@@ -39,14 +39,17 @@ class RemoteError(Exception):
 
 
 class ActionModule(_host_action.HostAction):
-    """Plan from the facts of the host. Let the host create signing requests, sign them, and let the host install the result."""
+    """Plan from the facts of the host.
+
+    Let the host create signing requests, sign them, and let the host install the result.
+    """
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {}
         arguments = _arguments.validate(self, _certificate_plan.ARGUMENT_SPEC)
         self._executions = 0
         try:
-            result.update(self._work(arguments, task_vars))
+            result.update(self._ensure_certificates(arguments, task_vars))
         except RemoteError as error:
             result.update(error.result)
         except (_model.CertificateError, _authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
@@ -58,86 +61,97 @@ class ActionModule(_host_action.HostAction):
             result["ansible_facts"][_observation.FACT]["certificates"] = result["observation"]["certificates"]
         return result
 
-    def _work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _ensure_certificates(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         certificates, trust = _model.parse(arguments["certificates"], arguments["trust"])
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
-        observation, contacted = self._observation([*certificates, *trust], task_vars)
+        observation, contacted = self._observe([*certificates, *trust], task_vars)
         _foreign_certificates.refuse(store, {task_vars.get("inventory_hostname", ""): observation["certificates"]})
-        plan = _certificate_plan.Planner(
+
+        planner = _certificate_plan.Planner(
             store, observation, renew_before_days=arguments["renew_before_days"], renew=arguments["renew"]
         )
-        retired = (
-            []
-            if arguments["renew_only"]
-            else _certificate_plan.select_retired(arguments["retired"], in_use=[*certificates, *trust])
-        )
-        retiring = [f"retire {path}: it is no longer in use" for path in retired if path in observation["certificates"]]
         if arguments["renew_only"]:
-            renewals = [renewal for renewal in map(plan.plan_renewal, certificates) if renewal]
-            certificates, trust, steps = tuple(one for one, _step in renewals), (), [step for _one, step in renewals]
+            changes = _plan_renewals(planner, certificates)
         else:
-            steps = plan.plan_steps(certificates, trust)
-        known = {"observation": observation} if contacted else {}
-        if not steps and not retiring:
-            return {"changed": False, "plan": [], **known}
-        signing = {c.path: c for c in certificates if any(step.signs and step.path == c.path for step in steps)}
-        if signing:
+            retired = _certificate_plan.select_retired(arguments["retired"], in_use=[*certificates, *trust])
+            changes = Wanted(certificates, trust, planner.plan_steps(certificates, trust), retired)
+        newly_retired = [path for path in changes.retired if path in observation["certificates"]]
+        plan = [str(step) for step in changes.steps]
+        plan += [f"retire {path}: it is no longer in use" for path in newly_retired]
+
+        result: dict[str, Any] = {"changed": bool(plan), "plan": plan}
+        if contacted:
+            result["observation"] = observation
+        if not plan:
+            return result
+
+        self._check_signing(changes, store, task_vars)
+        result["diff"] = _diff.of_plan(plan)
+        if not self._task.check_mode:
+            result.update(self._apply(changes, store, task_vars))
+        elif not self.notes.only_compares:
+            result["observation"] = _observation.merged(observation, {"files": _predict_bundle_files(changes, store)})
+        _note_changes(self.notes, changes, store, retired=newly_retired)
+        return result
+
+    def _check_signing(self, changes: Wanted, store: _authority.AuthorityStore, task_vars: dict[str, Any]) -> None:
+        """Fail before the first change if the host may not get certificates, or if a CA cannot sign."""
+        authorities = {certificate.authority for certificate, step in changes.certificates_with_steps() if step.signs}
+        if authorities:
             _refuse_expelled(store, task_vars)
-        for authority in sorted({certificate.authority for certificate in signing.values()}):
-            # In check mode on a new cluster the authorities do not exist yet, and nothing is signed.
+        for authority in sorted(authorities):
+            # In check mode on a new cluster the CAs do not exist yet, and nothing is signed.
             if store.exists(authority) or not self._task.check_mode:
                 store.check_signer(authority)
-        words = [*map(str, steps), *retiring]
-        report = {"changed": True, "plan": words, "diff": _diff.of_plan(words), **known}
-        wanted = Wanted(certificates, trust, steps, retired)
-        if not self._task.check_mode:
-            report.update(self._apply(wanted, store, task_vars))
-        elif not self.notes.only_compares:
-            report["observation"] = _observation.merged(observation, {"files": _predicted(wanted, store)})
-        _note(self.notes, wanted, store, retired=[path for path in retired if path in observation["certificates"]])
-        return report
 
-    def _observation(self, wanted: Sequence[Any], task_vars: dict[str, Any]) -> tuple[Observation, bool]:
-        """The state of the certificates, and whether the host had to be contacted for it. The fact is used if it has all files."""
+    def _observe(self, wanted: Sequence[Any], task_vars: dict[str, Any]) -> tuple[Observation, bool]:
+        """Return the state of the certificates, and whether the host had to be contacted for it.
+
+        The fact is used if it has all files.
+        """
         fact = _observation.current(task_vars)
-        certificates, files = fact.get("certificates"), fact.get("files")
+        certificates = fact.get("certificates")
+        files = fact.get("files")
         if certificates is not None and files is not None:
-            paths = [path for entry in wanted if entry.path in certificates for path in (entry.path, entry.key)]
+            paths = []
+            for entry in wanted:
+                if entry.path in certificates:
+                    paths += [entry.path, entry.key]
             if all(path in files for path in paths):
                 return {"certificates": certificates, "files": files}, False
-        return self._remote({"state": "observed"}, task_vars)["observation"], True
+        return self._run_module({"state": "observed"}, task_vars)["observation"], True
 
-    def _apply(self, wanted: Wanted, store: _authority.AuthorityStore, task_vars: dict[str, Any]) -> dict[str, Any]:
-        signing = [(certificate, step) for certificate, step in wanted.certificates_with_steps() if step.signs]
-        signed: dict[str, dict[str, Any]] = {}
-        if signing:
-            asked = [{**_sent(certificate), "rekey": step.rekey} for certificate, step in signing]
-            requests = self._remote({"state": "requested", "certificates": asked}, task_vars)["requests"]
-            signed = {
-                certificate.path: _sign(store, certificate, requests[certificate.path])
-                for certificate, _step in signing
-            }
-        installed = self._remote(
-            {
-                "state": "present",
-                "certificates": [
-                    {**_sent(certificate), **signed.get(certificate.path, {})}
-                    for certificate, _step in wanted.certificates_with_steps()
-                ],
-                "trust": [
-                    {**_sent(bundle), "content": _certificate_plan.build_trust_bundle(store, bundle)}
-                    for bundle in wanted.trust_with_steps()
-                ],
-                "retired": list(wanted.retired),
-            },
-            task_vars,
-        )
+    def _apply(self, changes: Wanted, store: _authority.AuthorityStore, task_vars: dict[str, Any]) -> dict[str, Any]:
+        signed = self._request_and_sign(changes, store, task_vars)
+        certificates = [
+            {**_to_module_argument(certificate), **signed.get(certificate.path, {})}
+            for certificate, _step in changes.certificates_with_steps()
+        ]
+        trust = [
+            {**_to_module_argument(bundle), "content": _certificate_plan.build_trust_bundle(store, bundle)}
+            for bundle in changes.trust_with_steps()
+        ]
+        arguments = {"state": "present", "certificates": certificates, "trust": trust, "retired": list(changes.retired)}
+        installed = self._run_module(arguments, task_vars)
         return {
             "observation": installed["observation"],
-            "signed": {path: _signed_summary(entry["content"]) for path, entry in signed.items()},
+            "signed": {path: _summarize_certificate(entry["content"]) for path, entry in signed.items()},
         }
 
-    def _remote(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _request_and_sign(
+        self, changes: Wanted, store: _authority.AuthorityStore, task_vars: dict[str, Any]
+    ) -> dict[str, dict[str, Any]]:
+        """Fetch signing requests from the host. Return the signed certificates by path."""
+        to_sign = [(certificate, step) for certificate, step in changes.certificates_with_steps() if step.signs]
+        if not to_sign:
+            return {}
+        certificates = [{**_to_module_argument(certificate), "rekey": step.rekey} for certificate, step in to_sign]
+        requests = self._run_module({"state": "requested", "certificates": certificates}, task_vars)["requests"]
+        return {
+            certificate.path: _sign(store, certificate, requests[certificate.path]) for certificate, _step in to_sign
+        }
+
+    def _run_module(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         self._executions += 1
         result: dict[str, Any] = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
         if result.get("failed") or result.get("unreachable"):
@@ -147,7 +161,7 @@ class ActionModule(_host_action.HostAction):
 
 @dataclasses.dataclass(frozen=True)
 class Wanted:
-    """The wanted certificates and bundles of a host, with the planned steps, and the paths of those that it no longer uses."""
+    """The wanted certificates and bundles of a host, the planned steps, and the paths that it no longer uses."""
 
     certificates: Sequence[_model.Certificate]
     trust: Sequence[_model.Trust]
@@ -166,21 +180,44 @@ class Wanted:
 
 
 def _refuse_expelled(store: _authority.AuthorityStore, task_vars: Mapping[str, Any]) -> None:
-    """The check of the module authorities, which renew_certificates does not run."""
-    host, hosts = task_vars.get("inventory_hostname", ""), _cluster_topology.hosts_of(task_vars)
-    _bans.find(task_vars, store).refuse([hosts[host].get("name", host) if host in hosts else host])
+    """Fail if the host is banned. The module authorities checks this too, but renew_certificates does not run it."""
+    name = task_vars.get("inventory_hostname", "")
+    hosts = _cluster_topology.hosts_of(task_vars)
+    if name in hosts:
+        name = hosts[name].get("name", name)
+    _bans.find(task_vars, store).refuse([name])
 
 
-def _note(notes: _journal.Notes, wanted: Wanted, store: _authority.AuthorityStore, *, retired: Sequence[str]) -> None:
-    bundles = {bundle.path: _certificate_plan.build_trust_bundle(store, bundle) for bundle in wanted.trust_with_steps()}
-    contents = {
-        **{
-            one.path: [_sent(one), store.trusted(one.authority), step.rekey]
-            for one, step in wanted.certificates_with_steps()
-        },
-        **{one.path: [_sent(one), bundles[one.path]] for one in wanted.trust_with_steps()},
+def _plan_renewals(planner: _certificate_plan.Planner, certificates: Sequence[_model.Certificate]) -> Wanted:
+    """Plan only renewals. The certificates keep the names that they have on the host."""
+    renewed = []
+    steps = []
+    for certificate in certificates:
+        renewal = planner.plan_renewal(certificate)
+        if renewal:
+            installed, step = renewal
+            renewed.append(installed)
+            steps.append(step)
+    return Wanted(renewed, trust=(), steps=steps, retired=())
+
+
+def _note_changes(
+    notes: _journal.Notes, changes: Wanted, store: _authority.AuthorityStore, *, retired: Sequence[str]
+) -> None:
+    """Add the changes to the journal, and the new digests of bundles to the preview."""
+    bundles = {
+        bundle.path: _certificate_plan.build_trust_bundle(store, bundle) for bundle in changes.trust_with_steps()
     }
-    for step in wanted.steps:
+    contents: dict[str, list[Any]] = {}
+    for certificate, step in changes.certificates_with_steps():
+        contents[certificate.path] = [
+            _to_module_argument(certificate),
+            store.trusted(certificate.authority),
+            step.rekey,
+        ]
+    for bundle in changes.trust_with_steps():
+        contents[bundle.path] = [_to_module_argument(bundle), bundles[bundle.path]]
+    for step in changes.steps:
         notes.add(
             kind="certificate", name=step.path, action=step.verb, content=contents[step.path], details=step.reasons
         )
@@ -189,37 +226,41 @@ def _note(notes: _journal.Notes, wanted: Wanted, store: _authority.AuthorityStor
     _preview.predict(notes.task, {path: hashlib.sha256(text.encode()).hexdigest() for path, text in bundles.items()})
 
 
-def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, File | None]:
-    """The expected state of changed bundles in check mode, so that restarts are predicted. Skips authorities that do not exist yet."""
-    bundles = [
-        bundle
-        for bundle in wanted.trust_with_steps()
-        if all(store.exists(authority) for authority in bundle.authorities)
-    ]
-    return {
-        bundle.path: {
-            "digest": hashlib.sha256(_certificate_plan.build_trust_bundle(store, bundle).encode()).hexdigest(),
+def _predict_bundle_files(changes: Wanted, store: _authority.AuthorityStore) -> dict[str, File | None]:
+    """Return the expected state of changed bundles in check mode, so that restarts are predicted.
+
+    Skips CAs that do not exist yet.
+    """
+    files: dict[str, File | None] = {}
+    for bundle in changes.trust_with_steps():
+        if not all(store.exists(authority) for authority in bundle.authorities):
+            continue
+        content = _certificate_plan.build_trust_bundle(store, bundle)
+        files[bundle.path] = {
+            "digest": hashlib.sha256(content.encode()).hexdigest(),
             "mode": bundle.mode,
             "owner": bundle.owner,
             "group": bundle.group,
             "changed": time.time(),
         }
-        for bundle in bundles
-    }
+    return files
 
 
 def _sign(
     store: _authority.AuthorityStore, certificate: _model.Certificate, request: Mapping[str, Any]
 ) -> dict[str, Any]:
-    """Sign a certificate and return what the host has to install. Only the public key is taken from the request, never the names."""
+    """Sign a certificate and return what the host has to install.
+
+    Only the public key is taken from the request, never the names.
+    """
     try:
         public_key = _x509.read_request(request["pem"]).public_key()
     except _x509.X509Error as error:
         raise _x509.X509Error(f"Signing {certificate.path} failed: {error}.") from None
     if _x509.key_type_of(public_key) != certificate.key_type:
         raise _x509.X509Error(
-            f"Signing {certificate.path} failed: its key is of the type {_x509.key_type_of(public_key)}, but {certificate.key_type} is wanted. "
-            f"Remove {certificate.key} on the host and run again."
+            f"Signing {certificate.path} failed: its key is of the type {_x509.key_type_of(public_key)}, but "
+            f"{certificate.key_type} is wanted. Remove {certificate.key} on the host and run again."
         )
     subject = _x509.Subject(
         common_name=certificate.common_name,
@@ -234,14 +275,14 @@ def _sign(
     return {"content": content, "public_key": _x509.public_digest(public_key), "rekey": request["new_key"]}
 
 
-def _signed_summary(pem: str) -> dict[str, str]:
-    """Serial number and expiry of a signed certificate, for the result."""
+def _summarize_certificate(pem: str) -> dict[str, str]:
+    """Return the serial number and expiry of a signed certificate, for the result."""
     content = _x509.read_content(pem, ())
     return {"serial": content.serial, "not_after": _plan.day(content.not_after)} if content else {}
 
 
-def _sent(entry: Any) -> dict[str, Any]:
-    """A certificate or bundle as plain data for the module."""
+def _to_module_argument(entry: Any) -> dict[str, Any]:
+    """Return a certificate or bundle as plain data for the module."""
     return {
         name: list(value) if isinstance(value, tuple) else value for name, value in dataclasses.asdict(entry).items()
     }

@@ -18,7 +18,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig, _x509
 
 AUTHORITY = "kubernetes"
-OTHER_CLUSTER = "{path} was for another cluster, at {server}. Its content is kept as {backup}. Give each cluster a directory of its own."
+OTHER_CLUSTER = (
+    "{path} was for another cluster, at {server}. Its content is kept as {backup}. "
+    "Give each cluster a directory of its own."
+)
 ARGUMENT_SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
     "server": {"type": "str", "required": True},
@@ -40,7 +43,7 @@ class ActionModule(_base.LocalAction):
 
     ARGUMENT_SPEC = ARGUMENT_SPEC
 
-    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002
         try:
             return self._ensure(arguments)
         except (_authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
@@ -50,7 +53,9 @@ class ActionModule(_base.LocalAction):
         path = os.path.abspath(arguments["path"])
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         wanted, reasons = _plan(arguments, store, path)
-        other = _kubeconfig.other_cluster(wanted, _local.read(path), store.known(AUTHORITY)) if reasons else ""
+        foreign_server = ""
+        if reasons:
+            foreign_server = _kubeconfig.other_cluster(wanted, _local.read(path), store.known(AUTHORITY))
         # Ansible does not read files as inventory whose name ends with .bak.
         backup = f"{path}.backup-{time_stamp()}.bak"
         if reasons and not self._task.check_mode:
@@ -58,28 +63,34 @@ class ActionModule(_base.LocalAction):
             # Ansible can run this task for several hosts at once. Only the first one writes the file.
             with _local.locked(store.path(".lock")):
                 wanted, reasons = _plan(arguments, store, path)
-                if reasons and other:
+                if reasons and foreign_server:
                     _local.write_private(backup, _local.read(path) or b"")
                 if reasons:
                     _write(wanted, store, path, days=arguments["days"])
         if reasons:
             self.notes.add(kind="kubeconfig", name=path, action="write", details=reasons, host=_journal.CONTROL_NODE)
+
         plan = [f"write {path}: {'; '.join(reasons)}"] if reasons else []
-        return {
+        is_pending = bool(reasons) and self._task.check_mode
+        not_after = "" if is_pending else _kubeconfig.expiry_day(_local.read(path))
+        result = {
             "changed": bool(plan),
             "plan": plan,
             "diff": _diff.of_plan(plan),
             "path": path,
-            "not_after": "" if reasons and self._task.check_mode else _kubeconfig.expiry_day(_local.read(path)),
-            **({"warnings": [OTHER_CLUSTER.format(path=path, server=other, backup=backup)]} if other else {}),
+            "not_after": not_after,
         }
+        if foreign_server:
+            result["warnings"] = [OTHER_CLUSTER.format(path=path, server=foreign_server, backup=backup)]
+        return result
 
 
 def _plan(
     arguments: Mapping[str, Any], store: _authority.AuthorityStore, path: str
 ) -> tuple[_kubeconfig.Kubeconfig, list[str]]:
-    """The wanted content, and why the file has to be written. Without a reason it is up to date."""
-    wanted, text = _wanted(arguments, store), _local.read(path)
+    """Return the wanted content, and why the file has to be written. Without a reason it is up to date."""
+    wanted = _build_wanted(arguments, store)
+    text = _local.read(path)
     if arguments["keep_server"]:
         wanted = _kubeconfig.with_kept_server(wanted, text)
     options: dict[str, Any] = {
@@ -89,21 +100,25 @@ def _plan(
         "now": time.time(),
     }
     if arguments["renew_only"]:
-        return _kubeconfig.renewal(text, **options) or (wanted, [])
-    found = _kubeconfig.reasons(wanted, text, days=arguments["days"], **options)
-    if not found and _local.mode_of(path) & 0o077:
-        found.append("others can read it")
-    return wanted, found
+        renewal = _kubeconfig.renewal(text, **options)
+        if renewal is None:
+            return wanted, []
+        return renewal
+    reasons = _kubeconfig.reasons(wanted, text, days=arguments["days"], **options)
+    if not reasons and _local.mode_of(path) & 0o077:
+        reasons.append("others can read it")
+    return wanted, reasons
 
 
 def _write(wanted: _kubeconfig.Kubeconfig, store: _authority.AuthorityStore, path: str, *, days: int) -> None:
     pair = store.issue(
         authority=AUTHORITY, common_name=wanted.common_name, organizations=wanted.organizations, minutes=days * 24 * 60
     )
-    _local.write_private(path, _kubeconfig.render(wanted, certificate=pair.certificate, key=pair.key).encode())
+    content = _kubeconfig.render(wanted, certificate=pair.certificate, key=pair.key)
+    _local.write_private(path, content.encode())
 
 
-def _wanted(arguments: Mapping[str, Any], store: _authority.AuthorityStore) -> _kubeconfig.Kubeconfig:
+def _build_wanted(arguments: Mapping[str, Any], store: _authority.AuthorityStore) -> _kubeconfig.Kubeconfig:
     # Convert Ansible's tagged strings, because the YAML writer rejects them.
     return _kubeconfig.Kubeconfig(
         cluster=str(arguments["cluster_name"]),

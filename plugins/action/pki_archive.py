@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module pki_archive. It saves the authorities and keys in an encrypted archive. No host is contacted."""
+"""Action plugin of the module pki_archive. It saves the CAs and keys in an encrypted archive. No host is contacted."""
 
 from __future__ import annotations
 
@@ -32,12 +32,17 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 NO_PASSPHRASE = (
-    "There is no backup of the CAs and keys in {pki_directory}, because keys are never saved without a passphrase. Set pki_archive_passphrase, or copy "
-    "the directory yourself. Without its encryption keys, nobody can read the Secrets in a snapshot."
+    "There is no backup of the CAs and keys in {pki_directory}, because keys are never saved without a passphrase. "
+    "Set pki_archive_passphrase, or copy the directory yourself. "
+    "Without its encryption keys, nobody can read the Secrets in a snapshot."
 )
-INCOMPLETE = "{path} is not a usable backup, because pki lacks {missing}. No archive was deleted. Bring the files back, and run the playbook backup."
+INCOMPLETE = (
+    "{path} is not a usable backup, because pki lacks {missing}. No archive was deleted. "
+    "Bring the files back, and run the playbook backup."
+)
 NOT_OPENED = (
-    "{folder} has old archives that this passphrase does not open: {names}. They are kept, because they may have the only keys of a snapshot. "
+    "{folder} has old archives that this passphrase does not open: {names}. "
+    "They are kept, because they may have the only keys of a snapshot. "
     "Delete them when you no longer keep a snapshot of their time."
 )
 
@@ -48,30 +53,31 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC = ARGUMENT_SPEC
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        folder, name = os.path.split(os.path.abspath(arguments["path"]))
+        directory, name = os.path.split(os.path.abspath(arguments["path"]))
         # The archive stays beside the snapshot.
-        path = os.path.join(
-            _snapshot_files.safe_folder(folder, sources=task_vars.get("ansible_inventory_sources") or []), name
-        )
+        sources = task_vars.get("ansible_inventory_sources") or []
+        path = os.path.join(_snapshot_files.safe_folder(directory, sources=sources), name)
         if not arguments["passphrase"]:
             return {"changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
         try:
             if arguments["confirmed_only"] and not _is_confirmed(arguments["pki_directory"]):
                 return {"changed": False, "plan": [], "removed": []}
-            shared = _folder_owners.claim_backups(os.path.dirname(path), task_vars, apply=not self._task.check_mode)
-            found = self._save(path, {**arguments, "keep": 0} if shared else arguments)
+            sharing_warnings = _folder_owners.claim_backups(
+                os.path.dirname(path), task_vars, apply=not self._task.check_mode
+            )
+            if sharing_warnings:
+                arguments = {**arguments, "keep": 0}
+            result = self._save(path, arguments)
         except (_archive.ArchiveError, _local.LocalError, OSError) as error:
             return {
                 "failed": True,
                 "msg": f"Saving {arguments['pki_directory']} in {path} failed: {error} No archive was deleted.",
             }
-        warnings = [*shared, *found.pop("warnings", ())]
-        return {
-            **found,
-            "path": path,
-            "diff": _diff.of_plan(found["plan"]),
-            **({"warnings": warnings} if warnings else {}),
-        }
+        warnings = sharing_warnings + result.pop("warnings", [])
+        result.update(path=path, diff=_diff.of_plan(result["plan"]))
+        if warnings:
+            result["warnings"] = warnings
+        return result
 
     def _save(self, path: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
         if not _x509.HAS_LIBRARY:
@@ -80,58 +86,78 @@ class ActionModule(_base.LocalAction):
         if not files:
             raise _archive.ArchiveError("The directory is empty. Run site first, or correct pki_directory.")
         if os.path.lexists(path):
-            if _archive.open_archive(_local.read(path) or b"", arguments["passphrase"]) == files:
+            if _read_archive(path, arguments["passphrase"]) == files:
                 return {"changed": False, "plan": [], "removed": []}
             raise _archive.ArchiveError("There is another archive of that name. Choose another name.")
-        folder, new = os.path.split(path)
-        archives = _opened(folder, arguments["passphrase"])
-        if missing := ", ".join(_generations.missing(files)):
-            expired, warnings = [], [INCOMPLETE.format(path=path, missing=missing)]
+
+        directory, new_name = os.path.split(path)
+        archives = _read_archives(directory, arguments["passphrase"])
+        missing = _generations.missing(files)
+        expired = []
+        warnings = []
+        if missing:
+            warnings.append(INCOMPLETE.format(path=path, missing=", ".join(missing)))
         else:
-            expired = _archive.expired([*_names(folder), new], arguments["keep"], new=new)
-            closed = ", ".join(name for name in expired if name not in archives)
-            warnings = [NOT_OPENED.format(folder=folder, names=closed)] if closed else []
+            expired = _archive.expired([*_list_names(directory), new_name], arguments["keep"], new=new_name)
+            unreadable = [name for name in expired if name not in archives]
+            if unreadable:
+                warnings.append(NOT_OPENED.format(folder=directory, names=", ".join(unreadable)))
+
+        pki_passphrase = arguments["pki_passphrase"]
         # Only masters can show that the cluster has returned to older keys.
         if archives and not _memory.read().checked:
-            _refuse_older(
-                files, archives[max(archives)], name=max(archives), pki_passphrase=arguments["pki_passphrase"]
-            )
-        old = _archive.replaceable({**archives, new: files}, among=expired, pki_passphrase=arguments["pki_passphrase"])
+            newest = max(archives)
+            _refuse_older(files, archives[newest], name=newest, pki_passphrase=pki_passphrase)
+
+        to_delete = _archive.replaceable({**archives, new_name: files}, among=expired, pki_passphrase=pki_passphrase)
         if not self._task.check_mode:
             self._write(path, files, arguments["passphrase"])
-            for name in old:
-                os.unlink(os.path.join(folder, name))
-        plan = [f"save {len(files)} files in {path}", *(f"delete {name}" for name in old)]
-        return {"changed": True, "plan": plan, "removed": old, "warnings": warnings}
+            for name in to_delete:
+                os.unlink(os.path.join(directory, name))
+        plan = [f"save {len(files)} files in {path}"]
+        plan += [f"delete {name}" for name in to_delete]
+        return {"changed": True, "plan": plan, "removed": to_delete, "warnings": warnings}
 
     def _write(self, path: str, files: dict[str, bytes], passphrase: str) -> None:
         _local.make_private_directory(os.path.dirname(path))
         _local.write_private(path, _archive.encrypted(files, passphrase))
-        if _archive.open_archive(_local.read(path) or b"", passphrase) != files:
+        if _read_archive(path, passphrase) != files:
             os.unlink(path)
             raise _archive.ArchiveError("The new archive was damaged, so it was deleted. Check the disk.")
 
 
 def _is_confirmed(directory: str) -> bool:
-    """Masters do not have the keys of the CAs, so they cannot tell that one is missing."""
+    """Return whether masters have confirmed the directory, and it is complete.
+
+    Masters do not have the keys of the CAs, so they cannot tell that one is missing.
+    """
     return _memory.read().checked and not _generations.missing(_archive.files_of(directory))
 
 
 def _refuse_older(files: dict[str, bytes], newest: dict[str, bytes], *, name: str, pki_passphrase: str) -> None:
-    if reasons := _generations.behind(_generations.of(files, pki_passphrase), _generations.of(newest, pki_passphrase)):
+    local = _generations.of(files, pki_passphrase)
+    archived = _generations.of(newest, pki_passphrase)
+    reasons = _generations.behind(local, archived)
+    if reasons:
         raise _archive.ArchiveError(
-            f"The directory is older than the archive {name}: {', '.join(reasons)}. Get the current one, or run the playbook backup, which asks the masters."
+            f"The directory is older than the archive {name}: {', '.join(reasons)}. "
+            "Get the current one, or run the playbook backup, which asks the masters."
         )
 
 
-def _opened(folder: str, passphrase: str) -> dict[str, dict[str, bytes]]:
-    """The files of each archive that can be opened."""
-    found = {}
-    for name in filter(_archive.NAME.fullmatch, _names(folder)):
-        with contextlib.suppress(_archive.ArchiveError, _local.LocalError):
-            found[name] = _archive.open_archive(_local.read(os.path.join(folder, name)) or b"", passphrase)
-    return found
+def _read_archives(directory: str, passphrase: str) -> dict[str, dict[str, bytes]]:
+    """Return the files of each archive that can be opened."""
+    archives = {}
+    for name in _list_names(directory):
+        if _archive.NAME.fullmatch(name):
+            with contextlib.suppress(_archive.ArchiveError, _local.LocalError):
+                archives[name] = _read_archive(os.path.join(directory, name), passphrase)
+    return archives
 
 
-def _names(folder: str) -> list[str]:
-    return os.listdir(folder) if os.path.isdir(folder) else []
+def _read_archive(path: str, passphrase: str) -> dict[str, bytes]:
+    return _archive.open_archive(_local.read(path) or b"", passphrase)
+
+
+def _list_names(directory: str) -> list[str]:
+    return os.listdir(directory) if os.path.isdir(directory) else []

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
@@ -45,9 +45,10 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 UNLINKED = (
-    "The new CA is not used yet, because the old Kubernetes CA has not signed it: it is not allowed to sign CAs, or its key is not here. Clients that trust "
-    "only the old CA would reject the API servers. Restart all workloads that use the API, write new kubeconfigs for all users, and run this playbook again "
-    "with -e rotate_ignore_outdated_clients=true"
+    "The new CA is not used yet, because the old Kubernetes CA has not signed it: it is not allowed to sign CAs, "
+    "or its key is not here. Clients that trust only the old CA would reject the API servers. Restart all "
+    "workloads that use the API, write new kubeconfigs for all users, and run this playbook again with -e "
+    "rotate_ignore_outdated_clients=true"
 )
 
 RENEW_TOKENS = (
@@ -57,153 +58,201 @@ RENEW_TOKENS = (
 
 
 class ActionModule(_base.LocalAction):
-    """Carry out one stage for the authorities and keys whose next stage it is."""
+    """Carry out one stage for the CAs and keys whose next stage it is."""
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC = ARGUMENT_SPEC
     ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
-        observed = _observation.of_hosts(topology["in_use"], hostvars, run=topology["run"])
-        # A host that was lost later still has the observation of an earlier stage.
-        if missing := [
-            host for host, one in observed.items() if not one or host not in task_vars["ansible_play_hosts"]
-        ]:
-            raise _authority.AuthorityError(
-                f"The rotation stops here, because {show_hosts(missing)} could not be observed. A host that misses a stage of the rotation is cut off from "
-                "the cluster. Start it, or remove it with the playbook remove, and leave out --limit."
-            )
+        topology = _cluster_topology.of(task_vars)
+        observed = _get_all_observations(topology, task_vars)
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
-        # Before the first change: for an expired CA in an outdated copy, the run would stop a healthy etcd. The module authorities warns later.
-        _foreign_certificates.refuse(store, {host: one.get("certificates") or {} for host, one in observed.items()})
-        _folder_owners.check_authorities(store, task_vars, observed)
-        _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
+        _check_directory(store, observed, task_vars, allow_workspace=arguments["allow_workspace"])
         settings = _authority_apply.Settings(
             passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"]
         )
-        rotation = _rotation.Rotation(store, settings, expired=_without_renewal(store, observed.values()))
+        rotation = _rotation.Rotation(store, settings, expired=_find_unrenewable_cas(store, observed.values()))
+
+        stage = arguments["stage"]
         # New pools get their CA later in this run.
         has_pools = bool(topology.get("pools")) and store.exists(_model.POOLS)
-        stage, names = arguments["stage"], [name for name in arguments["names"] if name != _model.POOLS or has_pools]
+        names = [name for name in arguments["names"] if name != _model.POOLS or has_pools]
         cut_off = _rotation_repair.find(store, topology, observed) if stage == _rotation.ADD else []
-        repair = self._repair(_rotation_repair.plan(rotation, cut_off), accept_downtime=arguments["accept_downtime"])
-        due = (
-            rotation.ending(names)
-            if stage == END
-            else rotation.due([name for name in names if name not in repair.steps], stage)
-        )
-        postponed = ""
-        # The stage add takes nothing away from a host.
-        checked = [] if stage == _rotation.ADD else due
-        behind = _rotation_progress.behind(
-            store, topology, observed, names=checked, certificates=stage != _rotation.USE
-        )
-        # In check mode the tasks before this one have not applied the stage before, although a real run would.
-        if behind and not self._task.check_mode:
-            return {"failed": True, "msg": _not_applied(stage, due, behind), "behind": behind}
-        warnings = (
-            [f"A real run stops here, unless its earlier tasks update these hosts. {_not_applied(stage, due, behind)}"]
-            if behind
-            else []
-        )
+        repair = _rotation_repair.plan(rotation, cut_off)
+        self._apply_repair(repair, accept_downtime=arguments["accept_downtime"])
         if stage == END:
-            if not self._task.check_mode:
-                rotation.end(due)
-                _memory.refresh_pki(store)
-            nothing = {"changed": False, "rotated": [], "expired": [], "plan": [], "postponed": "", "next": {}}
-            return {**nothing, "ended": [] if self._task.check_mode else due, **_notes(behind, warnings)}
-        expired = [name for name in names if rotation.has_expired(name)]
-        if (
-            stage == _rotation.USE
-            and "kubernetes" in due
-            and not rotation.links("kubernetes")
-            and not arguments["ignore_outdated_clients"]
-        ):
-            raise _authority.AuthorityError(UNLINKED)
-        if stage == _rotation.DROP and _rotation.ENCRYPTION in due:
-            _refuse_keys_in_use(
-                rotation, _observation.registered(hostvars, topology["hosts"], "rotate_encryption", key="keys")
-            )
-        if stage == _rotation.DROP and _rotation.SERVICE_ACCOUNT in due:
-            tokens = _observation.registered(hostvars, topology["hosts"], "rotate_tokens", key="secrets")
-            postponed, lost_tokens = _old_tokens(
-                tokens, seconds=arguments["token_seconds"], age=_signing_key_age(observed.values())
-            )
-            due = [name for name in due if name != _rotation.SERVICE_ACCOUNT or not postponed]
-            warnings += lost_tokens
-        if self._task.check_mode:
-            words = [step.words for name in due for step in rotation.steps(name)]
-            words += _later_words(
-                rotation, [name for name in names if name not in expired or stage == _rotation.DROP], stage
-            )
+            due = rotation.select_finished(names)
         else:
-            words = [step.words for step in rotation.carry_out(due, stage)]
-        words = [*(step.words for step in repair.steps.values()), *words]
-        return {
-            "changed": bool(words),
+            unrepaired = [name for name in names if name not in repair.steps]
+            due = rotation.select_due(unrepaired, stage)
+
+        # The stage add takes nothing away from a host.
+        names_to_check = [] if stage == _rotation.ADD else due
+        behind = _rotation_progress.behind(
+            store, topology, observed, names=names_to_check, certificates=stage != _rotation.USE
+        )
+        warnings = []
+        if behind:
+            message = _explain_outdated_hosts(stage, due, behind)
+            if not self._task.check_mode:
+                return {"failed": True, "msg": message, "behind": behind}
+            # In check mode the earlier tasks have not applied the previous stage, although a real run would.
+            warnings.append(f"A real run stops here, unless its earlier tasks update these hosts. {message}")
+        if stage == END:
+            return _complete_result(self._end_rotation(rotation, store, due), behind, warnings)
+
+        expired = [name for name in names if rotation.has_expired(name)]
+        postponed = ""
+        if stage == _rotation.USE and "kubernetes" in due:
+            _require_cross_signing(rotation, ignore_outdated_clients=arguments["ignore_outdated_clients"])
+        if stage == _rotation.DROP and _rotation.ENCRYPTION in due:
+            usage = _observation.registered(task_vars["hostvars"], topology["hosts"], "rotate_encryption", key="keys")
+            _refuse_keys_in_use(rotation, usage)
+        if stage == _rotation.DROP and _rotation.SERVICE_ACCOUNT in due:
+            tokens = _observation.registered(task_vars["hostvars"], topology["hosts"], "rotate_tokens", key="secrets")
+            key_age = _compute_signing_key_age(observed.values())
+            postponed, token_warnings = _check_old_tokens(tokens, seconds=arguments["token_seconds"], age=key_age)
+            warnings += token_warnings
+            if postponed:
+                due = [name for name in due if name != _rotation.SERVICE_ACCOUNT]
+
+        plan = [step.description for step in repair.steps.values()]
+        if self._task.check_mode:
+            plan += _preview_stage(rotation, stage, names=names, due=due, expired=expired)
+        else:
+            plan += [step.description for step in rotation.carry_out(due, stage)]
+        result = {
+            "changed": bool(plan),
             "rotated": due,
             "expired": expired,
             "downtime": bool(repair.downtime),
             "postponed": postponed,
-            "next": {name: rotation.next_stage(name) for name in names},
-            "plan": words,
-            "diff": _diff.of_plan(words),
-            **_notes(behind, [*repair.warnings, *warnings]),
+            "next": {name: rotation.find_next_stage(name) for name in names},
+            "plan": plan,
+            "diff": _diff.of_plan(plan),
         }
+        return _complete_result(result, behind, repair.warnings + warnings)
 
-    def _repair(self, repair: _rotation_repair.Repair, *, accept_downtime: bool) -> _rotation_repair.Repair:
-        """Carry out the repair of an earlier rotation, and return it."""
+    def _apply_repair(self, repair: _rotation_repair.Repair, *, accept_downtime: bool) -> None:
+        """Carry out the repair of an earlier rotation."""
         if repair.downtime and not accept_downtime:
             raise _authority.AuthorityError(f"Nothing was changed. {repair.downtime}")
-        for step in () if self._task.check_mode else repair.steps.values():
-            step.do()
-        return repair
+        if not self._task.check_mode:
+            for step in repair.steps.values():
+                step.do()
+
+    def _end_rotation(
+        self, rotation: _rotation.Rotation, store: _authority.AuthorityStore, names: list[str]
+    ) -> dict[str, Any]:
+        ended = []
+        if not self._task.check_mode:
+            rotation.end(names)
+            _memory.refresh_pki(store)
+            ended = names
+        return {"changed": False, "rotated": [], "expired": [], "plan": [], "postponed": "", "next": {}, "ended": ended}
 
 
-def _notes(behind: Mapping[str, list[str]], warnings: list[str]) -> dict[str, Any]:
-    return {"behind": behind, **({"warnings": warnings} if warnings else {})}
+def _get_all_observations(topology: _cluster_topology.Topology, task_vars: dict[str, Any]) -> Mapping[str, Observation]:
+    """Return the observation of every host, or fail if one is missing."""
+    observed = _observation.of_hosts(topology["in_use"], task_vars["hostvars"], run=topology["run"])
+    # A host that was lost later still has the observation of an earlier stage.
+    missing = [host for host in observed if not observed[host] or host not in task_vars["ansible_play_hosts"]]
+    if missing:
+        raise _authority.AuthorityError(
+            f"The rotation stops here, because {show_hosts(missing)} could not be observed. "
+            "A host that misses a stage of the rotation is cut off from the cluster. "
+            "Start it, or remove it with the playbook remove, and leave out --limit."
+        )
+    return observed
 
 
-def _not_applied(stage: str, names: Iterable[str], behind: Mapping[str, list[str]]) -> str:
-    """Why a stage may not begin. Hosts that lack the same share a line."""
-    hosts: dict[str, list[str]] = {}
-    for host, words in behind.items():
-        hosts.setdefault("; ".join(words), []).append(host)
-    return "\n".join(
-        [
-            f"The rotation of {', '.join(names)} stops before the stage {stage}, because hosts do not run with the stage before it:",
-            *(f"{show_hosts(lacking)}: {words}" for words, lacking in hosts.items()),
-            "They would be cut off from the cluster. Correct the errors above, if there are any. Then run the same command again, which updates them.",
-        ]
+def _check_directory(
+    store: _authority.AuthorityStore,
+    observed: Mapping[str, Observation],
+    task_vars: dict[str, Any],
+    *,
+    allow_workspace: bool,
+) -> None:
+    """Refuse a pki_directory that is outdated, belongs to another cluster, or will be thrown away.
+
+    This must precede the first change: for an expired CA in an outdated copy, the run would stop a healthy etcd.
+    Warnings are left to the module authorities.
+    """
+    certificates = {host: observation.get("certificates") or {} for host, observation in observed.items()}
+    _foreign_certificates.refuse(store, certificates)
+    _folder_owners.check_authorities(store, task_vars, observed)
+    _workspace.refuse(store.directory, task_vars, allowed=allow_workspace)
+
+
+def _require_cross_signing(rotation: _rotation.Rotation, *, ignore_outdated_clients: bool) -> None:
+    if not rotation.can_cross_sign("kubernetes") and not ignore_outdated_clients:
+        raise _authority.AuthorityError(UNLINKED)
+
+
+def _complete_result(result: dict[str, Any], behind: Mapping[str, list[str]], warnings: list[str]) -> dict[str, Any]:
+    result["behind"] = behind
+    if warnings:
+        result["warnings"] = warnings
+    return result
+
+
+def _explain_outdated_hosts(stage: str, names: Iterable[str], behind: Mapping[str, list[str]]) -> str:
+    """Explain why a stage may not begin. Hosts with the same problems share a line."""
+    hosts_by_problem: dict[str, list[str]] = {}
+    for host, problems in behind.items():
+        hosts_by_problem.setdefault("; ".join(problems), []).append(host)
+    heading = (
+        f"The rotation of {', '.join(names)} stops before the stage {stage}, because hosts do not run with the "
+        "stage before it:"
+    )
+    details = [f"{show_hosts(hosts)}: {problem}" for problem, hosts in hosts_by_problem.items()]
+    advice = (
+        "They would be cut off from the cluster. Correct the errors above, if there are any. "
+        "Then run the same command again, which updates them."
+    )
+    return "\n".join([heading, *details, advice])
+
+
+def _explain_missing_result(what: str, module: str, variable: str) -> str:
+    return (
+        f"The old key was not dropped, because this run has not read {what}. "
+        f"Run the playbook rotate_keys, or register {module} as {variable} first."
     )
 
 
-def _not_read(what: str, module: str, variable: str) -> str:
-    return f"The old key was not dropped, because this run has not read {what}. Run the playbook rotate_keys, or register {module} as {variable} first."
+def _find_unrenewable_cas(store: _authority.AuthorityStore, observations: Collection[Observation]) -> list[str]:
+    """Return the CAs whose certificates on hosts have expired and cannot be renewed, because the CA key is lost."""
+    keyless = [name for name in _model.AUTHORITIES if store.is_without_key(name)]
+    return [name for name in keyless if _has_expired_certificate(name, observations)]
 
 
-def _without_renewal(store: _authority.AuthorityStore, observations: Iterable[Observation]) -> list[str]:
-    """Authorities whose certificates on hosts have expired and cannot be renewed, because the key of the authority is lost."""
-    found = [entry for one in observations for entry in (one.get("certificates") or {}).values()]
-
-    def has_expired(authority: str) -> bool:
-        contents = [
-            _x509.read_content(entry["pem"] or "", ()) for entry in found if entry.get("authority") == authority
-        ]
-        return any(content.not_after <= time.time() for content in contents if content)
-
-    return [name for name in _model.AUTHORITIES if store.is_without_key(name) and has_expired(name)]
+def _has_expired_certificate(authority: str, observations: Iterable[Observation]) -> bool:
+    for observation in observations:
+        for certificate in (observation.get("certificates") or {}).values():
+            if certificate.get("authority") != authority:
+                continue
+            content = _x509.read_content(certificate["pem"] or "", ())
+            if content and content.not_after <= time.time():
+                return True
+    return False
 
 
-def _signing_key_age(observations: Iterable[Observation]) -> float:
-    """Seconds since the last API server got the key that signs tokens now. All tokens of the old key have expired if none lives longer."""
-    files = [(one.get("files") or {}).get(_host_files.SIGNING_KEY) for one in observations]
-    return time.time() - max((file["changed"] for file in files if file), default=time.time())
+def _compute_signing_key_age(observations: Iterable[Observation]) -> float:
+    """Return the seconds since the last API server got the key that signs tokens now.
+
+    All tokens of the old key have expired if none lives longer.
+    """
+    change_times = []
+    for observation in observations:
+        file = (observation.get("files") or {}).get(_host_files.SIGNING_KEY)
+        if file:
+            change_times.append(file["changed"])
+    return time.time() - max(change_times, default=time.time())
 
 
-def _old_tokens(tokens: Mapping[str, Any], *, seconds: float, age: float) -> tuple[str, list[str]]:
-    """Why the old key for tokens is kept, and the warnings if it is not.
+def _check_old_tokens(tokens: Mapping[str, Any], *, seconds: float, age: float) -> tuple[str, list[str]]:
+    """Return why the old key for tokens is kept, and the warnings if it is not.
 
     Args:
         tokens: the result of the module service_account_tokens_info.
@@ -212,54 +261,73 @@ def _old_tokens(tokens: Mapping[str, Any], *, seconds: float, age: float) -> tup
     """
     secrets = tokens.get("secrets", [])
     if seconds <= 0:
-        warning = f"The old service account signing key is refused now. These Secrets have tokens that it signed: {', '.join(secrets)}. {RENEW_TOKENS}"
-        return "", [warning] if secrets else []
+        warning = (
+            "The old service account signing key is refused now. "
+            f"These Secrets have tokens that it signed: {', '.join(secrets)}. {RENEW_TOKENS}"
+        )
+        warnings = [warning] if secrets else []
+        return "", warnings
     if not tokens:
         raise _authority.AuthorityError(
-            _not_read("which tokens it signed", "service_account_tokens_info", "rotate_tokens")
+            _explain_missing_result("which tokens it signed", "service_account_tokens_info", "rotate_tokens")
         )
-    return _postponed(max(seconds, tokens.get("seconds", 0)) - age, secrets), []
+    lifetime = max(seconds, tokens.get("seconds", 0))
+    return _explain_postponement(lifetime - age, secrets), []
 
 
-def _postponed(seconds: float, secrets: Iterable[str]) -> str:
-    """Why the old key for tokens is still accepted, and what to do. Empty if it can be refused.
+def _explain_postponement(seconds: float, secrets: Iterable[str]) -> str:
+    """Return why the old key for tokens is still accepted, and what to do. The result is empty if it can be refused.
 
     Args:
         seconds: until all tokens have expired that API servers signed with it.
         secrets: Secrets with a token that it signed. Those never expire.
     """
-    reasons, todo = [], []
+    reasons = []
+    advice = []
     if seconds > 0:
         end = time.strftime("%Y-%m-%d %H:%M", time.localtime(time.time() + seconds))
         reasons.append(f"tokens that it signed may be valid until {end}")
-        todo.append("Until then, replace tokens that 'kubectl create token' made for longer.")
+        advice.append("Until then, replace tokens that 'kubectl create token' made for longer.")
     if secrets:
         reasons.append(f"these Secrets have tokens that it signed, which never expire: {', '.join(secrets)}")
-        todo.append(RENEW_TOKENS)
+        advice.append(RENEW_TOKENS)
     if not reasons:
         return ""
     return (
-        f"The old service account signing key is still accepted, because {', and '.join(reasons)}. {' '.join(todo)} After that, run the "
-        "playbook rotate_keys with "
-        "-e rotate_only=service_account, which refuses the old key. To refuse it at once, add -e rotate_token_seconds=0"
+        f"The old service account signing key is still accepted, because {', and '.join(reasons)}. "
+        f"{' '.join(advice)} After that, run the playbook rotate_keys with -e rotate_only=service_account, which "
+        "refuses the old key. To refuse it at once, add -e rotate_token_seconds=0"
     )
 
 
-def _later_words(rotation: _rotation.Rotation, names: Iterable[str], stage: str) -> list[str]:
-    """What a stage would do after the earlier ones, which check mode has not carried out."""
-    words = {_rotation.USE: "use the new one of", _rotation.DROP: "no longer accept the old one of"}
-    order = _rotation.STAGES.index
-    return [f"{words[stage]} {name}" for name in names if order(rotation.next_stage(name)) < order(stage)]
+def _preview_stage(
+    rotation: _rotation.Rotation, stage: str, *, names: list[str], due: list[str], expired: list[str]
+) -> list[str]:
+    """Describe a stage in check mode, also for the CAs and keys whose earlier stages were not carried out."""
+    plan = []
+    for name in due:
+        plan += [step.description for step in rotation.plan_next_stage(name)]
+
+    phrases = {_rotation.USE: "use the new one of", _rotation.DROP: "no longer accept the old one of"}
+    earlier_stages = _rotation.STAGES[: _rotation.STAGES.index(stage)]
+    for name in names:
+        # For an expired CA, the stage add includes the stage use.
+        if name in expired and stage != _rotation.DROP:
+            continue
+        if rotation.find_next_stage(name) in earlier_stages:
+            plan.append(f"{phrases[stage]} {name}")
+    return plan
 
 
-def _refuse_keys_in_use(rotation: _rotation.Rotation, values: Mapping[str, Any]) -> None:
-    """Fail if an old key may still encrypt values in etcd. C(values) is the result of the module etcd_encryption_info."""
-    if not values:
+def _refuse_keys_in_use(rotation: _rotation.Rotation, usage: Mapping[str, Any]) -> None:
+    """Fail if an old key may still encrypt values in etcd. C(usage) is the result of etcd_encryption_info."""
+    if not usage:
         raise _authority.AuthorityError(
-            _not_read("which keys encrypt values in etcd", "etcd_encryption_info", "rotate_encryption")
+            _explain_missing_result("which keys encrypt values in etcd", "etcd_encryption_info", "rotate_encryption")
         )
-    if used := sorted(set(rotation.old_encryption_keys()) & set(values["keys"])):
+    used = sorted(set(rotation.list_old_encryption_keys()) & set(usage["keys"]))
+    if used:
         raise _authority.AuthorityError(
-            f"The old key was not dropped, because {', '.join(used)} still encrypts values in etcd. Run the playbook again, which encrypts them with the "
-            "new key."
+            f"The old key was not dropped, because {', '.join(used)} still encrypts values in etcd. "
+            "Run the playbook again, which encrypts them with the new key."
         )

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module service_account_tokens_info. It sends a client certificate with the module, and the ID of the key that signs tokens."""
+"""Action plugin of the module service_account_tokens_info.
+
+It sends a client certificate with the module, and the ID of the key that signs tokens.
+"""
 
 from __future__ import annotations
 
@@ -15,5 +18,7 @@ class ActionModule(_api.InfoAction):
     """Run the module with a client certificate."""
 
     def arguments(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        given = super().arguments(task_vars)
-        return {**given, "key_id": given.get("key_id") or self.store(task_vars).service_account_key_id()}
+        arguments = dict(super().arguments(task_vars))
+        if not arguments.get("key_id"):
+            arguments["key_id"] = self.store(task_vars).service_account_key_id()
+        return arguments

@@ -86,19 +86,21 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(var_options=variables, direct=kwargs)
         store = _authority.AuthorityStore(self.get_option("pki_directory"), self.get_option("passphrase"))
-        check_mode = (
-            bool((variables or {}).get("ansible_check_mode")) or _journal.get_phase(variables or {}) != _journal.APPLY
-        )
-        return [self._secret(store, term, check_mode=check_mode) for term in terms]
+        variables = variables or {}
+        check_mode = bool(variables.get("ansible_check_mode")) or _journal.get_phase(variables) != _journal.APPLY
+        return [self._read_secret(store, term, check_mode=check_mode) for term in terms]
 
-    def _secret(self, store: _authority.AuthorityStore, term: str, *, check_mode: bool) -> Any:
+    def _read_secret(self, store: _authority.AuthorityStore, term: str, *, check_mode: bool) -> Any:
         if term not in TERMS:
             raise AnsibleLookupError(f"There is no secret {term}. Choose among {', '.join(TERMS)}.")
         try:
             if check_mode and _local.read(store.path(TERMS[term])) is None:
                 return PLACEHOLDERS[term]
             if term == "pool_authority_key":
-                return _x509.private_pem(store.signer("pools")[1]).decode()
-            return store.service_account_key() if term == "service_account_key" else store.encryption_keys()
+                _certificate, key = store.signer("pools")
+                return _x509.private_pem(key).decode()
+            if term == "service_account_key":
+                return store.service_account_key()
+            return store.encryption_keys()
         except (_authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
             raise AnsibleLookupError(str(error)) from None

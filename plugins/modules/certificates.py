@@ -321,32 +321,40 @@ class Entry:
     public_key: Optional[str]
 
 
+def _parse_entry(options: dict[str, Any]) -> Entry:
+    definition = dict(options)
+    rekey = definition.pop("rekey")
+    content = definition.pop("content")
+    public_key = definition.pop("public_key")
+    return Entry(_model.parse_certificate(definition), rekey, content, public_key)
+
+
+def _parse_bundle(options: dict[str, Any]) -> tuple[_model.Trust, str]:
+    """Return the definition of a CA bundle, and its content."""
+    definition = dict(options)
+    content = definition.pop("content") or ""
+    return _model.parse_trust(definition), content
+
+
 class CertificatesOnHost:
-    """Certificates and bundles on this host. The action plugin has decided what to do, because only the control node can parse certificates."""
+    """Certificates and bundles on this host.
+
+    The action plugin has decided what to do, because only the control node can parse certificates.
+    """
 
     def __init__(self, params: dict[str, Any]) -> None:
-        sent = ("rekey", "content", "public_key")
-        self._entries = [
-            Entry(
-                _model.parse_certificate({name: entry[name] for name in entry if name not in sent}),
-                *(entry[name] for name in sent),
-            )
-            for entry in params["certificates"]
-        ]
-        self._trust = [
-            (_model.parse_trust({name: entry[name] for name in entry if name != "content"}), entry["content"] or "")
-            for entry in params["trust"]
-        ]
+        self._entries = [_parse_entry(options) for options in params["certificates"]]
+        self._trust = [_parse_bundle(options) for options in params["trust"]]
         self._retired = params.get("retired") or []
 
-    def requested(self) -> dict[str, Any]:
+    def create_requests(self) -> dict[str, Any]:
         requests = {
             entry.certificate.path: dataclasses.asdict(_apply.request(entry.certificate, rekey=entry.rekey))
             for entry in self._entries
         }
         return {"changed": any(request["new_key"] for request in requests.values()), "requests": requests}
 
-    def present(self) -> dict[str, Any]:
+    def install(self) -> dict[str, Any]:
         installed: dict[str, tuple[_model.Certificate, str]] = {}
         try:
             for entry in self._entries:
@@ -372,7 +380,7 @@ def main() -> None:
         result: dict[str, Any] = {"changed": False}
         if module.params["state"] != "observed" and not module.check_mode:
             with _files.locked("certificates"):
-                result = host.requested() if module.params["state"] == "requested" else host.present()
+                result = host.create_requests() if module.params["state"] == "requested" else host.install()
         result["observation"] = _observe.observe()
     module.exit_json(**result)
 

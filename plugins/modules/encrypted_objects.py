@@ -78,8 +78,9 @@ UNCHANGED = (404, 409)
 
 
 def is_wanted(plural: str, group: str, *, patterns: Iterable[str], paths: Iterable[str]) -> bool:
-    """Whether a pattern of an encryption configuration includes a resource, or a path in etcd is that of the resource."""
-    names = {f"{plural}.{group}" if group else plural, f"*.{group}", "*.*"}
+    """Return whether a resource matches a pattern of an encryption configuration, or one of the paths in etcd."""
+    full_name = f"{plural}.{group}" if group else plural
+    names = {full_name, f"*.{group}", "*.*"}
     # Only custom resources have their group in the path.
     stored = {STORED_AS.get(plural, plural), f"{group}/{plural}"}
     return bool(names & set(patterns) or stored & set(paths))
@@ -88,9 +89,11 @@ def is_wanted(plural: str, group: str, *, patterns: Iterable[str], paths: Iterab
 def resources(
     client: _client.Client, *, patterns: Iterable[str], paths: Iterable[str]
 ) -> Iterator[tuple[str, _client.ApiPath, str]]:
-    """Name, path and kind of each wanted resource."""
+    """Yield the name, path and kind of each wanted resource."""
     groups = client.request("GET", _client.ApiPath("apis")).get("groups") or []
-    versions = {"": "v1", **{group["name"]: group["preferredVersion"]["groupVersion"] for group in groups}}
+    versions = {"": "v1"}
+    for api_group in groups:
+        versions[api_group["name"]] = api_group["preferredVersion"]["groupVersion"]
     for group, version in versions.items():
         prefix = _client.ApiPath.parse(_client.group_prefix(version))
         for entry in client.request("GET", prefix).get("resources") or []:
@@ -100,18 +103,19 @@ def resources(
 
 
 def objects(client: _client.Client, path: _client.ApiPath) -> Iterator[dict[str, Any]]:
-    """All objects of a collection, read in pages."""
+    """Yield all objects of a collection, read in pages."""
     for page in _client.pages(client, path, size=PAGE):
         yield from page.get("items") or []
 
 
 def write_again(client: _client.Client, collection: str, kind: str, entry: dict[str, Any]) -> None:
-    """Replace an object by itself."""
+    """Replace an object by itself, so that the API server stores it with the current key."""
     prefix, _slash, plural = collection.rpartition("/")
     resource = _client.Resource(prefix, plural, namespaced=bool(entry["metadata"].get("namespace")))
     path = resource.path(name=entry["metadata"]["name"], namespace=entry["metadata"].get("namespace", ""))
-    # Objects of a list have neither.
-    body = {**entry, "apiVersion": prefix.removeprefix("/apis/").removeprefix("/api/"), "kind": kind}
+    # The items of a list have neither apiVersion nor kind.
+    api_version = prefix.removeprefix("/apis/").removeprefix("/api/")
+    body = {**entry, "apiVersion": api_version, "kind": kind}
     try:
         client.request("PUT", path, body=body)
     except _client.KubernetesError as error:

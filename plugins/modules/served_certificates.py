@@ -58,11 +58,12 @@ PEM_END = "-----END CERTIFICATE-----"
 
 
 def problem(port: str, path: str) -> str:
-    """Why a port does not serve the certificate in a file. Empty if it does."""
+    """Return why a port does not serve the certificate in a file. The result is empty if it does."""
     content = (_files.read_file(path) or b"").decode("ascii", "replace")
     if PEM_END not in content:
         return f"there is no certificate in {path}"
-    installed = ssl.PEM_cert_to_DER_cert(content[: content.index(PEM_END) + len(PEM_END)])
+    leaf_pem = content.partition(PEM_END)[0] + PEM_END
+    installed = ssl.PEM_cert_to_DER_cert(leaf_pem)
     host, _colon, number = port.rpartition(":")
     try:
         with (
@@ -76,8 +77,9 @@ def problem(port: str, path: str) -> str:
 
 
 def outdated(ports: Mapping[str, str]) -> dict[str, str]:
-    found = {port: problem(port, path) for port, path in ports.items()}
-    return {port: reason for port, reason in found.items() if reason}
+    """Return the problem of each port that does not serve its certificate."""
+    problems = {port: problem(port, path) for port, path in ports.items()}
+    return {port: reason for port, reason in problems.items() if reason}
 
 
 def main() -> None:
@@ -87,17 +89,16 @@ def main() -> None:
     )
     ports = module.params["ports"]
     # In check mode no certificate was replaced.
-    _host.wait_until(
-        lambda: not outdated(ports), timeout=0 if module.check_mode else module.params["wait"], poll=POLL_SECONDS
-    )
-    left = outdated(ports)
-    if left and not module.check_mode:
-        reasons = "; ".join(f"{port}: {reason}" for port, reason in left.items())
+    timeout = 0 if module.check_mode else module.params["wait"]
+    _host.wait_until(lambda: not outdated(ports), timeout=timeout, poll=POLL_SECONDS)
+    problems = outdated(ports)
+    if problems and not module.check_mode:
+        reasons = "; ".join(f"{port}: {reason}" for port, reason in problems.items())
         module.fail_json(
             msg=f"Not every component on this host uses its current certificate. {reasons}. Restart its unit.",
-            outdated=left,
+            outdated=problems,
         )
-    module.exit_json(changed=False, outdated=left)
+    module.exit_json(changed=False, outdated=problems)
 
 
 if __name__ == "__main__":

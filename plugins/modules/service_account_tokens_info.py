@@ -75,30 +75,35 @@ EXTENDED_SECONDS = 365 * 86400.0
 
 
 def requested(pods: Iterable[Mapping[str, Any]]) -> Iterator[float]:
-    """The validity of each token that pods ask for, in seconds."""
+    """Yield the validity of each token that pods ask for, in seconds."""
     for pod in pods:
         for volume in pod["spec"].get("volumes") or []:
-            for source in (volume.get("projected") or {}).get("sources") or []:
-                yield float((source.get("serviceAccountToken") or {}).get("expirationSeconds") or 0)
+            projected = volume.get("projected") or {}
+            for source in projected.get("sources") or []:
+                token = source.get("serviceAccountToken") or {}
+                yield float(token.get("expirationSeconds") or 0)
 
 
 def longest(flags: Mapping[str, Any], pods: Iterable[Mapping[str, Any]]) -> float:
-    """The longest validity of tokens, in seconds."""
+    """Return the longest validity of tokens, in seconds."""
     flags = _go_flags.normalize(flags)
     limit = _duration.seconds(str(flags.get(LONGEST) or ""))
-    # Kubernetes extends them by default.
+    if not limit:
+        limit = max(requested(pods), default=0.0)
+    # Kubernetes extends the tokens of pods by default.
     extended = 0.0 if _go_flags.parse_bool(flags.get(EXTENDED)) is False else EXTENDED_SECONDS
-    return max(limit or max(requested(pods), default=0.0), extended)
+    return max(limit, extended)
 
 
-def of_other_keys(secrets: Iterable[Mapping[str, Any]], current: str) -> list[str]:
-    """Secrets with a token that another key signed. Those without a token get one from the current key."""
-    found = []
+def of_other_keys(secrets: Iterable[Mapping[str, Any]], current_key_id: str) -> list[str]:
+    """Return the Secrets with a token that another key signed. Those without a token get one from the current key."""
+    names = []
     for secret in secrets:
-        token = base64.b64decode((secret.get("data") or {}).get("token") or "").decode("ascii", "replace")
-        if token and _tokens.key_id(token) != current:
-            found.append(f"{secret['metadata']['namespace']}/{secret['metadata']['name']}")
-    return sorted(found)
+        data = secret.get("data") or {}
+        token = base64.b64decode(data.get("token") or "").decode("ascii", "replace")
+        if token and _tokens.key_id(token) != current_key_id:
+            names.append(f"{secret['metadata']['namespace']}/{secret['metadata']['name']}")
+    return sorted(names)
 
 
 def main() -> None:

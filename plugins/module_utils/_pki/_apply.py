@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: creates keys and signing requests on a host, and installs certificates and CA bundles.
 
-A key is created on its host and never leaves it. A new key is stored as C(KEY.new) until its certificate is signed. Then
-both are installed together. If only the certificate is renewed, the key file is not touched.
+A key is created on its host and never leaves it. A new key is stored as C(KEY.new) until its certificate is signed.
+Then both are installed together. If only the certificate is renewed, the key file is not touched.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _mo
 
 NEW = ".new"
 
-_REQUEST = ("openssl", "req", "-new", "-sha256", "-config", "/dev/stdin")
+_REQUEST_COMMAND = ("openssl", "req", "-new", "-sha256", "-config", "/dev/stdin")
 _KEY_END = "-----END PRIVATE KEY-----\n"
 # openssl needs a subject and a configuration file, which some hosts lack. The control node ignores the subject of the
 # request: it signs the names that it has computed itself.
@@ -36,39 +36,46 @@ class Request:
 
 
 def request(certificate: _model.Certificate, *, rekey: bool) -> Request:
-    """Create a signing request for the existing key. With C(rekey), or if the key is missing or damaged, create a new key."""
+    """Create a signing request for the existing key.
+
+    With C(rekey), or if the key is missing or damaged, create a new key.
+    """
     _files.make_directory_of(certificate.key)
     if not rekey:
-        pem = _request(certificate.key)
+        pem = _request_for_key(certificate.key)
         if pem is not None:
             return Request(pem, new_key=False)
-    key, pem = _new_key(certificate.key_type)
+    key, pem = _create_key_and_request(certificate.key_type)
     _files.write_file(certificate.key + NEW, key.encode(), mode=_model.KEY_MODE)
     return Request(pem, new_key=True)
 
 
-def _new_key(key_type: str) -> tuple[str, str]:
+def _create_key_and_request(key_type: str) -> tuple[str, str]:
     """Create a key and a signing request in one process, because starting openssl takes most of the time."""
     algorithm, _dash, size = key_type.partition("-")
     if algorithm == "rsa":
         options = ["rsa", "-pkeyopt", f"rsa_keygen_bits:{size}"]
     else:
-        options = ["ec", "-pkeyopt", f"ec_paramgen_curve:{size.upper().replace('P', 'P-')}"]
-    command = [*_REQUEST, "-nodes", "-keyout", "-", "-newkey", *options]
-    key, end, pem = _host.run(command, stdin=_REQUEST_CONFIGURATION).out.partition(_KEY_END)
+        curve = size.upper().replace("P", "P-")
+        options = ["ec", "-pkeyopt", f"ec_paramgen_curve:{curve}"]
+    command = [*_REQUEST_COMMAND, "-nodes", "-keyout", "-", "-newkey", *options]
+    output = _host.run(command, stdin=_REQUEST_CONFIGURATION).out
+    key, end, pem = output.partition(_KEY_END)
     return key + end, pem
 
 
-def _request(key: str) -> Optional[str]:
-    """Create a signing request for a key; None if the key is missing or damaged."""
+def _request_for_key(key: str) -> Optional[str]:
+    """Create a signing request for a key. Return None if the key is missing or damaged."""
     if not os.path.exists(key):
         return None
     # With an empty password openssl fails on an encrypted key, instead of prompting for the password.
-    done = _host.run([*_REQUEST, "-key", key, "-passin", "pass:"], stdin=_REQUEST_CONFIGURATION, check=False)
-    return done.out if done.code == 0 else None
+    completed = _host.run(
+        [*_REQUEST_COMMAND, "-key", key, "-passin", "pass:"], stdin=_REQUEST_CONFIGURATION, check=False
+    )
+    return completed.out if completed.code == 0 else None
 
 
-# --- installation ------------------------------------------------------------------------------------------------------
+# --- installation -----------------------------------------------------------------------------------------------------
 
 
 def install(certificate: _model.Certificate, *, content: str, new_key: bool) -> None:
@@ -88,8 +95,8 @@ def install(certificate: _model.Certificate, *, content: str, new_key: bool) -> 
     else:
         set_owner(certificate)
     _files.rename_file(new_path, certificate.path)
-    for folder in sorted({os.path.dirname(certificate.key), os.path.dirname(certificate.path)}):
-        _files.sync_directory(folder)
+    for directory in sorted({os.path.dirname(certificate.key), os.path.dirname(certificate.path)}):
+        _files.sync_directory(directory)
 
 
 def set_owner(certificate: _model.Certificate) -> None:
@@ -101,6 +108,7 @@ def set_owner(certificate: _model.Certificate) -> None:
 
 
 def write_trust(trust: _model.Trust, content: str) -> None:
+    """Write a CA bundle."""
     _create_owner(trust.owner)
     _files.make_directory_of(trust.path)
     _files.write_file(trust.path, content.encode(), mode=trust.mode, owner=trust.owner, group=trust.group)
@@ -117,17 +125,22 @@ def record_installed(installed: Mapping[str, tuple[_model.Certificate, str]], tr
             "authority": certificate.authority,
         }
     record["trust"] = sorted({*record["trust"], *trust})
-    in_use = {*record["certificates"], *(entry["key"] for entry in record["certificates"].values()), *record["trust"]}
+    key_paths = [entry["key"] for entry in record["certificates"].values()]
+    in_use = {*record["certificates"], *key_paths, *record["trust"]}
     record["retired"] = [path for path in record["retired"] if path not in in_use]
     _files.write_json(_observe.RECORD, record)
 
 
 def retire(paths: Collection[str]) -> None:
-    """Record that certificates and bundles are no longer in use. Their files stay, because a program may read them until its restart."""
+    """Record that certificates and bundles are no longer in use.
+
+    Their files stay, because a program may read them until its restart.
+    """
     record = _observe.read_record()
     files = [path for path in record["trust"] if path in paths]
     for path in paths:
-        if entry := record["certificates"].pop(path, None):
+        entry = record["certificates"].pop(path, None)
+        if entry:
             files += [path, entry["key"]]
     record["trust"] = [path for path in record["trust"] if path not in paths]
     record["retired"] = sorted({*record["retired"], *files})

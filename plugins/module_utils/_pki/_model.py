@@ -15,11 +15,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 
 AUTHORITIES = ("kubernetes", "etcd", "front_proxy")
 POOLS = "pools"
-"""The authority of the nodes of pools. Only clusters with pools have it, and only their controller managers sign with it."""
+"""The CA of the nodes of pools. Only clusters with pools have it, and only their controller managers sign with it."""
 ALL_AUTHORITIES = (*AUTHORITIES, POOLS)
 USAGES = ("server", "client")
-# An authority that expires within a day is refused when it has to sign. 100 years is an arbitrary upper limit.
-SHORTEST_AUTHORITY_DAYS, LONGEST_DAYS = 2, 36500
+# A CA that expires within a day is refused when it has to sign. 100 years is an arbitrary upper limit.
+SHORTEST_AUTHORITY_DAYS = 2
+LONGEST_DAYS = 36500
 RENEW_BEFORE_DAYS = 60
 COMPONENTS = (
     "etcd",
@@ -63,7 +64,7 @@ class Certificate:
         path: absolute path of the certificate on the host. It identifies the certificate.
         key: absolute path of its key.
         name: name for people; the path by default.
-        authority: authority that signs it, one of AUTHORITIES.
+        authority: CA that signs it, one of AUTHORITIES.
         common_name: common name of the subject. Kubernetes and etcd use it as the user name.
         organizations: organizations of the subject. Kubernetes uses them as groups.
         dns: DNS names, sorted.
@@ -106,7 +107,7 @@ class Trust:
     mode: str
 
 
-# --- definition --------------------------------------------------------------------------------------------------------
+# --- definition -------------------------------------------------------------------------------------------------------
 
 
 def parse_certificate(entry: Mapping[str, Any]) -> Certificate:
@@ -115,26 +116,27 @@ def parse_certificate(entry: Mapping[str, Any]) -> Certificate:
     unknown = sorted(set(entry) - fields)
     if unknown:
         raise CertificateError(f"A certificate has no {', '.join(unknown)}. It has {', '.join(sorted(fields))}.")
-    path = _checked("path", entry.get("path"), _PATH)
+    path = _check_pattern("path", entry.get("path"), _PATH)
     try:
-        names, addresses = _split(list(entry.get("dns") or []) + list(entry.get("addresses") or []))
-        owner = _checked("owner", entry.get("owner") or "root", _OWNER)
+        alternative_names = list(entry.get("dns") or []) + list(entry.get("addresses") or [])
+        names, addresses = _split_names(alternative_names)
+        owner = _check_pattern("owner", entry.get("owner") or "root", _OWNER)
         return Certificate(
             path=path,
-            key=_checked("key", entry.get("key") or f"{path.rpartition('.')[0]}.key", _PATH),
+            key=_check_pattern("key", entry.get("key") or f"{path.rpartition('.')[0]}.key", _PATH),
             name=str(entry.get("name") or path),
-            authority=_one_of("authority", entry.get("authority"), AUTHORITIES),
-            common_name=_checked("common_name", entry.get("common_name"), _SUBJECT),
-            organizations=_unique(
-                _checked("organizations", value, _SUBJECT) for value in entry.get("organizations") or []
+            authority=_check_choice("authority", entry.get("authority"), AUTHORITIES),
+            common_name=_check_pattern("common_name", entry.get("common_name"), _SUBJECT),
+            organizations=_sort_unique(
+                _check_pattern("organizations", value, _SUBJECT) for value in entry.get("organizations") or []
             ),
             dns=names,
             addresses=addresses,
-            usages=_unique(_one_of("usages", usage, USAGES) for usage in entry.get("usages") or []),
+            usages=_sort_unique(_check_choice("usages", usage, USAGES) for usage in entry.get("usages") or []),
             owner=owner,
-            group=_checked("group", entry.get("group") or owner, _OWNER),
-            days=_positive("days", 365 if entry.get("days") is None else entry["days"]),
-            key_type=_one_of("key_type", entry.get("key_type") or KEY_TYPES[0], KEY_TYPES),
+            group=_check_pattern("group", entry.get("group") or owner, _OWNER),
+            days=_check_days("days", 365 if entry.get("days") is None else entry["days"]),
+            key_type=_check_choice("key_type", entry.get("key_type") or KEY_TYPES[0], KEY_TYPES),
         )
     except CertificateError as error:
         raise CertificateError(f"Certificate {path}: {error}") from error
@@ -146,18 +148,18 @@ def parse_trust(entry: Mapping[str, Any]) -> Trust:
     unknown = sorted(set(entry) - fields)
     if unknown:
         raise CertificateError(f"A bundle has no {', '.join(unknown)}. It has {', '.join(sorted(fields))}.")
-    path = _checked("path", entry.get("path"), _PATH)
-    owner = _checked("owner", entry.get("owner") or "root", _OWNER)
-    authorities = tuple(_one_of("authorities", name, AUTHORITIES) for name in entry.get("authorities") or [])
+    path = _check_pattern("path", entry.get("path"), _PATH)
+    owner = _check_pattern("owner", entry.get("owner") or "root", _OWNER)
+    authorities = tuple(_check_choice("authorities", name, AUTHORITIES) for name in entry.get("authorities") or [])
     if not authorities:
         raise CertificateError(f"Bundle {path}: authorities is empty. Name at least one authority.")
     return Trust(
         path=path,
         authorities=authorities,
-        chain=_boolean("chain", entry.get("chain") or False),
+        chain=_check_boolean("chain", entry.get("chain") or False),
         owner=owner,
-        group=_checked("group", entry.get("group") or owner, _OWNER),
-        mode=_checked("mode", entry.get("mode") or CERTIFICATE_MODE, re.compile(r"0[0-7]{3}\Z")),
+        group=_check_pattern("group", entry.get("group") or owner, _OWNER),
+        mode=_check_pattern("mode", entry.get("mode") or CERTIFICATE_MODE, re.compile(r"0[0-7]{3}\Z")),
     )
 
 
@@ -167,7 +169,7 @@ def parse(
     """Parse and check all certificates and CA bundles of a host. Each file needs a path of its own."""
     wanted = tuple(parse_certificate(entry) for entry in certificates)
     bundles = tuple(parse_trust(entry) for entry in trust)
-    seen: set[str] = set()
+
     for certificate in wanted:
         if not certificate.usages:
             raise CertificateError(f"Certificate {certificate.path}: usages is empty. Give server, client or both.")
@@ -175,49 +177,61 @@ def parse(
             raise CertificateError(
                 f"Certificate {certificate.path}: a server needs a name or an address in dns or addresses."
             )
-    for path in [path for certificate in wanted for path in (certificate.path, certificate.key)] + [
-        b.path for b in bundles
-    ]:
-        if path in seen:
-            raise CertificateError(f"{path} is named twice. Every certificate, key and bundle needs a path of its own.")
-        seen.add(path)
+    _check_unique_paths(wanted, bundles)
     return wanted, bundles
 
 
-def _checked(what: str, value: Any, pattern: re.Pattern[str]) -> str:
+def _check_unique_paths(certificates: Iterable[Certificate], bundles: Iterable[Trust]) -> None:
+    paths = []
+    for certificate in certificates:
+        paths += [certificate.path, certificate.key]
+    paths += [bundle.path for bundle in bundles]
+
+    seen: set[str] = set()
+    for path in paths:
+        if path in seen:
+            raise CertificateError(f"{path} is named twice. Every certificate, key and bundle needs a path of its own.")
+        seen.add(path)
+
+
+def _check_pattern(field: str, value: Any, pattern: re.Pattern[str]) -> str:
     if not isinstance(value, str) or not pattern.match(value):
-        raise CertificateError(f"{what} cannot be {value!r}.")
+        raise CertificateError(f"{field} cannot be {value!r}.")
     return str(value)
 
 
-def _one_of(what: str, value: Any, choices: Sequence[str]) -> str:
+def _check_choice(field: str, value: Any, choices: Sequence[str]) -> str:
     if value not in choices:
-        raise CertificateError(f"{what} cannot be {value!r}. Choose among {', '.join(choices)}.")
+        raise CertificateError(f"{field} cannot be {value!r}. Choose among {', '.join(choices)}.")
     return str(value)
 
 
-def _boolean(what: str, value: Any) -> bool:
+def _check_boolean(field: str, value: Any) -> bool:
     if not isinstance(value, bool):
-        raise CertificateError(f"{what} cannot be {value!r}. Choose true or false.")
+        raise CertificateError(f"{field} cannot be {value!r}. Choose true or false.")
     return value
 
 
-def _positive(what: str, value: Any) -> int:
+def _check_days(field: str, value: Any) -> int:
     if isinstance(value, bool) or not str(value).isdigit() or int(value) < 1:
-        raise CertificateError(f"{what} cannot be {value!r}. Give a number of days above 0.")
+        raise CertificateError(f"{field} cannot be {value!r}. Give a number of days above 0.")
     return int(value)
 
 
-def _unique(values: Iterable[str]) -> tuple[str, ...]:
+def _sort_unique(values: Iterable[str]) -> tuple[str, ...]:
     return tuple(sorted(set(values)))
 
 
-def _split(names: Iterable[Any]) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """Separate DNS names and addresses. An address among the DNS names becomes an address, because TLS clients never match it as a DNS name."""
-    dns, addresses = set(), set()
+def _split_names(names: Iterable[Any]) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    """Separate DNS names and addresses.
+
+    An address among the DNS names becomes an address, because TLS clients never match it as a DNS name.
+    """
+    dns = set()
+    addresses = set()
     for name in names:
         try:
             addresses.add(str(ipaddress.ip_address(str(name))))
         except ValueError:
-            dns.add(_checked("dns", str(name).lower(), _DNS_NAME))
+            dns.add(_check_pattern("dns", str(name).lower(), _DNS_NAME))
     return tuple(sorted(dns)), tuple(sorted(addresses))

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
-from typing import TYPE_CHECKING, Any, Optional
+from typing import TYPE_CHECKING, Any, Optional, TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 
@@ -16,10 +16,28 @@ if TYPE_CHECKING:
 RECORD = _files.STATE_DIRECTORY + "/certificates.json"
 
 
-def read_record() -> dict[str, Any]:
-    """What the collection installed on this host: certificates by path, paths of CA bundles, and paths of retired files, which are not in use."""
+class InstalledCertificate(TypedDict):
+    """What a host records when it installs a certificate."""
+
+    key: str  # path of the key file
+    key_digest: str  # digest of that file
+    public_key: str  # digest of the public key
+    authority: str
+
+
+class CertificateRecord(TypedDict):
+    """The certificates and CA bundles that the collection has installed on a host."""
+
+    certificates: dict[str, InstalledCertificate]  # by path
+    trust: list[str]  # paths of CA bundles
+    retired: list[str]  # paths of files that are no longer in use
+
+
+def read_record() -> CertificateRecord:
+    """Read the record of this host. It is empty if the file is missing or damaged."""
     record = _files.read_json(RECORD)
-    record = record if isinstance(record, dict) else {}
+    if not isinstance(record, dict):
+        record = {}
     return {
         "certificates": dict(record.get("certificates") or {}),
         "trust": list(record.get("trust") or []),
@@ -28,34 +46,35 @@ def read_record() -> dict[str, Any]:
 
 
 def observe_certificates(digests: Optional[_files.Digests] = None) -> dict[str, Certificate]:
-    """The section C(certificates) of an observation. The record has the digest of each key, so openssl is not needed to check the pair."""
-    found: dict[str, Certificate] = {}
+    """Return the section C(certificates) of an observation.
+
+    The record has the digest of each key, so openssl is not needed to check the pair.
+    """
+    certificates: dict[str, Certificate] = {}
     for path, entry in read_record()["certificates"].items():
         content = _files.read_file(path)
         key = _files.file_state(entry["key"], digests)
-        found[path] = {
+        certificates[path] = {
             "pem": None if content is None else content.decode("utf-8", "replace"),
             "key": entry["key"],
             "key_matches": key is not None and key.digest == entry["key_digest"],
             "public_key": entry["public_key"],
             "authority": entry["authority"],
         }
-    return found
+    return certificates
 
 
 def observe_files(digests: Optional[_files.Digests] = None) -> dict[str, Any]:
-    """The section C(files) of an observation, for certificates, keys and bundles."""
+    """Return the section C(files) of an observation, for certificates, keys and bundles."""
     record = read_record()
-    paths = [
-        *record["certificates"],
-        *(entry["key"] for entry in record["certificates"].values()),
-        *record["trust"],
-        *record["retired"],
-    ]
-    states = {path: _files.file_state(path, digests) for path in paths}
-    return {path: None if state is None else dataclasses.asdict(state) for path, state in states.items()}
+    key_paths = [entry["key"] for entry in record["certificates"].values()]
+    files = {}
+    for path in [*record["certificates"], *key_paths, *record["trust"], *record["retired"]]:
+        state = _files.file_state(path, digests)
+        files[path] = None if state is None else dataclasses.asdict(state)
+    return files
 
 
 def observe(digests: Optional[_files.Digests] = None) -> Sections:
-    """The sections C(certificates) and C(files) of an observation."""
+    """Return the sections C(certificates) and C(files) of an observation."""
     return {"certificates": observe_certificates(digests), "files": observe_files(digests)}

@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads the authorities in pki_directory and signs with them. It writes no files.
+"""Private to quorate.kubernetes: reads the CAs in pki_directory and signs with them. It writes no files.
 
-Each authority is a directory. C(ca.crt) starts with the signing certificate, and intermediates may follow. C(ca.key) is its key. C(trusted.crt)
-contains the certificates that hosts trust. So the signing authority and the trusted ones can differ, as they do during a rotation. C(_rotation)
-explains the other files.
+Each CA is a directory. C(ca.crt) starts with the signing certificate, and intermediates may follow. C(ca.key) is its
+key. C(trusted.crt) contains the certificates that hosts trust. So the signing CA and the trusted ones can differ, as
+they do during a rotation. C(_rotation) explains the other files.
 """
 
 from __future__ import annotations
@@ -31,13 +31,16 @@ CERTIFICATE = "ca.crt"
 KEY = "ca.key"
 TRUSTED = "trusted.crt"
 FORMER = "former.crt"
-NEXT_CERTIFICATE, NEXT_KEY, FORMER_KEY = "next.crt", "next.key", "former.key"
+NEXT_CERTIFICATE = "next.crt"
+NEXT_KEY = "next.key"
+FORMER_KEY = "former.key"
 PROGRAM = "sign"
-"""A program in the directory of an authority that signs instead of its key. So the key can be in another place."""
+"""An executable in the directory of a CA that signs instead of its key, so that the key can be kept elsewhere."""
 
 SIGNING_KEY = "service_account/signing.key"
 SIGNING_TRUSTED = "service_account/trusted.pub"
-NEXT_SIGNING_KEY, FORMER_SIGNING_KEY = "service_account/next.key", "service_account/former.key"
+NEXT_SIGNING_KEY = "service_account/next.key"
+FORMER_SIGNING_KEY = "service_account/former.key"
 ENCRYPTION_KEYS = "encryption/keys.json"
 FORMER_ENCRYPTION_KEYS = "encryption/former.json"
 TOKEN_KEY = "pools/token.key"
@@ -45,7 +48,7 @@ TOKEN_KEY = "pools/token.key"
 
 
 class AuthorityError(Exception):
-    """An authority is missing or cannot be used."""
+    """A CA is missing or cannot be used."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -58,18 +61,21 @@ class IssuedPair:
 
 
 def public_keys(content: bytes) -> str:
-    """The file with the public keys for tokens as a run has written it. Git or an editor may have changed its line ends."""
+    """Restore the line ends of the public keys for tokens. Git or an editor may have changed them."""
     return "".join(f"{line}\n" for line in _local.text(content).splitlines())
 
 
 class AuthorityStore:
-    """The authorities in a directory of the control node."""
+    """Read access to the CAs and keys in a directory of the control node.
+
+    C(authority) is the name of a CA, such as etcd. C(name) is the path of a file within the directory.
+    """
 
     def __init__(self, directory: str, passphrase: str = "") -> None:
         self.directory = os.path.abspath(os.path.expanduser(directory))
         self._passphrase = passphrase
-        self._read: dict[str, list[x509.Certificate]] = {}
-        self._signers: dict[str, tuple[x509.Certificate, _x509.PrivateKey]] = {}
+        self._certificate_cache: dict[str, list[x509.Certificate]] = {}
+        self._signer_cache: dict[str, tuple[x509.Certificate, _x509.PrivateKey]] = {}
 
     # --- files
 
@@ -81,11 +87,11 @@ class AuthorityStore:
 
     def forget(self) -> None:
         """Clear the cache, so that all files are read again."""
-        self._read.clear()
-        self._signers.clear()
+        self._certificate_cache.clear()
+        self._signer_cache.clear()
 
     def read(self, name: str) -> Optional[bytes]:
-        """Content of a file, by its name in the directory. None if it does not exist."""
+        """Return the content of a file, or None if it does not exist."""
         if not _x509.HAS_LIBRARY:
             raise AuthorityError(_x509.MISSING_LIBRARY)
         try:
@@ -94,7 +100,7 @@ class AuthorityStore:
             raise AuthorityError(str(error)) from error
 
     def read_key(self, name: str) -> Optional[_x509.PrivateKey]:
-        """A private key, by its name in the directory. None if it does not exist."""
+        """Return a private key, or None if it does not exist."""
         content = self.read(name)
         if content is None:
             return None
@@ -104,10 +110,10 @@ class AuthorityStore:
             raise AuthorityError(f"The key {self.path(name)} cannot be used: {error}.") from None
 
     def certificates(self, name: str) -> list[x509.Certificate]:
-        """Certificates of a file, by its name in the directory. Empty if it does not exist. The result is cached."""
-        if name not in self._read:
-            self._read[name] = self._read_certificates(name)
-        return self._read[name]
+        """Return the certificates in a file, or none if it does not exist. The result is cached."""
+        if name not in self._certificate_cache:
+            self._certificate_cache[name] = self._read_certificates(name)
+        return self._certificate_cache[name]
 
     def _read_certificates(self, name: str) -> list[x509.Certificate]:
         content = self.read(name)
@@ -121,60 +127,70 @@ class AuthorityStore:
     # --- trust
 
     def trusted_certificates(self, authority: str) -> list[x509.Certificate]:
-        """The certificates that hosts trust. By default only the signing certificate. If hosts trusted the root CA of a company, every
-        certificate below that root could log in."""
-        return self.certificates(f"{authority}/{TRUSTED}") or self.certificates(f"{authority}/{CERTIFICATE}")[:1]
+        """Return the certificates that hosts trust.
+
+        By default that is only the signing certificate. If hosts trusted the root CA of a company, every certificate
+        below that root could log in.
+        """
+        trusted = self.certificates(f"{authority}/{TRUSTED}")
+        if trusted:
+            return trusted
+        return self.certificates(f"{authority}/{CERTIFICATE}")[:1]
 
     def trusted(self, authority: str) -> str:
-        """The bundle that hosts trust, as PEM. Empty if the authority does not exist yet."""
+        """Return the bundle that hosts trust, as PEM. The result is empty if the CA does not exist yet."""
         return _x509.bundle_pem(self.trusted_certificates(authority))
 
     def chain(self, authority: str) -> str:
-        """The trusted bundle with all certificates above it, up to the root, as PEM. OpenSSL needs the root, because it does not accept an
-        intermediate as the end of a chain."""
+        """Return the trusted bundle with all certificates above it, up to the root, as PEM.
+
+        OpenSSL needs the root, because it does not accept an intermediate as the end of a chain.
+        """
         certificates = self.certificates(f"{authority}/{CERTIFICATE}")
-        # Those above the next authority too, so that they are known before it signs.
-        above = [*_above(certificates), *_above(self.certificates(f"{authority}/{NEXT_CERTIFICATE}"))]
+        ancestors = _select_ancestors(certificates)
+        # Hosts have to know the ancestors of the next CA before it signs.
+        ancestors += _select_ancestors(self.certificates(f"{authority}/{NEXT_CERTIFICATE}"))
         # Sorted, so that pods do not get another bundle if only the order of the trusted certificates changes.
         trusted = sorted(self.trusted_certificates(authority), key=_x509.fingerprint)
-        return _x509.bundle_pem([*trusted, *certificates[:1], *above])
+        return _x509.bundle_pem([*trusted, *certificates[:1], *ancestors])
 
     def has_root(self, authority: str) -> bool:
-        """Whether the root certificate of the chain is available."""
+        """Return whether the root certificate of the chain is available."""
         entries = [*self.trusted_certificates(authority), *self.certificates(f"{authority}/{CERTIFICATE}")]
         return any(entry.subject == entry.issuer for entry in entries)
 
     def known(self, authority: str) -> list[x509.Certificate]:
-        """All certificates of the authority, former ones included. The current signing certificate comes first."""
-        names = (CERTIFICATE, TRUSTED, FORMER)
-        found = [entry for name in names for entry in self.certificates(f"{authority}/{name}")]
-        return list({_x509.fingerprint(entry): entry for entry in found}.values())
+        """Return all certificates of the CA, former ones included. The current signing certificate comes first."""
+        by_fingerprint = {}
+        for name in (CERTIFICATE, TRUSTED, FORMER):
+            for certificate in self.certificates(f"{authority}/{name}"):
+                by_fingerprint[_x509.fingerprint(certificate)] = certificate
+        return list(by_fingerprint.values())
 
     def issuer(self, authority: str) -> Optional[_plan.Issuer]:
-        """The current signing certificate. None if the authority does not exist yet."""
+        """Return the current signing certificate, or None if the CA does not exist yet."""
         chain = self.certificates(f"{authority}/{CERTIFICATE}")
         if not chain:
             return None
         return _plan.Issuer(
             fingerprint=_x509.fingerprint(chain[0]),
-            chain=tuple(_x509.fingerprint(entry) for entry in _to_send(chain)),
+            chain=tuple(_x509.fingerprint(entry) for entry in _select_intermediates(chain)),
             not_after=chain[0].not_valid_after_utc.timestamp(),
         )
 
     def problems(self) -> Iterator[str]:
-        """Why secrets in the directory cannot be used. Files that do not exist are no problem."""
+        """Yield a message for each secret that exists but cannot be used."""
         checks: dict[str, Callable[[], object]] = {
             SIGNING_KEY: self.service_account_key,
             ENCRYPTION_KEYS: self.encryption_keys,
         }
         for authority in _model.ALL_AUTHORITIES:
             key = f"{authority}/{KEY}"
-            # If only the key exists, its certificate will be made.
-            checks[key] = (
-                functools.partial(self.signer, authority)
-                if self.exists(authority)
-                else functools.partial(self.read_key, key)
-            )
+            if self.exists(authority):
+                checks[key] = functools.partial(self.signer, authority)
+            else:
+                # If only the key exists, its certificate will be created.
+                checks[key] = functools.partial(self.read_key, key)
         for name, check in checks.items():
             try:
                 if os.path.exists(self.path(name)):
@@ -185,33 +201,36 @@ class AuthorityStore:
     # --- signing
 
     def signer(self, authority: str, certificate: str = CERTIFICATE) -> tuple[x509.Certificate, _x509.PrivateKey]:
-        """The first certificate of a file of the authority, and its key. Both are checked first. The certificate may have expired."""
+        """Return the first certificate of a file of the CA, and its key.
+
+        Both are checked first. The certificate may have expired.
+        """
         name = f"{authority}/{certificate}"
-        if name not in self._signers:
-            self._signers[name] = self._load_signer(authority, certificate)
-        return self._signers[name]
+        if name not in self._signer_cache:
+            self._signer_cache[name] = self._load_signer(authority, certificate)
+        return self._signer_cache[name]
 
     def has_expired(self, authority: str) -> bool:
-        """Whether the signing certificate has expired. Then all certificates that it signed have expired too."""
+        """Return whether the signing certificate has expired. Then all certificates that it signed have expired too."""
         return any(_has_expired(entry) for entry in self.certificates(f"{authority}/{CERTIFICATE}")[:1])
 
     def is_without_key(self, authority: str) -> bool:
-        """Whether the authority exists, but neither its key nor a program that signs."""
+        """Return whether the CA exists, but has neither a key nor an external signer."""
         return (
             self.exists(authority)
-            and not self.program(authority)
+            and not self.find_external_signer(authority)
             and not os.path.exists(self.path(f"{authority}/{KEY}"))
         )
 
     def check_signer(self, authority: str, certificate: str = CERTIFICATE) -> None:
-        """Fail if the authority cannot sign."""
-        if not self.program(authority):
+        """Fail if the CA cannot sign."""
+        if not self.find_external_signer(authority):
             self.signer(authority, certificate)
         for entry in self.certificates(f"{authority}/{certificate}")[:1]:
             if _has_expired(entry):
                 raise AuthorityError(
-                    f"The authority {authority} in {self.path(authority)} expired on {entry.not_valid_after_utc:%Y-%m-%d}. Replace it with the playbook "
-                    "rotate_ca."
+                    f"The authority {authority} in {self.path(authority)} expired on "
+                    f"{entry.not_valid_after_utc:%Y-%m-%d}. Replace it with the playbook rotate_ca."
                 )
 
     def sign(
@@ -226,17 +245,18 @@ class AuthorityStore:
         """Sign a certificate for a public key. Return it with its intermediates, as PEM."""
         self.check_signer(authority, certificate)
         chain = self.certificates(f"{authority}/{certificate}")
-        if program := self.program(authority):
+        executable = self.find_external_signer(authority)
+        if executable:
             try:
                 leaf = _external_signer.sign(
-                    program, authority, subject, issuer=chain[:1], public_key=public_key, not_after=_now() + life
+                    executable, authority, subject, issuer=chain[:1], public_key=public_key, not_after=_now() + life
                 )
             except _external_signer.SignerError as error:
                 raise AuthorityError(str(error)) from error
         else:
             issuer, key = self.signer(authority, certificate)
             leaf = _x509.sign(subject, public_key, issuer=issuer, key=key, life=life, now=_now())
-        return _x509.bundle_pem([leaf, *_to_send(chain)])
+        return _x509.bundle_pem([leaf, *_select_intermediates(chain)])
 
     def issue(self, *, authority: str, common_name: str, organizations: Sequence[str], minutes: int) -> IssuedPair:
         """Create a key and a client certificate in memory."""
@@ -252,78 +272,96 @@ class AuthorityStore:
         return IssuedPair(certificate, _x509.private_pem(key).decode(), self.trusted(authority))
 
     def certificate_for_clients(self, authority: str) -> str:
-        """The file with the authority that signs the certificates of L(issue). If its key is lost, the next one signs as soon as hosts trust it.
-        Otherwise a rotation could not replace an authority without a key, because its first stage needs such certificates."""
+        """Return the name of the file with the CA that signs the certificates of L(issue).
+
+        If the key of the CA is lost, the next CA signs as soon as hosts trust it. Otherwise a rotation could not
+        replace a CA without a key, because its first stage needs such certificates.
+        """
         if not self.is_without_key(authority):
             return CERTIFICATE
-        following = self.certificates(f"{authority}/{NEXT_CERTIFICATE}")[:1]
-        return NEXT_CERTIFICATE if following and following[0] in self.trusted_certificates(authority) else CERTIFICATE
+        next_chain = self.certificates(f"{authority}/{NEXT_CERTIFICATE}")
+        if next_chain and next_chain[0] in self.trusted_certificates(authority):
+            return NEXT_CERTIFICATE
+        return CERTIFICATE
 
-    def program(self, authority: str) -> str:
-        """Path of the program that signs instead of a key. Empty if there is none."""
+    def find_external_signer(self, authority: str) -> str:
+        """Return the path of the external signer of a CA, or an empty string."""
         path = self.path(f"{authority}/{PROGRAM}")
         return path if os.access(path, os.X_OK) else ""
 
     def _load_signer(self, authority: str, certificate: str) -> tuple[x509.Certificate, _x509.PrivateKey]:
-        where = self.path(authority)
+        directory = self.path(authority)
         chain = self.certificates(f"{authority}/{certificate}")
         if not chain:
-            raise AuthorityError(f"There is no authority {authority} in {where}. The module authorities creates it.")
+            raise AuthorityError(
+                f"There is no authority {authority} in {directory}. The module authorities creates it."
+            )
         # An interrupted rotation may have left the new key under its first name.
         names = (KEY, NEXT_KEY) if certificate == CERTIFICATE else (NEXT_KEY,)
-        wanted = _x509.public_digest(chain[0].public_key())
-        keys = [key for key in (self.read_key(f"{authority}/{name}") for name in names) if key is not None]
-        key = next((key for key in keys if _x509.public_digest(key.public_key()) == wanted), None)
+        candidates = [self.read_key(f"{authority}/{name}") for name in names]
+        key = next((key for key in candidates if key is not None and _x509.is_key_of(key, chain[0])), None)
         if key is None and os.path.exists(self.path(f"{authority}/{names[0]}")):
             raise AuthorityError(
-                f"{names[0]} in {where} is not the key of the first certificate in {certificate}. Put the right one there."
+                f"{names[0]} in {directory} is not the key of the first certificate in {certificate}. "
+                "Put the right one there."
             )
         if key is None:
             raise AuthorityError(
-                f"The authority {authority} in {where} has a certificate but no key, so it cannot sign. Put the key of {certificate} there as {names[0]}."
+                f"The authority {authority} in {directory} has a certificate but no key, so it cannot sign. "
+                f"Put the key of {certificate} there as {names[0]}."
                 + (" If it is lost, replace the CA with the playbook rotate_ca." if certificate == CERTIFICATE else "")
             )
         if not _x509.may_sign(chain[0]):
             raise AuthorityError(
-                f"The first certificate of {certificate} in {where} is not that of an authority: it may not sign."
+                f"The first certificate of {certificate} in {directory} is not that of an authority: it may not sign."
             )
         return chain[0], key
 
     # --- other secrets
 
     def service_account_key(self) -> str:
-        """The key that signs tokens of service accounts, as unencrypted PEM."""
-        return _x509.private_pem(self._signing_key()).decode()
+        """Return the key that signs tokens of service accounts, as unencrypted PEM."""
+        return _x509.private_pem(self._read_signing_key()).decode()
 
     def service_account_key_id(self) -> str:
-        """The ID by which tokens name the key that signed them: the digest of its public key, in URL-safe base64 without padding."""
-        digest = bytes.fromhex(_x509.public_digest(self._signing_key().public_key()))
+        """Return the key ID in tokens: the digest of the public key, in URL-safe base64 without padding."""
+        digest = bytes.fromhex(_x509.public_digest(self._read_signing_key().public_key()))
         return base64.urlsafe_b64encode(digest).decode().rstrip("=")
 
     def readable_signing_keys(self) -> Iterator[bytes]:
-        """The key that signs tokens and the former one, as unencrypted PEM. It ends at a missing or damaged key, which the task that needs it reports."""
+        """Yield the service account signing key and the former one, as unencrypted PEM.
+
+        Stop at a missing or damaged key. The task that needs the key reports it.
+        """
         with contextlib.suppress(AuthorityError):
             for name in (SIGNING_KEY, FORMER_SIGNING_KEY):
-                if (key := self.read_key(name)) is None:
+                key = self.read_key(name)
+                if key is None:
                     break
                 yield _x509.private_pem(key)
 
-    def _signing_key(self) -> _x509.PrivateKey:
+    def _read_signing_key(self) -> _x509.PrivateKey:
         key = self.read_key(SIGNING_KEY)
         if key is None:
             raise AuthorityError(f"There is no {self.path(SIGNING_KEY)}. The module authorities creates it.")
         return key
 
     def service_account_trusted(self) -> str:
-        """The public keys that verify tokens of service accounts, as PEM. Empty if there are none yet."""
+        """Return the public keys that verify tokens of service accounts, as PEM.
+
+        The result is empty if there are none yet.
+        """
         return public_keys(self.read(SIGNING_TRUSTED) or b"")
 
     def encryption_keys(self) -> list[dict[str, str]]:
-        """The keys that encrypt Secrets in etcd, as C(name) and C(secret) (32 bytes in base64). The first one encrypts new data."""
+        """Return the keys that encrypt Secrets in etcd, as C(name) and C(secret) (32 bytes in base64).
+
+        The first one encrypts new data.
+        """
         return [{"name": key["name"], "secret": key["secret"]} for key in self.encryption_entries()]
 
     def encryption_entries(self, name: str = ENCRYPTION_KEYS) -> list[dict[str, Any]]:
-        """The same keys, each also with C(created), in seconds since the epoch."""
+        """Return the encryption keys in a file, each also with C(created), in seconds since the epoch."""
         path = self.path(name)
         content = self.read(name)
         if content is None and name == FORMER_ENCRYPTION_KEYS:
@@ -340,14 +378,20 @@ class AuthorityStore:
             raise AuthorityError(f"The file {path} cannot be used: {error}.") from None
 
 
-def _above(chain: Sequence[x509.Certificate]) -> list[x509.Certificate]:
-    """The certificates above an authority, up to the root. During a rotation, another one has its subject: the former authority signed it. It leads
-    to no root of its own."""
+def _select_ancestors(chain: Sequence[x509.Certificate]) -> list[x509.Certificate]:
+    """Return the certificates above a CA, up to the root.
+
+    The cross-signed certificate of a rotation has the subject of the CA. It is left out, because it leads to no root of
+    its own.
+    """
     return [entry for entry in chain[1:] if entry.subject != chain[0].subject]
 
 
-def _to_send(chain: Sequence[x509.Certificate]) -> list[x509.Certificate]:
-    """The intermediates that a server or client sends after its certificate. The other side already has the root."""
+def _select_intermediates(chain: Sequence[x509.Certificate]) -> list[x509.Certificate]:
+    """Return the intermediates that a server or client sends after its certificate.
+
+    The other side already has the root.
+    """
     return [entry for entry in chain if entry.subject != entry.issuer]
 
 

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: creates what is missing in pki_directory. Existing authorities and keys are not replaced.
+"""Private to quorate.kubernetes: creates what is missing in pki_directory. Existing CAs and keys are not replaced.
 
-The steps are planned from the existing files. Each step writes one file atomically. So the next run continues after an interrupted one.
+The steps are planned from the existing files. Each step writes one file atomically. So the next run continues after an
+interrupted one.
 """
 
 from __future__ import annotations
@@ -37,11 +38,11 @@ ENDS_SOON_DAYS = 90
 
 @dataclasses.dataclass(frozen=True)
 class Settings:
-    """Options for new authorities.
+    """Options for new CAs.
 
     Attributes:
         passphrase: encrypts the keys. Empty for no encryption.
-        days: validity of an authority.
+        days: validity of a CA.
         key_type: type of its key, and of the key for service accounts.
     """
 
@@ -54,7 +55,7 @@ class Settings:
 class AuthorityStep:
     """One file to create or correct."""
 
-    words: str
+    description: str
     do: Callable[[], None]
 
 
@@ -66,30 +67,35 @@ class AuthorityMaker:
         self._store = store
         self._settings = settings
 
-    def missing(self) -> list[str]:
-        """Missing authorities and secrets, by their names in the directory. That of pools has its own check, so that new pools do not stop heal."""
+    def find_missing(self) -> list[str]:
+        """Return the names of missing CAs and secrets.
+
+        The CA of pools has its own check, so that new pools do not stop the playbook heal.
+        """
         authorities = [name for name in _model.AUTHORITIES if not self._store.exists(name)]
         return authorities + [name for name in SECRETS if not self._exists(name)]
 
     def steps(self) -> list[AuthorityStep]:
-        """All steps that are needed, in order."""
-        found = self._directory_steps()
+        """Return all steps that are needed, in order."""
+        steps = self._plan_directories()
         for authority in self._authorities:
-            found += self._authority_steps(authority)
-        if _model.POOLS in self._authorities and not self._exists(_authority.TOKEN_KEY):
-            found.append(
-                self._step("make", _authority.TOKEN_KEY, functools.partial(self.make_key, _authority.TOKEN_KEY))
-            )
-        found += self._service_account_steps()
+            steps += self._plan_authority(authority)
+        if _model.POOLS in self._authorities:
+            steps += self._plan_key(_authority.TOKEN_KEY)
+        steps += self._plan_signing_key()
         if not self._exists(_authority.ENCRYPTION_KEYS):
-            found.append(self._step("make", _authority.ENCRYPTION_KEYS, self._make_encryption_keys))
-        return found + self._protection_steps()
+            steps.append(self._build_step("make", _authority.ENCRYPTION_KEYS, self._make_encryption_keys))
+        return steps + self._plan_protection()
 
     def carry_out(self) -> list[AuthorityStep]:
-        """Apply all steps under a lock, and return them. Ansible can run this for several hosts at once. Only the first process creates the
-        files."""
+        """Apply all steps under a lock, and return them.
+
+        Ansible can run this for several hosts at once. Only the first process creates the files.
+        """
         root = self._store.directory
-        done = [_directory_step(root)] if _local.make_private_directory(root) else []
+        done = []
+        if _local.make_private_directory(root):
+            done.append(_build_directory_step(root))
         with _local.locked(os.path.join(root, LOCK)):
             self._store.forget()
             for step in self.steps():
@@ -99,123 +105,127 @@ class AuthorityMaker:
         return done
 
     def check(self) -> list[str]:
-        """Fail if existing certificates or the settings cannot work. Return warnings. AuthorityStore.problems checks the keys."""
-        self._refuse_days()
+        """Fail if existing certificates or the settings cannot work.
+
+        Return warnings. AuthorityStore.problems checks the keys.
+        """
+        self._check_days()
         warnings = []
         for authority in self._authorities:
             issuer = self._store.issuer(authority)
             if issuer is None:
                 continue
-            where = self._store.path(authority)
+            directory = self._store.path(authority)
             # While it is replaced, it may still sign until it has expired.
-            spare = 0 if self._exists(f"{authority}/{_authority.NEXT_CERTIFICATE}") else _plan.DAY
-            if issuer.not_after <= time.time() + spare:
+            margin = 0 if self._exists(f"{authority}/{_authority.NEXT_CERTIFICATE}") else _plan.DAY
+            if issuer.not_after <= time.time() + margin:
                 raise _authority.AuthorityError(
-                    f"The authority {authority} in {where} has expired or expires within a day, on {_plan.day(issuer.not_after)}. "
-                    "Replace it with the playbook rotate_ca."
+                    f"The authority {authority} in {directory} has expired or expires within a day, on "
+                    f"{_plan.day(issuer.not_after)}. Replace it with the playbook rotate_ca."
                 )
             if issuer.not_after - time.time() < ENDS_SOON_DAYS * _plan.DAY:
                 warnings.append(
-                    f"The authority {authority} in {where} ends on {_plan.day(issuer.not_after)}. Rotate it before then, with the playbook "
-                    "rotate_ca."
+                    f"The authority {authority} in {directory} ends on {_plan.day(issuer.not_after)}. "
+                    "Rotate it before then, with the playbook rotate_ca."
                 )
             if not self._store.has_root(authority):
                 warnings.append(
-                    f"The root above the authority {authority} is missing in {where}. Append it to {_authority.CERTIFICATE}: programs that "
-                    "use OpenSSL, such as haproxy, need it to verify servers."
+                    f"The root above the authority {authority} is missing in {directory}. Append it to "
+                    f"{_authority.CERTIFICATE}: programs that use OpenSSL, such as haproxy, need it to verify "
+                    "servers."
                 )
             if not self._trusts_itself(authority):
                 raise _authority.AuthorityError(
-                    f"{_authority.TRUSTED} in {where} trusts none of the certificates in {_authority.CERTIFICATE}, so hosts would refuse "
-                    f"what it signs. Put them, or their root, into {_authority.TRUSTED}, or remove that file to have it made."
+                    f"{_authority.TRUSTED} in {directory} trusts none of the certificates in "
+                    f"{_authority.CERTIFICATE}, so hosts would refuse what it signs. "
+                    f"Put them, or their root, into {_authority.TRUSTED}, or remove that file to have it made."
                 )
         return warnings
 
     # --- planning
 
-    def _refuse_days(self) -> None:
-        shortest, longest = _model.SHORTEST_AUTHORITY_DAYS, _model.LONGEST_DAYS
+    def _check_days(self) -> None:
+        shortest = _model.SHORTEST_AUTHORITY_DAYS
+        longest = _model.LONGEST_DAYS
         if not shortest <= self._settings.days <= longest:
             raise _authority.AuthorityError(
-                f"CAs would be valid for {self._settings.days} days. Nothing was created. Choose a number from {shortest} to {longest}."
+                f"CAs would be valid for {self._settings.days} days. Nothing was created. "
+                f"Choose a number from {shortest} to {longest}."
             )
 
-    def _directory_steps(self) -> list[AuthorityStep]:
-        folders = ("", *self._authorities, *(os.path.dirname(name) for name in SECRETS))
-        found = []
-        for folder in dict.fromkeys(folders):
-            path = self._store.path(folder).rstrip("/")
+    def _plan_directories(self) -> list[AuthorityStep]:
+        secret_directories = [os.path.dirname(name) for name in SECRETS]
+        steps = []
+        for name in ["", *self._authorities, *secret_directories]:
+            path = self._store.path(name).rstrip("/")
             if not os.path.isdir(path):
-                found.append(_directory_step(path))
+                steps.append(_build_directory_step(path))
             elif _local.mode_of(path) & 0o077:
-                found.append(
-                    AuthorityStep(
-                        f"set mode 0700 of {path}", functools.partial(_local.set_mode, path, _local.DIRECTORY_MODE)
-                    )
-                )
-        return found
+                set_mode = functools.partial(_local.set_mode, path, _local.DIRECTORY_MODE)
+                steps.append(AuthorityStep(f"set mode 0700 of {path}", set_mode))
+        return steps
 
-    def _authority_steps(self, authority: str) -> list[AuthorityStep]:
-        key, certificate = f"{authority}/{_authority.KEY}", f"{authority}/{_authority.CERTIFICATE}"
+    def _plan_key(self, name: str) -> list[AuthorityStep]:
+        if self._exists(name):
+            return []
+        return [self._build_step("make", name, functools.partial(self.make_key, name))]
+
+    def _plan_authority(self, authority: str) -> list[AuthorityStep]:
+        key = f"{authority}/{_authority.KEY}"
+        certificate = f"{authority}/{_authority.CERTIFICATE}"
         trusted = f"{authority}/{_authority.TRUSTED}"
-        found = []
+        steps = []
         if not self._exists(certificate):
-            if not self._exists(key):
-                found.append(self._step("make", key, functools.partial(self.make_key, key)))
-            found.append(self._step("make", certificate, functools.partial(self.make_authority, authority)))
+            steps += self._plan_key(key)
+            steps.append(self._build_step("make", certificate, functools.partial(self.make_authority, authority)))
         if not self._exists(trusted):
-            found.append(self._step("make", trusted, functools.partial(self._make_trusted, authority)))
-        return found
+            steps.append(self._build_step("make", trusted, functools.partial(self._make_trusted, authority)))
+        return steps
 
-    def _service_account_steps(self) -> list[AuthorityStep]:
-        found = []
-        if not self._exists(_authority.SIGNING_KEY):
-            found.append(
-                self._step("make", _authority.SIGNING_KEY, functools.partial(self.make_key, _authority.SIGNING_KEY))
-            )
+    def _plan_signing_key(self) -> list[AuthorityStep]:
+        steps = self._plan_key(_authority.SIGNING_KEY)
         if not self._exists(_authority.SIGNING_TRUSTED):
-            found.append(self._step("make", _authority.SIGNING_TRUSTED, self._make_signing_trusted))
-        return found
+            steps.append(self._build_step("make", _authority.SIGNING_TRUSTED, self._make_signing_trusted))
+        return steps
 
-    def _protection_steps(self) -> list[AuthorityStep]:
+    def _plan_protection(self) -> list[AuthorityStep]:
         """Encrypt keys that are not encrypted, or only weakly. Correct the mode of files that other users can read."""
-        found = []
-        for name in self._files():
+        steps = []
+        for name in self._list_files():
             path = self._store.path(name)
-            if self._settings.passphrase and self._is_weak(name) and not os.path.islink(path):
-                found.append(self._step("encrypt", name, functools.partial(self._encrypt, name)))
+            if self._settings.passphrase and self._needs_encryption(name) and not os.path.islink(path):
+                steps.append(self._build_step("encrypt", name, functools.partial(self._encrypt, name)))
             elif _local.mode_of(path) & 0o077:
-                found.append(
-                    AuthorityStep(
-                        f"set mode 0600 of {path}", functools.partial(_local.set_mode, path, _local.FILE_MODE)
-                    )
-                )
-        return found
+                set_mode = functools.partial(_local.set_mode, path, _local.FILE_MODE)
+                steps.append(AuthorityStep(f"set mode 0600 of {path}", set_mode))
+        return steps
 
-    def _files(self) -> list[str]:
-        names = [f"{authority}/{name}" for authority in _model.ALL_AUTHORITIES for name in _AUTHORITY_FILES]
+    def _list_files(self) -> list[str]:
+        names = []
+        for authority in _model.ALL_AUTHORITIES:
+            names += [f"{authority}/{name}" for name in _AUTHORITY_FILES]
         names += [*SECRETS, _authority.SIGNING_TRUSTED, _authority.NEXT_SIGNING_KEY, _authority.FORMER_SIGNING_KEY]
         names += [_authority.FORMER_ENCRYPTION_KEYS, _authority.TOKEN_KEY]
         return [name for name in names if self._exists(name)]
 
-    def _is_weak(self, name: str) -> bool:
+    def _needs_encryption(self, name: str) -> bool:
         content = self._store.read(name) or b""
         if name in _ENCRYPTION_FILES:
             return not _vault.is_encrypted(content)
         return name.endswith(".key") and not (_x509.is_encrypted(content) and _key_encryption.is_strong(content))
 
     def _trusts_itself(self, authority: str) -> bool:
+        """Return whether the trusted bundle accepts a certificate in the chain of the CA."""
         trusted = self._store.trusted_certificates(authority)
-        return any(
-            entry == anchor or _x509.issued(entry, anchor)
-            for entry in self._store.certificates(f"{authority}/{_authority.CERTIFICATE}")
-            for anchor in trusted
-        )
+        for certificate in self._store.certificates(f"{authority}/{_authority.CERTIFICATE}"):
+            if any(certificate == anchor or _x509.issued(certificate, anchor) for anchor in trusted):
+                return True
+        return False
 
     def _exists(self, name: str) -> bool:
         return os.path.exists(self._store.path(name))
 
-    def _step(self, verb: str, name: str, do: Callable[[], None]) -> AuthorityStep:
+    def _build_step(self, verb: str, name: str, do: Callable[[], None]) -> AuthorityStep:
         return AuthorityStep(f"{verb} {self._store.path(name)}", do)
 
     # --- steps
@@ -227,17 +237,19 @@ class AuthorityMaker:
 
     def make_key(self, name: str) -> None:
         """Create a key of the configured type."""
-        self.write(name, _x509.private_pem(_x509.make_key(self._settings.key_type), self._settings.passphrase))
+        key = _x509.make_key(self._settings.key_type)
+        self.write(name, _x509.private_pem(key, self._settings.passphrase))
 
     def make_authority(
         self, authority: str, *, key_name: str = _authority.KEY, certificate_name: str = _authority.CERTIFICATE
     ) -> None:
-        """Create the certificate of an authority for its key."""
+        """Create the certificate of a CA for its key."""
         key = self._store.read_key(f"{authority}/{key_name}")
         if key is None:
             raise _authority.AuthorityError(f"The key {self._store.path(authority)}/{key_name} vanished. Run again.")
-        # The name is unique, so that a rotated authority cannot be confused with the old one.
-        name = f"{authority.replace('_', '-')}-ca-{_x509.public_digest(key.public_key())[:8]}"
+        # The name is unique, so that a rotated CA cannot be confused with the old one.
+        key_digest = _x509.public_digest(key.public_key())
+        name = f"{authority.replace('_', '-')}-ca-{key_digest[:8]}"
         now = datetime.datetime.now(tz=datetime.timezone.utc)
         certificate = _x509.make_authority(name, key, days=self._settings.days, now=now)
         self.write(f"{authority}/{certificate_name}", _x509.bundle_pem([certificate]).encode())
@@ -269,7 +281,7 @@ class AuthorityMaker:
             self.write(name, _x509.private_pem(key, self._settings.passphrase))
 
 
-def _directory_step(path: str) -> AuthorityStep:
+def _build_directory_step(path: str) -> AuthorityStep:
     return AuthorityStep(f"make {path} (directory)", functools.partial(_make_directory, path))
 
 
@@ -278,8 +290,13 @@ def _make_directory(path: str) -> None:
 
 
 def new_encryption_key(others: Iterable[Mapping[str, Any]] = ()) -> dict[str, Any]:
-    """A new key for Secrets in etcd. It is newer than the others, also if the clock is behind: a rotation finds its stage from their order."""
-    created = max([time.time(), *(key["created"] + 1 for key in others)])
+    """Return a new key for Secrets in etcd.
+
+    It is newer than the others, also if the clock is behind: a rotation finds its stage from their order.
+    """
+    created = time.time()
+    for key in others:
+        created = max(created, key["created"] + 1)
     secret = base64.b64encode(secrets.token_bytes(32)).decode()
     return {"name": f"key-{secrets.token_hex(4)}", "secret": secret, "created": round(created, 3)}
 
@@ -301,26 +318,32 @@ def refuse_lost(
     store: _authority.AuthorityStore,
     hosts: Mapping[str, Optional[Mapping[str, Mapping[str, Any]]]],
 ) -> None:
-    """Fail if a secret is missing that an existing cluster needs, or if a file is missing and some hosts are unreachable. `hosts` contains the
-    observed certificates, or None for unreachable hosts. C(_foreign_certificates) checks missing authorities of reachable hosts."""
-    missing = maker.missing()
-    if not missing:
+    """Refuse to create files whose originals a running cluster may need.
+
+    Fail if a secret of an existing cluster is missing, or if a file is missing while hosts are unreachable. C(hosts)
+    has the observed certificates, or None for an unreachable host. C(_foreign_certificates) checks for missing CAs of
+    reachable hosts.
+    """
+    missing_names = maker.find_missing()
+    if not missing_names:
         return
     unreachable = sorted(name for name, certificates in hosts.items() if certificates is None)
     if unreachable:
         raise _authority.AuthorityError(
-            f"{', '.join(missing)} would have to be made in {store.directory}, but {show_hosts(unreachable)} were not reached, and they may hold "
-            "certificates of the lost ones. Reach all hosts, without --limit. For a new cluster take unreachable hosts out of the inventory."
+            f"{', '.join(missing_names)} would have to be made in {store.directory}, but {show_hosts(unreachable)} "
+            "were not reached, and they may hold certificates of the lost ones. Reach all hosts, without --limit. "
+            "For a new cluster take unreachable hosts out of the inventory."
         )
     observed = {name: certificates for name, certificates in hosts.items() if certificates}
-    lost = [name for name in missing if name in SECRETS]
+    lost = [name for name in missing_names if name in SECRETS]
     holders = [
         name
         for name, entries in sorted(observed.items())
-        if any(e.get("authority") == "kubernetes" for e in entries.values())
+        if any(entry.get("authority") == "kubernetes" for entry in entries.values())
     ]
     if lost and holders:
         raise _authority.AuthorityError(
-            f"{', '.join(lost)} is missing in {store.directory}, but {', '.join(holders)} belong to a cluster that was built with it. "
-            "Nothing was changed. Restore it from a backup: without it, the API servers cannot decrypt Secrets or verify tokens."
+            f"{', '.join(lost)} is missing in {store.directory}, but {', '.join(holders)} belong to a cluster that "
+            "was built with it. Nothing was changed. "
+            "Restore it from a backup: without it, the API servers cannot decrypt Secrets or verify tokens."
         )

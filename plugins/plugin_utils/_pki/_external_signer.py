@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: lets a program of the user sign a certificate, so that the key of the CA can be in another place."""
+"""Private to quorate.kubernetes: runs an external signer, so that the key of a CA can be kept elsewhere."""
 
 from __future__ import annotations
 
-import dataclasses
 import datetime
 import json
 import subprocess
@@ -21,11 +20,11 @@ SECONDS = 60.0
 
 
 class SignerError(Exception):
-    """The program has failed, or has returned another certificate than the wanted one."""
+    """The external signer has failed, or has returned the wrong certificate."""
 
 
 def sign(
-    program: str,
+    executable: str,
     authority: str,
     subject: _x509.Subject,
     *,
@@ -33,47 +32,50 @@ def sign(
     public_key: Any,
     not_after: datetime.datetime,
 ) -> x509.Certificate:
-    """Let the program sign. Check that the issuer has signed, and that the certificate has exactly the wanted names."""
+    """Run the signer. Check that the issuer has signed, and that the certificate has exactly the wanted names."""
     request = {
         "authority": authority,
         "issuer": _x509.bundle_pem(issuer),
-        **{
-            name: value if isinstance(value, str) else list(value)
-            for name, value in dataclasses.asdict(subject).items()
-        },
+        "common_name": subject.common_name,
+        "organizations": list(subject.organizations),
+        "dns": list(subject.dns),
+        "addresses": list(subject.addresses),
+        "usages": list(subject.usages),
         "not_after": not_after.strftime("%Y-%m-%dT%H:%M:%SZ"),
         "public_key": _x509.public_pem(public_key),
     }
     try:
-        done = subprocess.run(
-            [program], input=json.dumps(request), capture_output=True, text=True, check=False, timeout=SECONDS
+        completed = subprocess.run(
+            [executable], input=json.dumps(request), capture_output=True, text=True, check=False, timeout=SECONDS
         )
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise SignerError(f"{program} could not sign a certificate for {subject.common_name}: {error}") from error
-    if done.returncode != 0:
+        raise SignerError(f"{executable} could not sign a certificate for {subject.common_name}: {error}") from error
+    if completed.returncode != 0:
         raise SignerError(
-            f"{program} did not sign a certificate for {subject.common_name}: {done.stderr.strip() or 'it gives no reason'}"
+            f"{executable} did not sign a certificate for {subject.common_name}: "
+            f"{completed.stderr.strip() or 'it gives no reason'}"
         )
-    content = _x509.read_content(done.stdout, issuer)
-    problem = (
-        "it returned no certificate"
-        if content is None
-        else _difference(content, subject, _x509.public_digest(public_key))
-    )
+    content = _x509.read_content(completed.stdout, issuer)
+    problem = _find_problem(content, subject, _x509.public_digest(public_key))
     if problem:
-        raise SignerError(f"The certificate for {subject.common_name} from {program} cannot be used: {problem}.")
-    return _x509.read_bundle(done.stdout)[0]
+        raise SignerError(f"The certificate for {subject.common_name} from {executable} cannot be used: {problem}.")
+    return _x509.read_bundle(completed.stdout)[0]
 
 
-def _difference(content: _plan.Content, subject: _x509.Subject, public_key: str) -> str:
-    """What is wrong with a certificate that another program has signed. Empty if nothing is."""
+def _find_problem(content: _plan.Content | None, subject: _x509.Subject, public_key: str) -> str:
+    """Return what is wrong with the certificate of an external signer, or an empty string."""
+    if content is None:
+        return "it returned no certificate"
     if not content.issuer:
         return "another CA has signed it than the one in the field issuer of its input"
     if content.public_key != public_key:
         return "it is for another key"
     wanted = [
         subject.common_name,
-        *(tuple(sorted(names)) for names in (subject.organizations, subject.dns, subject.addresses, subject.usages)),
+        tuple(sorted(subject.organizations)),
+        tuple(sorted(subject.dns)),
+        tuple(sorted(subject.addresses)),
+        tuple(sorted(subject.usages)),
     ]
     found = [content.common_name, content.organizations, content.dns, content.addresses, content.usages]
     return "" if found == wanted else f"it has other names or usages: {found}, wanted {wanted}"

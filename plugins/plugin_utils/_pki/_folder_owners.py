@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: keeps two clusters from sharing CAs by accident, and from deleting the backups of each other."""
+"""Private to quorate.kubernetes: keeps two clusters from sharing CAs by accident, or deleting each other's backups."""
 
 from __future__ import annotations
 
@@ -18,17 +18,21 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 
 
 def this_cluster(variables: Mapping[str, Any]) -> Optional[_owner.Owner]:
-    """The cluster of a run. None if a task runs without a topology."""
-    if not (topology := _cluster_topology.find(variables)):
+    """Return the cluster of a run, or None if a task runs without a topology."""
+    topology = _cluster_topology.find(variables)
+    if not topology:
         return None
-    hosts = {name: _ansible.raw_variables(variables["hostvars"], name) for name in _control_hosts(topology)}
+    hosts = {name: _ansible.raw_variables(variables["hostvars"], name) for name in _list_control_hosts(topology)}
     if not hosts:
         return None
-    source = next(iter(hosts.values())).get("inventory_file")
-    machines = {
-        str(topology["hosts"][name]["address"]): str(own.get("ansible_host") or name) for name, own in hosts.items()
-    }
-    return _owner.Owner(str(topology["name"]), os.path.realpath(source) if source else "", machines)
+    first_host = next(iter(hosts.values()))
+    inventory_file = first_host.get("inventory_file")
+    machines = {}
+    for name, host_variables in hosts.items():
+        address = str(topology["hosts"][name]["address"])
+        machines[address] = str(host_variables.get("ansible_host") or name)
+    inventory = os.path.realpath(inventory_file) if inventory_file else ""
+    return _owner.Owner(str(topology["name"]), inventory, machines)
 
 
 def check_authorities(
@@ -38,89 +42,108 @@ def check_authorities(
     *,
     kubeconfig: str = "",
 ) -> list[str]:
-    """Fail if the CAs belong to another cluster, unless this one uses them already. Return a warning if both may use them.
+    """Fail if the CAs belong to another cluster, unless this one uses them already.
+
+    Return a warning if both may use them.
 
     Args:
         store: the CAs.
         variables: variables of the task.
         observed: the observation of each host.
-        kubeconfig: path of the kubeconfig of the administrator. It tells whose CAs they are if the folder has no record yet.
+        kubeconfig: path of the kubeconfig of the administrator. It tells whose CAs they are if the directory has no
+            record yet.
     """
     if not store.exists("kubernetes"):
         return []
-    evidence = store.path(_owner.FILE)
-    former = next(iter(_read(store.directory)), None)
-    if former is None and kubeconfig:
-        evidence, former = kubeconfig, _of_kubeconfig(kubeconfig, store)
-    own = this_cluster(variables) if former else None
-    if former is None or own is None or own.shares_a_machine(former):
+    evidence_path = store.path(_owner.FILE)
+    last_owner = next(iter(_read_owners(store.directory)), None)
+    if last_owner is None and kubeconfig:
+        evidence_path = kubeconfig
+        last_owner = _read_kubeconfig_owner(kubeconfig, store)
+    if last_owner is None:
         return []
-    if own.is_same(former) or _is_in_use(store, _cluster_topology.of(variables), observed):
+    cluster = this_cluster(variables)
+    if cluster is None or cluster.shares_a_machine(last_owner):
+        return []
+    if cluster.is_same(last_owner) or _is_in_use(store, _cluster_topology.of(variables), observed):
         return [
-            f"The CAs in {store.directory} were last used by {former}. If that cluster still runs, each of the two accepts the certificates of the "
-            "other. Then give this one its own copy of the directory, and run the playbooks rotate_ca and rotate_keys for it."
+            f"The CAs in {store.directory} were last used by {last_owner}. "
+            "If that cluster still runs, each of the two accepts the certificates of the other. Then give this one "
+            "its own copy of the directory, and run the playbooks rotate_ca and rotate_keys for it."
         ]
     raise _authority.AuthorityError(
-        f"Nothing was changed. The CAs in {store.directory} belong to {former}, but this run is for {own}. With the same CAs, the administrators "
-        "and hosts of each cluster could enter the other. Give this inventory a directory of its own, without a copy of pki, snapshots and "
-        f"admin.kubeconfig. If it is the same cluster on other hosts, delete {evidence} and the old kubeconfig of the administrator, and run again."
+        f"Nothing was changed. The CAs in {store.directory} belong to {last_owner}, but this run is for {cluster}. "
+        "With the same CAs, the administrators and hosts of each cluster could enter the other. "
+        "Give this inventory a directory of its own, without a copy of pki, snapshots and admin.kubeconfig. If it "
+        f"is the same cluster on other hosts, delete {evidence_path} and the old kubeconfig of the administrator, "
+        "and run again."
     )
 
 
 def claim_authorities(store: _authority.AuthorityStore, variables: Mapping[str, Any]) -> None:
     """Record that the CAs belong to the cluster of this run."""
-    if own := this_cluster(variables):
-        _write(store.directory, [own])
+    cluster = this_cluster(variables)
+    if cluster:
+        _write_owners(store.directory, [cluster])
 
 
-def claim_backups(folder: str, variables: Mapping[str, Any], *, apply: bool) -> list[str]:
-    """Record that this cluster saves backups in a folder. Return a warning if another one does too. Then no backup may be deleted."""
-    own = this_cluster(variables)
-    if own is None:
+def claim_backups(directory: str, variables: Mapping[str, Any], *, apply: bool) -> list[str]:
+    """Record that this cluster saves backups in a directory.
+
+    Return a warning if another one does too. Then no backup may be deleted.
+    """
+    cluster = this_cluster(variables)
+    if cluster is None:
         return []
-    others = [one for one in _read(folder) if not own.is_same(one)]
+    others = [owner for owner in _read_owners(directory) if not cluster.is_same(owner)]
     if apply:
-        _local.make_private_directory(folder)
-        _write(folder, [*others, own])
+        _local.make_private_directory(directory)
+        _write_owners(directory, [*others, cluster])
     if not others:
         return []
     return [
-        f"No old backup is deleted in {folder}, because {others[0]} has saved backups there too. Give each cluster a directory of its own. Then "
-        f"delete {os.path.join(folder, _owner.FILE)}."
+        f"No old backup is deleted in {directory}, because {others[0]} has saved backups there too. "
+        f"Give each cluster a directory of its own. Then delete {os.path.join(directory, _owner.FILE)}."
     ]
 
 
-def _control_hosts(topology: Topology) -> list[str]:
-    return list(dict.fromkeys([*(topology.get("masters") or ()), *(topology.get("etcd") or ())]))
+def _list_control_hosts(topology: Topology) -> list[str]:
+    masters = topology.get("masters") or ()
+    members = topology.get("etcd") or ()
+    return list(dict.fromkeys([*masters, *members]))
 
 
 def _is_in_use(store: _authority.AuthorityStore, topology: Topology, observed: Mapping[str, Observation]) -> bool:
-    """Whether a master or a member has a certificate of these CAs. A worker proves nothing: it may come from the other cluster."""
-    entries = [
-        entry
-        for name in _control_hosts(topology)
-        for entry in (observed.get(name, {}).get("certificates") or {}).values()
-    ]
-    known = [*store.known("kubernetes"), *store.known("etcd")]
-    contents = (_x509.read_content(entry.get("pem") or "", known) for entry in entries)
-    return any(content and content.issuer for content in contents)
+    """Return whether a master or a member has a certificate of these CAs.
+
+    A worker proves nothing: it may come from the other cluster.
+    """
+    known_cas = store.known("kubernetes") + store.known("etcd")
+    for name in _list_control_hosts(topology):
+        certificates = observed.get(name, {}).get("certificates") or {}
+        for certificate in certificates.values():
+            content = _x509.read_content(certificate.get("pem") or "", known_cas)
+            if content and content.issuer:
+                return True
+    return False
 
 
-def _of_kubeconfig(path: str, store: _authority.AuthorityStore) -> Optional[_owner.Owner]:
+def _read_kubeconfig_owner(path: str, store: _authority.AuthorityStore) -> Optional[_owner.Owner]:
+    """Return the cluster in a kubeconfig, if one of these CAs has signed its certificate."""
     try:
-        there, content = _kubeconfig.read(_local.read(path), store.known("kubernetes"))
+        kubeconfig, content = _kubeconfig.read(_local.read(path), store.known("kubernetes"))
     except _kubeconfig.UnusableError:
         return None
-    addresses = [urllib.parse.urlsplit(server).hostname or "" for server in there.servers]
-    return _owner.Owner(there.cluster, "", dict.fromkeys(addresses, "")) if content.issuer else None
+    addresses = [urllib.parse.urlsplit(server).hostname or "" for server in kubeconfig.servers]
+    return _owner.Owner(kubeconfig.cluster, "", dict.fromkeys(addresses, "")) if content.issuer else None
 
 
-def _read(folder: str) -> list[_owner.Owner]:
-    return _owner.parse(_local.read(os.path.join(folder, _owner.FILE)) or b"")
+def _read_owners(directory: str) -> list[_owner.Owner]:
+    return _owner.parse(_local.read(os.path.join(directory, _owner.FILE)) or b"")
 
 
-def _write(folder: str, owners: list[_owner.Owner]) -> None:
-    # A read-only folder has to keep working.
+def _write_owners(directory: str, owners: list[_owner.Owner]) -> None:
+    # A read-only directory has to keep working.
     with contextlib.suppress(_local.LocalError):
-        if _read(folder) != owners:
-            _local.write_private(os.path.join(folder, _owner.FILE), _owner.render(owners))
+        if _read_owners(directory) != owners:
+            _local.write_private(os.path.join(directory, _owner.FILE), _owner.render(owners))

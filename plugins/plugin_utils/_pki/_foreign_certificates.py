@@ -14,38 +14,40 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 
 
 def refuse(store: _authority.AuthorityStore, hosts: Mapping[str, Mapping[str, Certificate]]) -> None:
-    """Fail if hosts have certificates of an authority that is missing in the directory, or that differs from the one there."""
-    found: dict[tuple[str, str], set[str]] = {}
+    """Fail if hosts have certificates of a CA that is missing in the directory, or that differs from the one there."""
+    hosts_by_issuer: dict[tuple[str, str], set[str]] = {}
     for host, certificates in hosts.items():
-        for authority, paths in _paths(store, certificates).items():
+        for authority, paths in _find_foreign_paths(store, certificates).items():
             for path in paths:
-                issuer = _x509.issuer_name(_x509.read_bundle(certificates[path]["pem"] or "")[0])
-                found.setdefault((authority, issuer), set()).add(host)
+                chain = _x509.read_bundle(certificates[path]["pem"] or "")
+                issuer = _x509.issuer_name(chain[0])
+                hosts_by_issuer.setdefault((authority, issuer), set()).add(host)
     lines = []
-    for (authority, issuer), names in sorted(found.items()):
-        own = store.certificates(f"{authority}/{_authority.CERTIFICATE}")[:1]
-        here = (
-            f"{authority}/{_authority.CERTIFICATE} is {_x509.subject_name(own[0])}"
-            if own
-            else f"{authority}/{_authority.CERTIFICATE} is missing"
-        )
-        lines.append(f"{show_hosts(names)}: certificates of {issuer}, but {here}")
+    for (authority, issuer), names in sorted(hosts_by_issuer.items()):
+        ca_file = f"{authority}/{_authority.CERTIFICATE}"
+        local_chain = store.certificates(ca_file)
+        local_ca = _x509.subject_name(local_chain[0]) if local_chain else "missing"
+        lines.append(f"{show_hosts(names)}: certificates of {issuer}, but {ca_file} is {local_ca}")
     if lines:
-        shown = "\n".join(lines)
+        details = "\n".join(lines)
         raise _authority.AuthorityError(
-            f"Hosts have certificates of other CAs than those in {store.directory}. Nothing was changed.\n{shown}\n"
-            "Set pki_directory to the directory with their CAs, or restore it from a backup. To use a host for another cluster, reset it first."
+            f"Hosts have certificates of other CAs than those in {store.directory}. Nothing was "
+            f"changed.\n{details}\nSet pki_directory to the directory with their CAs, or restore it from a backup. "
+            "To use a host for another cluster, reset it first."
         )
 
 
-def _paths(store: _authority.AuthorityStore, certificates: Mapping[str, Certificate]) -> dict[str, list[str]]:
-    """Certificates on a host that no known authority signed, as paths by name of the authority."""
-    found: dict[str, list[str]] = {}
+def _find_foreign_paths(
+    store: _authority.AuthorityStore, certificates: Mapping[str, Certificate]
+) -> dict[str, list[str]]:
+    """Return the paths of the certificates that no known CA has signed, by the name of their CA."""
+    paths: dict[str, list[str]] = {}
     for path, entry in sorted(certificates.items()):
         authority = entry.get("authority")
-        if authority not in _model.AUTHORITIES or not (pem := entry.get("pem")):
+        pem = entry.get("pem")
+        if authority not in _model.AUTHORITIES or not pem:
             continue
         content = _x509.read_content(pem, store.known(authority))
         if content is not None and not content.issuer:
-            found.setdefault(authority, []).append(path)
-    return found
+            paths.setdefault(authority, []).append(path)
+    return paths

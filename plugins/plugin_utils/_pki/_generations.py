@@ -1,12 +1,14 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: tells from the files of two copies of pki whether one is older than the other. No clock is asked.
+"""Private to quorate.kubernetes: finds out which of two copies of pki_directory is older, without using a clock.
 
-A rotation gives a CA or key its next generation, and keeps a trace of the former one. A file that cannot be read proves nothing.
+A rotation gives a CA or key its next generation, and keeps a trace of the former one. A file that cannot be read proves
+nothing.
 
-C(_witness/_pki_summary.py) compares pki with hosts instead, by the IDs that hosts know. Those differ: an encryption key counts here by its secret,
-and there by its name. The remote stores these IDs and the records those, so neither can change.
+C(_witness/_pki_summary.py) compares the directory with hosts instead, by other IDs: it identifies an encryption key by
+its name, and this file by its secret. Neither can change, because the backup storage holds these IDs, and the records
+hold those.
 """
 
 from __future__ import annotations
@@ -26,7 +28,7 @@ Files = Mapping[str, bytes]
 """The content of the files of pki, by their names in it."""
 
 ADDED, USED, ALONE = range(3)
-"""How far the newest generation has replaced the former one."""
+"""The last stage of its rotation that the newest generation has passed."""
 
 _ERRORS = (_vault.VaultError, _x509.X509Error, AttributeError, LookupError, TypeError, ValueError)
 
@@ -42,7 +44,7 @@ class Generation:
 
 @dataclasses.dataclass(frozen=True)
 class Keys:
-    """What a copy of pki has.
+    """The CAs and keys in one copy of pki_directory.
 
     Attributes:
         generations: by the name that a rotation gives the CA or key.
@@ -54,29 +56,39 @@ class Keys:
 
     @property
     def known(self) -> frozenset[str]:
-        return frozenset().union(*(one.known for one in self.generations.values()))
+        """The IDs of all generations of all CAs and keys."""
+        ids: set[str] = set()
+        for generation in self.generations.values():
+            ids.update(generation.known)
+        return frozenset(ids)
 
 
 def of(files: Files, passphrase: str) -> Keys:
-    """C(passphrase) is pki_passphrase."""
-    readers = {name: functools.partial(_of_authority, files, name) for name in _model.ALL_AUTHORITIES}
-    readers[_rotation.SERVICE_ACCOUNT] = functools.partial(_of_signing_key, files, passphrase)
-    readers[_rotation.ENCRYPTION] = functools.partial(_of_encryption_keys, files, passphrase)
+    """Find the generation of each CA and key that can be read. C(passphrase) is pki_passphrase."""
+    readers = {name: functools.partial(_read_ca_generation, files, name) for name in _model.ALL_AUTHORITIES}
+    readers[_rotation.SERVICE_ACCOUNT] = functools.partial(_read_signing_key_generation, files, passphrase)
+    readers[_rotation.ENCRYPTION] = functools.partial(_read_encryption_generation, files, passphrase)
     generations = {}
     for name, read in readers.items():
         with contextlib.suppress(*_ERRORS):
             generations[name] = read()
-    return Keys(generations, frozenset(_needed(files)).difference(missing(files)))
+    present = frozenset(_list_required_files(files)).difference(missing(files))
+    return Keys(generations, present)
 
 
 def missing(files: Files) -> list[str]:
-    """The files that a complete copy would have."""
-    signing = {f"{name}/{_authority.KEY}" for name in _model.ALL_AUTHORITIES if f"{name}/{_authority.PROGRAM}" in files}
-    return [name for name in _needed(files) if name not in files and name not in signing]
+    """Return the required files that a copy lacks. A CA with an external signer needs no key."""
+    available = set(files)
+    for authority in _model.ALL_AUTHORITIES:
+        if f"{authority}/{_authority.PROGRAM}" in files:
+            available.add(f"{authority}/{_authority.KEY}")
+    return [name for name in _list_required_files(files) if name not in available]
 
 
 def behind(ours: Keys, theirs: Keys, *, seen: Collection[str] = ()) -> list[str]:
-    """What our copy lacks, or has in an older state than theirs. Empty also for the copies of two clusters.
+    """Return what our copy lacks, or has in an older state than theirs.
+
+    The result is empty also for the copies of two clusters.
 
     Args:
         ours: the copy to judge.
@@ -85,7 +97,8 @@ def behind(ours: Keys, theirs: Keys, *, seen: Collection[str] = ()) -> list[str]
     """
     reasons = [f"{name} is missing" for name in sorted(theirs.parts - ours.parts)]
     for name, own in ours.generations.items():
-        if (other := theirs.generations.get(name)) is None:
+        other = theirs.generations.get(name)
+        if other is None:
             continue
         if other.newest not in own.known and (own.newest in other.known or own.newest in seen):
             reasons.append(f"{name} is from before a rotation")
@@ -95,84 +108,108 @@ def behind(ours: Keys, theirs: Keys, *, seen: Collection[str] = ()) -> list[str]
 
 
 def can_replace(new: Files, old: Files, passphrase: str) -> bool:
-    """Whether a copy is as complete and as new as another one, and decrypts every snapshot that the other one decrypts."""
+    """Return whether a copy is as complete and as new as another, and decrypts all snapshots that the other does."""
     for name in (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS):
+        if name not in old or old[name] == new.get(name):
+            continue
         try:
-            if old.get(name) not in (None, new.get(name)) and not _ids(_entries(old, name, passphrase)) <= _secrets(
-                new, passphrase
-            ):
-                return False
+            needed_ids = _compute_secret_ids(_read_encryption_keys(old, name, passphrase))
+            available_ids = _read_all_secret_ids(new, passphrase)
         except _ERRORS:
+            return False
+        if not needed_ids <= available_ids:
             return False
     return not behind(of(new, passphrase), of(old, passphrase))
 
 
-def _needed(files: Files) -> list[str]:
+def _list_required_files(files: Files) -> list[str]:
     has_pools = any(name.startswith(f"{_model.POOLS}/") for name in files)
     authorities = _model.ALL_AUTHORITIES if has_pools else _model.AUTHORITIES
-    return [
-        *(f"{authority}/{name}" for authority in authorities for name in (_authority.CERTIFICATE, _authority.KEY)),
-        *([_authority.TOKEN_KEY] if has_pools else []),
-        _authority.SIGNING_KEY,
-        _authority.SIGNING_TRUSTED,
-        _authority.ENCRYPTION_KEYS,
-    ]
+    names = []
+    for authority in authorities:
+        names += [f"{authority}/{_authority.CERTIFICATE}", f"{authority}/{_authority.KEY}"]
+    if has_pools:
+        names.append(_authority.TOKEN_KEY)
+    return [*names, _authority.SIGNING_KEY, _authority.SIGNING_TRUSTED, _authority.ENCRYPTION_KEYS]
 
 
-def _of_authority(files: Files, authority: str) -> Generation:
-    def ids(name: str) -> list[str]:
+def _read_ca_generation(files: Files, authority: str) -> Generation:
+    def read_fingerprints(name: str) -> list[str]:
         content = files.get(f"{authority}/{name}")
-        return [_x509.fingerprint(one) for one in _x509.read_bundle(content)] if content else []
+        if not content:
+            return []
+        return [_x509.fingerprint(certificate) for certificate in _x509.read_bundle(content)]
 
-    signing, trusted, former = ids(_authority.CERTIFICATE)[0], ids(_authority.TRUSTED), ids(_authority.FORMER)
-    # Until it is trusted, the next CA is only an offer of the user.
-    if following := [one for one in ids(_authority.NEXT_CERTIFICATE)[:1] if one in trusted]:
-        return Generation(following[0], frozenset([*following, signing, *former]), ADDED)
+    signing = read_fingerprints(_authority.CERTIFICATE)[0]
+    trusted = read_fingerprints(_authority.TRUSTED)
+    former = read_fingerprints(_authority.FORMER)
+    next_chain = read_fingerprints(_authority.NEXT_CERTIFICATE)
+    # A user may have provided the next CA. It counts only once it is trusted.
+    if next_chain and next_chain[0] in trusted:
+        return Generation(next_chain[0], frozenset([next_chain[0], signing, *former]), ADDED)
+
     # rotation.json alone would mislead: a repair sets it back to the stage use, but trusts no former CA again.
-    is_running = authority in json.loads(files.get(_rotation.RUNNING) or b"{}")
-    trusts_former = is_running and any(one in former and one != signing for one in trusted)
-    return Generation(signing, frozenset([signing, *former]), USED if trusts_former else ALONE)
+    is_rotating = authority in json.loads(files.get(_rotation.RUNNING) or b"{}")
+    trusts_former = any(fingerprint in former and fingerprint != signing for fingerprint in trusted)
+    stage = USED if is_rotating and trusts_former else ALONE
+    return Generation(signing, frozenset([signing, *former]), stage)
 
 
-def _of_signing_key(files: Files, passphrase: str) -> Generation:
-    *trusted, _rest = _authority.public_keys(files[_authority.SIGNING_TRUSTED]).split(_rotation.PEM_END)
-    ids = [_digest(one + _rotation.PEM_END) for one in trusted]
-    stage = ALONE if len(ids) == 1 else ADDED if _authority.NEXT_SIGNING_KEY in files else USED
-    former = (
-        _id_of_key(files[_authority.FORMER_SIGNING_KEY], passphrase) if _authority.FORMER_SIGNING_KEY in files else ""
-    )
-    return Generation(ids[-1], frozenset(filter(None, [*ids, former])), stage)
+def _read_signing_key_generation(files: Files, passphrase: str) -> Generation:
+    trusted = _authority.public_keys(files[_authority.SIGNING_TRUSTED])
+    blocks = trusted.split(_rotation.PEM_END)[:-1]
+    trusted_ids = [_hash_text(block + _rotation.PEM_END) for block in blocks]
+    if len(trusted_ids) == 1:
+        stage = ALONE
+    elif _authority.NEXT_SIGNING_KEY in files:
+        stage = ADDED
+    else:
+        stage = USED
+
+    known_ids = set(trusted_ids)
+    if _authority.FORMER_SIGNING_KEY in files:
+        former_id = _compute_key_id(files[_authority.FORMER_SIGNING_KEY], passphrase)
+        if former_id:
+            known_ids.add(former_id)
+    return Generation(trusted_ids[-1], frozenset(known_ids), stage)
 
 
 @functools.cache  # decrypting a key is slow on purpose, and many archives have the same
-def _id_of_key(pem: bytes, passphrase: str) -> str:
+def _compute_key_id(pem: bytes, passphrase: str) -> str:
     try:
-        return _digest(_x509.public_pem(_x509.read_private_key(pem, passphrase).public_key()))
+        key = _x509.read_private_key(pem, passphrase)
     except _x509.X509Error:
         return ""
+    return _hash_text(_x509.public_pem(key.public_key()))
 
 
-def _of_encryption_keys(files: Files, passphrase: str) -> Generation:
-    entries = _entries(files, _authority.ENCRYPTION_KEYS, passphrase)
-    former = _ids(_entries(files, _authority.FORMER_ENCRYPTION_KEYS, passphrase))
+def _read_encryption_generation(files: Files, passphrase: str) -> Generation:
+    entries = _read_encryption_keys(files, _authority.ENCRYPTION_KEYS, passphrase)
+    former = _compute_secret_ids(_read_encryption_keys(files, _authority.FORMER_ENCRYPTION_KEYS, passphrase))
     newest = max(entries, key=lambda entry: float(entry.get("created", 0)))
-    # A dropped key that was put back for a snapshot is in both files.
-    stage = ADDED if newest is not entries[0] else ALONE if _ids(entries[1:]) <= former else USED
-    return Generation(_digest(newest["secret"]), _ids(entries) | former, stage)
+    if newest is not entries[0]:
+        stage = ADDED
+    elif _compute_secret_ids(entries[1:]) <= former:
+        # A dropped key that was put back for a snapshot is in both files.
+        stage = ALONE
+    else:
+        stage = USED
+    return Generation(_hash_text(newest["secret"]), _compute_secret_ids(entries) | former, stage)
 
 
-def _secrets(files: Files, passphrase: str) -> frozenset[str]:
-    names = (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS)
-    return _ids(entry for name in names for entry in _entries(files, name, passphrase))
+def _read_all_secret_ids(files: Files, passphrase: str) -> frozenset[str]:
+    current = _read_encryption_keys(files, _authority.ENCRYPTION_KEYS, passphrase)
+    former = _read_encryption_keys(files, _authority.FORMER_ENCRYPTION_KEYS, passphrase)
+    return _compute_secret_ids(current + former)
 
 
-def _entries(files: Files, name: str, passphrase: str) -> list[dict[str, Any]]:
+def _read_encryption_keys(files: Files, name: str, passphrase: str) -> list[dict[str, Any]]:
     return list(json.loads(_vault.decrypted(files.get(name, b"[]"), passphrase)))
 
 
-def _ids(entries: Iterable[Mapping[str, Any]]) -> frozenset[str]:
-    return frozenset(_digest(entry["secret"]) for entry in entries)
+def _compute_secret_ids(entries: Iterable[Mapping[str, Any]]) -> frozenset[str]:
+    return frozenset(_hash_text(entry["secret"]) for entry in entries)
 
 
-def _digest(text: str) -> str:
+def _hash_text(text: str) -> str:
     return hashlib.sha256(text.strip().encode()).hexdigest()

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: which files of a host a rotation changes, and which components read them.
 
-It repeats a part of the roles on purpose. A rotation checks the hosts against this table, so a role or play that was left out cannot hide a file.
+It repeats a part of the roles on purpose. A rotation checks the hosts against this table, so a role or play that was
+left out cannot hide a file.
 """
 
 from __future__ import annotations
@@ -16,7 +17,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 
 Value = TypeVar("Value")
 
-ETCD, API_SERVER, LOAD_BALANCER = "etcd", "kube-apiserver", "api-load-balancer"
+_STANDALONE_CLIENTS = [component for component, _identity in _component_table.identified()]
+"""The standalone components that have a client certificate."""
+
+ETCD = "etcd"
+API_SERVER = "kube-apiserver"
+LOAD_BALANCER = "api-load-balancer"
 
 MEMBER_CA = "/etc/etcd/pki/ca.crt"
 ETCD_CA = "/etc/kubernetes/pki/etcd-ca.crt"
@@ -39,7 +45,7 @@ BUNDLES: Mapping[str, Mapping[str, str]] = {
     "node_metrics": {KUBERNETES_CHAIN: "kubernetes"},
     "flannel_etcd": {ETCD_CA: "etcd"},
 }
-"""The authority of each CA bundle, by the kind of host."""
+"""The CA of each CA bundle, by the kind of host."""
 
 KEYS: Mapping[str, Mapping[str, str]] = {
     "master": {
@@ -73,14 +79,14 @@ CERTIFICATES: Mapping[str, Mapping[str, str]] = {
         "/etc/kubernetes/kubelet/serving.crt": "kubernetes",
     },
     "kube_proxy": {"/etc/kubernetes/kube-proxy/pki/client.crt": "kubernetes"},
-    **{one.name: {one.certificate: "kubernetes"} for one, _identity in _component_table.identified()},
+    **{component.name: {component.certificate: "kubernetes"} for component in _STANDALONE_CLIENTS},
     "node_metrics": {"/etc/kubernetes/metrics-proxy/serving.crt": "kubernetes"},
     "pool_approver": {"/etc/kubernetes/pool-approver/client.crt": "kubernetes"},
     "metrics_server": {"/etc/kubernetes/metrics-server/serving.crt": "kubernetes"},
     "flannel_kubernetes": {"/etc/kubernetes/flanneld/client.crt": "kubernetes"},
     "flannel_etcd": {"/etc/kubernetes/flanneld/pki/etcd-client.crt": "etcd"},
 }
-"""The authority of each certificate, by the kind of host."""
+"""The CA of each certificate, by the kind of host."""
 
 READERS: Mapping[str, Mapping[str, tuple[str, ...]]] = {
     "etcd": {ETCD: (MEMBER_CA,)},
@@ -98,21 +104,29 @@ READERS: Mapping[str, Mapping[str, tuple[str, ...]]] = {
     },
     "node": {"kubelet": (KUBERNETES_CA,)},
     "kube_proxy": {"kube-proxy": (KUBERNETES_CA,)},
-    **{one.name: {one.name: (KUBERNETES_CA,)} for one, _identity in _component_table.identified()},
+    **{component.name: {component.name: (KUBERNETES_CA,)} for component in _STANDALONE_CLIENTS},
     "node_metrics": {"metrics-proxy": (KUBERNETES_CHAIN,)},
     "flannel_kubernetes": {"flanneld": (KUBERNETES_CA,)},
     "flannel_etcd": {"flanneld": (ETCD_CA,)},
 }
-"""The bundles and keys among the inputs of each component, by the kind of host. The front-proxy CA is reloaded, so it is no input."""
+"""The bundles and keys among the inputs of each component, by the kind of host.
+
+The front-proxy CA is reloaded, so it is no input.
+"""
 
 
 def of_host(table: Mapping[str, Mapping[str, Value]], topology: Topology, host: str) -> dict[str, Value]:
-    """The entries of a table for one host. Its kinds come from the topology, because a compromised host could hide one."""
+    """Return the entries of a table for one host.
+
+    Its kinds come from the topology, because a compromised host could hide one.
+    """
     kinds = list(topology["hosts"][host]["kinds"])
     if "node" in kinds:
         kinds += topology["network"]["pki_kinds"]
     # Several standalone components may have one kind, so their entries are under their names.
-    kinds += [
-        one.name for one, _identity in _component_table.identified() if one.name in _component_table.on_host(kinds)
-    ]
-    return {name: value for kind in kinds for name, value in table.get(kind, {}).items()}
+    installed = _component_table.on_host(kinds)
+    kinds += [component.name for component, _identity in _component_table.identified() if component.name in installed]
+    entries: dict[str, Value] = {}
+    for kind in kinds:
+        entries.update(table.get(kind, {}))
+    return entries

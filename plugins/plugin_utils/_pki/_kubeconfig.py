@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: creates and compares kubeconfig files with an embedded certificate. It does not access files."""
+"""Private to quorate.kubernetes: creates and compares kubeconfig files with an embedded certificate.
+
+It does not access files.
+"""
 
 from __future__ import annotations
 
@@ -49,10 +52,12 @@ class Kubeconfig:
 
 
 def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
-    """Content of the file."""
-    authorities = _encoded(wanted.trusted)
-    servers = {wanted.cluster: wanted.server, **{f"{wanted.cluster}-{name}": server for name, server in wanted.others}}
-    user = {"client-certificate-data": _encoded(certificate), "client-key-data": _encoded(key)}
+    """Return the content of the file."""
+    authorities = _encode_base64(wanted.trusted)
+    servers = {wanted.cluster: wanted.server}
+    for suffix, server in wanted.others:
+        servers[f"{wanted.cluster}-{suffix}"] = server
+    user = {"client-certificate-data": _encode_base64(certificate), "client-key-data": _encode_base64(key)}
     content = {
         "apiVersion": "v1",
         "kind": "Config",
@@ -77,23 +82,30 @@ def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tupl
         raise UnusableError("it is missing")
     try:
         parsed = yaml.safe_load(text)
-        (first, *rest), user = parsed["clusters"], parsed["users"][0]["user"]
-        certificate, key = _decoded(user["client-certificate-data"]), _decoded(user["client-key-data"])
+        first, *rest = parsed["clusters"]
+        user = parsed["users"][0]["user"]
+        certificate = _decode_base64(user["client-certificate-data"])
+        key = _decode_base64(user["client-key-data"])
         content = _x509.read_content(certificate, authorities)
-        key_digest = _x509.public_digest(_x509.read_private_key(key.encode()).public_key())
-        there = Kubeconfig(
+        private_key = _x509.read_private_key(key.encode())
+        key_digest = _x509.public_digest(private_key.public_key())
+        others = []
+        for entry in rest:
+            suffix = entry["name"][len(first["name"]) + 1 :]
+            others.append((suffix, entry["cluster"]["server"]))
+        existing = Kubeconfig(
             cluster=first["name"],
             server=first["cluster"]["server"],
-            others=tuple((entry["name"][len(first["name"]) + 1 :], entry["cluster"]["server"]) for entry in rest),
+            others=tuple(others),
             common_name=parsed["users"][0]["name"],
             organizations=content.organizations if content else (),
-            trusted=_decoded(first["cluster"]["certificate-authority-data"]),
+            trusted=_decode_base64(first["cluster"]["certificate-authority-data"]),
         )
     except (yaml.YAMLError, LookupError, TypeError, ValueError, AttributeError, _x509.X509Error):
         raise UnusableError("it cannot be read") from None
     if content is None or content.public_key != key_digest:
         raise UnusableError("its certificate and key do not fit")
-    return there, content
+    return existing, content
 
 
 def reasons(
@@ -106,13 +118,16 @@ def reasons(
     renew_before_days: float,
     now: float,
 ) -> list[str]:
-    """Why the file has to be written. Empty if it is up to date."""
+    """Return why the file has to be written. The result is empty if it is up to date."""
     try:
-        there, content = read(text, authorities)
+        existing, content = read(text, authorities)
     except UnusableError as error:
         return [str(error)]
-    end = _plan.lifetime_reason(content, issuer, days=days, renew_before_days=renew_before_days, now=now)
-    return _differences(there, wanted, content, issuer) + ([f"its certificate {end}"] if end else [])
+    differences = _find_differences(existing, wanted, content, issuer)
+    expiry = _plan.lifetime_reason(content, issuer, days=days, renew_before_days=renew_before_days, now=now)
+    if expiry:
+        differences.append(f"its certificate {expiry}")
+    return differences
 
 
 def renewal(
@@ -123,64 +138,87 @@ def renewal(
     renew_before_days: float,
     now: float,
 ) -> Optional[tuple[Kubeconfig, list[str]]]:
-    """The present content of the file, and why its certificate has to be renewed. None if it does not expire soon, or cannot be read."""
+    """Return the present content of the file, and why its certificate has to be renewed.
+
+    Return None if the certificate does not expire soon, or if the file cannot be read.
+    """
     try:
-        there, content = read(text, authorities)
+        existing, content = read(text, authorities)
     except UnusableError:
         return None
-    end = _plan.expiry_reason(content, issuer, days=content.days, renew_before_days=renew_before_days, now=now)
+    expiry = _plan.expiry_reason(content, issuer, days=content.days, renew_before_days=renew_before_days, now=now)
+    if not expiry:
+        return None
     # Somebody may have renamed the user in the file.
-    return (dataclasses.replace(there, common_name=content.common_name), [f"its certificate {end}"]) if end else None
+    renewed = dataclasses.replace(existing, common_name=content.common_name)
+    return renewed, [f"its certificate {expiry}"]
 
 
 def with_kept_server(wanted: Kubeconfig, text: Optional[bytes]) -> Kubeconfig:
-    """The wanted content, with the server of the file if that is one of the other servers. A firewall may block the outer address of a master."""
-    inner = [server for _name, server in wanted.others]
+    """Return the wanted content, with the server of the file if that is one of the other servers.
+
+    A firewall may block the outer address of a master.
+    """
     try:
-        server = read(text, ())[0].server
+        existing, _content = read(text, ())
     except UnusableError:
         return wanted
-    return dataclasses.replace(wanted, server=server) if server in inner and wanted.server not in inner else wanted
+    other_servers = [server for _name, server in wanted.others]
+    if existing.server in other_servers and wanted.server not in other_servers:
+        return dataclasses.replace(wanted, server=existing.server)
+    return wanted
 
 
 def other_cluster(wanted: Kubeconfig, text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> str:
-    """The server in a file that gives access to another cluster: it has another CA and none of the wanted servers. Otherwise empty."""
+    """Return the server of a file that belongs to another cluster, or an empty string.
+
+    Such a file has another CA and none of the wanted servers.
+    """
     try:
-        there, content = read(text, authorities)
+        existing, content = read(text, authorities)
     except UnusableError:
         return ""
-    return "" if content.issuer or set(there.servers) & set(wanted.servers) else there.server
+    shared_servers = set(existing.servers) & set(wanted.servers)
+    if content.issuer or shared_servers:
+        return ""
+    return existing.server
 
 
 def expiry_day(text: Optional[bytes]) -> str:
-    """The last day on which the certificate is valid. Empty if the file cannot be read."""
+    """Return the last day on which the certificate is valid. The result is empty if the file cannot be read."""
     try:
-        return _plan.day(read(text, ())[1].not_after)
+        _existing, content = read(text, ())
     except UnusableError:
         return ""
+    return _plan.day(content.not_after)
 
 
-def _differences(
-    there: Kubeconfig, wanted: Kubeconfig, content: _plan.Content, issuer: Optional[_plan.Issuer]
+def _find_differences(
+    existing: Kubeconfig, wanted: Kubeconfig, content: _plan.Content, issuer: Optional[_plan.Issuer]
 ) -> list[str]:
-    pairs = (("cluster", there.cluster, wanted.cluster), ("server", there.server, wanted.server))
-    found = [f"{what} differs ({is_}, wanted {want})" for what, is_, want in pairs if is_ != want]
-    if there.others != wanted.others:
-        found.append("the list of further servers differs")
-    if (content.common_name, there.common_name) != (wanted.common_name, wanted.common_name):
-        found.append(f"user differs ({content.common_name}, wanted {wanted.common_name})")
-    if there.organizations != wanted.organizations:
-        found.append(f"groups differ ({', '.join(there.organizations)}, wanted {', '.join(wanted.organizations)})")
-    if there.trusted != wanted.trusted:
-        found.append("the trusted authorities differ")
+    differences = []
+    if existing.cluster != wanted.cluster:
+        differences.append(f"cluster differs ({existing.cluster}, wanted {wanted.cluster})")
+    if existing.server != wanted.server:
+        differences.append(f"server differs ({existing.server}, wanted {wanted.server})")
+    if existing.others != wanted.others:
+        differences.append("the list of further servers differs")
+    if content.common_name != wanted.common_name or existing.common_name != wanted.common_name:
+        differences.append(f"user differs ({content.common_name}, wanted {wanted.common_name})")
+    if existing.organizations != wanted.organizations:
+        differences.append(
+            f"groups differ ({', '.join(existing.organizations)}, wanted {', '.join(wanted.organizations)})"
+        )
+    if existing.trusted != wanted.trusted:
+        differences.append("the trusted authorities differ")
     if issuer is None or content.issuer != issuer.fingerprint:
-        found.append("issuer differs")
-    return found
+        differences.append("issuer differs")
+    return differences
 
 
-def _encoded(text: str) -> str:
+def _encode_base64(text: str) -> str:
     return base64.b64encode(text.encode()).decode()
 
 
-def _decoded(data: Any) -> str:
+def _decode_base64(data: Any) -> str:
     return base64.b64decode(str(data), validate=True).decode()

@@ -15,36 +15,51 @@ PEER_CERTIFICATE = "/etc/etcd/pki/peer.crt"
 
 
 def problem(topology: Topology, observed: Mapping[str, Observation]) -> str:
-    """Why certificates must not be renewed for the new addresses in the inventory. Empty if they may.
+    """Return why certificates must not be renewed for the new addresses in the inventory.
 
-    etcd uses a renewed certificate immediately, but listens on its old address until it is restarted. Until then the other members cannot
-    connect to it. That is safe for one member. For two of three, quorum would be lost.
+    The result is empty if they may.
+
+    etcd uses a renewed certificate immediately, but listens on its old address until it is restarted. Until then the
+    other members cannot connect to it. That is safe for one member. For two of three, quorum would be lost.
 
     Args:
         topology: the fact C(cluster_topology).
         observed: facts of the hosts, by name.
     """
-    if not any(etcd.get("quorum") for one in observed.values() if (etcd := one.get("etcd"))):
+    if not any(_has_quorum(observation) for observation in observed.values()):
         return ""  # there is no quorum to lose
-    moved = {
-        name: former
-        for name in topology["etcd"]
-        if (former := _old_addresses(observed.get(name) or {}, topology["hosts"][name]["address"]))
-    }
+    moved = []
+    for name in topology["etcd"]:
+        address = topology["hosts"][name]["address"]
+        old_addresses = _find_old_addresses(observed.get(name) or {}, address)
+        if old_addresses:
+            moved.append(f"{name} ({', '.join(old_addresses)} to {address})")
     if len(moved) < 2:
         return ""
-    moves = ", ".join(
-        f"{name} ({', '.join(former)} to {topology['hosts'][name]['address']})" for name, former in moved.items()
-    )
+    moves = ", ".join(moved)
     return (
-        f"The addresses of {len(moved)} etcd members would change at once: {moves}. Their new certificates are not valid for their current addresses, "
-        "so etcd would lose its quorum. Nothing was changed. Change one address at a time, and run the playbook after each change."
+        f"The addresses of {len(moved)} etcd members would change at once: {moves}. "
+        "Their new certificates are not valid for their current addresses, so etcd would lose its quorum. "
+        "Nothing was changed. Change one address at a time, and run the playbook after each change."
     )
 
 
-def _old_addresses(one: Observation, address: str) -> tuple[str, ...]:
-    """The addresses in the certificate of an etcd member. Empty if the new address is one of them, or if the host has no data of etcd."""
-    certificate, etcd = (one.get("certificates") or {}).get(PEER_CERTIFICATE), one.get("etcd")
+def _find_old_addresses(observation: Observation, address: str) -> tuple[str, ...]:
+    """Return the addresses in the certificate of an etcd member.
+
+    The result is empty if the new address is one of them, or if the host has no data of etcd.
+    """
+    certificate = (observation.get("certificates") or {}).get(PEER_CERTIFICATE)
     pem = certificate.get("pem") if certificate else None
-    content = _x509.read_content(pem, ()) if pem and etcd and etcd.get("member") else None
-    return content.addresses if content and address not in content.addresses else ()
+    etcd = observation.get("etcd")
+    if not pem or not etcd or not etcd.get("member"):
+        return ()
+    content = _x509.read_content(pem, ())
+    if content is None or address in content.addresses:
+        return ()
+    return content.addresses
+
+
+def _has_quorum(observation: Observation) -> bool:
+    etcd = observation.get("etcd")
+    return bool(etcd and etcd.get("quorum"))

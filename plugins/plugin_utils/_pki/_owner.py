@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: tells whether a folder on the control node belongs to the cluster of this run, or to another one.
+"""Private to quorate.kubernetes: identifies the cluster to which a directory on the control node belongs.
 
 Names prove little, because most clusters have the default name, and a copied inventory has the same host names.
 """
@@ -13,18 +13,21 @@ import json
 from collections.abc import Iterable, Mapping
 
 FILE = ".cluster.json"
-"""Ansible does not read it as inventory, and archives of the CAs leave it out. So CAs from an archive can be used on any hosts."""
+"""Ansible does not read it as inventory, and archives of the CAs leave it out.
+
+So CAs from an archive can be used on any hosts.
+"""
 
 
 @dataclasses.dataclass(frozen=True)
 class Owner:
-    """A cluster that uses a folder.
+    """A cluster that uses a directory.
 
     Attributes:
         name: its name.
         inventory: the real path of its inventory file; empty if unknown.
-        machines: for the address of each master and member of etcd, where Ansible connects to it; empty if unknown. Two private networks may have
-            the same addresses.
+        machines: for the address of each master and member of etcd, where Ansible connects to it; empty if unknown. Two
+            private networks may have the same addresses.
     """
 
     name: str
@@ -43,30 +46,33 @@ class Owner:
         )
 
     def is_same(self, other: Owner) -> bool:
-        """A cluster stays the same if it keeps a machine. On other machines it has to keep its name and its inventory file."""
-        return self.shares_a_machine(other) or (
-            self.name == other.name and _may_be_equal(self.inventory, other.inventory)
-        )
+        """Return whether both are the same cluster.
+
+        A cluster stays the same if it keeps a machine. On other machines it has to keep its name and its inventory
+        file.
+        """
+        if self.shares_a_machine(other):
+            return True
+        return self.name == other.name and _may_be_equal(self.inventory, other.inventory)
 
 
-def _may_be_equal(one: str, other: str) -> bool:
-    return one == other or not one or not other
+def _may_be_equal(first: str, second: str) -> bool:
+    """Compare two values. An empty one is unknown, and matches any other."""
+    return first == second or not first or not second
 
 
 def parse(content: bytes) -> list[Owner]:
-    """The clusters in a file. A damaged file has none."""
+    """Return the clusters in a file. A damaged file has none."""
+    owners = []
     try:
-        return [
-            Owner(
-                str(one["name"]),
-                str(one["inventory"]),
-                {str(address): str(target) for address, target in one["machines"].items()},
-            )
-            for one in json.loads(content)
-        ]
+        for entry in json.loads(content):
+            machines = {str(address): str(target) for address, target in entry["machines"].items()}
+            owners.append(Owner(str(entry["name"]), str(entry["inventory"]), machines))
     except (AttributeError, KeyError, TypeError, ValueError):
         return []
+    return owners
 
 
 def render(owners: Iterable[Owner]) -> bytes:
-    return json.dumps([dataclasses.asdict(one) for one in owners], indent=1, sort_keys=True).encode() + b"\n"
+    entries = [dataclasses.asdict(owner) for owner in owners]
+    return json.dumps(entries, indent=1, sort_keys=True).encode() + b"\n"

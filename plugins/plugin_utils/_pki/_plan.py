@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: decides which certificates and CA bundles of a host have to be created or renewed, and why.
+"""Private to quorate.kubernetes: decides which certificates and CA bundles of a host to create or renew, and why.
 
 It compares the observed certificates with the wanted ones. Other code on the control node has already parsed them.
 """
@@ -28,7 +28,7 @@ class Content:
     """Content of an existing certificate. Digests are SHA-256 in hexadecimal.
 
     Attributes:
-        issuer: digest of the CA certificate that signed it; empty if no authority of this cluster did.
+        issuer: digest of the CA certificate that signed it; empty if no CA of this cluster did.
         chain: digests of the certificates that follow it in its file.
         public_key: digest of its public key.
     """
@@ -54,7 +54,7 @@ class Content:
 
 @dataclasses.dataclass(frozen=True)
 class Issuer:
-    """The CA certificate with which an authority signs now.
+    """The certificate with which a CA signs now.
 
     Attributes:
         fingerprint: digest of the CA certificate.
@@ -101,7 +101,8 @@ class CertificateStep:
     """One change of a certificate or a CA bundle.
 
     Attributes:
-        verb: C(make) or C(renew) a certificate, C(own) to set owner and mode of its files, C(trust) to write a CA bundle.
+        verb: C(make) or C(renew) a certificate, C(own) to set owner and mode of its files, C(trust) to write a CA
+            bundle.
         path: path of the certificate or bundle.
         reasons: why it is necessary, for people.
         rekey: whether a new key is created too.
@@ -117,25 +118,26 @@ class CertificateStep:
         return self.verb in ("make", "renew")
 
     def __str__(self) -> str:
-        words = {"own": "set owner and mode of", "trust": "write"}
-        return f"{words.get(self.verb, self.verb)} {self.path}: {'; '.join(self.reasons)}"
+        phrases = {"own": "set owner and mode of", "trust": "write"}
+        return f"{phrases.get(self.verb, self.verb)} {self.path}: {'; '.join(self.reasons)}"
 
 
 # --- plan -------------------------------------------------------------------------------------------------------------
 
 
 def renewal_window(days: float, renew_before_days: float) -> float:
-    """Seconds before its expiry at which a certificate is renewed: at most a third of its lifetime."""
+    """Return how many seconds before its expiry a certificate is renewed: at most a third of its lifetime."""
     return min(renew_before_days, days / 3) * DAY
 
 
 def expires_soon(not_after: float, *, days: float, renew_before_days: float, issuer_ends: float, now: float) -> bool:
-    """Whether to renew a certificate because it expires soon.
+    """Return whether to renew a certificate because it expires soon.
 
-    No certificate outlives its issuer. If that expires soon too, a new certificate would not last longer, and every run would renew it.
+    No certificate outlives its issuer. If that expires soon too, a new certificate would not last longer, and every run
+    would renew it.
     """
-    gains = min(now + days * DAY, issuer_ends) > not_after
-    return gains and not_after - now < renewal_window(days, renew_before_days)
+    would_last_longer = min(now + days * DAY, issuer_ends) > not_after
+    return would_last_longer and not_after - now < renewal_window(days, renew_before_days)
 
 
 def plan_certificate(
@@ -147,31 +149,35 @@ def plan_certificate(
     renew_before_days: float,
     requested: bool = False,
 ) -> Optional[CertificateStep]:
-    """The change that a certificate needs; None if it is as wanted. With C(requested) it is renewed in any case."""
+    """Return the change that a certificate needs, or None if it is as wanted.
+
+    With C(requested) it is renewed in any case.
+    """
     content = facts.content
     if facts.certificate is None or not facts.recorded:
         return CertificateStep(
             "make",
             wanted.path,
-            (f"it is missing ({_summary(wanted)})",),
+            (f"it is missing ({_summarize(wanted)})",),
             rekey=not (facts.recorded and facts.key_matches),
         )
     if content is None:
         return CertificateStep("renew", wanted.path, ("it cannot be read",), rekey=not facts.key_matches)
-    key_reasons = _key_reasons(wanted, facts, content)
+    key_reasons = _compare_key(wanted, facts, content)
     reasons = [
         *key_reasons,
-        *_subject_reasons(wanted, content),
-        *_issuer_reasons(content, issuer),
+        *_compare_subject(wanted, content),
+        *_compare_issuer(content, issuer),
     ]
-    if end := lifetime_reason(content, issuer, days=wanted.days, renew_before_days=renew_before_days, now=now):
-        reasons.append(f"it {end}")
+    expiry = lifetime_reason(content, issuer, days=wanted.days, renew_before_days=renew_before_days, now=now)
+    if expiry:
+        reasons.append(f"it {expiry}")
     if requested:
         reasons.append("its renewal was requested")
     if reasons:
-        rekey = bool(key_reasons) or _other_issuer(content, issuer) or _other_identity(wanted, content)
+        rekey = bool(key_reasons) or _has_other_issuer(content, issuer) or _has_other_identity(wanted, content)
         return CertificateStep("renew", wanted.path, tuple(reasons), rekey=rekey)
-    attributes = _attribute_reasons(wanted, facts)
+    attributes = _compare_file_pair(wanted, facts)
     return CertificateStep("own", wanted.path, attributes) if attributes else None
 
 
@@ -184,47 +190,58 @@ def plan_renewal(
     renew_before_days: float,
     requested: bool = False,
 ) -> Optional[tuple[Certificate, CertificateStep]]:
-    """The renewal of an installed certificate, with the names that it has. None if it does not expire soon and was not requested.
+    """Plan the renewal of an installed certificate, or return None if it is neither due nor requested.
 
-    Other differences from the definition are ignored, because components may not be prepared for them yet. Only the lifetime is the defined one.
+    The certificate keeps its names, and only its lifetime is the defined one. Other differences from the definition
+    are ignored, because components may not be prepared for them yet.
     """
     content = facts.content
     if not facts.recorded or content is None:
         return None
-    end = expiry_reason(content, issuer, days=content.days, renew_before_days=renew_before_days, now=now)
-    reasons = [*([f"it {end}"] if end else []), *(["its renewal was requested"] if requested else [])]
+    expiry = expiry_reason(content, issuer, days=content.days, renew_before_days=renew_before_days, now=now)
+    reasons = []
+    if expiry:
+        reasons.append(f"it {expiry}")
+    if requested:
+        reasons.append("its renewal was requested")
     if not reasons:
         return None
     installed = dataclasses.replace(wanted, dns=content.dns, addresses=content.addresses, key_type=content.key_type)
     # The host sends the certificate. A compromised host could send that of another user, and would get a new one.
-    problems = _subject_reasons(installed, content) if content.issuer else ["no trusted authority signed it"]
+    problems = _compare_subject(installed, content) if content.issuer else ["no trusted authority signed it"]
     if problems:
         raise CertificateError(
-            f"{wanted.path} was not renewed, although {reasons[0]}: {'; '.join(problems)}. Run the playbook site, which applies the inventory."
+            f"{wanted.path} was not renewed, although {reasons[0]}: {'; '.join(problems)}. "
+            "Run the playbook site, which applies the inventory."
         )
-    key_reasons = _key_reasons(installed, facts, content)
-    return installed, CertificateStep(
-        "renew", wanted.path, (*key_reasons, *reasons), rekey=bool(key_reasons) or _other_issuer(content, issuer)
-    )
+    key_reasons = _compare_key(installed, facts, content)
+    rekey = bool(key_reasons) or _has_other_issuer(content, issuer)
+    return installed, CertificateStep("renew", wanted.path, (*key_reasons, *reasons), rekey=rekey)
 
 
-def _summary(wanted: Certificate) -> str:
+def _summarize(wanted: Certificate) -> str:
+    summary = f"{wanted.authority} signs {wanted.common_name}"
     names = wanted.dns + wanted.addresses
-    return f"{wanted.authority} signs {wanted.common_name}{', for ' + ', '.join(names) if names else ''}"
+    if names:
+        summary += f", for {', '.join(names)}"
+    return summary
 
 
 def plan_trust(wanted: Trust, file: Optional[Attributes], digest: Optional[str]) -> Optional[CertificateStep]:
-    """The change that a CA bundle needs; None if it is as wanted. The digest is None if its authorities do not exist yet."""
+    """Return the change that a CA bundle needs, or None if it is as wanted.
+
+    The digest is None if its CAs do not exist yet.
+    """
     if file is None:
         return CertificateStep("trust", wanted.path, ("it is missing",))
     reasons = []
     if file.digest != digest:
         reasons.append("the trusted authorities differ")
-    reasons += _differences(file, owner=wanted.owner, group=wanted.group, mode=wanted.mode)
+    reasons += _compare_attributes(file, owner=wanted.owner, group=wanted.group, mode=wanted.mode)
     return CertificateStep("trust", wanted.path, tuple(reasons)) if reasons else None
 
 
-def _key_reasons(wanted: Certificate, facts: Facts, content: Content) -> list[str]:
+def _compare_key(wanted: Certificate, facts: Facts, content: Content) -> list[str]:
     if facts.key is None:
         return ["its key is missing"]
     if not facts.key_matches:
@@ -234,35 +251,40 @@ def _key_reasons(wanted: Certificate, facts: Facts, content: Content) -> list[st
     return []
 
 
-def _subject_reasons(wanted: Certificate, content: Content) -> list[str]:
+def _compare_subject(wanted: Certificate, content: Content) -> list[str]:
     reasons = []
     if content.common_name != wanted.common_name:
         reasons.append(f"common name differs ({content.common_name}, wanted {wanted.common_name})")
-    for what, there, want in (
+    for label, actual, expected in (
         ("organizations differ", content.organizations, wanted.organizations),
         ("names differ", content.dns + content.addresses, wanted.dns + wanted.addresses),
         ("usages differ", content.usages, wanted.usages),
     ):
-        if there != want:
-            changes = [f"+{name}" for name in want if name not in there] + [
-                f"-{name}" for name in there if name not in want
-            ]
-            reasons.append(f"{what} ({', '.join(changes)})")
+        if actual != expected:
+            added = [f"+{name}" for name in expected if name not in actual]
+            removed = [f"-{name}" for name in actual if name not in expected]
+            reasons.append(f"{label} ({', '.join(added + removed)})")
     return reasons
 
 
-def _other_issuer(content: Content, issuer: Optional[Issuer]) -> bool:
-    """Whether the authority was replaced. That may be because keys were compromised, so the key of the certificate is replaced too."""
+def _has_other_issuer(content: Content, issuer: Optional[Issuer]) -> bool:
+    """Return whether the CA was replaced.
+
+    That may be because keys were compromised, so the key of the certificate is replaced too.
+    """
     return issuer is not None and content.issuer != issuer.fingerprint
 
 
-def _other_identity(wanted: Certificate, content: Content) -> bool:
-    """Whether the certificate was issued to another identity. It then needs a new key: a cloned host must not keep the key of the original."""
+def _has_other_identity(wanted: Certificate, content: Content) -> bool:
+    """Return whether the certificate was issued to another identity.
+
+    It then needs a new key: a cloned host must not keep the key of the original.
+    """
     lost = set(content.dns + content.addresses) - set(wanted.dns + wanted.addresses)
     return content.common_name != wanted.common_name or bool(lost)
 
 
-def _issuer_reasons(content: Content, issuer: Optional[Issuer]) -> list[str]:
+def _compare_issuer(content: Content, issuer: Optional[Issuer]) -> list[str]:
     if issuer is None or content.issuer != issuer.fingerprint:
         return ["issuer differs"]
     return ["intermediate authorities differ"] if content.chain != issuer.chain else []
@@ -271,35 +293,39 @@ def _issuer_reasons(content: Content, issuer: Optional[Issuer]) -> list[str]:
 def expiry_reason(
     content: Content, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float
 ) -> str:
-    """When a certificate expires or expired, for people; empty if it need not be renewed for that."""
-    if issuer is None or not expires_soon(
-        content.not_after, days=days, renew_before_days=renew_before_days, issuer_ends=issuer.not_after, now=now
-    ):
+    """Say when a certificate expires or expired. Return an empty string if that is no reason to renew it."""
+    if issuer is None:
         return ""
-    return f"{'expired' if content.not_after <= now else 'expires'} on {day(content.not_after)}"
+    is_due = expires_soon(
+        content.not_after, days=days, renew_before_days=renew_before_days, issuer_ends=issuer.not_after, now=now
+    )
+    if not is_due:
+        return ""
+    verb = "expired" if content.not_after <= now else "expires"
+    return f"{verb} on {day(content.not_after)}"
 
 
 def lifetime_reason(
     content: Content, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float
 ) -> str:
-    """Why a certificate must be renewed because of its expiry: it is soon, or later than wanted. For people; empty if it need not."""
+    """Say that a certificate expires soon, or later than wanted. Otherwise return an empty string."""
     if content.not_after - now > (days + 1) * DAY:
         return f"would be valid until {day(content.not_after)}, but {days} days are wanted"
     return expiry_reason(content, issuer, days=days, renew_before_days=renew_before_days, now=now)
 
 
-def _attribute_reasons(wanted: Certificate, facts: Facts) -> tuple[str, ...]:
+def _compare_file_pair(wanted: Certificate, facts: Facts) -> tuple[str, ...]:
     reasons = []
-    for what, file, mode in (("certificate", facts.certificate, CERTIFICATE_MODE), ("key", facts.key, KEY_MODE)):
+    for label, file, mode in (("certificate", facts.certificate, CERTIFICATE_MODE), ("key", facts.key, KEY_MODE)):
         if file is not None:
-            found = _differences(file, owner=wanted.owner, group=wanted.group, mode=mode)
-            reasons += [f"{what}: {reason}" for reason in found]
+            found = _compare_attributes(file, owner=wanted.owner, group=wanted.group, mode=mode)
+            reasons += [f"{label}: {reason}" for reason in found]
     return tuple(reasons)
 
 
-def _differences(file: Attributes, *, owner: str, group: str, mode: str) -> list[str]:
+def _compare_attributes(file: Attributes, *, owner: str, group: str, mode: str) -> list[str]:
     pairs = (("owner", file.owner, owner), ("group", file.group, group), ("mode", file.mode, mode))
-    return [f"{what} is {there}, wanted {want}" for what, there, want in pairs if there != want]
+    return [f"{label} is {actual}, wanted {expected}" for label, actual, expected in pairs if actual != expected]
 
 
 def day(moment: float) -> str:

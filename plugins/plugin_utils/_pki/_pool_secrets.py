@@ -10,7 +10,7 @@ import hashlib
 import hmac
 import json
 from collections.abc import Mapping
-from typing import Any
+from typing import TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import is_label
@@ -21,60 +21,69 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 RECORD = "/etc/kubernetes/pool-approver/pools.json"
 
 
+class PoolSecretsRecord(TypedDict, total=False):
+    """Which tokens and CAs of pools a master was last configured with."""
+
+    token_versions: dict[str, int]  # by pool
+    token_key: str  # digest of the key that tokens are derived from
+    trusted: list[str]  # fingerprints of the CAs
+
+
 def token(store: _authority.AuthorityStore, pool: str, version: int) -> str:
-    """The bootstrap token of a pool. Its ID stays, so a new version replaces the Secret of the former one."""
+    """Return the bootstrap token of a pool. Its ID stays, so a new version replaces the Secret of the former one."""
     key = store.read_key(_authority.TOKEN_KEY)
     if key is None:
         raise _authority.AuthorityError(
             f"There is no {store.path(_authority.TOKEN_KEY)}. Run the playbook site first, which prepares the pools."
         )
     secret = hmac.digest(_x509.private_pem(key), f"{pool} {version}".encode(), "sha256")
-    return f"{token_id(pool)}.{_letters(secret)[:16]}"
+    return f"{token_id(pool)}.{_encode_base32(secret)[:16]}"
 
 
 def token_id(pool: str) -> str:
-    return _letters(hashlib.sha256(pool.encode()).digest())[:6]
+    return _encode_base32(hashlib.sha256(pool.encode()).digest())[:6]
 
 
-def _letters(data: bytes) -> str:
+def _encode_base32(data: bytes) -> str:
     return base64.b32encode(data).decode().lower()
 
 
 def signer(store: _authority.AuthorityStore) -> str:
-    """The certificate with which the controller managers sign, as PEM. They refuse a file with more than one."""
+    """Return the certificate with which the controller managers sign, as PEM. They refuse a file with more than one."""
     return _x509.bundle_pem(store.certificates(f"{POOLS}/{_authority.CERTIFICATE}")[:1])
 
 
 def kubelet_bundle(store: _authority.AuthorityStore) -> str:
-    """The CAs of the certificates of all kubelets."""
+    """Return the CAs of the certificates of all kubelets."""
     return store.trusted("kubernetes") + store.trusted(POOLS)
 
 
 def token_key(store: _authority.AuthorityStore) -> str:
-    """Digest of the key that tokens are derived from. Empty if there is none."""
+    """Return the digest of the key that tokens are derived from, or an empty string."""
     key = store.read_key(_authority.TOKEN_KEY)
     return _x509.public_digest(key.public_key()) if key else ""
 
 
 def record(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) -> str:
-    """The content of C(RECORD). It has no secrets."""
+    """Return the content of C(RECORD). It has no secrets."""
     content = {
         "token_versions": {name: int(pool["token_version"]) for name, pool in pools.items()},
         "token_key": token_key(store),
-        "trusted": [_x509.fingerprint(one) for one in store.trusted_certificates(POOLS)],
+        "trusted": [_x509.fingerprint(certificate) for certificate in store.trusted_certificates(POOLS)],
     }
     return json.dumps(content, indent=2, sort_keys=True) + "\n"
 
 
-def recorded(observation: Observation) -> dict[str, Any]:
-    """The record of a master; empty if it has none, or a damaged one."""
+def recorded(observation: Observation) -> PoolSecretsRecord:
+    """Return the record of a master. The result is empty if it has none, or a damaged one."""
     try:
-        found = json.loads((observation.get("contents") or {}).get(RECORD) or "")
-        versions = {name: int(version) for name, version in found["token_versions"].items() if is_label(name)}
+        contents = observation.get("contents") or {}
+        stored = json.loads(contents.get(RECORD) or "")
+        versions = {name: int(version) for name, version in stored["token_versions"].items() if is_label(name)}
         return {
             "token_versions": versions,
-            "token_key": str(found["token_key"]),
-            "trusted": [str(one) for one in found["trusted"]],
+            "token_key": str(stored["token_key"]),
+            "trusted": [str(fingerprint) for fingerprint in stored["trusted"]],
         }
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return {}

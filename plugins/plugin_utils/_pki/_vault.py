@@ -18,21 +18,30 @@ class VaultError(Exception):
 
 
 def stripped(passphrase: str) -> str:
-    """A passphrase as ansible-vault reads it, from a prompt or a file."""
+    """Return a passphrase as ansible-vault reads it, from a prompt or a file."""
     return passphrase.strip(string.whitespace)
 
 
 def spellings(passphrase: str) -> list[str]:
-    """How a passphrase may have been given when something was encrypted. A secret of a CI system often ends with a line break."""
-    return list(dict.fromkeys(filter(None, (passphrase, stripped(passphrase), f"{stripped(passphrase)}\n"))))
+    """Return the forms in which a passphrase may have been given when something was encrypted.
+
+    A secret of a CI system often ends with a line break.
+    """
+    bare = stripped(passphrase)
+    unique_forms = dict.fromkeys([passphrase, bare, f"{bare}\n"])
+    return [form for form in unique_forms if form]
 
 
 def encrypted(content: bytes, passphrase: str) -> bytes:
-    """Without a passphrase the content stays as it is."""
-    return bytes(_ansible.vault(stripped(passphrase) or passphrase).encrypt(content)) if passphrase else content
+    """Encrypt content. Without a passphrase it stays as it is."""
+    if not passphrase:
+        return content
+    vault = _ansible.vault(stripped(passphrase) or passphrase)
+    return bytes(vault.encrypt(content))
 
 
 def decrypted(content: bytes, passphrase: str) -> bytes:
+    """Decrypt content. If it is not encrypted, it stays as it is."""
     if not is_encrypted(content):
         return content
     if not passphrase:

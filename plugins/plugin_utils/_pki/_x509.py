@@ -29,7 +29,7 @@ else:
     # Version 42 introduced times with a time zone.
     HAS_LIBRARY = hasattr(x509.Certificate, "not_valid_after_utc")
     # What the library raises for damaged certificates and requests.
-    _UNREADABLE = (
+    _PARSE_ERRORS = (
         ValueError,
         TypeError,
         UnsupportedAlgorithm,
@@ -55,11 +55,11 @@ class X509Error(Exception):
     """A certificate, a signing request or a key could not be read or created."""
 
 
-def _usages_by_name() -> dict[str, x509.ObjectIdentifier]:
+def _get_usage_oids() -> dict[str, x509.ObjectIdentifier]:
     return {"server": ExtendedKeyUsageOID.SERVER_AUTH, "client": ExtendedKeyUsageOID.CLIENT_AUTH}
 
 
-def _curves() -> dict[str, ec.EllipticCurve]:
+def _get_curves() -> dict[str, ec.EllipticCurve]:
     return {"ecdsa-p256": ec.SECP256R1(), "ecdsa-p384": ec.SECP384R1()}
 
 
@@ -74,23 +74,24 @@ class Subject:
     usages: Sequence[str] = ("client",)
 
 
-# --- keys --------------------------------------------------------------------------------------------------------------
+# --- keys -------------------------------------------------------------------------------------------------------------
 
 
 def make_key(key_type: str) -> PrivateKey:
     """Create a private key of one of the supported types."""
-    curve = _curves().get(key_type)
+    curve = _get_curves().get(key_type)
     if curve is not None:
         return ec.generate_private_key(curve)
     if key_type.startswith("rsa-"):
-        return rsa.generate_private_key(public_exponent=65537, key_size=int(key_type[4:]))
+        bits = int(key_type.removeprefix("rsa-"))
+        return rsa.generate_private_key(public_exponent=65537, key_size=bits)
     raise X509Error(f"There is no key type {key_type}. Choose among {', '.join(_model.KEY_TYPES)}.")
 
 
 def key_type_of(key: object) -> str:
-    """Type of a public key, named like the option C(key_type)."""
+    """Return the type of a public key, named like the option C(key_type)."""
     if isinstance(key, ec.EllipticCurvePublicKey):
-        names = {curve.name: name for name, curve in _curves().items()}
+        names = {curve.name: name for name, curve in _get_curves().items()}
         return names.get(key.curve.name, f"ecdsa-{key.curve.name}")
     if isinstance(key, rsa.RSAPublicKey):
         return f"rsa-{key.key_size}"
@@ -98,7 +99,7 @@ def key_type_of(key: object) -> str:
 
 
 def private_pem(key: PrivateKey, passphrase: str = "") -> bytes:
-    """A key as PKCS#8, encrypted if there is a passphrase."""
+    """Return a key as PKCS#8, encrypted if there is a passphrase."""
     if not passphrase:
         return key.private_bytes(
             serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
@@ -118,7 +119,8 @@ def read_private_key(pem: bytes, passphrase: str = "") -> PrivateKey:
     """Read a key from PEM. The error contains only the cause, because the caller knows the file."""
     if is_encrypted(pem) and not passphrase:
         raise X509Error("it is encrypted and there is no passphrase. Set pki_passphrase")
-    for spelling in _vault.spellings(passphrase) if is_encrypted(pem) else [""]:
+    spellings = _vault.spellings(passphrase) if is_encrypted(pem) else [""]
+    for spelling in spellings:
         try:
             key = serialization.load_pem_private_key(pem, spelling.encode() or None)
             break
@@ -136,25 +138,25 @@ def public_pem(key: PublicKey) -> str:
 
 
 def public_digest(key: object) -> str:
-    """SHA-256 of a public key, in hexadecimal."""
+    """Return the SHA-256 of a public key, in hexadecimal."""
     der = key.public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)  # type: ignore[attr-defined]
     return hashlib.sha256(der).hexdigest()
 
 
-# --- certificates ------------------------------------------------------------------------------------------------------
+# --- certificates -----------------------------------------------------------------------------------------------------
 
 
 def read_bundle(pem: Union[str, bytes]) -> list[x509.Certificate]:
-    """All certificates in a PEM file, in the same order."""
+    """Return all certificates in a PEM file, in the same order."""
     content = pem.encode() if isinstance(pem, str) else pem
     try:
         return x509.load_pem_x509_certificates(content)
-    except _UNREADABLE as error:
+    except _PARSE_ERRORS as error:
         raise X509Error(f"it holds no certificate that can be read ({error})") from None
 
 
 def bundle_pem(certificates: Iterable[x509.Certificate]) -> str:
-    """Certificates as PEM, without duplicates."""
+    """Return the certificates as PEM, without duplicates."""
     texts = dict.fromkeys(entry.public_bytes(serialization.Encoding.PEM).decode() for entry in certificates)
     return "".join(texts)
 
@@ -164,7 +166,7 @@ def fingerprint(certificate: x509.Certificate) -> str:
 
 
 def subject_name(certificate: x509.Certificate) -> str:
-    """Name and key of an authority. Names alone need not be unique."""
+    """Return the name and key ID of a CA. Names alone need not be unique."""
     identifier = x509.SubjectKeyIdentifier.from_public_key(certificate.public_key()).digest
     with contextlib.suppress(x509.ExtensionNotFound):
         identifier = certificate.extensions.get_extension_for_class(x509.SubjectKeyIdentifier).value.digest
@@ -172,18 +174,22 @@ def subject_name(certificate: x509.Certificate) -> str:
 
 
 def issuer_name(certificate: x509.Certificate) -> str:
-    """The same of the authority that signed a certificate."""
-    try:
-        identifier = (
-            certificate.extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value.key_identifier or b""
-        )
-    except x509.ExtensionNotFound:
-        identifier = b""
-    return f"{certificate.issuer.rfc4514_string()} (key ID {identifier.hex(':') or 'unknown'})"
+    """Return the name and key ID of the CA that signed a certificate."""
+    key_id = "unknown"
+    with contextlib.suppress(x509.ExtensionNotFound):
+        extension = certificate.extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value
+        if extension.key_identifier:
+            key_id = extension.key_identifier.hex(":")
+    return f"{certificate.issuer.rfc4514_string()} (key ID {key_id})"
+
+
+def is_key_of(key: PrivateKey, certificate: x509.Certificate) -> bool:
+    """Return whether a private key belongs to a certificate."""
+    return public_digest(key.public_key()) == public_digest(certificate.public_key())
 
 
 def issued(certificate: x509.Certificate, authority: x509.Certificate) -> bool:
-    """Whether the authority signed the certificate."""
+    """Return whether the CA signed the certificate."""
     try:
         certificate.verify_directly_issued_by(authority)
     except (ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm):
@@ -192,7 +198,7 @@ def issued(certificate: x509.Certificate, authority: x509.Certificate) -> bool:
 
 
 def may_sign(certificate: x509.Certificate) -> bool:
-    """Whether the certificate is that of an authority."""
+    """Return whether the certificate is that of a CA."""
     try:
         return certificate.extensions.get_extension_for_class(x509.BasicConstraints).value.ca
     except x509.ExtensionNotFound:
@@ -204,7 +210,7 @@ def read_request(pem: str) -> x509.CertificateSigningRequest:
     try:
         request = x509.load_pem_x509_csr(pem.encode())
         valid = request.is_signature_valid
-    except _UNREADABLE as error:
+    except _PARSE_ERRORS as error:
         raise X509Error(f"the signing request cannot be read ({error})") from None
     if not valid:
         raise X509Error("the signing request is not signed with the key that it names")
@@ -212,84 +218,96 @@ def read_request(pem: str) -> x509.CertificateSigningRequest:
 
 
 def read_content(pem: str, authorities: Iterable[x509.Certificate]) -> Optional[_plan.Content]:
-    """Parse a certificate. None if it cannot be read."""
+    """Parse a certificate, or None if it cannot be read."""
     try:
         leaf, *chain = read_bundle(pem)
-        dns, addresses = _names(leaf)
+        dns, addresses = _read_alternative_names(leaf)
         return _plan.Content(
-            common_name="".join(str(entry.value) for entry in leaf.subject.get_attributes_for_oid(NameOID.COMMON_NAME)),
-            organizations=tuple(
-                sorted(str(entry.value) for entry in leaf.subject.get_attributes_for_oid(NameOID.ORGANIZATION_NAME))
-            ),
+            common_name="".join(_read_subject_values(leaf, NameOID.COMMON_NAME)),
+            organizations=tuple(sorted(_read_subject_values(leaf, NameOID.ORGANIZATION_NAME))),
             dns=dns,
             addresses=addresses,
-            usages=_usages(leaf),
+            usages=_read_usages(leaf),
             key_type=key_type_of(leaf.public_key()),
-            issuer=next((fingerprint(authority) for authority in authorities if issued(leaf, authority)), ""),
+            issuer=_find_issuer_fingerprint(leaf, authorities),
             chain=tuple(fingerprint(entry) for entry in chain),
             public_key=public_digest(leaf.public_key()),
             serial=f"{leaf.serial_number:x}",
             not_before=leaf.not_valid_before_utc.timestamp(),
             not_after=leaf.not_valid_after_utc.timestamp(),
         )
-    except (X509Error, *_UNREADABLE):
+    except (X509Error, *_PARSE_ERRORS):
         return None
 
 
-def _names(certificate: x509.Certificate) -> tuple[tuple[str, ...], tuple[str, ...]]:
+def _read_subject_values(certificate: x509.Certificate, oid: x509.ObjectIdentifier) -> list[str]:
+    return [str(attribute.value) for attribute in certificate.subject.get_attributes_for_oid(oid)]
+
+
+def _find_issuer_fingerprint(certificate: x509.Certificate, authorities: Iterable[x509.Certificate]) -> str:
+    for authority in authorities:
+        if issued(certificate, authority):
+            return fingerprint(authority)
+    return ""
+
+
+def _read_alternative_names(certificate: x509.Certificate) -> tuple[tuple[str, ...], tuple[str, ...]]:
     try:
         names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
     except x509.ExtensionNotFound:
         return (), ()
     dns = sorted(names.get_values_for_type(x509.DNSName))
-    return tuple(dns), tuple(sorted(str(address) for address in names.get_values_for_type(x509.IPAddress)))
+    addresses = sorted(str(address) for address in names.get_values_for_type(x509.IPAddress))
+    return tuple(dns), tuple(addresses)
 
 
-def _usages(certificate: x509.Certificate) -> tuple[str, ...]:
+def _read_usages(certificate: x509.Certificate) -> tuple[str, ...]:
     try:
-        found = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
+        oids = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
     except x509.ExtensionNotFound:
         return ()
-    words = {identifier: usage for usage, identifier in _usages_by_name().items()}
-    return tuple(sorted(words.get(identifier, identifier.dotted_string) for identifier in found))
+    names_by_oid = {oid: usage for usage, oid in _get_usage_oids().items()}
+    return tuple(sorted(names_by_oid.get(oid, oid.dotted_string) for oid in oids))
 
 
-# --- signing -----------------------------------------------------------------------------------------------------------
+# --- signing ----------------------------------------------------------------------------------------------------------
 
 
 def make_authority(common_name: str, key: PrivateKey, *, days: int, now: datetime.datetime) -> x509.Certificate:
-    """Create a root certificate. It may sign leaf certificates, and the certificate of the authority that replaces it."""
+    """Create a root certificate. It may sign leaf certificates, and the certificate of the CA that replaces it."""
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name)])
-    builder = _builder(name, name, key.public_key(), start=now - BACKDATED, end=now + datetime.timedelta(days=days))
+    builder = _create_builder(
+        name, name, key.public_key(), start=now - BACKDATED, end=now + datetime.timedelta(days=days)
+    )
     builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=1), critical=True)
-    builder = builder.add_extension(_key_usage(signs_certificates=True), critical=True)
-    return builder.sign(key, _algorithm(key))
+    builder = builder.add_extension(_build_key_usage(signs_certificates=True), critical=True)
+    return builder.sign(key, _choose_hash(key))
 
 
 def may_sign_authorities(certificate: x509.Certificate) -> bool:
-    """Whether an authority may sign the certificates of other authorities."""
-    return (
-        may_sign(certificate)
-        and certificate.extensions.get_extension_for_class(x509.BasicConstraints).value.path_length != 0
-    )
+    """Return whether a CA may sign the certificates of other CAs."""
+    if not may_sign(certificate):
+        return False
+    constraints = certificate.extensions.get_extension_for_class(x509.BasicConstraints).value
+    return constraints.path_length != 0
 
 
 def cross_sign(authority: x509.Certificate, *, issuer: x509.Certificate, key: PrivateKey) -> Optional[x509.Certificate]:
-    """Sign the certificate of a new authority with the key of the old one.
+    """Sign the certificate of a new CA with the key of the old one.
 
-    A program that sends it after its own certificate is accepted by programs that trust only the old authority. The result is None if the old
-    authority may sign only leaf certificates.
+    A program that sends it after its own certificate is accepted by programs that trust only the old CA. The result is
+    None if the old authority may sign only leaf certificates.
     """
     if not may_sign_authorities(issuer):
         return None
     start = max(authority.not_valid_before_utc, issuer.not_valid_before_utc)
     end = min(authority.not_valid_after_utc, issuer.not_valid_after_utc)
     public_key: PublicKey = authority.public_key()  # type: ignore[assignment]
-    builder = _builder(authority.subject, issuer.subject, public_key, start=start, end=end)
+    builder = _create_builder(authority.subject, issuer.subject, public_key, start=start, end=end)
     builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
-    builder = builder.add_extension(_key_usage(signs_certificates=True), critical=True)
-    builder = builder.add_extension(_authority_identifier(issuer), critical=False)
-    return builder.sign(key, _algorithm(key))
+    builder = builder.add_extension(_build_key_usage(signs_certificates=True), critical=True)
+    builder = builder.add_extension(_build_authority_key_id(issuer), critical=False)
+    return builder.sign(key, _choose_hash(key))
 
 
 def sign(
@@ -306,34 +324,35 @@ def sign(
     attributes.append(x509.NameAttribute(NameOID.COMMON_NAME, subject.common_name))
     start = max(now - BACKDATED, issuer.not_valid_before_utc)
     end = min(now + life, issuer.not_valid_after_utc)
-    builder = _builder(x509.Name(attributes), issuer.subject, public_key, start=start, end=end)
+    builder = _create_builder(x509.Name(attributes), issuer.subject, public_key, start=start, end=end)
     builder = builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
     enciphers = isinstance(public_key, rsa.RSAPublicKey)
-    builder = builder.add_extension(_key_usage(signs_certificates=False, enciphers=enciphers), critical=True)
+    builder = builder.add_extension(_build_key_usage(signs_certificates=False, enciphers=enciphers), critical=True)
     builder = builder.add_extension(
-        x509.ExtendedKeyUsage([_usages_by_name()[usage] for usage in subject.usages]), critical=False
+        x509.ExtendedKeyUsage([_get_usage_oids()[usage] for usage in subject.usages]), critical=False
     )
     names: list[x509.GeneralName] = [x509.DNSName(name) for name in subject.dns]
     names += [x509.IPAddress(ipaddress.ip_address(address)) for address in subject.addresses]
     if names:
         builder = builder.add_extension(x509.SubjectAlternativeName(names), critical=False)
-    builder = builder.add_extension(_authority_identifier(issuer), critical=False)
-    return builder.sign(key, _algorithm(key))
+    builder = builder.add_extension(_build_authority_key_id(issuer), critical=False)
+    return builder.sign(key, _choose_hash(key))
 
 
-def _builder(
+def _create_builder(
     subject: x509.Name, issuer: x509.Name, public_key: PublicKey, *, start: datetime.datetime, end: datetime.datetime
 ) -> x509.CertificateBuilder:
     if end <= start:
         raise X509Error(
-            f"The certificate of {subject.rfc4514_string()} would end on {end:%Y-%m-%d}, before it begins. Choose a longer validity."
+            f"The certificate of {subject.rfc4514_string()} would end on {end:%Y-%m-%d}, before it begins. "
+            "Choose a longer validity."
         )
     builder = x509.CertificateBuilder(issuer, subject, public_key, x509.random_serial_number())
     builder = builder.not_valid_before(start.replace(microsecond=0)).not_valid_after(end.replace(microsecond=0))
     return builder.add_extension(x509.SubjectKeyIdentifier.from_public_key(public_key), critical=False)
 
 
-def _key_usage(*, signs_certificates: bool, enciphers: bool = False) -> x509.KeyUsage:
+def _build_key_usage(*, signs_certificates: bool, enciphers: bool = False) -> x509.KeyUsage:
     return x509.KeyUsage(
         digital_signature=True,
         content_commitment=False,
@@ -347,8 +366,8 @@ def _key_usage(*, signs_certificates: bool, enciphers: bool = False) -> x509.Key
     )
 
 
-def _authority_identifier(issuer: x509.Certificate) -> x509.AuthorityKeyIdentifier:
-    """Key identifier of the issuer. An authority made by other tools may have one that is not the digest of its key."""
+def _build_authority_key_id(issuer: x509.Certificate) -> x509.AuthorityKeyIdentifier:
+    """Key identifier of the issuer. A CA made by other tools may have one that is not the digest of its key."""
     try:
         identifier = issuer.extensions.get_extension_for_class(x509.SubjectKeyIdentifier).value
     except x509.ExtensionNotFound:
@@ -356,5 +375,5 @@ def _authority_identifier(issuer: x509.Certificate) -> x509.AuthorityKeyIdentifi
     return x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(identifier)
 
 
-def _algorithm(key: PrivateKey) -> Optional[hashes.SHA256]:
+def _choose_hash(key: PrivateKey) -> Optional[hashes.SHA256]:
     return None if isinstance(key, ed25519.Ed25519PrivateKey) else hashes.SHA256()

@@ -40,7 +40,7 @@ class Pki:
             self._install()
 
     def repair(self) -> None:
-        step = self._rotation.link_again("etcd", self._store.certificates("etcd/former.crt")[0])
+        step = self._rotation.plan_repair("etcd", self._store.certificates("etcd/former.crt")[0])
         assert step
         step.do()
         self._install()

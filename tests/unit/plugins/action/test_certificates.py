@@ -87,7 +87,7 @@ class Host:
         result: dict[str, Any] = {}
         try:
             if params["state"] != "observed":
-                result = host.requested() if params["state"] == "requested" else host.present()
+                result = host.create_requests() if params["state"] == "requested" else host.install()
         except _host.HostError as error:
             return {"failed": True, "msg": str(error)}
         return {**result, "observation": _observe.observe()}
@@ -304,7 +304,7 @@ def test_interruption_between_the_two_module_runs(host: Host) -> None:
     host.run()
     before = tree(host.root / "etc")
     change_definition(host, "server", key_type="ecdsa-p384")
-    with mock.patch.object(module.CertificatesOnHost, "present", side_effect=_host.HostError("killed")):
+    with mock.patch.object(module.CertificatesOnHost, "install", side_effect=_host.HostError("killed")):
         assert host.run()["failed"]
     # The new key is stored separately. The certificate and key in use are unchanged.
     assert {path: text for path, text in tree(host.root / "etc").items() if not path.endswith(".new")} == before

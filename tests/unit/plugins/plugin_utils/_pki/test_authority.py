@@ -37,7 +37,7 @@ def pki(tmp_path: Path) -> Path:
 
 
 def words(steps: list[_authority_apply.AuthorityStep], directory: Path) -> list[str]:
-    return [step.words.replace(str(directory), "PKI") for step in steps]
+    return [step.description.replace(str(directory), "PKI") for step in steps]
 
 
 def names(steps: list[_authority_apply.AuthorityStep], directory: Path) -> list[str]:

@@ -86,7 +86,7 @@ def test_old_clients_and_servers_work_until_the_last_stage(directory: Directory,
         assert now.accepts(before, tmp_path)
         assert old.accepts(now, tmp_path) is (stage != DROP)
         assert now.accepts(old, tmp_path) is (stage != DROP)
-    assert directory.rotation().next_stage("kubernetes") == ADD
+    assert directory.rotation().find_next_stage("kubernetes") == ADD
     assert directory.store().known("kubernetes")[1:], "certificates of the old CA must still be recognized"
 
 
@@ -98,7 +98,7 @@ def test_next_stage_is_determined_from_the_files(name: str, directory: Directory
             assert [directory.rotation().carry_out([name], other) for other in others] == [[], []]
             assert directory.rotation().carry_out([name], stage)
         directory.rotation().end([name])
-    assert directory.rotation().next_stage(name) == ADD
+    assert directory.rotation().find_next_stage(name) == ADD
 
 
 def test_next_rotation_starts_only_after_the_last_one_has_ended(directory: Directory) -> None:
@@ -108,19 +108,21 @@ def test_next_rotation_starts_only_after_the_last_one_has_ended(directory: Direc
     assert [directory.rotation().carry_out(["etcd"], stage) for stage in STAGES] == [[], [], []]
     assert directory.rotation().carry_out(["front_proxy"], ADD)
     directory.rotation().end(["etcd", "front_proxy"])
-    assert directory.rotation().due(["etcd"], ADD) == ["etcd"]
-    assert directory.rotation().due(["etcd", "front_proxy"], USE) == ["front_proxy"], "its rotation has not ended"
+    assert directory.rotation().select_due(["etcd"], ADD) == ["etcd"]
+    assert directory.rotation().select_due(["etcd", "front_proxy"], USE) == ["front_proxy"], (
+        "its rotation has not ended"
+    )
 
 
 def test_a_run_for_all_also_replaces_those_that_were_not_begun(directory: Directory) -> None:
     for stage in (ADD, USE):
         directory.rotation().carry_out(["etcd"], stage)
         directory.rotation().end(["etcd"])
-    assert directory.rotation().due(_model.AUTHORITIES, ADD) == ["kubernetes", "front_proxy"]
+    assert directory.rotation().select_due(_model.AUTHORITIES, ADD) == ["kubernetes", "front_proxy"]
     for stage in STAGES:
         directory.rotation().carry_out(_model.AUTHORITIES, stage)
     assert all(directory.store().certificates(f"{name}/{_authority.FORMER}") for name in _model.AUTHORITIES)
-    assert [directory.rotation().next_stage(name) for name in _model.AUTHORITIES] == [ADD] * 3
+    assert [directory.rotation().find_next_stage(name) for name in _model.AUTHORITIES] == [ADD] * 3
 
 
 def test_an_earlier_authority_can_be_used_again(directory: Directory) -> None:
@@ -142,11 +144,11 @@ def test_interrupted_stage_is_resumed(name: str, stage: str, finished: int, dire
     """The first run is interrupted after some steps. The playbook site still works, and the next run completes the stage."""
     for earlier in STAGES[: STAGES.index(stage)]:
         directory.rotation().carry_out([name], earlier)
-    for step in directory.rotation().steps(name)[:finished]:
+    for step in directory.rotation().plan_next_stage(name)[:finished]:
         step.do()
     assert _authority_apply.AuthorityMaker(directory.store(), SETTINGS).check() == []
     directory.rotation().carry_out([name], stage)
-    assert directory.rotation().next_stage(name) == {ADD: USE, USE: DROP, DROP: ADD}[stage]
+    assert directory.rotation().find_next_stage(name) == {ADD: USE, USE: DROP, DROP: ADD}[stage]
     if stage == USE and name in _model.ALL_AUTHORITIES:
         former = directory.store().read_key(f"{name}/{_authority.FORMER_KEY}")
         assert former
@@ -183,7 +185,11 @@ def test_first_stage_replaces_an_expired_authority(directory: Directory, tmp_pat
     assert list(directory.store().problems()) == [], "otherwise the playbook rotate_ca would refuse the inventory"
     with pytest.raises(_authority.AuthorityError, match="Replace it with the playbook rotate_ca"):
         directory.client()
-    assert directory.rotation().due(["kubernetes"], USE) == directory.rotation().due(["kubernetes"], DROP) == []
+    assert (
+        directory.rotation().select_due(["kubernetes"], USE)
+        == directory.rotation().select_due(["kubernetes"], DROP)
+        == []
+    )
     assert directory.rotation().carry_out(["kubernetes"], ADD)
     assert _authority_apply.AuthorityMaker(directory.store(), SETTINGS).check() == []
     new = directory.client()
@@ -197,12 +203,12 @@ def test_first_stage_replaces_an_expired_authority(directory: Directory, tmp_pat
 @pytest.mark.parametrize("finished", range(8))
 def test_interrupted_replacement_of_an_expired_authority_is_resumed(directory: Directory, finished: int) -> None:
     expire(directory, "etcd")
-    for step in directory.rotation().steps("etcd")[:finished]:
+    for step in directory.rotation().plan_next_stage("etcd")[:finished]:
         step.do()
     for stage in STAGES:
         directory.rotation().carry_out(["etcd"], stage)
         assert _authority_apply.AuthorityMaker(directory.store(), SETTINGS).check() == []
-    assert directory.rotation().next_stage("etcd") == ADD
+    assert directory.rotation().find_next_stage("etcd") == ADD
     assert [path.name for path in (directory.path / "etcd").glob("next.*")] == []
     directory.store().check_signer("etcd")
 
@@ -211,14 +217,14 @@ def test_authority_without_a_key_is_replaced(directory: Directory, tmp_path: Pat
     before = directory.client()
     (directory.path / "kubernetes/ca.key").unlink()
     for stage in STAGES:
-        assert directory.rotation().links("kubernetes") is False if stage == USE else True
+        assert directory.rotation().can_cross_sign("kubernetes") is False if stage == USE else True
         directory.rotation().carry_out(["kubernetes"], stage)
         # Tasks of the run need a client certificate in each stage.
         now = directory.client()
         assert now.accepts(now, tmp_path)
         # Programs that have applied the last stage trust both.
         assert now.accepts(before, tmp_path) is (stage != DROP)
-    assert directory.rotation().next_stage("kubernetes") == ADD
+    assert directory.rotation().find_next_stage("kubernetes") == ADD
     assert not directory.store().is_without_key("kubernetes")
 
 
@@ -242,7 +248,7 @@ def test_authority_with_its_key_elsewhere_is_replaced(directory: Directory, tmp_
     (kubernetes / "next.crt").write_text(_x509.bundle_pem([new, link] if linked else [new]), encoding="ascii")
     before = directory.client()
     for stage in STAGES:
-        assert directory.rotation().links("kubernetes") is linked if stage == USE else True
+        assert directory.rotation().can_cross_sign("kubernetes") is linked if stage == USE else True
         assert directory.rotation().carry_out(["kubernetes"], stage)
         now = directory.client()
         assert before.accepts(now, tmp_path) is (stage == ADD or (stage == USE and linked))
@@ -301,7 +307,7 @@ def test_order_of_encryption_keys_in_each_stage(
     for stage in STAGES:
         directory.rotation().carry_out([ENCRYPTION], stage)
         names.append([key["name"] for key in directory.store().encryption_keys()])
-        assert directory.rotation().old_encryption_keys() == (names[0][:1] if stage == USE else [])
+        assert directory.rotation().list_old_encryption_keys() == (names[0][:1] if stage == USE else [])
     old, new = names[0]
     assert names == [[old, new], [new, old], [new]]
     assert [key["name"] for key in directory.store().encryption_entries(_authority.FORMER_ENCRYPTION_KEYS)] == [old]

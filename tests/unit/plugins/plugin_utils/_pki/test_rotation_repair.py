@@ -110,7 +110,7 @@ def test_running_processes_accept_new_certificates_after_the_repair(
     assert restarted.accepts(repaired, tmp_path)
     assert not repaired.accepts(running, tmp_path), "the former CA must not be trusted again"
     assert found(hosts) == {}
-    assert rotation(hosts).next_stage("etcd") == next_stage
+    assert rotation(hosts).find_next_stage("etcd") == next_stage
     assert "etcd" in _rotation.unfinished(hosts.store())
 
 
