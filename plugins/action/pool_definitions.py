@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module pool_definitions. It renders the objects of pools, and has the module manifests apply them."""
+"""Action plugin of the module pool_definitions.
+
+It renders the objects of pools, and has the module manifests apply them.
+"""
 
 from __future__ import annotations
 
@@ -47,31 +50,32 @@ class ActionModule(_base.Action):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
-        given = {name: arguments[name] for name in ("server", "pki_directory", "pki_passphrase")}
+        manifest_arguments = {name: arguments[name] for name in ("server", "pki_directory", "pki_passphrase")}
         revisions: dict[str, str] = {}
         if arguments["former"]:
-            objects = [
-                one
-                for pool in arguments["former"]
-                for one in _objects.of_pool(pool, token="", definition={}, agent=b"")
-            ]
-            given.update(objects=objects, state="absent")
+            objects = []
+            for pool in arguments["former"]:
+                objects += _objects.of_pool(pool, token="", definition={}, agent=b"")
+            manifest_arguments.update(objects=objects, state="absent")
         else:
             try:
-                objects, revisions = self._objects(arguments, task_vars)
+                objects, revisions = self._render_objects(arguments, task_vars)
             except ERRORS as error:
                 return {"failed": True, "msg": f"The pools were not changed: {error}"}
-            given.update(objects=objects, record="pools")
+            manifest_arguments.update(objects=objects, record="pools")
         if not self._task.check_mode:
             _record_tokens(_cluster_topology.of(task_vars), former=arguments["former"])
-        return {**self.perform_other(MANIFESTS, given, task_vars), "revisions": revisions}
+        return {**self.perform_other(MANIFESTS, manifest_arguments, task_vars), "revisions": revisions}
 
-    def _objects(
+    def _render_objects(
         self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]
     ) -> tuple[list[dict[str, Any]], dict[str, str]]:
-        topology, agent = _cluster_topology.copy_of(task_vars), _program.archive("agent")
+        """Return the objects of the approver and of all pools, and the revision of each pool."""
+        topology = _cluster_topology.copy_of(task_vars)
+        agent = _program.archive("agent")
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
-        topology = {**topology, "leaving": {}} if arguments["hosts_have_left"] else topology
+        if arguments["hosts_have_left"]:
+            topology = {**topology, "leaving": {}}
         objects = [
             _objects.of_approver(
                 topology, forget_after=arguments["forget_after"], flannel_prefix=arguments["flannel_prefix"]
@@ -90,16 +94,27 @@ class ActionModule(_base.Action):
 
 
 def _record_tokens(topology: Topology, *, former: Sequence[str]) -> None:
-    """Note which tokens end, before they do. The next version of a deleted pool is one after that which the witnesses have."""
-    folder = topology.get("directory", "")
-    heard = [
-        report.pools.get("token_versions", {})
-        for report in _memory.read().reports
-        if report.host in topology["masters"]
-    ]
-    deleted = {pool: 1 + max([1, *(one.get(pool, 1) for one in heard)]) for pool in former}
-    versions = deleted or {name: pool["token_version"] for name, pool in topology["pools"].items()}
-    # A read-only folder has to keep working. The masters still know the versions of their pools.
+    """Record the lowest valid token version of each pool, before older tokens stop working."""
+    if former:
+        versions = {pool: _find_last_token_version(pool, topology) + 1 for pool in former}
+    else:
+        versions = {name: pool["token_version"] for name, pool in topology["pools"].items()}
+    directory = topology.get("directory", "")
+    if not directory:
+        return
+    # A read-only directory has to keep working. The masters still know the versions of their pools.
     with contextlib.suppress(_local.LocalError):
-        if folder and (text := _tokens.raised(old := _files.read(folder, _tokens.FILE), versions)) != old:
-            _files.write(folder, _tokens.FILE, text)
+        old_text = _files.read(directory, _tokens.FILE)
+        new_text = _tokens.raised(old_text, versions)
+        if new_text != old_text:
+            _files.write(directory, _tokens.FILE, new_text)
+
+
+def _find_last_token_version(pool: str, topology: Topology) -> int:
+    """Return the highest version that a master has reported for a pool, which the inventory no longer has."""
+    versions = [1]
+    for report in _memory.read().reports:
+        if report.host in topology["masters"]:
+            reported_versions = report.pools.get("token_versions", {})
+            versions.append(reported_versions.get(pool, 1))
+    return max(versions)

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module pool_nodes. It sends a client certificate with the module, and reports what the module waits for."""
+"""Action plugin of the module pool_nodes.
+
+It sends a client certificate with the module, and reports what the module waits for.
+"""
 
 from __future__ import annotations
 
@@ -12,12 +15,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 
-def _together(before: _api.Result, now: _api.Result) -> _api.Result:
-    return {**now, **{key: before[key] for key in ("changed", "diff") if key in before}}
+def _merge_results(earlier: _api.Result, latest: _api.Result) -> _api.Result:
+    """Keep the changes of the first call of the module. Later calls only wait."""
+    changes = {key: earlier[key] for key in ("changed", "diff") if key in earlier}
+    return {**latest, **changes}
 
 
 class ActionModule(_api.ApiAction):
-    """Run the module until the nodes have followed."""
+    """Run the module until the agents of the nodes have followed the release."""
 
     GROUP = _api.NODE_OPERATORS
 
@@ -27,13 +32,11 @@ class ActionModule(_api.ApiAction):
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
         result = self.poll(
-            arguments, task_vars=task_vars, timeout=float(arguments.get("wait_timeout", 600)), merge=_together
+            arguments, task_vars=task_vars, timeout=float(arguments.get("wait_timeout", 600)), merge=_merge_results
         )
         if result.get("changed"):
-            action, serves = (
-                "reset" if arguments.get("state") == "absent" else "update",
-                _implied_changes.find_served_by_pool_nodes(_cluster_topology.find(task_vars)),
-            )
+            action = "reset" if arguments.get("state") == "absent" else "update"
+            serves = _implied_changes.find_served_by_pool_nodes(_cluster_topology.find(task_vars))
             self.notes.add(
                 kind="pools",
                 name="nodes",

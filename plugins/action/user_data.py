@@ -25,7 +25,10 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 NO_POOLS = "The inventory has no pools. Describe them in cluster_pools, and run site. See docs/pools.md."
-NO_ENDPOINT = "The user data has the addresses of the masters, and works as long as one of them stays. Set cluster_api_endpoint to outlive them."
+NO_ENDPOINT = (
+    "The user data has the addresses of the masters, and works as long as one of them stays. "
+    "Set cluster_api_endpoint to outlive them."
+)
 
 
 class ActionModule(_base.LocalAction):
@@ -39,49 +42,58 @@ class ActionModule(_base.LocalAction):
         if not topology["pools"]:
             return {"failed": True, "msg": NO_POOLS}
         try:
-            wanted = self._files(
-                arguments, topology, unit=_templates.Templates(self, task_vars).text(arguments["unit_template"])
-            )
-            if large := [path for path, content in wanted.items() if len(content) > _user_data.LARGEST]:
-                what = f"{large[0]} would have {len(wanted[large[0]])} bytes, but some clouds take only {_user_data.LARGEST}"
-                return {"failed": True, "msg": f"Nothing was written: {what}. Shorten the template of the unit."}
-            differing = [path for path, content in wanted.items() if _local.read(path) != content]
-            for path in () if self._task.check_mode else differing:
-                _local.make_private_directory(arguments["directory"])
-                _local.write_private(path, wanted[path])
+            unit = _templates.Templates(self, task_vars).text(arguments["unit_template"])
+            wanted = _render_files(arguments, topology, unit=unit)
+            refusal = _check_sizes(wanted)
+            if refusal:
+                return {"failed": True, "msg": refusal}
+            outdated = [path for path, content in wanted.items() if _local.read(path) != content]
+            if not self._task.check_mode:
+                for path in outdated:
+                    _local.make_private_directory(arguments["directory"])
+                    _local.write_private(path, wanted[path])
         except (_authority.AuthorityError, _local.LocalError) as error:
             return {"failed": True, "msg": str(error)}
-        warnings = [] if topology["api"]["has_own_endpoint"] or self._task.check_mode else [NO_ENDPOINT]
-        for path in differing:
-            self.notes.add(kind="file", name=path, action="write", host=_journal.CONTROL_NODE)
-        diff = _diff.of_plan([f"write {path}" for path in differing])
-        return {
-            "changed": bool(differing),
-            "diff": diff,
-            "paths": list(wanted),
-            "outdated": differing,
-            **({"warnings": warnings} if warnings else {}),
-        }
 
-    @staticmethod
-    def _files(arguments: Mapping[str, Any], topology: Topology, *, unit: str) -> dict[str, bytes]:
-        store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
-        loader = (_templates.ROLES / "pools/files/load_agent.py").read_text(encoding="utf-8")
-        # Sorted, because the order changes within a rotation.
-        end = "-----END CERTIFICATE-----\n"
-        trusted = "".join(sorted(one + end for one in store.trusted("kubernetes").split(end)[:-1]))
-        found = {}
-        for name, pool in topology["pools"].items():
-            token = _pool_secrets.token(store, name, pool["token_version"])
-            content = _user_data.files(
-                {"pool": name, "servers": _user_data.servers(topology), "token": token, "ca": trusted},
-                loader=loader,
-                unit=unit,
+        for path in outdated:
+            self.notes.add(kind="file", name=path, action="write", host=_journal.CONTROL_NODE)
+        diff = _diff.of_plan([f"write {path}" for path in outdated])
+        result = {"changed": bool(outdated), "diff": diff, "paths": list(wanted), "outdated": outdated}
+        if not topology["api"]["has_own_endpoint"] and not self._task.check_mode:
+            result["warnings"] = [NO_ENDPOINT]
+        return result
+
+
+def _render_files(arguments: Mapping[str, Any], topology: Topology, *, unit: str) -> dict[str, bytes]:
+    """Return both forms of the user data of each pool, by their paths on the control node."""
+    store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
+    loader = (_templates.ROLES / "pools/files/load_agent.py").read_text(encoding="utf-8")
+    ca_bundle = _sort_certificates(store.trusted("kubernetes"))
+    files = {}
+    for name, pool in topology["pools"].items():
+        token = _pool_secrets.token(store, name, pool["token_version"])
+        join = {"pool": name, "servers": _user_data.servers(topology), "token": token, "ca": ca_bundle}
+        machine_files = _user_data.files(join, loader=loader, unit=unit)
+        stem = os.path.join(arguments["directory"], name)
+        # Ansible would read files with other endings as inventories, or run them.
+        files[f"{stem}.cloud-init.txt"] = _user_data.cloud_config(machine_files).encode()
+        files[f"{stem}.script.txt"] = _user_data.script(machine_files).encode()
+    return files
+
+
+def _sort_certificates(bundle: str) -> str:
+    """Sort a PEM bundle, because its order changes within a rotation."""
+    end = "-----END CERTIFICATE-----\n"
+    certificates = [body + end for body in bundle.split(end)[:-1]]
+    return "".join(sorted(certificates))
+
+
+def _check_sizes(files: Mapping[str, bytes]) -> str:
+    """Return an error message if a file is too large, or an empty string."""
+    for path, content in files.items():
+        if len(content) > _user_data.LARGEST:
+            return (
+                f"Nothing was written: {path} would have {len(content)} bytes, "
+                f"but some clouds take only {_user_data.LARGEST}. Shorten the template of the unit."
             )
-            # Ansible would read files with other endings as inventories, or run them.
-            for kind, text in (
-                ("cloud-init", _user_data.cloud_config(content)),
-                ("script", _user_data.script(content)),
-            ):
-                found[os.path.join(arguments["directory"], f"{name}.{kind}.txt")] = text.encode()
-        return found
+    return ""

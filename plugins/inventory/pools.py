@@ -51,22 +51,28 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 
 
-def _nodes(kubeconfig: Path) -> list[dict[str, Any]]:
+def _connect(kubeconfig: Path) -> _client.Client:
+    config = yaml.safe_load(kubeconfig.read_text(encoding="utf-8"))
+    cluster = config["clusters"][0]["cluster"]
+    user = config["users"][0]["user"]
+    credentials = {
+        "ca": cluster["certificate-authority-data"],
+        "certificate": user["client-certificate-data"],
+        "key": user["client-key-data"],
+    }
+    # The module ssl loads a client certificate only from files.
+    with tempfile.TemporaryDirectory() as directory:
+        paths = {name: os.path.join(directory, name) for name in credentials}
+        for name, content in credentials.items():
+            Path(paths[name]).write_bytes(base64.b64decode(content))
+        context = _http.tls_context(**paths)
+    return _client.Client(cluster["server"], context=context)
+
+
+def _list_pool_nodes(kubeconfig: Path) -> list[dict[str, Any]]:
     try:
-        config = yaml.safe_load(kubeconfig.read_text(encoding="utf-8"))
-        cluster, user = config["clusters"][0]["cluster"], config["users"][0]["user"]
-        parts = {
-            "ca": cluster["certificate-authority-data"],
-            "certificate": user["client-certificate-data"],
-            "key": user["client-key-data"],
-        }
-        with tempfile.TemporaryDirectory() as folder:
-            for name, content in parts.items():
-                Path(folder, name).write_bytes(base64.b64decode(content))
-            context = _http.tls_context(**{name: os.path.join(folder, name) for name in parts})
-        return _client.Client(cluster["server"], context=context).collection(
-            _client.NODES.path(), query={"labelSelector": _model.POOL}
-        )
+        client = _connect(kubeconfig)
+        return client.collection(_client.NODES.path(), query={"labelSelector": _model.POOL})
     except (LookupError, TypeError, ValueError, yaml.YAMLError):
         raise AnsibleParserError(
             f"{kubeconfig} is no kubeconfig with a client certificate in it. The playbook kubeconfig writes one."
@@ -88,9 +94,12 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         self._read_config_data(path)
         strict = self.get_option("strict")
         inventory.add_group("pools")
-        for node in _nodes(Path(path).parent / os.path.expanduser(self.get_option("kubeconfig"))):
-            summary, pool = _node_plan.summary(node), _model.label(node, _model.POOL)
-            name, group = summary["name"], inventory.add_group(f"pool_{pool.replace('-', '_')}")
+        kubeconfig = Path(path).parent / os.path.expanduser(self.get_option("kubeconfig"))
+        for node in _list_pool_nodes(kubeconfig):
+            summary = _node_plan.summary(node)
+            pool = _model.label(node, _model.POOL)
+            name = summary["name"]
+            group = inventory.add_group(f"pool_{pool.replace('-', '_')}")
             inventory.add_child("pools", group)
             inventory.add_host(name, group=group)
             # Labels cannot have the characters of a template.

@@ -97,71 +97,84 @@ FEW = 10
 
 
 class PoolNodes:
-    """Some nodes of pools."""
+    """Releases a revision to the named nodes of pools, and waits for their agents."""
 
     def __init__(self, client: _client.Client, parameters: Mapping[str, Any]) -> None:
         self._client = client
         self._options = parameters
 
-    def _release(self, node: _model.Node) -> str:
-        return (
-            _model.LEAVE
-            if self._options["state"] == "absent"
-            else str(self._options["revisions"].get(_model.label(node, _model.POOL), ""))
-        )
+    def _get_release(self, node: _model.Node) -> str:
+        """Return what the agent of a node has to do: the revision of its pool, or C(LEAVE)."""
+        if self._options["state"] == "absent":
+            return _model.LEAVE
+        pool = _model.label(node, _model.POOL)
+        return str(self._options["revisions"].get(pool, ""))
 
-    def live(self) -> dict[str, _model.Node]:
+    def read(self) -> dict[str, _model.Node]:
+        """Read those of the named Nodes that exist, belong to a pool, and have something to follow."""
         names = set(self._options["names"])
         if len(names) > FEW:
-            found = self._client.collection(_client.NODES.path(), query={"labelSelector": _model.POOL})
+            nodes = self._client.collection(_client.NODES.path(), query={"labelSelector": _model.POOL})
         else:
-            found = [node for name in sorted(names) if (node := self._client.get(_client.NODES.path(name=name)))]
-        ours = [node for node in found if _model.label(node, _model.POOL) and self._release(node)]
-        return {node["metadata"]["name"]: node for node in ours if node["metadata"]["name"] in names}
+            answers = [self._client.get(_client.NODES.path(name=name)) for name in sorted(names)]
+            nodes = [node for node in answers if node]
+        pool_nodes = [node for node in nodes if _model.label(node, _model.POOL) and self._get_release(node)]
+        return {node["metadata"]["name"]: node for node in pool_nodes if node["metadata"]["name"] in names}
 
     def release(self, *, apply: bool) -> list[str]:
-        """Patch the nodes. Returns the steps in words."""
-        patches = {
-            name: (self._release(node), _release_plan.patch(node, self._release(node), now=time.time()))
-            for name, node in self.live().items()
-        }
-        for name, (_release, patch) in patches.items() if apply else ():
-            self._patch(name, patch)
-        return [f"release {release} to {name}" for name, (release, patch) in patches.items() if patch]
+        """Patch the nodes, and return a description of each step."""
+        steps = []
+        for name, node in self.read().items():
+            release = self._get_release(node)
+            patch = _release_plan.patch(node, release, now=time.time())
+            if patch:
+                steps.append(f"release {release} to {name}")
+                if apply:
+                    self._patch(name, patch)
+        return steps
 
     def wait(self, seconds: float, *, last: bool) -> dict[str, Any]:
-        """Wait until all nodes are there or have failed."""
-        end = time.monotonic() + seconds
+        """Wait until each node has followed or failed. Only the C(last) call of a task fails for lack of time."""
+        deadline = time.monotonic() + seconds
         while True:
-            nodes = self.live()
-            pending = {
-                name: why for name, node in nodes.items() if (why := _release_plan.pending(node, self._release(node)))
-            }
-            problems = {name: why for name in pending if (why := _release_plan.problem(nodes[name]))}
-            if len(problems) == len(pending) or time.monotonic() >= end:
+            nodes = self.read()
+            pending = self._find_pending(nodes)
+            is_over = all(_release_plan.problem(nodes[name]) for name in pending)
+            if is_over or time.monotonic() >= deadline:
                 break
             time.sleep(POLL_SECONDS)
-        lines = [f"node {name}: {why.rstrip('.')}" for name, why in {**pending, **problems}.items()]
-        if not pending or not (last or len(problems) == len(pending)):
-            outdated = [] if pending or self._options["state"] == "absent" else _release_plan.outdated_pods(nodes)
-            return {
-                "nodes": [{"name": name} for name in nodes],
-                "waiting": lines,
-                **({"outdated": outdated} if outdated else {}),
-            }
-        for name in pending:
-            self._patch(name, _release_plan.TAKE_BACK)
-        late = "" if len(problems) == len(pending) else f" within {self._options['wait_timeout']} s"
-        return {
-            "failed": True,
-            "msg": f"Nodes of pools have not followed{late}, so no others are changed: {'. '.join(lines)}. On the machine, 'journalctl --unit=pool-agent' "
-            "says more. Correct the cause and run again, or replace the machine.",
-        }
+
+        lines = [f"node {name}: {reason.rstrip('.')}" for name, reason in pending.items()]
+        if pending and (last or is_over):
+            for name in pending:
+                self._patch(name, _release_plan.TAKE_BACK)
+            time_limit = "" if is_over else f" within {self._options['wait_timeout']} s"
+            message = (
+                f"Nodes of pools have not followed{time_limit}, so no others are changed: {'. '.join(lines)}. "
+                "On the machine, 'journalctl --unit=pool-agent' says more. "
+                "Correct the cause and run again, or replace the machine."
+            )
+            return {"failed": True, "msg": message}
+
+        result = {"nodes": [{"name": name} for name in nodes], "waiting": lines}
+        if not pending and self._options["state"] != "absent":
+            warnings = _release_plan.outdated_pods(nodes)
+            if warnings:
+                result["outdated"] = warnings
+        return result
+
+    def _find_pending(self, nodes: Mapping[str, _model.Node]) -> dict[str, str]:
+        """Return why each node has not followed yet, in the words of its agent if that reports a problem."""
+        pending = {}
+        for name, node in nodes.items():
+            reason = _release_plan.pending(node, self._get_release(node))
+            if reason:
+                pending[name] = _release_plan.problem(node) or reason
+        return pending
 
     def _patch(self, name: str, patch: Mapping[str, Any]) -> None:
         try:
-            if patch:
-                self._client.merge(_client.NODES.path(name=name), patch, manager=_node_plan.MANAGER)
+            self._client.merge(_client.NODES.path(name=name), patch, manager=_node_plan.MANAGER)
         except _client.KubernetesError as error:
             if error.status != 404:
                 raise
@@ -169,10 +182,10 @@ class PoolNodes:
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     nodes = PoolNodes(_client.client_of(parameters), parameters)
-    words = nodes.release(apply=not check_mode)
-    result = {"changed": bool(words), "diff": _diff.of_plan(words)}
+    steps = nodes.release(apply=not check_mode)
+    result = {"changed": bool(steps), "diff": _diff.of_plan(steps)}
     if check_mode or not parameters["wait"]:
-        return {**result, "nodes": [{"name": name} for name in nodes.live()], "waiting": []}
+        return {**result, "nodes": [{"name": name} for name in nodes.read()], "waiting": []}
     seconds, last = _client.wait_part(parameters)
     return {**result, **nodes.wait(seconds, last=last)}
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: decides which machines may be nodes of pools, and which Nodes are forgotten."""
+"""Private to quorate.kubernetes: decides which machines may be nodes of pools, and which silent Nodes are deleted."""
 
 from __future__ import annotations
 
@@ -40,20 +40,24 @@ class Settings:
     flannel_prefix: str = "flannel.alpha.coreos.com/"
 
 
-def _known(kind: Any, values: Mapping[str, Any]) -> dict[str, Any]:
-    return {field.name: values[field.name] for field in dataclasses.fields(kind) if field.name in values}
+def _select_fields(record_type: Any, values: Mapping[str, Any]) -> dict[str, Any]:
+    """Keep the values for which a dataclass has a field."""
+    return {field.name: values[field.name] for field in dataclasses.fields(record_type) if field.name in values}
 
 
 def settings(text: str) -> Settings:
     """Parse the settings. Those of later versions are ignored."""
-    values = json.loads(text)
-    pools = {name: _model.Pool(**_known(_model.Pool, pool)) for name, pool in values["pools"].items()}
-    return Settings(**{**_known(Settings, values), "pools": pools})
+    values = _select_fields(Settings, json.loads(text))
+    values["pools"] = {name: _model.Pool(**_select_fields(_model.Pool, pool)) for name, pool in values["pools"].items()}
+    return Settings(**values)
 
 
 @dataclasses.dataclass(frozen=True)
 class Decision:
-    """C(refusal) is empty if a request is approved. C(node) has to be created before, which claims its name."""
+    """The answer to a signing request.
+
+    C(refusal) is empty if it is approved. C(node) has to be created before the approval, which claims its name.
+    """
 
     refusal: str = ""
     node: Optional[Mapping[str, Any]] = None
@@ -66,27 +70,27 @@ def decide(request: Mapping[str, Any], *, wanted: Settings, nodes: Mapping[str, 
         return Decision("it is not a request of an agent")
     if claim.pool not in wanted.pools:
         return Decision(f"the cluster has no pool {claim.pool}")
-    has_token = claim.usage == _request.CLIENT and _model.token_group(claim.pool) in (
-        request["spec"].get("groups") or ()
-    )
+    sender_groups = request["spec"].get("groups") or ()
+    has_token = claim.usage == _request.CLIENT and _model.token_group(claim.pool) in sender_groups
     if not has_token and request["spec"].get("username") != claim.user:
         return Decision(f"it comes neither from the node {claim.name}, nor with the token of the pool {claim.pool}")
     if claim.name in wanted.names:
         return Decision(f"the name {claim.name} belongs to a host of the inventory, or to an expelled one")
     if claim.name in nodes:
-        # The same key: a renewal, or the machine was interrupted while it joined.
-        return Decision(
-            ""
-            if claim.owns(nodes[claim.name])
-            else f"another machine has the Node {claim.name}. If it is gone, delete the Node"
-        )
+        if claim.owns(nodes[claim.name]):
+            # The same key: a renewal, or the machine was interrupted while it joined.
+            return Decision()
+        return Decision(f"another machine has the Node {claim.name}. If it is gone, delete the Node")
     if not has_token:
         return Decision(f"the Node {claim.name} was deleted")
-    refusal = _why_not_new(claim, wanted=wanted, nodes=nodes.values())
-    return Decision(refusal, None if refusal else _new_node(claim, wanted))
+    refusal = _check_new_machine(claim, wanted=wanted, nodes=nodes.values())
+    if refusal:
+        return Decision(refusal)
+    return Decision(node=_build_node(claim, wanted))
 
 
-def _why_not_new(claim: _request.Claim, *, wanted: Settings, nodes: Collection[_model.Node]) -> str:
+def _check_new_machine(claim: _request.Claim, *, wanted: Settings, nodes: Collection[_model.Node]) -> str:
+    """Return why a new machine may not join, or an empty string."""
     pool = wanted.pools[claim.pool]
     if not pool.has_name(claim.name):
         return f"the name {claim.name} does not match {pool.names}, the names of the pool {claim.pool}"
@@ -94,27 +98,33 @@ def _why_not_new(claim: _request.Claim, *, wanted: Settings, nodes: Collection[_
         return f"the address {claim.address} is not in {pool.network}, the network of the pool {claim.pool}"
     if claim.address in wanted.addresses:
         return f"the address {claim.address} belongs to a host of the inventory, or to the API"
-    if owner := next((node for node in nodes if claim.address in _addresses(node)), None):
-        return f"the Node {owner['metadata']['name']} has the address {claim.address}. If its machine is gone, delete the Node"
-    if sum(_model.label(node, _model.POOL) == claim.pool for node in nodes) >= pool.maximum:
+    for node in nodes:
+        if claim.address in _list_addresses(node):
+            owner = node["metadata"]["name"]
+            return f"the Node {owner} has the address {claim.address}. If its machine is gone, delete the Node"
+    pool_nodes = [node for node in nodes if _model.label(node, _model.POOL) == claim.pool]
+    if len(pool_nodes) >= pool.maximum:
         return f"the pool {claim.pool} has its maximum of {pool.maximum} nodes"
     return ""
 
 
-def _addresses(node: _model.Node) -> list[str]:
-    return [
-        _model.label(node, _model.ADDRESS),
-        *(one["address"] for one in (node.get("status") or {}).get("addresses") or ()),
-    ]
+def _list_addresses(node: _model.Node) -> list[str]:
+    status = node.get("status") or {}
+    reported = [entry["address"] for entry in status.get("addresses") or ()]
+    return [_model.label(node, _model.ADDRESS), *reported]
 
 
 def properties(name: str, pool: _model.Pool) -> dict[str, Any]:
-    """The labels and taints of a node, as the module node takes them."""
+    """Return the labels and taints of a node, as the module node takes them."""
     return {"name": name, "labels": {WORKER: "", **pool.labels}, "taints": list(pool.taints)}
 
 
-def _new_node(claim: _request.Claim, wanted: Settings) -> dict[str, Any]:
-    """A kubelet adds no taints to a Node that exists. flannel gives its device the hardware address that the annotation has."""
+def _build_node(claim: _request.Claim, wanted: Settings) -> dict[str, Any]:
+    """Build the Node of a new machine.
+
+    It has its taints, because a kubelet adds none to a Node that exists. flannel gives its device the hardware address
+    in the annotation.
+    """
     mac = _model.tunnel_mac(claim.address)
     node = {
         "apiVersion": "v1",
@@ -128,13 +138,16 @@ def _new_node(claim: _request.Claim, wanted: Settings) -> dict[str, Any]:
         },
         "spec": {"taints": [_cloud_plan.TAINT] if wanted.has_cloud_provider else []},
     }
-    return _node_plan.patched(
-        node, _node_plan.metadata_patch(node, _node_plan.wanted(properties(claim.name, wanted.pools[claim.pool])))
-    )
+    pool_properties = properties(claim.name, wanted.pools[claim.pool])
+    patch = _node_plan.metadata_patch(node, _node_plan.wanted(pool_properties))
+    return _node_plan.patched(node, patch)
 
 
 def age(stamp: str, *, now: float) -> float:
-    """Seconds since a time in the format of the API. A node can report one that Python does not know, such as the year 0."""
+    """Return the seconds since a timestamp of the API.
+
+    A node can report one that Python does not know, such as the year 0. That counts as infinitely old.
+    """
     try:
         return now - calendar.timegm(time.strptime(stamp, "%Y-%m-%dT%H:%M:%SZ"))
     except ValueError:
@@ -142,19 +155,25 @@ def age(stamp: str, *, now: float) -> float:
 
 
 def vanished(nodes: Iterable[_model.Node], *, wanted: Settings, now: float) -> list[_model.Node]:
-    """Nodes of pools that have been silent for too long. A cloud controller manager knows better whether a machine exists."""
+    """Select the Nodes of pools that have been silent for too long.
+
+    With a cloud controller manager there are none, because it knows better whether a machine exists.
+    """
     if wanted.has_cloud_provider or not wanted.forget_after:
         return []
-    return [node for node in nodes if _model.label(node, _model.POOL) and _silence(node, now=now) > wanted.forget_after]
+    return [
+        node
+        for node in nodes
+        if _model.label(node, _model.POOL) and _measure_silence(node, now=now) > wanted.forget_after
+    ]
 
 
-def _silence(node: _model.Node, *, now: float) -> float:
-    ready = next(
-        (one for one in (node.get("status") or {}).get("conditions") or () if one["type"] == "Ready"),
-        {"status": "Unknown"},
-    )
-    return (
-        age(ready.get("lastTransitionTime") or node["metadata"]["creationTimestamp"], now=now)
-        if ready["status"] == "Unknown"
-        else 0
-    )
+def _measure_silence(node: _model.Node, *, now: float) -> float:
+    """Return for how many seconds the kubelet of a node has not reported."""
+    status = node.get("status") or {}
+    conditions = [condition for condition in status.get("conditions") or () if condition["type"] == "Ready"]
+    ready = conditions[0] if conditions else {"status": "Unknown"}
+    if ready["status"] != "Unknown":
+        return 0
+    silent_since = ready.get("lastTransitionTime") or node["metadata"]["creationTimestamp"]
+    return age(silent_since, now=now)

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: applies the definition of a pool to a machine, with the code that the modules use for other hosts."""
+"""Private to quorate.kubernetes: applies the definition of a pool to a machine.
+
+It uses the same code as the modules do for the hosts of the inventory.
+"""
 
 from __future__ import annotations
 
@@ -35,13 +38,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_plan
 
 Definition = Mapping[str, Any]
+"""The content of definition.json. C(PoolRenderer.render) in plugin_utils/_definitions builds it."""
 
 PACKAGE_SECONDS = 900
 
 
 def find_name(definition: Definition) -> str:
+    """Return the node name of this machine."""
     command = definition["name_command"]
-    name = (_host.run(["sh", "-c", command]).out if command else socket.gethostname()).strip().lower()
+    raw_name = _host.run(["sh", "-c", command]).out if command else socket.gethostname()
+    name = raw_name.strip().lower()
     if problem := _request.name_problem(name):
         raise _host.HostError(
             f"The name {name!r} of this machine {problem}. Change it, or set name_command for the pool."
@@ -50,29 +56,32 @@ def find_name(definition: Definition) -> str:
 
 
 def addresses() -> list[str]:
-    return [str(one.ip) for _interface, one in _network.addresses() if not one.ip.is_loopback]
+    return [str(address.ip) for _interface, address in _network.addresses() if not address.ip.is_loopback]
 
 
 def find_address(definition: Definition) -> str:
-    own, network = addresses(), ipaddress.IPv4Network(definition["network"])
-    if found := [address for address in own if ipaddress.IPv4Address(address) in network]:
-        return found[0]
-    raise _host.HostError(
-        f"This machine has no address in {network}, the network of its pool. It has {', '.join(own) or 'none'}."
-    )
+    """Return the first address of this machine in the network of its pool."""
+    own_addresses = addresses()
+    network = ipaddress.IPv4Network(definition["network"])
+    for address in own_addresses:
+        if ipaddress.IPv4Address(address) in network:
+            return address
+    listed = ", ".join(own_addresses) or "none"
+    raise _host.HostError(f"This machine has no address in {network}, the network of its pool. It has {listed}.")
 
 
 def install_packages(definition: Definition) -> None:
     """Install the packages whose commands are missing."""
     manager = "dnf" if os.path.exists("/etc/redhat-release") else "apt-get"
     packages = definition["packages"][manager]
-    missing = sorted(
-        {package for command, package in packages.items() if not shutil.which(command, path=_host.SEARCH_PATH)}
-    )
-    if missing:
-        _host.say(f"Installing {', '.join(missing)}.")
-        for words in (*([["update"]] if manager == "apt-get" else []), ["install", "-y", *missing]):
-            _locks.run([manager, *words], timeout=PACKAGE_SECONDS, report=_host.say)
+    missing_commands = [command for command in packages if not shutil.which(command, path=_host.SEARCH_PATH)]
+    missing = sorted({packages[command] for command in missing_commands})
+    if not missing:
+        return
+    _host.say(f"Installing {', '.join(missing)}.")
+    if manager == "apt-get":
+        _locks.run([manager, "update"], timeout=PACKAGE_SECONDS, report=_host.say)
+    _locks.run([manager, "install", "-y", *missing], timeout=PACKAGE_SECONDS, report=_host.say)
 
 
 def write(path: str, content: bytes, *, mode: str = "0644") -> None:
@@ -93,12 +102,16 @@ class _NoRedirects(urllib.request.HTTPRedirectHandler):
         """Leave redirects to the caller."""
 
 
-def open_url(url: str, *, method: str, headers: Mapping[str, str], timeout: float, **_of_ansible: Any) -> Any:
-    """What downloads need of the function in Ansible, which a machine does not have."""
+def open_url(url: str, *, method: str, headers: Mapping[str, str], timeout: float, **_ansible_options: Any) -> Any:
+    """Replace Ansible's function of this name as far as downloads need it. A machine has no Ansible."""
     parts = urllib.parse.urlsplit(url)
     login, _at, server = parts.netloc.rpartition("@")
-    own = {"Authorization": f"Basic {base64.b64encode(urllib.parse.unquote_to_bytes(login)).decode()}"} if login else {}
-    request = urllib.request.Request(parts._replace(netloc=server).geturl(), method=method, headers={**headers, **own})  # noqa: S310 - URLs of the inventory
+    all_headers = dict(headers)
+    if login:
+        credentials = base64.b64encode(urllib.parse.unquote_to_bytes(login)).decode()
+        all_headers["Authorization"] = f"Basic {credentials}"
+    bare_url = parts._replace(netloc=server).geturl()
+    request = urllib.request.Request(bare_url, method=method, headers=all_headers)  # noqa: S310 - URLs of the inventory
     return urllib.request.build_opener(_NoRedirects).open(request, timeout=timeout)
 
 
@@ -118,19 +131,24 @@ def install_programs(definition: Definition) -> None:
 
 
 def versions(definition: Definition) -> dict[str, str]:
-    """The version of each package, which is the name of its folder."""
-    folders = [
-        one["path"].split("/")[-3:-1] for one in definition["programs"][_platform.describe()["architecture"]]["files"]
-    ]
-    return {package: version for package, version in folders if package in _outdated_pods.PACKAGES}
+    """Return the version of each package of the container runtime. Binaries are at .../PACKAGE/VERSION/NAME."""
+    architecture = _platform.describe()["architecture"]
+    runtime_versions = {}
+    for file in definition["programs"][architecture]["files"]:
+        package, version = file["path"].split("/")[-3:-1]
+        if package in _outdated_pods.PACKAGES:
+            runtime_versions[package] = version
+    return runtime_versions
 
 
 def outdated_pods(wanted: Mapping[str, str]) -> str:
-    return " and ".join(sorted({reason for reason, _pod in _outdated_pods.of_runtime(wanted)}))
+    """Say how the running pods differ from the wanted versions of the container runtime."""
+    reasons = {reason for reason, _pod in _outdated_pods.of_runtime(wanted)}
+    return " and ".join(sorted(reasons))
 
 
 def components(definition: Definition, *, name: str, address: str, resolver: str) -> list[_components_model.Component]:
-    """The components with the values of one machine."""
+    """Return the components of the definition, with the values of this machine in place of the placeholders."""
     text = json.dumps(definition["components"])
     kernel = _platform.kernel([])
     values = {
@@ -140,8 +158,8 @@ def components(definition: Definition, *, name: str, address: str, resolver: str
         _model.MEBIBYTES_MARK: _reservations.reserve_mebibytes(["node"], memory_class=kernel["memory_class"]),
         _model.MILLICORES_MARK: _reservations.reserve_millicores(["node"], cpus=kernel["cpus"]),
     }
-    for mark, value in values.items():
-        text = text.replace(mark, str(value))
+    for placeholder, value in values.items():
+        text = text.replace(placeholder, str(value))
     return [_components_model.parse(entry) for entry in json.loads(text)]
 
 
@@ -153,13 +171,18 @@ def refuse_other_runtime(definition: Definition) -> None:
 
 
 def refuse_other_authority(definition: Definition, *, server: str) -> None:
-    """A restore of etcd may bring back a definition with a dropped CA. With that, the agent could never reach the API again."""
+    """Fail unless the CAs of a definition verify the API server.
+
+    A restore of etcd may bring back a definition with a dropped CA. With that, the agent could never reach the API
+    again.
+    """
     path = f"{_credentials.FOLDER}/next-ca.crt"
     write(path, "".join(definition["trust"].values()).encode())
     answer = _http.http_request(f"{server}/readyz", context=_http.tls_context(ca=path))
     if not answer.status:
         raise _host.HostError(
-            f"With the CAs of the revision {definition['revision']}, {server} cannot be reached: {answer.body}. Run site."
+            f"With the CAs of the revision {definition['revision']}, "
+            f"{server} cannot be reached: {answer.body}. Run site."
         )
 
 
@@ -175,14 +198,15 @@ def start_components(definition: Definition, claim: _request.Claim) -> None:
         if name not in names
     ]
     with _files.locked("components"):
-        digests, applier = _files.Digests().load(), _apply.Applier(wait=True)
+        digests = _files.Digests().load()
+        applier = _apply.Applier(wait=True)
         try:
             for component in (*wanted, *former):
                 applier.add(_apply.ComponentOnHost(component, digests))
             applier.finish()
         except _apply.NotReadyError as error:
             # Without the journal, which may quote a secret. Every node can read this message.
-            outcome = "It runs again as before. " * error.rolled_back
+            outcome = "It runs again as before. " if error.rolled_back else ""
             raise _host.HostError(
                 f"{error.component} did not become ready: {error.cause}. {outcome}Read its journal."
             ) from error
@@ -190,15 +214,19 @@ def start_components(definition: Definition, claim: _request.Claim) -> None:
 
 
 def restart_api_clients() -> None:
-    """Begin to restart the running components that watch the API. They may not become ready before a revision tells them the new masters."""
+    """Begin to restart the running components that watch the API.
+
+    They may not become ready before a revision tells them the new masters.
+    """
     installed = _observe.read_records()
-    if units := [
-        f"{one.name}.service" for one in _component_table.components() if one.identity and one.name in installed
-    ]:
+    api_clients = [component.name for component in _component_table.components() if component.identity]
+    units = [f"{name}.service" for name in api_clients if name in installed]
+    if units:
         _units.systemctl("try-restart", "--no-block", *units)
 
 
 def reset(*, pods_only: bool) -> None:
+    """End all pods. Unless C(pods_only) is set, also remove the components."""
     options = {
         "pods_only": pods_only,
         "delete_data": False,

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: pools of workers, and the objects of the API through which runs, the approver and the agents talk.
+"""Private to quorate.kubernetes: pools, and the API objects through which runs, the approver and the agents talk.
 
-Agents of earlier versions and user data keep running, so the names in this file must not change.
+Agents of earlier versions and user data keep running, so the labels, annotations and object names must not change.
 """
 
 from __future__ import annotations
@@ -28,21 +28,30 @@ TUNNEL = "node-restriction.kubernetes.io/quorate-tunnel"
 RELEASE = "node-restriction.kubernetes.io/quorate-release"
 """The revision that the agent may apply, or C(LEAVE)."""
 RELEASED_AT = "node-restriction.kubernetes.io/quorate-released-at"
-"""Milliseconds since the epoch. An agent follows each release once, and no earlier one, which a restore of etcd would bring back."""
+"""Milliseconds since the epoch.
+
+An agent follows each release once, and no earlier one, which a restore of etcd would bring back.
+"""
 LEAVE = "leave"
 RESTORED_AT = "node-restriction.kubernetes.io/quorate-restored-at"
-"""Seconds since the epoch. After each restore of etcd, an agent restarts the components that have cached the former state."""
+"""Seconds since the epoch.
+
+After each restore of etcd, an agent restarts the components that have cached the former state.
+"""
 
 # Annotations in which an agent reports about its own Node.
 REVISION = "quorate.io/revision"
 PROBLEM = "quorate.io/problem"
 OUTDATED_PODS = "quorate.io/outdated-pods"
-"""What its pods "still" do that only new pods end."""
+"""Why the pods of the node are outdated. The text completes "the pods still ..."."""
 REFRESHED = "quorate.io/refreshed"
 """The last C(RESTORED_AT) that it has followed."""
 
-# A definition is rendered once for all machines of a pool, with these in place of their own values. YAML quotes a text that starts with @.
-NAME_MARK, ADDRESS_MARK, RESOLVER_MARK = "@NODE_NAME@", "@NODE_ADDRESS@", "@NODE_RESOLVER@"
+# A definition is rendered once for all machines of a pool, with these in place of their own values.
+# YAML quotes a text that starts with @.
+NAME_MARK = "@NODE_NAME@"
+ADDRESS_MARK = "@NODE_ADDRESS@"
+RESOLVER_MARK = "@NODE_RESOLVER@"
 MEBIBYTES_MARK = "@RESERVED_MEBIBYTES@"
 MILLICORES_MARK = "@RESERVED_MILLICORES@"
 
@@ -67,12 +76,12 @@ class Pool:
 
 
 def expression(names: str) -> str:
-    """The regular expression for a pattern of names."""
+    """Convert a pattern of node names, with * as its wildcard, to a regular expression."""
     return names.replace(".", "[.]").replace("*", ".*")
 
 
 def secret_name(pool: str) -> str:
-    """The Secret with the agent and the definition of a pool."""
+    """Return the name of the Secret with the agent and the definition of a pool."""
     return f"quorate-pool-{pool}"
 
 
@@ -81,13 +90,18 @@ def token_group(pool: str) -> str:
 
 
 def tunnel_mac(address: str) -> str:
-    """The hardware address of the VXLAN device of a node. If a node could choose it, it could get the packets for the pods of another one."""
+    """Derive the hardware address of the VXLAN device of a node.
+
+    If a node could choose it, it could get the packets for the pods of another one.
+    """
     return ":".join(f"{part:02x}" for part in (0x02, 0x70, *ipaddress.IPv4Address(address).packed))
 
 
-def label(thing: Mapping[str, Any], key: str) -> str:
-    return str((thing["metadata"].get("labels") or {}).get(key, ""))
+def label(api_object: Mapping[str, Any], key: str) -> str:
+    labels = api_object["metadata"].get("labels") or {}
+    return str(labels.get(key, ""))
 
 
-def annotation(thing: Mapping[str, Any], key: str) -> str:
-    return str((thing["metadata"].get("annotations") or {}).get(key, ""))
+def annotation(api_object: Mapping[str, Any], key: str) -> str:
+    annotations_by_key = api_object["metadata"].get("annotations") or {}
+    return str(annotations_by_key.get(key, ""))

@@ -14,39 +14,46 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 
 
 def patch(node: _model.Node, release: str, *, now: float) -> dict[str, Any]:
-    """The merge patch that lets the agent of a node go to a revision, or leave. Empty if it is there. The problem of an earlier attempt is removed."""
-    done = _model.annotation(node, _model.REVISION) == release
-    if _model.label(node, _model.RELEASE) in (("", release) if done else (release,)):
+    """Build the merge patch that lets the agent of a node apply a revision, or leave. It is empty if none is needed.
+
+    It also removes the problem of an earlier attempt.
+    """
+    current_release = _model.label(node, _model.RELEASE)
+    is_applied = _model.annotation(node, _model.REVISION) == release
+    if current_release == release or (is_applied and not current_release):
         return {}
     labels = {_model.RELEASE: release, _model.RELEASED_AT: str(int(now * 1000))}
     return {"metadata": {"labels": labels, "annotations": {_model.PROBLEM: None}}}
 
 
 TAKE_BACK: Mapping[str, Any] = {"metadata": {"labels": {_model.RELEASE: None}}}
-"""So that the agent does not apply the revision later, when the run has ended."""
+"""Withdraws a release, so that the agent does not apply the revision later, when the run has ended."""
 
 
 def problem(node: _model.Node) -> str:
-    """What the agent of a node reports. The text is not trusted."""
+    """Return the problem that the agent of a node reports. The text is not trusted."""
     return one_line(_model.annotation(node, _model.PROBLEM))
 
 
 def outdated_pods(nodes: Mapping[str, _model.Node]) -> list[str]:
-    """A warning for each reason that agents report."""
-    reasons = {name: one_line(_model.annotation(node, _model.OUTDATED_PODS)) for name, node in nodes.items()}
+    """Return a warning for each reason why agents report outdated pods."""
+    names_by_reason: dict[str, list[str]] = {}
+    for name, node in nodes.items():
+        reason = one_line(_model.annotation(node, _model.OUTDATED_PODS))
+        if reason:
+            names_by_reason.setdefault(reason, []).append(name)
     return [
-        f"Pods on {show_hosts(name for name in reasons if reasons[name] == reason)} still {reason}. Replace these machines, or drain and reboot them."
-        for reason in sorted(filter(None, set(reasons.values())))
+        f"Pods on {show_hosts(names)} still {reason}. Replace these machines, or drain and reboot them."
+        for reason, names in sorted(names_by_reason.items())
     ]
 
 
 def pending(node: _model.Node, release: str) -> str:
-    """What is still missing; empty if the node is there."""
-    if _model.annotation(node, _model.REVISION) != release:
-        return (
-            "its agent has not reset the machine"
-            if release == _model.LEAVE
-            else f"its agent has not applied the revision {release}"
-        )
+    """Return what a run still waits for after a release, or an empty string if the node has followed it."""
+    is_applied = _model.annotation(node, _model.REVISION) == release
+    if release == _model.LEAVE:
+        return "" if is_applied else "its agent has not reset the machine"
+    if not is_applied:
+        return f"its agent has not applied the revision {release}"
     state = _readiness.readiness({**node, "kind": "Node"})
-    return "" if release == _model.LEAVE or state.ready else f"not ready: {state.reason}"
+    return "" if state.ready else f"not ready: {state.reason}"

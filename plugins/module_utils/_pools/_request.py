@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the certificate signing requests of the nodes of pools.
 
-The approver does not parse a request. It builds the only one that the claim allows, and compares the bytes. So it cannot read a request differently
-from the controller manager, which signs it. The API server has checked the signature. The formats are those of RFC 2986 and RFC 5280.
+The approver does not parse a request. It builds the only one that the claim allows, and compares the bytes. So it
+cannot read a request differently from the controller manager, which signs it. The API server has checked the signature.
+The formats are those of RFC 2986 and RFC 5280.
 """
 
 from __future__ import annotations
@@ -24,31 +25,38 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _
 PATH = _client.SIGNING_REQUESTS.path()
 POOL_LABEL = "quorate.io/pool"
 
-CLIENT, SERVER = "client", "server"
+CLIENT = "client"
+SERVER = "server"
 SIGNERS = {CLIENT: "kubernetes.io/kube-apiserver-client-kubelet", SERVER: "kubernetes.io/kubelet-serving"}
 
-_INTEGER, _BITS, _OCTETS, _IDENTIFIER, _TEXT, _SEQUENCE, _SET, _ATTRIBUTES, _DNS, _IP = (
-    2,
-    3,
-    4,
-    6,
-    12,
-    0x30,
-    0x31,
-    0xA0,
-    0x82,
-    0x87,
-)
-_COMMON_NAME, _ORGANIZATION, _ALTERNATIVE_NAMES = "550403", "55040a", "551d11"
-_EXTENSION_REQUEST, _ECDSA_WITH_SHA256 = "2a864886f70d01090e", "2a8648ce3d040302"
+# Tags of DER.
+_INTEGER = 0x02
+_BIT_STRING = 0x03
+_OCTET_STRING = 0x04
+_OBJECT_IDENTIFIER = 0x06
+_UTF8_STRING = 0x0C
+_SEQUENCE = 0x30
+_SET = 0x31
+_ATTRIBUTES = 0xA0
+_DNS_NAME = 0x82
+_IP_ADDRESS = 0x87
+
+# Object identifiers, already encoded.
+_COMMON_NAME = "550403"
+_ORGANIZATION = "55040a"
+_ALTERNATIVE_NAMES = "551d11"
+_EXTENSION_REQUEST = "2a864886f70d01090e"
+_ECDSA_WITH_SHA256 = "2a8648ce3d040302"
+
 # A public key on the curve P-256, up to its point.
-_KEY_PREFIX, _KEY_LENGTH = bytes.fromhex("3059301306072a8648ce3d020106082a8648ce3d03010703420004"), 91
-_LONGEST_SIGNATURE = 72
+_KEY_PREFIX = bytes.fromhex("3059301306072a8648ce3d020106082a8648ce3d03010703420004")
+_KEY_LENGTH = 91
+_MAX_SIGNATURE_LENGTH = 72
 
 
 @dataclasses.dataclass(frozen=True)
 class Claim:
-    """Who a machine wants to be. C(key) is its public key in DER, and C(usage) is C(CLIENT) or C(SERVER)."""
+    """The identity that a machine asks for. C(key) is its public key in DER, and C(usage) is C(CLIENT) or C(SERVER)."""
 
     pool: str
     name: str
@@ -70,61 +78,73 @@ class Claim:
         }
 
     def owns(self, node: _model.Node) -> bool:
+        """Whether a Node was created for this machine."""
         return all(_model.label(node, key) == value for key, value in self.labels.items())
 
 
-def _field(tag: int, *parts: bytes) -> bytes:
-    content = b"".join(parts)
-    length = len(content).to_bytes((len(content).bit_length() + 7) // 8 or 1, "big")
-    return bytes([tag, *([0x80 | len(length)] if len(content) > 0x7F else [])]) + length + content
+def _encode_der(tag: int, *parts: bytes) -> bytes:
+    """Encode a value as tag, length and content."""
+    body = b"".join(parts)
+    if len(body) < 0x80:
+        return bytes([tag, len(body)]) + body
+    # The long form first says how many bytes the length has.
+    length_size = (len(body).bit_length() + 7) // 8
+    return bytes([tag, 0x80 | length_size]) + len(body).to_bytes(length_size, "big") + body
 
 
-def _typed(identifier: str, *values: bytes) -> bytes:
-    return _field(_SEQUENCE, _field(_IDENTIFIER, bytes.fromhex(identifier)), *values)
+def _encode_with_oid(identifier: str, *values: bytes) -> bytes:
+    return _encode_der(_SEQUENCE, _encode_der(_OBJECT_IDENTIFIER, bytes.fromhex(identifier)), *values)
+
+
+def _encode_subject_part(identifier: str, text: str) -> bytes:
+    value = _encode_der(_UTF8_STRING, text.encode())
+    return _encode_der(_SET, _encode_with_oid(identifier, value))
+
+
+def _encode_extension_request(claim: Claim) -> bytes:
+    """Encode the request for the name and the address of a node as subject alternative names."""
+    dns_name = _encode_der(_DNS_NAME, claim.name.encode())
+    ip_address = _encode_der(_IP_ADDRESS, ipaddress.IPv4Address(claim.address).packed)
+    names = _encode_der(_SEQUENCE, dns_name, ip_address)
+    extension = _encode_with_oid(_ALTERNATIVE_NAMES, _encode_der(_OCTET_STRING, names))
+    extensions = _encode_der(_SEQUENCE, extension)
+    return _encode_with_oid(_EXTENSION_REQUEST, _encode_der(_SET, extensions))
 
 
 def content(claim: Claim) -> bytes:
-    """The part of the request that the key signs."""
-    subject = (
-        _field(_SET, _typed(kind, _field(_TEXT, text.encode())))
-        for kind, text in ((_ORGANIZATION, "system:nodes"), (_COMMON_NAME, claim.user))
-    )
-    names = _field(
-        _SEQUENCE, _field(_DNS, claim.name.encode()), _field(_IP, ipaddress.IPv4Address(claim.address).packed)
-    )
-    extensions = _typed(
-        _EXTENSION_REQUEST, _field(_SET, _field(_SEQUENCE, _typed(_ALTERNATIVE_NAMES, _field(_OCTETS, names))))
-    )
-    attributes = _field(_ATTRIBUTES, extensions if claim.usage == SERVER else b"")
-    return _field(_SEQUENCE, _field(_INTEGER, b"\0"), _field(_SEQUENCE, *subject), claim.key, attributes)
+    """Encode the CertificationRequestInfo, which is the part of the request that the key signs."""
+    version = _encode_der(_INTEGER, b"\0")
+    organization = _encode_subject_part(_ORGANIZATION, "system:nodes")
+    common_name = _encode_subject_part(_COMMON_NAME, claim.user)
+    subject = _encode_der(_SEQUENCE, organization, common_name)
+    extension_request = _encode_extension_request(claim)
+    attributes = _encode_der(_ATTRIBUTES, extension_request if claim.usage == SERVER else b"")
+    return _encode_der(_SEQUENCE, version, subject, claim.key, attributes)
 
 
-def _spec(claim: Claim, signature: bytes) -> dict[str, Any]:
-    whole = _field(_SEQUENCE, content(claim), _typed(_ECDSA_WITH_SHA256), _field(_BITS, b"\0", signature))
-    lines = [
-        "-----BEGIN CERTIFICATE REQUEST-----",
-        *textwrap.wrap(_encoded(whole), 64),
-        "-----END CERTIFICATE REQUEST-----",
-        "",
-    ]
+def _build_spec(claim: Claim, signature: bytes) -> dict[str, Any]:
+    algorithm = _encode_with_oid(_ECDSA_WITH_SHA256)
+    der = _encode_der(_SEQUENCE, content(claim), algorithm, _encode_der(_BIT_STRING, b"\0", signature))
+    body = textwrap.fill(_encode_base64(der), 64)
+    pem = f"-----BEGIN CERTIFICATE REQUEST-----\n{body}\n-----END CERTIFICATE REQUEST-----\n"
     return {
         "signerName": SIGNERS[claim.usage],
         "usages": ["digital signature", f"{claim.usage} auth"],
-        "request": _encoded("\n".join(lines).encode()),
+        "request": _encode_base64(pem.encode()),
     }
 
 
-def _encoded(data: bytes) -> str:
+def _encode_base64(data: bytes) -> str:
     return base64.b64encode(data).decode()
 
 
 def signing_request(claim: Claim, signature: bytes) -> dict[str, Any]:
-    """The object for the API. C(signature) is that of L(content)."""
+    """Build the CertificateSigningRequest. C(signature) is that of L(encode_request_info)."""
     claimed = {
         "name": claim.name,
         "address": claim.address,
-        "key": _encoded(claim.key),
-        "signature": _encoded(signature),
+        "key": _encode_base64(claim.key),
+        "signature": _encode_base64(signature),
     }
     return {
         "apiVersion": "certificates.k8s.io/v1",
@@ -134,35 +154,37 @@ def signing_request(claim: Claim, signature: bytes) -> dict[str, Any]:
             "labels": {POOL_LABEL: claim.pool},
             "annotations": {f"quorate.io/{name}": value for name, value in claimed.items()},
         },
-        "spec": _spec(claim, signature),
+        "spec": _build_spec(claim, signature),
     }
 
 
 def claim_of(request: Mapping[str, Any]) -> Optional[Claim]:
-    """What an object claims. None unless it asks for exactly this, as L(signing_request) would."""
-    name, address, key, signature = (
-        _model.annotation(request, f"quorate.io/{part}") for part in ("name", "address", "key", "signature")
-    )
-    usage = next((usage for usage, signer in SIGNERS.items() if signer == request["spec"].get("signerName")), "")
+    """Return what a request claims, or None unless its spec is exactly what L(build_signing_request) makes of that."""
+    name = _model.annotation(request, "quorate.io/name")
+    address = _model.annotation(request, "quorate.io/address")
+    usages = [usage for usage, signer in SIGNERS.items() if signer == request["spec"].get("signerName")]
     try:
-        claim = Claim(_model.label(request, POOL_LABEL), name, address, base64.b64decode(key, validate=True), usage)
-        signed = base64.b64decode(signature, validate=True)
+        key = base64.b64decode(_model.annotation(request, "quorate.io/key"), validate=True)
+        signature = base64.b64decode(_model.annotation(request, "quorate.io/signature"), validate=True)
     except ValueError:
         return None
-    is_key = len(claim.key) == _KEY_LENGTH and claim.key.startswith(_KEY_PREFIX)
-    if (
-        not usage
-        or not is_key
-        or len(signed) > _LONGEST_SIGNATURE
-        or name_problem(name)
-        or _names.address_problem(address)
-    ):
+    is_p256_key = len(key) == _KEY_LENGTH and key.startswith(_KEY_PREFIX)
+    if not usages or not is_p256_key or len(signature) > _MAX_SIGNATURE_LENGTH:
         return None
-    return claim if all(request["spec"].get(field) == value for field, value in _spec(claim, signed).items()) else None
+    if name_problem(name) or _names.address_problem(address):
+        return None
+    claim = Claim(_model.label(request, POOL_LABEL), name, address, key, usages[0])
+    expected_spec = _build_spec(claim, signature)
+    if any(request["spec"].get(field) != value for field, value in expected_spec.items()):
+        return None
+    return claim
 
 
 def name_problem(name: str) -> str:
-    """Why a node cannot have this name. The denial of an expelled node would miss a name that L(_names.node_name) changes."""
+    """Return why a node cannot have this name, or an empty string.
+
+    The ban of an expelled node would miss a name that is changed when it is converted to a node name.
+    """
     if _names.is_domain(name) and _names.node_name(name) == name:
         return ""
     return f"is no DNS name in lower case with at most {_names.NAME_LENGTH} characters"

@@ -21,17 +21,20 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._temp
 RBAC = "rbac.authorization.k8s.io"
 
 
-def _object(kind: str, name: str, **fields: Any) -> dict[str, Any]:
+def _build_object(kind: str, name: str, **fields: Any) -> dict[str, Any]:
     version = f"{RBAC}/v1" if kind.startswith("Role") else "v1"
     return {"apiVersion": version, "kind": kind, "metadata": {"name": name, "namespace": _model.NAMESPACE}, **fields}
 
 
-def _data(values: Mapping[str, bytes]) -> dict[str, str]:
+def _encode_secret_data(values: Mapping[str, bytes]) -> dict[str, str]:
     return {name: base64.b64encode(value).decode() for name, value in values.items()}
 
 
 def revision(definition: Mapping[str, Any], agent: bytes) -> str:
-    """The digest of what machines do. Comments in the templates of the collection reach running nodes with the next revision."""
+    """The digest of what machines do.
+
+    Comments in the templates of the collection reach running nodes with the next revision.
+    """
     return hashlib.sha256(json.dumps(_without_comments(definition), sort_keys=True).encode() + agent).hexdigest()[:16]
 
 
@@ -40,21 +43,29 @@ def _without_comments(value: Any) -> Any:
         return {key: _without_comments(item) for key, item in value.items()}
     if isinstance(value, list):
         return [_without_comments(item) for item in value]
-    return "\n".join(line for line in value.split("\n") if line not in _comments()) if isinstance(value, str) else value
+    if isinstance(value, str):
+        return "\n".join(line for line in value.split("\n") if line not in _read_template_comments())
+    return value
 
 
 @functools.cache
-def _comments() -> frozenset[str]:
-    """The lines of the collection's templates that are comments. In a text of a user, such a line may have a meaning."""
-    lines = (line for path in ROLES.glob("*/templates/*.j2") for line in path.read_text(encoding="utf-8").splitlines())
+def _read_template_comments() -> frozenset[str]:
+    """Read the comment lines of the collection's templates. In a text of a user, such a line may have a meaning."""
+    lines = []
+    for path in ROLES.glob("*/templates/*.j2"):
+        lines += path.read_text(encoding="utf-8").splitlines()
     return frozenset(line for line in lines if line.lstrip().startswith("# "))
 
 
 def of_pool(pool: str, *, token: str, definition: Mapping[str, Any], agent: bytes) -> list[dict[str, Any]]:
-    """The token and the definition of a pool. The definition is a Secret, because it may have the credentials of registries and of the log shipper."""
-    name, identity = _model.secret_name(pool), _pool_secrets.token_id(pool)
-    of_token = {
-        "token-id": identity,
+    """Build the objects with the token and the definition of a pool.
+
+    The definition is a Secret, because it may have the credentials of registries and of the log shipper.
+    """
+    name = _model.secret_name(pool)
+    token_id = _pool_secrets.token_id(pool)
+    token_fields = {
+        "token-id": token_id,
         "token-secret": token.partition(".")[2],
         "usage-bootstrap-authentication": "true",
         "auth-extra-groups": _model.token_group(pool),
@@ -64,31 +75,33 @@ def of_pool(pool: str, *, token: str, definition: Mapping[str, Any], agent: byte
     readers = [
         {"apiGroup": RBAC, "kind": "Group", "name": group} for group in (_model.token_group(pool), "system:nodes")
     ]
-    token_data = _data({key: value.encode() for key, value in of_token.items()})
+    token_data = _encode_secret_data({key: value.encode() for key, value in token_fields.items()})
     return [
-        _object("Secret", f"bootstrap-token-{identity}", type="bootstrap.kubernetes.io/token", data=token_data),
-        _object("Secret", name, data=_data({"agent.zip": agent, "definition.json": content})),
-        _object(
+        _build_object("Secret", f"bootstrap-token-{token_id}", type="bootstrap.kubernetes.io/token", data=token_data),
+        _build_object("Secret", name, data=_encode_secret_data({"agent.zip": agent, "definition.json": content})),
+        _build_object(
             "Role",
             name,
             rules=[{"apiGroups": [""], "resources": ["secrets"], "resourceNames": [name], "verbs": ["get"]}],
         ),
-        _object("RoleBinding", name, roleRef={"apiGroup": RBAC, "kind": "Role", "name": name}, subjects=readers),
+        _build_object("RoleBinding", name, roleRef={"apiGroup": RBAC, "kind": "Role", "name": name}, subjects=readers),
     ]
 
 
 def of_approver(topology: Topology, *, forget_after: int, flannel_prefix: str) -> dict[str, Any]:
-    """The ConfigMap of the approver. Unused spares and leaving hosts keep their names and addresses too."""
+    """Build the ConfigMap of the approver. Unused spares and leaving hosts keep their names and addresses too."""
     hosts = [*topology["hosts"].values(), *topology["leaving"].values()]
-    of_api = [*topology["api"]["addresses"], urllib.parse.urlsplit(topology["api"]["endpoint"]).hostname]
+    names = {host["name"] for host in hosts}.union(topology["expelled"])
+    addresses = {host["address"] for host in hosts}.union(topology["api"]["addresses"])
+    addresses.add(urllib.parse.urlsplit(topology["api"]["endpoint"]).hostname or "")
     settings = {
         "pools": topology["pools"],
-        "names": sorted({*(host["name"] for host in hosts), *topology["expelled"]}),
-        "addresses": sorted(filter(None, {*(host["address"] for host in hosts), *of_api})),
+        "names": sorted(names),
+        "addresses": sorted(filter(None, addresses)),
         "has_cloud_provider": topology["has_cloud_provider"],
         "forget_after": forget_after,
         "flannel_prefix": flannel_prefix,
     }
-    return _object(
+    return _build_object(
         "ConfigMap", _model.APPROVER_OBJECT, data={"settings.json": json.dumps(settings, indent=1, sort_keys=True)}
     )

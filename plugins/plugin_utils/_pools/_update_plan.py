@@ -23,32 +23,36 @@ def pool_of(node: Summary) -> str:
 def plan(
     nodes: Iterable[Summary], *, pools: Mapping[str, Pool], revisions: Mapping[str, str], batch: str
 ) -> dict[str, Any]:
-    """The return value of the filter pool_plan. C(nodes) are those of the module nodes_info."""
-    of_pools = [node for node in nodes if pool_of(node)]
-    known = [node for node in of_pools if pool_of(node) in pools]
+    """Compute the result of the filter pool_plan. C(nodes) are those of the module nodes_info."""
+    pool_nodes = [node for node in nodes if pool_of(node)]
+    known = [node for node in pool_nodes if pool_of(node) in pools]
     outdated = [node for node in known if node["annotations"].get(_model.REVISION) != revisions.get(pool_of(node))]
+
     # An interrupted or failed run has left these cordoned. They come first, so that no more nodes are out of use.
     resumed = [node["name"] for node in known if node["cordoned_by"] and node["ready"]]
-    ready = {
-        pool: [one["name"] for one in outdated if pool_of(one) == pool and one["ready"] and one["name"] not in resumed]
-        for pool in pools
-    }
+    batches = [resumed] if resumed else []
+    to_update = [node for node in outdated if node["ready"] and node["name"] not in resumed]
+    for pool in pools:
+        names = [node["name"] for node in to_update if pool_of(node) == pool]
+        batches += _rollout_plan.batches(names, batch)
+
+    properties = []
+    for node in known:
+        wanted = _approval_plan.properties(node["name"], _model.Pool(**pools[pool_of(node)]))
+        if not _has_properties(node, wanted):
+            properties.append(wanted)
     return {
-        "batches": [
-            *([resumed] if resumed else []),
-            *(one for names in ready.values() for one in _rollout_plan.batches(names, batch)),
-        ],
+        "batches": batches,
         "not_ready": [node["name"] for node in outdated if not node["ready"]],
-        "properties": [wanted for node in known if (wanted := _properties(node, _model.Pool(**pools[pool_of(node)])))],
-        "without_pool": [node["name"] for node in of_pools if pool_of(node) not in pools],
+        "properties": properties,
+        "without_pool": [node["name"] for node in pool_nodes if pool_of(node) not in pools],
     }
 
 
-def _properties(node: Summary, pool: _model.Pool) -> dict[str, Any]:
-    """The labels and taints of a node; empty if it has them."""
-    wanted = _approval_plan.properties(node["name"], pool)
+def _has_properties(node: Summary, wanted: Mapping[str, Any]) -> bool:
+    """Whether a node has the wanted labels and taints."""
     live = {
         "metadata": {"labels": node["labels"], "annotations": node["annotations"]},
         "spec": {"taints": node["taints"]},
     }
-    return wanted if _node_plan.metadata_patch(live, _node_plan.wanted(wanted)) else {}
+    return not _node_plan.metadata_patch(live, _node_plan.wanted(wanted))

@@ -22,12 +22,13 @@ START = (["systemctl", "daemon-reload"], ["systemctl", "enable", "--now", "--no-
 
 
 def servers(topology: Topology) -> list[str]:
-    """Where a new machine finds the API. The masters are in it only if there is no name that outlives them."""
+    """List where a new machine finds the API. These are the masters only if no name outlives them."""
     api = topology["api"]
     return [api["endpoint"]] if api["has_own_endpoint"] else list(api["servers"].values())
 
 
 def files(join: Mapping[str, Any], *, loader: str, unit: str) -> dict[str, str]:
+    """Return the content of the files that the user data writes, by path."""
     return {
         "/etc/kubernetes/pool/join.json": json.dumps(join, indent=1) + "\n",
         "/etc/kubernetes/pool/load_agent.py": loader,
@@ -39,30 +40,25 @@ class _Dumper(yaml.SafeDumper):
     """Writes a text of several lines as it is."""
 
 
-_Dumper.add_representer(
-    str, lambda dumper, text: dumper.represent_scalar("tag:yaml.org,2002:str", text, "|" if "\n" in text else None)
-)
+def _represent_string(dumper: _Dumper, text: str) -> yaml.ScalarNode:
+    style = "|" if "\n" in text else None
+    return dumper.represent_scalar("tag:yaml.org,2002:str", text, style)
+
+
+_Dumper.add_representer(str, _represent_string)
 
 
 def cloud_config(content: Mapping[str, str]) -> str:
+    """Format user data for cloud-init that writes these files and starts the agent."""
     entries = [{"path": path, "permissions": "0600", "content": text} for path, text in content.items()]
-    return "#cloud-config\n" + yaml.dump(
-        {"write_files": entries, "runcmd": list(START)}, Dumper=_Dumper, sort_keys=False
-    )
+    config = {"write_files": entries, "runcmd": list(START)}
+    return "#cloud-config\n" + yaml.dump(config, Dumper=_Dumper, sort_keys=False)
 
 
 def script(content: Mapping[str, str]) -> str:
-    """The same for a shell. printf is a part of it, so the token is in the arguments of no process."""
-    writes = [f"printf %s {shlex.quote(text)} >{path}" for path, text in content.items()]
-    return "\n".join(
-        [
-            "#!/bin/sh",
-            "set -eu",
-            "umask 022",
-            "mkdir -p /etc/kubernetes/pool",
-            "umask 077",
-            *writes,
-            *map(shlex.join, START),
-            "",
-        ]
-    )
+    """Format a shell script that writes these files and starts the agent."""
+    lines = ["#!/bin/sh", "set -eu", "umask 022", "mkdir -p /etc/kubernetes/pool", "umask 077"]
+    # printf is built into the shell, so the token is in the arguments of no process.
+    lines += [f"printf %s {shlex.quote(text)} >{path}" for path, text in content.items()]
+    lines += [shlex.join(command) for command in START]
+    return "\n".join(lines) + "\n"

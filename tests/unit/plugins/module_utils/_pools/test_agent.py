@@ -28,7 +28,10 @@ def test_components_that_watch_the_api_restart_once_after_each_restore(monkeypat
     )
     client.merge.side_effect = lambda _path, patch, **_options: annotations.update(patch["metadata"]["annotations"])
     with mock.patch.multiple(
-        _agent.Agent, _own_node=lambda _self: (client, node), _renew=mock.DEFAULT, _wait=mock.DEFAULT
+        _agent.Agent,
+        _find_own_node=lambda _self: (client, node),
+        _renew_certificates=mock.DEFAULT,
+        _wait_for_change=mock.DEFAULT,
     ):
         _agent.Agent().step()
         _agent.Agent().step()
@@ -57,7 +60,10 @@ def test_outdated_pods_are_reported_until_they_are_gone(monkeypatch):
 
     client.merge.side_effect = merge
     with mock.patch.multiple(
-        _agent.Agent, _own_node=lambda _self: (client, node), _renew=mock.DEFAULT, _wait=mock.DEFAULT
+        _agent.Agent,
+        _find_own_node=lambda _self: (client, node),
+        _renew_certificates=mock.DEFAULT,
+        _wait_for_change=mock.DEFAULT,
     ):
         _agent.Agent().step()
         [warning] = _release_plan.outdated_pods({"web-1": node})
