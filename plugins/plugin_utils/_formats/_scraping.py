@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -38,86 +38,91 @@ class Job:
 
 
 def jobs(topology: Topology) -> Iterator[Job]:
-    """All jobs of a cluster. Hosts without C(node_metrics) have only those that need no proxy."""
+    """Yield all jobs of a cluster. Hosts without C(node_metrics) have only those that need no proxy."""
     hosts = {name: topology["hosts"][name] for name in topology["in_use"]}
-    local = {
-        name: _component_table.local_metrics(host["kinds"], balanced=topology["api"]["balanced"])
-        if METRICS in host["kinds"]
-        else {}
-        for name, host in hosts.items()
-    }
+    proxied = {name: _list_proxied_components(host["kinds"], topology) for name, host in hosts.items()}
     for component in _component_table.components():
         url = urlsplit(component.metrics)
         port = topology["api"]["port"] if component.name == "kube-apiserver" else url.port
-        remote = url.hostname == "address"
-        targets = {
-            name: f"{host['address']}:{port}"
-            for name, host in hosts.items()
+        # The table has ADDRESS for the address of the host.
+        is_exposed = url.hostname == "address"
+        targets = {}
+        for name, host in hosts.items():
+            is_direct = is_exposed and any(kind in host["kinds"] for kind in component.kinds)
             # A host has no address until a run has found it.
-            if host["address"]
-            and (component.name in local[name] or (remote and set(component.kinds) & set(host["kinds"])))
-        }
+            if host["address"] and (is_direct or component.name in proxied[name]):
+                targets[name] = f"{host['address']}:{port}"
         if not targets:
             continue
         # Controllers have certificates for the loopback address.
-        yield Job(component.name, targets, server_name="localhost" if url.scheme == "https" and not remote else "")
+        server_name = "localhost" if url.scheme == "https" and not is_exposed else ""
+        yield Job(component.name, targets, server_name=server_name)
         if component.name == "kubelet":
             yield Job("cadvisor", targets, path="/metrics/cadvisor")
 
 
+def _list_proxied_components(kinds: Collection[str], topology: Topology) -> list[str]:
+    if METRICS not in kinds:
+        return []
+    return list(_component_table.local_metrics(kinds, balanced=topology["api"]["balanced"]))
+
+
 def prometheus(topology: Topology) -> dict[str, Any]:
-    """The configuration file of Prometheus. The files that it names are in the same folder."""
-    tls = {"ca_file": "ca.crt", "cert_file": "client.crt", "key_file": "client.key"}
+    """Build the configuration file of Prometheus. The files that it names are in the same directory."""
     return {
         "global": {"scrape_interval": "30s", "evaluation_interval": "30s"},
         "rule_files": ["rules.yml"],
-        "scrape_configs": [
-            {
-                "job_name": job.name,
-                "scheme": "https",
-                "metrics_path": job.path,
-                "tls_config": tls | ({"server_name": job.server_name} if job.server_name else {}),
-                "static_configs": _static(job),
-            }
-            for job in jobs(topology)
-        ],
+        "scrape_configs": [_build_scrape_config(job) for job in jobs(topology)],
+    }
+
+
+def _build_scrape_config(job: Job) -> dict[str, Any]:
+    tls = {"ca_file": "ca.crt", "cert_file": "client.crt", "key_file": "client.key"}
+    if job.server_name:
+        tls["server_name"] = job.server_name
+    return {
+        "job_name": job.name,
+        "scheme": "https",
+        "metrics_path": job.path,
+        "tls_config": tls,
+        "static_configs": _build_static_configs(job),
     }
 
 
 def operator(topology: Topology, rules: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """The same as objects of the Prometheus Operator. The client certificate is in the Secret C(SECRET)."""
-
-    def secret(key: str) -> dict[str, Any]:
-        return {"secret": {"name": SECRET, "key": key}}
-
-    tls: dict[str, Any] = {
-        "ca": secret("ca.crt"),
-        "cert": secret("client.crt"),
+    """Build the jobs and the alerting rules as objects of the Prometheus Operator."""
+    tls = {
+        "ca": {"secret": {"name": SECRET, "key": "ca.crt"}},
+        "cert": {"secret": {"name": SECRET, "key": "client.crt"}},
         "keySecret": {"name": SECRET, "key": "client.key"},
     }
-    scraping = [
-        {
-            "apiVersion": "monitoring.coreos.com/v1alpha1",
-            "kind": "ScrapeConfig",
-            "metadata": {"name": f"quorate-{job.name}"},
-            "spec": {
-                "jobName": job.name,
-                "scheme": "HTTPS",
-                "metricsPath": job.path,
-                "tlsConfig": tls | ({"serverName": job.server_name} if job.server_name else {}),
-                "staticConfigs": _static(job),
-            },
-        }
-        for job in jobs(topology)
-    ]
+    scrape_configs = [_build_scrape_object(job, tls) for job in jobs(topology)]
     rule = {
         "apiVersion": "monitoring.coreos.com/v1",
         "kind": "PrometheusRule",
         "metadata": {"name": "quorate"},
         "spec": dict(rules),
     }
-    return [*scraping, rule]
+    return [*scrape_configs, rule]
 
 
-def _static(job: Job) -> list[dict[str, Any]]:
+def _build_scrape_object(job: Job, common_tls: Mapping[str, Any]) -> dict[str, Any]:
+    tls = dict(common_tls)
+    if job.server_name:
+        tls["serverName"] = job.server_name
+    return {
+        "apiVersion": "monitoring.coreos.com/v1alpha1",
+        "kind": "ScrapeConfig",
+        "metadata": {"name": f"quorate-{job.name}"},
+        "spec": {
+            "jobName": job.name,
+            "scheme": "HTTPS",
+            "metricsPath": job.path,
+            "tlsConfig": tls,
+            "staticConfigs": _build_static_configs(job),
+        },
+    }
+
+
+def _build_static_configs(job: Job) -> list[dict[str, Any]]:
     return [{"targets": [target], "labels": {"instance": host}} for host, target in job.targets.items()]

@@ -26,13 +26,16 @@ def scalar(value: Any) -> str:
 
 
 def flag_value(value: Any) -> str:
-    """Like L(scalar), but 800 for 800.0, which a division gives and Go refuses for a whole number."""
+    """Format like L(format_scalar), but 800 for 800.0, which a division gives and Go refuses for a whole number."""
     text = scalar(value)
     return text.removesuffix(".0") if re.fullmatch(r"-?[0-9]+\.0", text) else text
 
 
 def unit_arguments(flags: Mapping[str, Any]) -> str:
-    """Format flags as continuation lines of ExecStart in a systemd unit, sorted by name. Flags without a value are left out."""
+    """Format flags as continuation lines of ExecStart in a systemd unit, sorted by name.
+
+    Flags without a value are left out.
+    """
     lines = []
     for name in sorted(flags, key=str):
         value = "" if flags[name] is None else flag_value(flags[name])
@@ -41,11 +44,11 @@ def unit_arguments(flags: Mapping[str, Any]) -> str:
         argument = f"--{name}={value}"
         if re.search(r"[\x00-\x1f\x7f]", argument):
             raise FlagError(f"The flag {name} contains a line break or another control character: {argument!r}.")
-        lines.append("  " + _quoted(argument))
+        lines.append("  " + _quote(argument))
     return " \\\n".join(lines)
 
 
-def _quoted(argument: str) -> str:
+def _quote(argument: str) -> str:
     """Escape an argument so that systemd passes it on unchanged (systemd.service, section "Command lines")."""
     escaped = argument.replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$")
     return f'"{escaped}"' if re.search(r"""[\s"'\\;]""", argument) else escaped
