@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
@@ -21,9 +22,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _pr
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
-def _note(
+def _note_plans(
     notes: _journal.Notes, plans: Mapping[_model.Component, list[_plan.ComponentStep]], actions: Mapping[str, str]
 ) -> None:
+    """Add each component that would change to the journal of the run."""
     for component, steps in plans.items():
         if steps:
             content = [dataclasses.asdict(component), [[step.verb, step.target] for step in steps]]
@@ -36,8 +38,12 @@ def _note(
 def _refuse_overrides(
     plans: Mapping[_model.Component, list[_plan.ComponentStep]], overrides: Mapping[str, Overrides]
 ) -> None:
-    changed = [one for one, steps in plans.items() if one.name in overrides and _override_plan.writes(steps)]
-    if refusals := [printable(line) for one in changed for line in _override_plan.refusals(one, overrides[one.name])]:
+    """Fail if a foreign file on the host would override a planned change."""
+    refusals = []
+    for component, steps in plans.items():
+        if component.name in overrides and _override_plan.writes(steps):
+            refusals += [printable(line) for line in _override_plan.refusals(component, overrides[component.name])]
+    if refusals:
         raise _base.Refused("\n".join(["No component of this host was changed.", *refusals]))
 
 
@@ -66,14 +72,15 @@ class ActionModule(_base.LocalAction):
             raise _base.Refused(str(error)) from error
         observation = _preview.apply_predictions(self.notes.task, observation)
         plans = _plan.plans(components, observation)
-        _refuse_overrides(dict(zip(components, plans)), observation.get("overrides", {}))
+        steps_by_component = dict(zip(components, plans))
+        _refuse_overrides(steps_by_component, observation.get("overrides", {}))
         actions = _plan.actions(components, plans)
         action = str(arguments["action"] or _plan.host_action(actions))
         group = f"{arguments['group']}_{action}" if arguments["group"] and action != _plan.UNCHANGED else ""
         differing = _component_definitions.find_differing_files(arguments["files"], observation["files"], templates)
         # In the real stages, the tasks that make these changes note them.
         if self.notes.only_compares:
-            _note(self.notes, dict(zip(components, plans)), actions)
+            _note_plans(self.notes, steps_by_component, actions)
             for path, digest in differing.items():
                 self.notes.add(kind="file", name=path, action="write" if digest else "remove", content=digest)
         return {
@@ -81,6 +88,6 @@ class ActionModule(_base.LocalAction):
             "actions": actions,
             "also": {name: boolean(value) for name, value in arguments["also"].items()},
             "differing_files": list(differing),
-            "plan": [str(step) for steps in plans for step in steps],
+            "plan": [str(step) for step in itertools.chain.from_iterable(plans)],
             **_groups.add_to_groups(self, task_vars, [group, *arguments["groups"]]),
         }

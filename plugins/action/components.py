@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _groups,
     _host_action,
@@ -25,7 +27,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
-def _note(
+def _note_changes(
     notes: _journal.Notes,
     components: Sequence[_model.Component],
     *,
@@ -34,28 +36,46 @@ def _note(
     repairs: Mapping[str, str],
     downtimes: Mapping[str, Sequence[float]],
 ) -> None:
+    """Add each changed component to the journal of the run. C(reasons) has those that are restarted."""
     host = notes.task.host
-    for one in components:
-        if action := _plan.RESTART if one.name in reasons else actions.get(one.name):
-            # The host plans each component after it has changed the one before. Ending the pods has stopped some.
-            writers = [other.name for other in components if any(file.path in one.watch for file in other.files)]
-            serves = [
-                *((host, "component", name) for name in writers),
-                *[(host, *_implied_changes.PODS)] * (action == _plan.START),
-            ]
-            notes.add(
-                kind="component",
-                name=one.name,
-                action=action,
-                content=dataclasses.asdict(one),
-                reason="; ".join(found[one.name] for found in (reasons, repairs) if one.name in found),
-                downtime=downtimes.get(one.name, ()) if action == _plan.RESTART else (),
-                serves=serves,
-            )
+    for component in components:
+        name = component.name
+        action = _plan.RESTART if name in reasons else actions.get(name)
+        if not action:
+            continue
+        # The host plans each component after it has changed the one before, so a change may follow from another one.
+        causes = [(host, "component", other.name) for other in components if _watches_file_of(component, other)]
+        if action == _plan.START:
+            # Ending the pods has stopped some components.
+            causes.append((host, *_implied_changes.PODS))
+        notes.add(
+            kind="component",
+            name=name,
+            action=action,
+            content=dataclasses.asdict(component),
+            reason="; ".join(texts[name] for texts in (reasons, repairs) if name in texts),
+            downtime=downtimes.get(name, ()) if action == _plan.RESTART else (),
+            serves=causes,
+        )
+
+
+def _watches_file_of(component: _model.Component, other: _model.Component) -> bool:
+    return any(file.path in component.watch for file in other.files)
+
+
+def _correct_observation(returned: Observation, *, before: Observation, actions: Mapping[str, str]) -> Observation:
+    """Correct the observation that the module has returned after a change."""
+    restarts = dict(returned.get("restarts") or {})
+    for name, action in actions.items():
+        # A first start is no restart.
+        if action == _plan.START and before and name not in before["components"]:
+            restarts.pop(name, None)
+    # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.
+    return {**returned, "restarts": restarts, "node": None, "objects": None}
 
 
 def _advise(failure: Mapping[str, Any], host: str, task_vars: Mapping[str, Any]) -> str:
-    """The way out, if a component has failed because its data is damaged."""
+    """Return what the user can do if a component has failed because its data is damaged; otherwise nothing."""
     component = str(failure.get("component"))
     journal = str(failure.get("journal"))
     inventory = _failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or [])
@@ -71,11 +91,9 @@ class ActionModule(_host_action.HostAction):
         if deprecated.refusals:
             return {"failed": True, "msg": "\n".join(deprecated.refusals)}
         result = deprecated.result(self._run(task_vars, apply=deprecated.apply))
-        return (
-            result
-            if result.get("failed")
-            else {**result, **_groups.add_to_groups(self, task_vars, deprecated.group_names(result))}
-        )
+        if result.get("failed"):
+            return result
+        return {**result, **_groups.add_to_groups(self, task_vars, deprecated.group_names(result))}
 
     def _run(self, task_vars: dict[str, Any], *, apply: bool) -> dict[str, Any]:
         try:
@@ -89,11 +107,12 @@ class ActionModule(_host_action.HostAction):
         plans = _plan.plans(components, observation)
         # Without facts, the module checks the state of the host itself.
         if observation and not (apply and any(plans)):
-            words = [str(step) for steps in plans for step in steps]
-            return {"changed": False, "plan": words, "actions": _plan.actions(components, plans), "executions": 0}
+            steps = [str(step) for step in itertools.chain.from_iterable(plans)]
+            return {"changed": False, "plan": steps, "actions": _plan.actions(components, plans), "executions": 0}
         if not apply:
             self._task.check_mode = True
-        return _observation.with_updated_facts(self._apply(components, plans, task_vars, apply=apply), task_vars)
+        result = self._apply(components, plans, task_vars, apply=apply)
+        return _observation.with_updated_facts(result, task_vars)
 
     def _apply(
         self,
@@ -106,57 +125,53 @@ class ActionModule(_host_action.HostAction):
         """Run the module. Print what is restarted, and how long it took."""
         host = str(task_vars.get("inventory_hostname", ""))
         if not self._task.check_mode:
-            self._display_lines(_progress.describe_interruptions(host, components, plans))
-            # These reasons quote the observation of the host.
-            planned = {one.name: _plan.restart_reason(steps) for one, steps in zip(components, plans)}
-            # They count if the host never answers.
-            _note(
-                self.notes,
-                components,
-                actions={},
-                reasons=_progress.parse_reasons(planned, components),
-                repairs={},
-                downtimes={},
+            self._announce_restarts(host, components, plans)
+        result = self._execute_with_advice(host, task_vars)
+
+        actions = _progress.parse_actions(result.get("actions"), components)
+        reasons = _progress.parse_reasons(result.get("reasons"), components)
+        before = _observation.current(task_vars)
+        returned = _observation.returned(result)
+        if result.get("changed") and returned:
+            returned = _correct_observation(returned, before=before, actions=actions)
+            result["observation"] = returned
+        if apply and ("reasons" in result or not result.get("failed")):
+            # What the host has done replaces what was announced.
+            self.notes.changes.clear()
+            repairs = _progress.parse_reasons(result.get("repairs"), components)
+            downtimes = _restarts.collect_downtimes(returned, before)
+            _note_changes(
+                self.notes, components, actions=actions, reasons=reasons, repairs=repairs, downtimes=downtimes
             )
-            self.notes.save()
+
+        # In check mode, the summary has the reasons.
+        if not result.get("failed") and not self._task.check_mode:
+            self._display_lines(_progress.describe_reasons(host, reasons))
+        self._display_lines(_progress.describe_recoveries(host, returned.get("restarts") or {}, components))
+        return result
+
+    def _announce_restarts(
+        self, host: str, components: list[_model.Component], plans: list[list[_plan.ComponentStep]]
+    ) -> None:
+        """Print the planned restarts, and save them in the journal. They count if the host never answers."""
+        self._display_lines(_progress.describe_interruptions(host, components, plans))
+        planned = {component.name: _plan.restart_reason(steps) for component, steps in zip(components, plans)}
+        # These reasons quote the observation of the host, so they are not trusted.
+        reasons = _progress.parse_reasons(planned, components)
+        _note_changes(self.notes, components, actions={}, reasons=reasons, repairs={}, downtimes={})
+        self.notes.save()
+
+    def _execute_with_advice(self, host: str, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = _options.Components.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module(
             "quorate.kubernetes.components", module_args=arguments, task_vars=task_vars
         )
         failure = result.get("failure")
-        if isinstance(failure, Mapping) and (advice := _advise(failure, host, task_vars)):
-            result.update(msg=f"{result.get('msg')}\n{advice}", failure={**failure, "advice": advice})
-        actions, reasons = (
-            _progress.parse_actions(result.get("actions"), components),
-            _progress.parse_reasons(result.get("reasons"), components),
-        )
-        before, returned = _observation.current(task_vars), _observation.returned(result)
-        if result.get("changed") and returned:
-            # A first start is no restart.
-            first = [
-                name
-                for name, action in actions.items()
-                if action == _plan.START and before and name not in before["components"]
-            ]
-            restarts = {name: one for name, one in (returned.get("restarts") or {}).items() if name not in first}
-            # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.
-            returned = {**returned, "restarts": restarts, "node": None, "objects": None}
-            result["observation"] = returned
-        if apply and ("reasons" in result or not result.get("failed")):
-            self.notes.changes.clear()
-            repairs = _progress.parse_reasons(result.get("repairs"), components)
-            _note(
-                self.notes,
-                components,
-                actions=actions,
-                reasons=reasons,
-                repairs=repairs,
-                downtimes=_restarts.collect_downtimes(returned, before),
-            )
-        # The summary of a check has the reasons.
-        if not result.get("failed") and not self._task.check_mode:
-            self._display_lines(_progress.describe_reasons(host, reasons))
-        self._display_lines(_progress.describe_recoveries(host, returned.get("restarts") or {}, components))
+        if isinstance(failure, Mapping):
+            advice = _advise(failure, host, task_vars)
+            if advice:
+                result["msg"] = f"{result.get('msg')}\n{advice}"
+                result["failure"] = {**failure, "advice": advice}
         return result
 
     def _display_lines(self, lines: list[str]) -> None:

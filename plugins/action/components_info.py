@@ -16,8 +16,10 @@ class ActionModule(_host_action.HostAction):
     """Run the module, and update the facts."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        result, observation = self._execute_module(task_vars=task_vars), _observation.current(task_vars)
-        for name, downtime in _restarts.collect_downtimes(_observation.returned(result), observation).items():
+        result = self._execute_module(task_vars=task_vars)
+        observation = _observation.current(task_vars)
+        downtimes = _restarts.collect_downtimes(_observation.returned(result), observation)
+        for name, downtime in downtimes.items():
             if name in observation.get("components", ()):
                 self.notes.add(kind="component", name=name, action="restart", downtime=downtime)
         return _observation.with_updated_facts(result, task_vars)

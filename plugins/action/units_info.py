@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module units_info. It keeps the answer in the folder of the run, so no variable and no output has it."""
+"""Action plugin of the module units_info.
+
+It keeps the answer in the directory of the run, so no variable and no output has it.
+"""
 
 from __future__ import annotations
 

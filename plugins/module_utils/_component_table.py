@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the table of all components that run on hosts, with their packages and versions.
 
-Downloads, version checks, the search for unmanaged services, the definitions of standalone components, the lab and the pages of the reference follow
-from it. docs/architecture.md explains how to add a component.
+Downloads, version checks, the search for unmanaged services, the definitions of standalone components, the lab and the
+pages of the reference follow from it. docs/architecture.md explains how to add a component.
 """
 
 from __future__ import annotations
@@ -27,7 +27,10 @@ VULNERABLE: Mapping[str, Mapping[str, str]] = {
     "coredns": {"1.13.1": "CVE-2026-26018"},
     "docker": {"29.8.1": "CVE-2026-92543"},
 }
-"""Former defaults with a known vulnerability. Clusters keep them until their next upgrade, so the playbook status reports them."""
+"""Former defaults with a known vulnerability.
+
+Clusters keep them until their next upgrade, so the playbook status reports them.
+"""
 
 HOST_KINDS = (
     "etcd",
@@ -39,19 +42,26 @@ HOST_KINDS = (
     "pool_approver",
     "virtual_address",
 )
-"""Kinds of hosts that run components. Besides these and C(RUNTIMES), a kind is a variable of the role node, and means the hosts where it is true."""
+"""Kinds of hosts that run components.
+
+Besides these and C(RUNTIMES), a kind is a variable of the role node, and means the hosts where it is true.
+"""
 
 RUNTIMES = ("containerd", "crio", "docker")
 """Container runtimes. Each is the kind of the nodes where C(container_runtime_name) has this value."""
 
 
-OWN_NETWORK, OWN_PROXY = "own_network", "own_proxy"
+OWN_NETWORK = "own_network"
+OWN_PROXY = "own_proxy"
 """Kinds of the nodes on which a program of the user replaces the pod network, and kube-proxy."""
 
 STATIC_CONTAINERD = "static_containerd"
 """The kind of the nodes that get the static build of containerd."""
 
-STORAGE, ADDRESSES, INGRESS = ADDONS = ("storage", "load_balancer_addresses", "ingress")
+STORAGE = "storage"
+ADDRESSES = "load_balancer_addresses"
+INGRESS = "ingress"
+ADDONS = (STORAGE, ADDRESSES, INGRESS)
 """Kinds of the nodes that can run an add-on. The variable C(addons_KIND) turns it on."""
 
 POLICY_ENGINE = "kube-network-policies"
@@ -59,7 +69,9 @@ POLICY_ENGINE = "kube-network-policies"
 
 @dataclasses.dataclass(frozen=True)
 class Identity:
-    """Who a component of nodes is for the API. Each node has its own user, so that one host can be expelled.
+    """The user with which a component of nodes calls the API.
+
+    Each node has its own user, so that one host can be expelled.
 
     Attributes:
         prefix: what the user has before the name of the node.
@@ -72,7 +84,7 @@ class Identity:
     reads: Mapping[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
 
     def user(self, node: str) -> str:
-        """The user of a node. It loses C(system:) if it would not fit into the 64 characters of a common name."""
+        """Return the user of a node. It loses C(system:) if it exceeds the 64 characters of a common name."""
         name = self.prefix + node
         return name if len(name) <= 64 else name.removeprefix("system:")
 
@@ -84,18 +96,22 @@ class Component:
     Attributes:
         name: name of the unit, without C(.service).
         kinds: kinds of hosts that run it.
-        role: the role that defines it. Without one the component is standalone: this entry and the unit template C(NAME.service.j2) in the role
-            node define it.
+        role: the role that defines it. Without one the component is standalone: this entry and the unit template
+            C(NAME.service.j2) in the role node define it.
         program: file of the package that it runs, if that is not named like the unit.
         user: system user that it runs as; empty for root.
         local_ports: ports on the loopback address, and what each is for.
-        metrics: URL of its metrics. A standalone component is ready when this URL answers. If it is on the loopback address, C(metrics-proxy) gives
-            access to it: it forwards HTTPS unchanged, and adds TLS and a check of the client to plain HTTP.
+        metrics: URL of its metrics. A standalone component is ready when this URL answers. If it is on the loopback
+            address, C(metrics-proxy) gives access to it: it forwards HTTPS unchanged, and adds TLS and a check of the
+            client to plain HTTP.
         unless: a kind of hosts that do not run it.
-        identity: its user in Kubernetes. A standalone component gets a certificate, a kubeconfig in its folder, and its RBAC rules.
+        identity: its user in Kubernetes. A standalone component gets a certificate, a kubeconfig in its folder, and its
+            RBAC rules.
         files: files of a standalone component in its folder. Each has the template C(NAME.FILE.j2) in the role node.
-        table: its table of nftables, as family and name. It is restarted if the table is gone, and the table is removed with it.
-        is_essential: whether the API or the pods of its host need it. It then comes before the other components when resources are short.
+        table: its table of nftables, as family and name. It is restarted if the table is gone, and the table is removed
+            with it.
+        is_essential: whether the API or the pods of its host need it. It then comes before the other components when
+            resources are short.
     """
 
     name: str
@@ -121,7 +137,12 @@ class Component:
 
     @property
     def file(self) -> str:
+        """The name of its binary."""
         return self.program or self.name
+
+    def runs_on(self, kinds: Collection[str]) -> bool:
+        """Whether a host of these kinds runs it."""
+        return any(kind in kinds for kind in self.kinds) and self.unless not in kinds
 
 
 @dataclasses.dataclass(frozen=True)
@@ -130,10 +151,12 @@ class Package:
 
     Attributes:
         name: name of the package.
-        version: default version, or the default for each minor version of Kubernetes. Empty for a package of the operating system.
-        source: where upstream has the files: C(url), C(member) and C(checksum), as in C(artifacts_extra). C(builds) has other builds of
-            the same files by name, each with its addresses and the C(kind) of the hosts that get it instead. With C(control_node), the files
-            stay on the control node, and are the same for all architectures. With C(optional), hosts do without them if the source lacks them.
+        version: default version, or the default for each minor version of Kubernetes. Empty for a package of the
+            operating system.
+        source: where upstream has the files: C(url), C(member) and C(checksum), as in C(artifacts_extra). C(builds) has
+            other builds of the same files by name, each with its addresses and the C(kind) of the hosts that get it
+            instead. With C(control_node), the files stay on the control node, and are the same for all architectures.
+            With C(optional), hosts do without them if the source lacks them.
         components: components that run a program of the package.
         files: its other files, as in C(artifacts_extra).
     """
@@ -145,7 +168,7 @@ class Package:
     files: Mapping[str, Mapping[str, Any]] = dataclasses.field(default_factory=dict)
 
 
-def _image(name: str, version: str, *, kind: str) -> Package:
+def _define_image(name: str, version: str, *, kind: str) -> Package:
     return Package(name=name, version=version, source={"image": True}, files={f"{name}.tar": {"kinds": [kind]}})
 
 
@@ -220,7 +243,8 @@ PACKAGES = (
                 role="etcd",
                 user="etcd",
                 local_ports={2381: "metrics"},
-                # HTTPS would need a client certificate of the CA of etcd. The role etcd uses plain HTTP only with node_metrics.
+                # HTTPS would need a client certificate of the CA of etcd.
+                # The role etcd uses plain HTTP only with node_metrics.
                 metrics="http://127.0.0.1:2381/metrics",
             ),
             Component(
@@ -241,12 +265,12 @@ PACKAGES = (
         source={"image": True},
         files={"coredns.tar": {"kinds": ["node"]}},
     ),
-    _image("metrics_server", "0.9.1", kind="metrics_server"),
-    _image("local_path_provisioner", "0.0.37", kind=STORAGE),
+    _define_image("metrics_server", "0.9.1", kind="metrics_server"),
+    _define_image("local_path_provisioner", "0.0.37", kind=STORAGE),
     # For the pods in which local-path-provisioner creates and deletes directories.
-    _image("busybox", "1.38.0", kind=STORAGE),
-    _image("metallb_controller", _METALLB, kind=ADDRESSES),
-    _image("metallb_speaker", _METALLB, kind=ADDRESSES),
+    _define_image("busybox", "1.38.0", kind=STORAGE),
+    _define_image("metallb_controller", _METALLB, kind=ADDRESSES),
+    _define_image("metallb_speaker", _METALLB, kind=ADDRESSES),
     # Upstream has no file with only its CustomResourceDefinitions. The other objects of this one are not used.
     Package(
         name="metallb_definitions",
@@ -257,7 +281,7 @@ PACKAGES = (
         },
         files={"metallb-native.yaml": {"kinds": [ADDRESSES]}},
     ),
-    _image("traefik", "3.7.20", kind=INGRESS),
+    _define_image("traefik", "3.7.20", kind=INGRESS),
     # The version in go.mod of Traefik.
     Package(
         name="gateway_api",
@@ -409,7 +433,7 @@ PACKAGES = (
             ),
         ),
     ),
-    _image("pause", "3.10", kind="node"),
+    _define_image("pause", "3.10", kind="node"),
     Package(
         name="node_exporter",
         version="1.13.1",
@@ -518,88 +542,91 @@ def components() -> Iterator[Component]:
 
 
 def of_role(role: str) -> list[str]:
-    """Names of the components that a role defines."""
+    """List the names of the components that a role defines."""
     return [component.name for component in components() if component.role == role]
 
 
 def on_host(kinds: Collection[str]) -> list[str]:
-    """Names of the components that a host of these kinds runs."""
-    return [
-        component.name
-        for component in components()
-        if set(component.kinds) & set(kinds) and component.unless not in kinds
-    ]
+    """List the names of the components that a host of these kinds runs."""
+    return [component.name for component in components() if component.runs_on(kinds)]
 
 
 def of_pod_network() -> list[str]:
-    """Names of the components that a network of the user replaces."""
+    """List the names of the components that a pod network of the user replaces."""
     return [component.name for component in components() if component.unless == OWN_NETWORK]
 
 
 def identified() -> list[tuple[Component, Identity]]:
-    """The standalone components that have an identity."""
+    """List the standalone components that have an identity, each with this identity."""
     return [(component, component.identity) for component in components() if component.identity and not component.role]
 
 
 def tables() -> dict[str, str]:
-    """The table of nftables of each component that has one."""
+    """Return the table of nftables of each component that has one."""
     return {component.name: component.table for component in components() if component.table}
 
 
 def with_packet_rules() -> list[str]:
-    """Names of the components that write rules of the packet filter."""
+    """List the names of the components that write rules of the packet filter."""
     return ["kube-proxy", *of_pod_network(), *tables()]
 
 
 def local_metrics(kinds: Collection[str], *, balanced: bool) -> dict[str, str]:
-    """URL of the metrics of each component that serves them on the loopback address of a host of these kinds.
+    """Return the URL of the metrics of each component that serves them on the loopback address of a host.
 
     Args:
         kinds: kinds of the host.
         balanced: whether nodes run a load balancer.
     """
-    wanted = on_host(kinds)
-    return {
-        component.name: component.metrics
-        for component in components()
-        if component.name in wanted
-        and "//127.0.0.1:" in component.metrics
-        and (balanced or component.role != "load_balancer")
-    }
+    urls = {}
+    for component in components():
+        if component.role == "load_balancer" and not balanced:
+            continue
+        if component.runs_on(kinds) and "//127.0.0.1:" in component.metrics:
+            urls[component.name] = component.metrics
+    return urls
 
 
 def options() -> list[str]:
-    """Variables of the role node that turn components on."""
-    return sorted({kind for component in components() for kind in component.kinds}.difference(HOST_KINDS, RUNTIMES))
+    """List the variables of the role node that turn components on."""
+    kinds: set[str] = set()
+    for component in components():
+        kinds.update(component.kinds)
+    return sorted(kinds.difference(HOST_KINDS, RUNTIMES))
 
 
 def former_runtime(kinds: Collection[str], names: Collection[str]) -> list[str]:
-    """Those of the named components that belong to a container runtime which a host of these kinds no longer has."""
-    return [one.name for one in components() if one.name in names and set(one.kinds) & set(RUNTIMES).difference(kinds)]
+    """Select the named components that belong to a container runtime which a host of these kinds no longer has."""
+    other_runtimes = set(RUNTIMES).difference(kinds)
+    return [name for name in on_host(other_runtimes) if name in names]
 
 
 def of_addons() -> dict[str, str]:
-    """The packages that only an add-on in C(ADDONS) needs, each with its kind."""
-    return {
-        package.name: kind
-        for package in PACKAGES
-        for file in package.files.values()
-        for kind in file["kinds"]
-        if kind in ADDONS
-    }
+    """Return the packages that only an add-on in C(ADDONS) needs, each with the kind of this add-on."""
+    kinds_by_package = {}
+    for package in PACKAGES:
+        for file in package.files.values():
+            for kind in file["kinds"]:
+                if kind in ADDONS:
+                    kinds_by_package[package.name] = kind
+    return kinds_by_package
 
 
 def namesakes(extra: Mapping[str, Any]) -> list[str]:
-    """The packages of the user in C(artifacts_extra) that are named like one of an add-on. Earlier releases left these names free."""
-    return [
-        name
-        for name in of_addons()
-        if isinstance(extra.get(name), Mapping) and {"files", "version"} <= extra[name].keys()
-    ]
+    """List the packages of the user in C(artifacts_extra) that are named like one of an add-on.
+
+    Earlier releases left these names free.
+    """
+    names = []
+    for name in of_addons():
+        package = extra.get(name)
+        if isinstance(package, Mapping) and "files" in package and "version" in package:
+            names.append(name)
+    return names
 
 
 def on_control_node() -> list[str]:
-    """The packages whose files no host gets."""
+    """List the packages whose files no host gets."""
     return [package.name for package in PACKAGES if package.source.get("control_node")]
 
 
@@ -609,25 +636,26 @@ def package_of_component() -> dict[str, str]:
 
 
 def versions(kubernetes: str) -> dict[str, str]:
-    """The default version of each package for a minor version of Kubernetes."""
-    found = {package.name: package.version for package in PACKAGES if package.version}
-    return {name: version if isinstance(version, str) else version[kubernetes] for name, version in found.items()}
+    """Return the default version of each package for a minor version of Kubernetes."""
+    defaults = {package.name: package.version for package in PACKAGES if package.version}
+    return {name: version if isinstance(version, str) else version[kubernetes] for name, version in defaults.items()}
 
 
 def artifacts() -> dict[str, dict[str, Any]]:
-    """The packages that the collection installs, as the module artifacts takes them."""
+    """Return the packages that the collection installs, as the module artifacts takes them."""
     return {
-        package.name: {**package.source, "files": {**_programs(package), **package.files}}
+        package.name: {**package.source, "files": {**_describe_binaries(package), **package.files}}
         for package in PACKAGES
         if package.version
     }
 
 
-def _programs(package: Package) -> dict[str, dict[str, Any]]:
-    """Several components may run the same program."""
-    found: dict[str, dict[str, Any]] = {}
+def _describe_binaries(package: Package) -> dict[str, dict[str, Any]]:
+    """Say which hosts get each binary of a package. Several components may run the same one."""
+    binaries: dict[str, dict[str, Any]] = {}
     for component in package.components:
-        found.setdefault(component.file, {"kinds": []})["kinds"] += component.kinds
+        binary = binaries.setdefault(component.file, {"kinds": []})
+        binary["kinds"] += component.kinds
         if component.unless:
-            found[component.file]["unless"] = component.unless
-    return found
+            binary["unless"] = component.unless
+    return binaries

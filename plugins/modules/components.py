@@ -444,39 +444,46 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 
-def work(components: list[_model.Component], params: Mapping[str, Any], *, apply: bool, result: dict[str, Any]) -> None:
+def converge(
+    components: list[_model.Component], params: Mapping[str, Any], *, apply: bool, result: dict[str, Any]
+) -> None:
     """Plan and apply one component after the other. If one fails, the result still reports all that was done before."""
     digests = _files.Digests().load()
-    applying = _apply.Applier(wait=params["wait"])
-    on_this_host = []
+    applier = _apply.Applier(wait=params["wait"])
+    planned = []
     with _files.locked("components"):
         for component in components:
-            one = _apply.ComponentOnHost(component, digests)
-            on_this_host.append(one)
-            result["plan"] += [str(step) for step in one.steps]
-            result["diff"] += one.diffs()
-            if reason := _plan.restart_reason(one.steps):
-                result["reasons"][component.name] = reason
-            if reason := _plan.repair_reason(one.steps):
-                result["repairs"][component.name] = reason
-            result["changed"] = bool(result["plan"])
+            on_host = _apply.ComponentOnHost(component, digests)
+            planned.append(on_host)
+            _report_plan(result, component.name, on_host)
             if apply:
                 if not params["allow_restart"]:
-                    one.refuse_restart()
-                applying.add(one)
-        applying.finish()
+                    on_host.refuse_restart()
+                applier.add(on_host)
+        applier.finish()
         digests.save()
-    result["actions"] = _plan.actions(components, [one.steps for one in on_this_host])
-    result["observation"] = _observe.observe(
-        [component.name for component in components], _observe.read_records(), digests
-    )
+
+    names = [component.name for component in components]
+    result["actions"] = _plan.actions(components, [on_host.steps for on_host in planned])
+    result["observation"] = _observe.observe(names, _observe.read_records(), digests)
     if apply:
         # Removed files are in no record. Without this entry, a later plan would take them for existing.
-        result["observation"]["files"].update(
-            {step.target: None for one in on_this_host for step in one.steps if step.verb == "remove"}
-        )
-    if restarts := {component.name: one.restarted for component, one in zip(components, on_this_host) if one.restarted}:
+        for on_host in planned:
+            removed = {step.target: None for step in on_host.steps if step.verb == "remove"}
+            result["observation"]["files"].update(removed)
+    restarts = {name: on_host.restarted for name, on_host in zip(names, planned) if on_host.restarted}
+    if restarts:
         result["observation"]["restarts"] = restarts
+
+
+def _report_plan(result: dict[str, Any], name: str, on_host: _apply.ComponentOnHost) -> None:
+    result["plan"] += [str(step) for step in on_host.steps]
+    result["diff"] += on_host.build_diffs()
+    if reason := _plan.restart_reason(on_host.steps):
+        result["reasons"][name] = reason
+    if reason := _plan.repair_reason(on_host.steps):
+        result["repairs"][name] = reason
+    result["changed"] = bool(result["plan"])
 
 
 def main() -> None:
@@ -485,7 +492,7 @@ def main() -> None:
     try:
         components = [_model.parse(entry) for entry in module.params["components"]]
         module.no_log_values.update(_model.secret_words(components))
-        work(components, module.params, apply=not module.check_mode, result=result)
+        converge(components, module.params, apply=not module.check_mode, result=result)
     except _apply.NotReadyError as error:
         module.fail_json(msg=str(error), failure=dataclasses.asdict(error), **result)
     except (_host.HostError, _model.ComponentError) as error:

@@ -86,7 +86,7 @@ POLL_SECONDS = 1.0
 
 
 class Components:
-    """The components of this host.
+    """Checks whether the components of this host are ready.
 
     Attributes:
         causes: for each component that should run, why it is not ready; empty if it is.
@@ -101,13 +101,13 @@ class Components:
     def are_ready(self) -> bool:
         states = _units.unit_states(f"{name}.service" for name in self._checks)
         enabled = {name: states[f"{name}.service"] for name in self._checks if _should_run(states[f"{name}.service"])}
-        self.causes = {name: self._cause(name, state) for name, state in enabled.items()}
+        self.causes = {name: self._check_component(name, state) for name, state in enabled.items()}
         for name, cause in self.causes.items():
             if not cause:
                 self.ready_at.setdefault(name, time.time())
         return not any(self.causes.values())
 
-    def _cause(self, name: str, state: _units.UnitState) -> str:
+    def _check_component(self, name: str, state: _units.UnitState) -> str:
         if state.active != "active":
             return f"the state of its unit is {state.active}"
         return _observe.why_not_ready(self._checks[name], since=state.activated)
@@ -119,34 +119,34 @@ def _should_run(state: _units.UnitState) -> bool:
 
 
 def problem(causes: Mapping[str, str], *, wait: float) -> str:
-    """The error message if components are not ready; empty if all are."""
-    found = {name: cause for name, cause in causes.items() if cause}
-    if not found:
+    """Return the error message if components are not ready; empty if all are."""
+    not_ready = [name for name, cause in causes.items() if cause]
+    if not not_ready:
         return ""
-    listed = "; ".join(f"{name}: {cause}" for name, cause in found.items())
-    first = next(iter(found))
-    return (
-        f"Not ready within {wait:g} s: {listed}. The journal of {first} says:\n{_units.why_failed(f'{first}.service')}"
-    )
+    details = "; ".join(f"{name}: {causes[name]}" for name in not_ready)
+    journal = _units.why_failed(f"{not_ready[0]}.service")
+    return f"Not ready within {wait:g} s: {details}. The journal of {not_ready[0]} says:\n{journal}"
 
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    began, stopped = time.time(), module.params["stopped"]
+    began = time.time()
+    stopped = module.params["stopped"]
     wait = 0.0 if module.check_mode else module.params["wait"]
     names = module.params["names"]
-    components = Components(
-        {name: record for name, record in _observe.read_records().items() if names is None or name in names}
-    )
+    records = _observe.read_records()
+    if names is not None:
+        records = {name: record for name, record in records.items() if name in names}
+    components = Components(records)
     with module.failing_on(_host.HostError, prefix="Checking the components failed"):
         ready = _host.wait_until(components.are_ready, timeout=wait, poll=POLL_SECONDS)
     result: dict[str, Any] = {"components": components.causes}
     if module.params["required"] and not ready:
         module.fail_json(msg=problem(components.causes, wait=wait), **result)
     if stopped and ready:
-        at = began - stopped
+        stopped_at = began - stopped
         restarts = {
-            name: {"at": round(at, 3), "seconds": round(ready_at - at, 3)}
+            name: {"at": round(stopped_at, 3), "seconds": round(ready_at - stopped_at, 3)}
             for name, ready_at in components.ready_at.items()
         }
         result["observation"] = {"restarts": restarts}

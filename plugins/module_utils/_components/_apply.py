@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: applies the plans of components on a host, and rolls back a component that does not become ready."""
+"""Private to quorate.kubernetes: applies the plans of components, and rolls back one that does not become ready."""
 
 from __future__ import annotations
 
@@ -28,10 +28,13 @@ READINESS_POLL_SECONDS = 0.25
 """Pause between two readiness checks of a component."""
 
 SYSTEMD_POLL_SECONDS = 1.0
-"""Pause between two queries of systemd while a component is not ready. Each query starts a process, which is slow on small hosts."""
+"""Pause between two queries of systemd while a component is not ready.
+
+Each query starts a process, which is slow on small hosts.
+"""
 
 FIRST_START_SECONDS = 30.0
-"""A component that did not run before may be in a crash loop for this long, because it may need one that is still starting."""
+"""A new component may be in a crash loop for this long, because it may need one that is still starting."""
 
 
 # Not frozen, because Python sets __traceback__ when an exception is raised again.
@@ -55,7 +58,7 @@ class ComponentOnHost:
 
     def __init__(self, component: _model.Component, digests: _files.Digests) -> None:
         self._digests = digests
-        self._former: dict[str, bytes | None] = {}
+        self._saved_contents: dict[str, bytes | None] = {}
         self._record: dict[str, Any] = _files.read_json(_observe.record_path(component.name)) or {}
         self.started_at = 0.0
         self.restarted: dict[str, float] = {}
@@ -65,16 +68,19 @@ class ComponentOnHost:
         self._refuse_overrides()
 
     def _refuse_overrides(self) -> None:
-        """The control node checks the same before the first restart, but does not know which files a new definition includes."""
+        """Fail if a foreign file would override the planned change.
+
+        The control node checks the same before the first restart, but does not know which files a new definition
+        includes.
+        """
         component = self._component
-        if component.unit and _override_plan.writes(self.steps):
-            found = _overrides.of(
-                component.name,
-                _overrides.own_texts(component.name, self.facts.recorded),
-                _override_plan.texts(component),
-            )
-            if refusals := _override_plan.refusals(component, found):
-                raise _host.HostError(" ".join([f"{component.name} was not changed.", *refusals]))
+        if not component.unit or not _override_plan.writes(self.steps):
+            return
+        installed_texts = _overrides.own_texts(component.name, self.facts.recorded)
+        overrides = _overrides.of(component.name, installed_texts, _override_plan.texts(component))
+        refusals = _override_plan.refusals(component, overrides)
+        if refusals:
+            raise _host.HostError(" ".join([f"{component.name} was not changed.", *refusals]))
 
     @property
     def service(self) -> str:
@@ -103,14 +109,14 @@ class ComponentOnHost:
         """Raise an error if the plan would stop or restart a component that is ready."""
         if self.interrupts and self.facts.unit.active == "active" and not _observe.why_not_ready(self._component.ready):
             raise _host.HostError(
-                f"{self.service} is ready by now, although it was down when this run gathered facts. It was not changed: it needs a restart, which has to be "
-                "coordinated with the other hosts. Run again."
+                f"{self.service} is ready by now, although it was down when this run gathered facts. "
+                "It was not changed: it needs a restart, which has to be coordinated with the other hosts. Run again."
             )
 
     def prepare(self) -> None:
         """Run all steps of the plan that come before the start. This may stop the unit and remove files."""
         self._record_plan()
-        self._carry_out()
+        self._run_steps()
         if any(step.target.startswith(LOGIND_DROP_INS) for step in self.steps):
             # Before systemd 253, only this signal reloads it. A logind that does not run reads the files at its start.
             _host.run(["systemctl", "kill", "--signal=HUP", "systemd-logind.service"], check=False)
@@ -123,15 +129,20 @@ class ComponentOnHost:
             _units.apply_oom_score(self.service)
         if wait and self._component.state == _model.STARTED:
             self._wait_ready()
-        if wait if self.started_at else self.has_step(_plan.REPAIR):
+        # Each start may need repairs, but only once the component is ready.
+        needs_repair = wait if self.started_at else self.has_step(_plan.REPAIR)
+        if needs_repair:
             _drift.repair(self._component.name)
         self._record_result()
 
     def roll_back(self, error: Exception) -> Exception:
-        """Roll back the component if it ran before. Returns the error to raise, which says whether the rollback worked."""
+        """Roll back the component if it ran before.
+
+        Returns the error to raise, which says whether the rollback worked.
+        """
         if not (self.facts.unit.active == "active" and (self.interrupts or self.reloads)):
             return error
-        failure = error if isinstance(error, NotReadyError) else self._failure(str(error).rstrip("."))
+        failure = error if isinstance(error, NotReadyError) else self._build_error(str(error).rstrip("."))
         return dataclasses.replace(failure, rolled_back=self._restore_and_restart())
 
     def _record_plan(self) -> None:
@@ -155,32 +166,33 @@ class ComponentOnHost:
             _files.remove_file(path)
             return
         record = _observe.record_of(component)
-        if (
-            settled := _drift.settled(component.name, record["files"])
-            if self.started_at
-            else self._record.get("settled")
-        ):
+        settled = self._record.get("settled")
+        if self.started_at:
+            settled = _drift.settled(component.name, record["files"])
+        if settled:
             record["settled"] = settled
         if self.steps or self._record != record:
             _files.write_json(path, record)
 
-    def diffs(self) -> list[dict[str, str]]:
-        """Diffs of the files that the plan writes, and a list of its other steps."""
+    def build_diffs(self) -> list[dict[str, str]]:
+        """Return the diffs of the files that the plan writes, and a list of its other steps."""
         written = {file.path: file for file in self._component.written()}
         diffs: list[dict[str, str]] = []
-        words = []
+        other_steps = []
         for step in self.steps:
-            diff = _file_diff(written[step.target]) if step.verb == "write" else {}
+            diff = _build_file_diff(written[step.target]) if step.verb == "write" else {}
             # A new file may be empty, or its content unknown in check mode. It has no diff, so its step is listed.
             if diff and diff["before"] != diff["after"]:
                 diffs.append(diff)
             else:
-                words.append(str(step))
-        return diffs + ([_diff.of_plan(words)] if words else [])
+                other_steps.append(str(step))
+        if other_steps:
+            diffs.append(_diff.of_plan(other_steps))
+        return diffs
 
-    def _carry_out(self) -> None:
-        """Run the steps, except enable, start, restart and reload: L(_start) runs those for several components at once."""
-        component, digests = self._component, self._digests
+    def _run_steps(self) -> None:
+        """Run all steps but enable, start, restart and reload, which L(_activate) runs for several components."""
+        component = self._component
         written = {file.path: file for file in component.written()}
         for step in self.steps:
             if step.verb == "user":
@@ -202,7 +214,7 @@ class ComponentOnHost:
                 _units.systemctl("disable", component.service)
             elif step.verb == "remove":
                 self._remove(step.target)
-        digests.save()
+        self._digests.save()
 
     def _remove(self, path: str) -> None:
         # Before the unit is gone, so that the next run repeats it after an interruption.
@@ -212,21 +224,25 @@ class ComponentOnHost:
         _files.remove_file(path)
 
     def _stop(self) -> None:
-        """Stop the unit completely. With stop_timeout it is killed after that time; without, systemd waits as long as the unit allows."""
-        service, timeout = self._component.service, self._component.stop_timeout
+        """Stop the unit completely.
 
-        def ended() -> bool:
+        With stop_timeout it is killed after that time; without, systemd waits as long as the unit allows.
+        """
+        service = self._component.service
+        timeout = self._component.stop_timeout
+
+        def has_ended() -> bool:
             return _units.unit_states([service])[service].ended
 
         if timeout:
             _units.systemctl("stop", "--no-block", service)
-            if not _host.wait_until(ended, timeout=timeout, poll=READINESS_POLL_SECONDS):
+            if not _host.wait_until(has_ended, timeout=timeout, poll=READINESS_POLL_SECONDS):
                 _units.systemctl("kill", "--signal=KILL", service)
         _units.systemctl("stop", service)
 
     def _save_content(self, path: str) -> None:
         """Keep the current content of a file for a rollback."""
-        self._former.setdefault(path, _files.read_file(path))
+        self._saved_contents.setdefault(path, _files.read_file(path))
 
     def _write(self, file: _model.File) -> None:
         self._save_content(file.path)
@@ -234,12 +250,14 @@ class ComponentOnHost:
         _files.write_file(file.path, file.content.encode(), mode=file.mode, owner=file.owner, group=file.group)
 
     def _wait_ready(self) -> None:
+        """Wait until the new process passes its readiness checks, and note the downtime of a restart."""
         component = self._component
-        cause, failed = "", False
+        cause = ""
+        failed = False
         queried_at = 0.0
         began = time.monotonic()
 
-        def ready() -> bool:
+        def is_ready_or_failed() -> bool:
             nonlocal cause, failed, queried_at
             cause = _observe.why_not_ready(component.ready, since=self.started_at)
             if not cause or time.monotonic() >= queried_at + SYSTEMD_POLL_SECONDS:
@@ -249,18 +267,18 @@ class ComponentOnHost:
                 cause = state or _observe.why_not_ready(component.ready, since=self.started_at)
             return not cause or failed
 
-        _host.wait_until(ready, timeout=component.ready.timeout, poll=READINESS_POLL_SECONDS)
+        _host.wait_until(is_ready_or_failed, timeout=component.ready.timeout, poll=READINESS_POLL_SECONDS)
         if cause:
-            raise self._failure(cause)
+            raise self._build_error(cause)
         if self.started_at and self.facts.unit.process:
             self.restarted = {"at": round(self.started_at, 3), "seconds": round(time.time() - self.started_at, 3)}
 
-    def _failure(self, cause: str) -> NotReadyError:
+    def _build_error(self, cause: str) -> NotReadyError:
         journal = _units.why_failed(self._component.service, since=self.started_at)
         return NotReadyError(component=self._component.name, cause=cause, journal=journal, rolled_back=False)
 
     def _why_not_running(self, *, waited: float) -> tuple[str, bool]:
-        """Why the new process does not run, empty if it does; and whether waiting longer is useless."""
+        """Return why the new process does not run (empty if it does), and whether waiting longer is useless."""
         unit = _observe.unit_of(self._component, self._digests)
         if unit.active != "active":
             restarts = _units.unit_states([self.service])[self.service].restarts
@@ -280,15 +298,17 @@ class ComponentOnHost:
         return unit.process or waited < FIRST_START_SECONDS or self._component.name in _component_table.of_pod_network()
 
     def _restore_and_restart(self) -> bool:
-        """Restore the files that this run changed, and start the component with them. Returns whether it became ready."""
+        """Restore the files that this run changed, and start the component with them.
+
+        Returns whether it became ready.
+        """
         service = self._component.service
         ready = _observe.ready_of(self._record) or self._component.ready
         restarted_at = 0.0
 
         def is_ready() -> bool:
-            return _units.unit_states([service])[service].active == "active" and not _observe.why_not_ready(
-                ready, since=restarted_at
-            )
+            state = _units.unit_states([service])[service]
+            return state.active == "active" and not _observe.why_not_ready(ready, since=restarted_at)
 
         try:
             self._restore()
@@ -304,11 +324,12 @@ class ComponentOnHost:
             return False
 
     def _restore(self) -> None:
+        """Put back the directories, files and record that the component had before this run."""
         for path, state in self.facts.directories.items():
             if state is not None:
                 mode, owner, group = state
                 _files.make_directory(path, mode=mode, owner=owner, group=group)
-        for path, content in self._former.items():
+        for path, content in self._saved_contents.items():
             attributes = self.facts.files.get(path)
             if attributes is not None and attributes["digest"].startswith("link:"):
                 # A link is restored even if its target could not be read.
@@ -326,71 +347,83 @@ class ComponentOnHost:
 class Applier:
     """Applies the definitions of several components, in order.
 
-    Components that do not run yet are written first and started together. That needs one C(daemon-reload), and they start in parallel.
-    A running component is restarted or reloaded alone, once all components before it are ready. It is rolled back if it does not
-    become ready.
+    Components that do not run yet are written first and started together. That needs one C(daemon-reload), and they
+    start in parallel. A running component is restarted or reloaded alone, once all components before it are ready. It
+    is rolled back if it does not become ready.
     """
 
     def __init__(self, *, wait: bool) -> None:
         self._wait = wait
-        self._written: list[ComponentOnHost] = []
+        self._pending: list[ComponentOnHost] = []
 
-    def add(self, one: ComponentOnHost) -> None:
-        if not (one.interrupts or one.reloads):
-            one.prepare()
-            self._written.append(one)
+    def add(self, component: ComponentOnHost) -> None:
+        """Write a component. Restart or reload it now if it runs, and otherwise leave its start to L(finish)."""
+        if not (component.interrupts or component.reloads):
+            component.prepare()
+            self._pending.append(component)
             return
         self.finish()
         try:
-            one.prepare()
-            _start([one])
-            one.finish(wait=self._wait)
+            component.prepare()
+            _activate([component])
+            component.finish(wait=self._wait)
         except (NotReadyError, _host.HostError) as error:
-            raise one.roll_back(error) from error
+            raise component.roll_back(error) from error
 
     def finish(self) -> None:
         """Start the components that were written, and wait until they are ready."""
-        written, self._written = self._written, []
-        _start(written)
-        for one in written:
-            one.finish(wait=self._wait)
+        pending = self._pending
+        self._pending = []
+        _activate(pending)
+        for component in pending:
+            component.finish(wait=self._wait)
 
 
-def _start(components: list[ComponentOnHost]) -> None:
+def _activate(components: list[ComponentOnHost]) -> None:
     """Let systemd load the written units. Then reload, start or restart components as planned."""
-    changed = [one for one in components if one.steps]
+    changed = [component for component in components if component.steps]
     if not changed:
         return
     # Enable first: without --no-reload, systemd would reload once for each unit.
-    if enabled := [one.service for one in changed if one.has_step("enable")]:
-        _units.systemctl("enable", "--no-reload", *enabled)
-    states = {} if any(one.changes_units for one in changed) else _units.unit_states(one.service for one in changed)
-    if not states or any(state.reload_needed for state in states.values()):
+    to_enable = [component.service for component in changed if component.has_step("enable")]
+    if to_enable:
+        _units.systemctl("enable", "--no-reload", *to_enable)
+    if _needs_daemon_reload(changed):
         _units.systemctl("daemon-reload")
-    for one in changed:
-        if one.reloads:
-            _units.systemctl("reload", one.service)
-    if starting := [one for one in changed if one.has_step("start", "restart")]:
-        services = [one.service for one in starting]
-        _host.run(["systemctl", "reset-failed", *services], check=False)
-        for one in starting:
-            if reason := _plan.restart_reason(one.steps):
-                _units.write_to_journal(one.service, f"Restarting {one.service} ({reason})")
-            one.started_at = time.time()
-        # Do not block: systemd considers a member of a new etcd cluster started only when the cluster has quorum.
-        _units.systemctl("restart", "--no-block", *services)
+    for component in changed:
+        if component.reloads:
+            _units.systemctl("reload", component.service)
+    to_start = [component for component in changed if component.has_step("start", "restart")]
+    if to_start:
+        _start_together(to_start)
 
 
-def _file_diff(file: _model.File) -> dict[str, str]:
-    before = _files.read_file(file.path)
-    shown = "(secret)\n" if file.secret else file.content
-    return {
-        "before_header": file.path,
-        "after_header": file.path,
-        "before": ""
-        if before is None
-        else "(secret, other content)\n"
-        if file.secret
-        else before.decode("utf-8", "replace"),
-        "after": shown,
-    }
+def _needs_daemon_reload(components: list[ComponentOnHost]) -> bool:
+    if any(component.changes_units for component in components):
+        return True
+    states = _units.unit_states(component.service for component in components)
+    return not states or any(state.reload_needed for state in states.values())
+
+
+def _start_together(components: list[ComponentOnHost]) -> None:
+    services = [component.service for component in components]
+    _host.run(["systemctl", "reset-failed", *services], check=False)
+    for component in components:
+        reason = _plan.restart_reason(component.steps)
+        if reason:
+            _units.write_to_journal(component.service, f"Restarting {component.service} ({reason})")
+        component.started_at = time.time()
+    # Do not block: systemd considers a member of a new etcd cluster started only when the cluster has quorum.
+    _units.systemctl("restart", "--no-block", *services)
+
+
+def _build_file_diff(file: _model.File) -> dict[str, str]:
+    old_content = _files.read_file(file.path)
+    if old_content is None:
+        before = ""
+    elif file.secret:
+        before = "(secret, other content)\n"
+    else:
+        before = old_content.decode("utf-8", "replace")
+    after = "(secret)\n" if file.secret else file.content
+    return {"before_header": file.path, "after_header": file.path, "before": before, "after": after}

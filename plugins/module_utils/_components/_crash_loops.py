@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: tells a unit in a crash loop from one that runs. Such a unit is active for a moment after each start."""
+"""Private to quorate.kubernetes: tells a unit in a crash loop from one that runs.
+
+Such a unit is active for a moment after each start.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ STABLE_SECONDS = 5.0
 
 
 def read_states(units: Iterable[str]) -> dict[str, _units.UnitState]:
-    """The states of units, where those in a crash loop have the state C(auto-restart) and no process."""
+    """Read the states of units. Those in a crash loop get the state C(auto-restart) and no process."""
     states = _units.unit_states(units)
     for unit, state in states.items():
         if _is_in_crash_loop(state):
@@ -29,7 +32,11 @@ def read_states(units: Iterable[str]) -> dict[str, _units.UnitState]:
 
 
 def _is_in_crash_loop(state: _units.UnitState) -> bool:
-    """systemd keeps the number of restarts after a unit has recovered, so a young process is watched until it exits or is stable."""
+    """Whether a unit keeps exiting.
+
+    systemd keeps the number of restarts after a unit has recovered, so a young process is watched until it exits or is
+    stable.
+    """
     if state.restarts < MIN_RESTARTS or state.active not in ("active", "activating"):
         return False
     if not state.pid:

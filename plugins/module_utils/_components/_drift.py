@@ -1,10 +1,12 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds effects of a running component that something else has undone. Starting it again restores them.
+"""Private to quorate.kubernetes: finds drift, the effects of a running component that something else has undone.
 
-Some differences survive a start, such as a value that the kernel prints in another way. The record of the component lists those as C(settled).
-Others need no start, and are B(repaired) while the component runs.
+An example is a kernel setting. Starting the component again restores them.
+
+Some differences survive a start, such as a value that the kernel prints in another way. The record of the component
+lists those as C(settled). Others need no start, and are B(repaired) while the component runs.
 """
 
 from __future__ import annotations
@@ -28,44 +30,51 @@ OF_KUBE_PROXY = "net.netfilter.nf_conntrack_"
 
 
 def of(name: str, record: Mapping[str, Any], *, pid: int = 0) -> list[str]:
-    """What a component that runs has lost, a sentence each."""
+    """Return the drift of a running component, a sentence for each lost effect."""
     if name == _flanneld.COMPONENT:
         return _flanneld.losses(pid)
-    return [one for one in differences(name, record.get("files", [])) if one not in record.get("settled", [])]
+    current = differences(name, record.get("files", []))
+    return [difference for difference in current if difference not in record.get("settled", [])]
 
 
 def differences(name: str, files: Sequence[str]) -> list[str]:
-    """How the host differs from what a start of the component sets up."""
-    if table := _component_table.tables().get(name):
-        return _table(table)
-    return list(CHECKS[name](files)) if name in CHECKS else []
+    """Describe how the host differs from what a start of the component with these files sets up."""
+    table = _component_table.tables().get(name)
+    if table:
+        return _check_nftables_table(table)
+    if name in CHECKS:
+        return list(CHECKS[name](files))
+    return []
 
 
 def settled(name: str, files: Sequence[str]) -> list[str]:
-    """The differences right after a start, which another one would not change."""
-    if name in ("kube-proxy", *_component_table.tables()):
+    """Return the differences right after a start, which another start would not change."""
+    if name == "kube-proxy" or name in _component_table.tables():
         return []
-    return [one for one in differences(name, files) if not one.startswith(f"{FORWARDING} ")]
+    return [difference for difference in differences(name, files) if not difference.startswith(f"{FORWARDING} ")]
 
 
 def repairs(name: str, *, pid: int) -> list[str]:
-    """What is repaired while a component runs, a sentence each."""
+    """Describe what can be repaired while a component runs, a sentence each."""
     return _flanneld.repairs(pid) if name == _flanneld.COMPONENT else []
 
 
 def repair(name: str) -> None:
-    """Also after each start, which may have changed what the running pods should have."""
+    """Make the repairs of a component.
+
+    This also follows each start, which may have changed what the running pods should have.
+    """
     if name == _flanneld.COMPONENT:
-        _flanneld.repair(_pid(name))
+        _flanneld.repair(_read_main_pid(name))
 
 
 def prepare_start(name: str) -> None:
     """Remove what a component would take over at its start, although it differs from its settings."""
     if name == _flanneld.COMPONENT:
-        _flanneld.prepare_start(_pid(name))
+        _flanneld.prepare_start(_read_main_pid(name))
 
 
-def _pid(name: str) -> int:
+def _read_main_pid(name: str) -> int:
     return _units.unit_states([f"{name}.service"])[f"{name}.service"].pid
 
 
@@ -76,7 +85,7 @@ def remove_effects(name: str) -> None:
         _host.run(["nft", f"add table {table}; delete table {table}"])
 
 
-def _table(table: str) -> list[str]:
+def _check_nftables_table(table: str) -> list[str]:
     def exists() -> bool:
         return f"table {table}" in _host.run(["nft", "list", "tables"], timeout=10).out.splitlines()
 
@@ -87,84 +96,113 @@ def _table(table: str) -> list[str]:
         return []
 
 
-def _lines(files: Sequence[str], folder: str) -> list[str]:
-    texts = [
-        (_files.read_file(path) or b"").decode("utf-8", "replace") for path in files if os.path.dirname(path) == folder
-    ]
-    return [
-        line.strip() for text in texts for line in text.splitlines() if line.strip() and line.strip()[0] not in "#;"
-    ]
+def _read_lines(files: Sequence[str], directory: str) -> list[str]:
+    """Read those of the files that are in a directory, without comments and empty lines."""
+    lines = []
+    for path in files:
+        if os.path.dirname(path) == directory:
+            lines += [line.strip() for line in _read_text(path).splitlines()]
+    return [line for line in lines if line and not line.startswith(("#", ";"))]
+
+
+def _read_text(path: str) -> str:
+    return (_files.read_file(path) or b"").decode("utf-8", "replace")
 
 
 def kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[str]:
-    """Settings in the format of sysctl.d that the kernel has with another value. Those that cannot be set here are left out."""
+    """Describe each line of sysctl.d whose value the kernel lacks. Settings that cannot be set here are left out."""
     for line in lines:
-        name, _equals, wanted = (" ".join(part.split()) for part in line.lstrip("-").partition("="))
-        # If the first separator is a dot, a slash stands for a dot in the name of an interface.
-        path = f"{root}/{name.translate(str.maketrans('./', '/.')) if re.match(r'[^./]*[.]', name) else name}"
+        name, _equals, wanted = line.lstrip("-").partition("=")
+        name = _normalize_spaces(name)
+        wanted = _normalize_spaces(wanted)
+        path = f"{root}/{_to_sysctl_path(name)}"
         if name.startswith(OF_KUBE_PROXY) or not os.path.isfile(path) or not os.access(path, os.R_OK | os.W_OK):
             continue
         try:
-            found = " ".join((_files.read_file(path) or b"").decode("utf-8", "replace").split())
+            actual = _normalize_spaces(_read_text(path))
         except _host.HostError:
             continue
-        if found != wanted:
-            yield f"{name} is {found} instead of {wanted}"
+        if actual != wanted:
+            yield f"{name} is {actual} instead of {wanted}"
 
 
-def _modules(files: Sequence[str]) -> Iterator[str]:
-    yield from (
-        f"the kernel module {name} is not loaded" for name in _system.unloaded(_lines(files, "/etc/modules-load.d"))
-    )
+def _normalize_spaces(text: str) -> str:
+    return " ".join(text.split())
 
 
-def _swap(_files_of_component: Sequence[str]) -> Iterator[str]:
+def _to_sysctl_path(name: str) -> str:
+    # If the first separator is a dot, a slash stands for a dot in the name of an interface.
+    if re.match(r"[^./]*[.]", name):
+        return name.translate(str.maketrans("./", "/."))
+    return name
+
+
+def _check_sysctls(files: Sequence[str]) -> Iterator[str]:
+    return kernel_settings(_read_lines(files, "/etc/sysctl.d"))
+
+
+def _check_proxy_rules(files: Sequence[str]) -> Iterator[str]:
+    yield from _rules.of_proxy(_read_lines(files, "/etc/kubernetes/kube-proxy"))
+
+
+def _check_modules(files: Sequence[str]) -> Iterator[str]:
+    wanted = _read_lines(files, "/etc/modules-load.d")
+    for name in _system.unloaded(wanted):
+        yield f"the kernel module {name} is not loaded"
+
+
+def _check_swap(_files_of_component: Sequence[str]) -> Iterator[str]:
     if len((_files.read_file("/proc/swaps") or b"").splitlines()) > 1:
         yield "swap is on"
 
 
-def _images(files: Sequence[str]) -> Iterator[str]:
-    """Images that the unit has imported, and that the runtime no longer has. A node without a registry cannot pull them."""
-    commands = [
-        line.partition("=")[2].split() for line in _lines(files, "/etc/systemd/system") if line.startswith("ExecStart=")
-    ]
-    if not commands or len(commands[0]) < 4:
+def _check_images(files: Sequence[str]) -> Iterator[str]:
+    """Describe the imported images that the runtime no longer has. A node without a registry cannot pull them."""
+    unit_lines = _read_lines(files, "/etc/systemd/system")
+    import_commands = [line.partition("=")[2].split() for line in unit_lines if line.startswith("ExecStart=")]
+    if not import_commands or len(import_commands[0]) < 4:
         return
-    listing = ["list", "--quiet"] if commands[0][0].endswith("/ctr") else ["--format", "{{.Repository}}:{{.Tag}}"]
+    # Both ctr and docker take one option with a value first.
+    client = import_commands[0][:3]
+    list_options = ["list", "--quiet"] if client[0].endswith("/ctr") else ["--format", "{{.Repository}}:{{.Tag}}"]
     try:
-        # Both programs take one option with a value first.
-        present = set(map(_as_in_docker, _host.run([*commands[0][:3], "images", *listing], timeout=5).out.split()))
+        listing = _host.run([*client, "images", *list_options], timeout=5).out
     except _host.HostError:
         return
-    yield from (
-        f"the image {name} is missing"
-        for command in commands
-        for name in image_names(command[-1])
-        if _as_in_docker(name) not in present
-    )
+    present = {_strip_docker_hub(name) for name in listing.split()}
+    for command in import_commands:
+        archive = command[-1]
+        for name in image_names(archive):
+            if _strip_docker_hub(name) not in present:
+                yield f"the image {name} is missing"
 
 
-def _as_in_docker(image: str) -> str:
+def _strip_docker_hub(image: str) -> str:
     return re.sub(r"^docker\.io/(library/)?", "", image)
 
 
 def image_names(archive: str) -> list[str]:
-    """The names of the images in an archive. Short names are left out, because each runtime completes them in its own way."""
+    """Read the names of the images in an archive.
+
+    Short names are left out, because each runtime completes them in its own way.
+    """
     try:
         with tarfile.open(archive, "r:") as content:
             manifest = content.extractfile("manifest.json")
-            names = [
-                str(name) for image in (json.load(manifest) if manifest else []) for name in image.get("RepoTags") or []
-            ]
+            images = json.load(manifest) if manifest else []
     except (OSError, KeyError, ValueError, tarfile.TarError):
         return []
+    names = []
+    for image in images:
+        names += [str(name) for name in image.get("RepoTags") or []]
     return [name for name in names if re.match(r"[^/]+\.[^/]+/", name)]
 
 
 CHECKS: Mapping[str, Callable[[Sequence[str]], Iterator[str]]] = {
-    "container-images": _images,
-    "kube-proxy": lambda files: iter(_rules.of_proxy(_lines(files, "/etc/kubernetes/kube-proxy"))),
-    "kubernetes-swap-off": _swap,
-    "systemd-modules-load": _modules,
-    "systemd-sysctl": lambda files: kernel_settings(_lines(files, "/etc/sysctl.d")),
+    "container-images": _check_images,
+    "kube-proxy": _check_proxy_rules,
+    "kubernetes-swap-off": _check_swap,
+    "systemd-modules-load": _check_modules,
+    "systemd-sysctl": _check_sysctls,
 }
+"""The check of each component that can drift. It gets the paths of the component's files."""

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: keeps a unit file of an earlier release that differs only by its start limit.
 
-A drop-in turns the limit off. Removing its lines too would restart every component, and a load balancer would drop its connections.
-So these lines stay until the unit changes for another reason.
+A drop-in turns the limit off. Removing its lines too would restart every component, and a load balancer would drop its
+connections. So these lines stay until the unit changes for another reason.
 """
 
 from __future__ import annotations
@@ -35,7 +35,10 @@ START_LIMITS = (
 def keep_installed_unit(
     component: _model.Component, files: Mapping[str, _host_observation.File | None]
 ) -> _model.Component:
-    """Return the component with the unit that its host has, if that only adds a start limit. Otherwise return it unchanged."""
+    """Return the component with the unit that its host has, if that only adds a start limit.
+
+    Otherwise return it unchanged.
+    """
     installed = files.get(component.unit_path)
     if not installed or component.protection_path not in component.paths():
         return component

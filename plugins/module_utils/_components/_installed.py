@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds all components of a host, and tells them from services of others that have the same names."""
+"""Private to quorate.kubernetes: tells the components of a host from foreign services with the same names."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Installed(NamedTuple):
-    """These sections of an observation."""
+    """The three sections of a host's observation that describe its services."""
 
     components: dict[str, Component]
     files: dict[str, File | None]
@@ -25,18 +25,25 @@ class Installed(NamedTuple):
 
 
 def observe(records: Mapping[str, Mapping[str, Any]], *, services: Iterable[str], digests: _files.Digests) -> Installed:
-    """The recorded components, and those of C(services) that run. One without a record is ours if it was started with a digest of its inputs."""
+    """Observe the recorded components, and those of C(services) that run.
+
+    A service without a record belongs to the collection if it was started with a digest of its inputs.
+    """
     unrecorded = _units.running_services([name for name in services if name not in records])
-    found = _observe.observe([*records, *unrecorded], records, digests)
-    unmanaged = [name for name in unrecorded if not found["components"][name]["unit"]["inputs"]]
-    return Installed(
-        {name: one for name, one in found["components"].items() if name not in unmanaged}, found["files"], unmanaged
-    )
+    observation = _observe.observe([*records, *unrecorded], records, digests)
+    components = observation["components"]
+    unmanaged = [name for name in unrecorded if not components[name]["unit"]["inputs"]]
+    managed = {name: component for name, component in components.items() if name not in unmanaged}
+    return Installed(managed, observation["files"], unmanaged)
 
 
 def with_stale_network(
     components: Mapping[str, Component], *, recorded: Iterable[str], reason: str
 ) -> dict[str, Component]:
-    """If the pods of a node need new addresses, kubelet and the components of the pod network have drifted."""
-    stale = {*_component_table.of_pod_network(), "kubelet"}.intersection(recorded) if reason else set()
-    return {name: {**one, "drift": [reason]} if name in stale else one for name, one in components.items()}
+    """Give kubelet and the pod network drift, if there is a reason why the pods of the node need new addresses."""
+    result = dict(components)
+    if reason:
+        affected = {*_component_table.of_pod_network(), "kubelet"}
+        for name in affected.intersection(recorded, components):
+            result[name] = {**components[name], "drift": [reason]}
+    return result

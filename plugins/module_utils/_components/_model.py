@@ -29,7 +29,10 @@ STOPPED = "stopped"
 ABSENT = "absent"
 
 CRASH_LOOP = "auto-restart"
-"""The state of a unit whose process exits soon after each start. Units have no start limit, so systemd never calls them failed."""
+"""The state of a unit whose process exits soon after each start.
+
+Units have no start limit, so systemd never calls them failed.
+"""
 
 
 class ComponentError(Exception):
@@ -152,12 +155,12 @@ class Component:
         return f"{UNIT_DIRECTORY}/{self.service}.d/00-protection.conf"
 
     def written(self) -> tuple[File, ...]:
-        """Files that the collection writes for the component, with its unit file."""
+        """Return the files that the collection writes for the component, with its unit file."""
         unit = (File(self.unit_path, self.unit, mode="0600"),) if self.unit else ()
         return (*self.files, *unit)
 
     def paths(self) -> tuple[str, ...]:
-        """All files on which the plan of the component depends."""
+        """Return the paths of all files on which the plan of the component depends."""
         return (*(file.path for file in self.written()), *self.watch, *self.obsolete, self.inputs_path)
 
 
@@ -173,7 +176,8 @@ class Unit:
         inputs: digest of the inputs that the process was started with; empty if unknown.
         started: when it was started, in seconds since the epoch; 0 if it is not running.
         program: path of the program that its main process runs; empty without a process.
-        process: whether it has a process. A oneshot unit that has finished is active without one, so no restart interrupts it.
+        process: whether it has a process. A oneshot unit that has finished is active without one, so no restart
+            interrupts it.
     """
 
     active: str = "inactive"
@@ -224,126 +228,150 @@ class Facts:
 def parse(value: Mapping[str, Any]) -> Component:
     """Parse and check a component from the option of the module."""
     name = value["name"]
-    files = []
-    for entry in value.get("files") or []:
-        content, secret = entry.get("content"), entry.get("secret")
-        if (content is None) == (secret is None):
-            raise ComponentError(f"The file {entry['path']} of component {name} needs either 'content' or 'secret'.")
-        files.append(
-            File(
-                path=entry["path"],
-                content=str(content if content is not None else secret),
-                mode=entry.get("mode") or "0644",
-                owner=entry.get("owner") or "root",
-                group=entry.get("group") or entry.get("owner") or "root",
-                secret=secret is not None,
-                restart=entry.get("restart") is not False and not entry.get("reload"),
-                reload=bool(entry.get("reload")),
-            )
-        )
-    directories = [
-        Directory(
-            path=entry["path"],
-            mode=entry.get("mode") or "0755",
-            owner=entry.get("owner") or "root",
-            group=entry.get("group") or entry.get("owner") or "root",
-        )
-        for entry in value.get("directories") or []
-    ]
-    ready = {key: setting for key, setting in (value.get("ready") or {}).items() if setting is not None}
-    # Variables from the command line are strings.
-    numbers = {
-        key: kind(ready[key]) for key, kind in (("timeout", float), ("port", int), ("status", int)) if key in ready
-    }
     component = Component(
         name=name,
         unit=value.get("unit") or "",
         user=value.get("user") or "",
-        directories=tuple(directories),
-        files=tuple(files),
+        files=tuple(_parse_file(entry, name) for entry in value.get("files") or ()),
+        directories=tuple(_parse_directory(entry) for entry in value.get("directories") or ()),
         watch=tuple(value.get("watch") or ()),
         obsolete=tuple(value.get("obsolete") or ()),
-        ready=Ready(**{**ready, **numbers, "paths": tuple(ready.get("paths", ()))}),
+        ready=_parse_readiness_checks(value.get("ready") or {}),
         state=value.get("state") or STARTED,
         stop_timeout=float(value.get("stop_timeout") or 0),
     )
-    _check(component)
+    _validate(component)
     return component
 
 
-def _check(component: Component) -> None:
+def _parse_file(entry: Mapping[str, Any], component_name: str) -> File:
+    content = entry.get("content")
+    secret = entry.get("secret")
+    if (content is None) == (secret is None):
+        raise ComponentError(
+            f"The file {entry['path']} of component {component_name} needs either 'content' or 'secret'."
+        )
+    owner = entry.get("owner") or "root"
+    return File(
+        path=entry["path"],
+        content=str(content if content is not None else secret),
+        mode=entry.get("mode") or "0644",
+        owner=owner,
+        group=entry.get("group") or owner,
+        secret=secret is not None,
+        restart=entry.get("restart") is not False and not entry.get("reload"),
+        reload=bool(entry.get("reload")),
+    )
+
+
+def _parse_directory(entry: Mapping[str, Any]) -> Directory:
+    path = entry["path"]
+    owner = entry.get("owner") or "root"
+    return Directory(path=path, mode=entry.get("mode") or "0755", owner=owner, group=entry.get("group") or owner)
+
+
+def _parse_readiness_checks(entry: Mapping[str, Any]) -> Ready:
+    checks = {key: value for key, value in entry.items() if value is not None}
+    # Variables from the command line are strings.
+    for key, convert in (("timeout", float), ("port", int), ("status", int)):
+        if key in checks:
+            checks[key] = convert(checks[key])
+    checks["paths"] = tuple(checks.get("paths", ()))
+    return Ready(**checks)
+
+
+def _validate(component: Component) -> None:
     if not component.name or "/" in component.name or component.name.endswith(".service"):
         raise ComponentError(f"'{component.name}' is no component name: it is the name of a unit without '.service'.")
-    paths = [file.path for file in component.written()]
-    for path in [
-        *paths,
-        *component.watch,
-        *component.obsolete,
-        *(directory.path for directory in component.directories),
-    ]:
+    file_paths = [file.path for file in component.written()]
+    directory_paths = [directory.path for directory in component.directories]
+    for path in [*file_paths, *component.watch, *component.obsolete, *directory_paths]:
         if not path.startswith("/") or "/../" in path + "/":
             raise ComponentError(f"The path '{path}' of component {component.name} is not absolute.")
-    modes = [(file.path, file.mode) for file in component.files] + [
-        (directory.path, directory.mode) for directory in component.directories
-    ]
+    modes = [(file.path, file.mode) for file in component.files]
+    modes += [(directory.path, directory.mode) for directory in component.directories]
     for path, mode in modes:
         if not re.fullmatch(r"[0-7]{4}", str(mode)):
             raise ComponentError(f"The mode '{mode}' of {path} is not four octal digits in quotes, such as '0644'.")
-    if len(set(paths)) != len(paths):
-        raise ComponentError(f"Component {component.name} names a file twice: {', '.join(sorted(paths))}.")
+    if len(set(file_paths)) != len(file_paths):
+        raise ComponentError(f"Component {component.name} names a file twice: {', '.join(sorted(file_paths))}.")
 
 
 def secret_words(components: Iterable[Component]) -> set[str]:
-    """Words of secret files that must be masked in errors: a program that fails may print a part of its configuration."""
-    contents = [file.content for component in components for file in component.files if file.secret]
-    return {word for content in contents for word in re.split(r"[\s\"',=]+", content) if len(word) >= MIN_SECRET_LENGTH}
+    """Return the words of secret files, to mask them in errors. A binary that fails may print its configuration."""
+    words = []
+    for component in components:
+        for file in component.files:
+            if file.secret:
+                words += re.split(r"[\s\"',=]+", file.content)
+    return {word for word in words if len(word) >= MIN_SECRET_LENGTH}
 
 
 def inputs_digest(component: Component, files: Mapping[str, Mapping[str, Any] | None]) -> str:
-    """Digest of all files that the component reads at its start."""
+    """Compute the digest of all files that the component reads at its start."""
     parts = [f"{file.path} {file.digest}" for file in component.written() if file.restart]
-    parts += [f"{path} {(files.get(path) or {}).get('digest', '')}" for path in component.watch]
-    return _digest(parts)
+    for path in component.watch:
+        observed = files.get(path) or {}
+        parts.append(f"{path} {observed.get('digest', '')}")
+    return _hash_sorted(parts)
 
 
 def reload_digest(component: Component) -> str:
-    """Digest of all files that the component reads when it is reloaded; empty if there are none."""
+    """Compute the digest of all files that the component reads when it is reloaded; empty if there are none."""
     parts = [f"{file.path} {file.digest}" for file in component.written() if file.reload]
-    return _digest(parts) if parts else ""
+    return _hash_sorted(parts) if parts else ""
 
 
-def _digest(parts: Iterable[str]) -> str:
+def _hash_sorted(parts: Iterable[str]) -> str:
     return hashlib.sha256("\n".join(sorted(parts)).encode()).hexdigest()
 
 
 def inputs_file(component: Component, digest: str) -> File:
-    """Drop-in of the unit that passes the digest of the inputs to the process."""
+    """Build the drop-in of the unit that passes the digest of the inputs to the process."""
     return File(component.inputs_path, f"[Service]\nEnvironment={INPUTS_VARIABLE}={digest}\n", mode="0600")
 
 
-def deviations(found: _host_observation.Component, observation: _host_observation.Observation) -> tuple[str, ...]:
-    """The program is compared here, because a run may install it again after it has observed the process. A preview has it among the files."""
-    running, program = found.get("program_digest"), found.get("unit", {}).get("program", "")
-    file = (observation.get("files") or {}).get(program)
-    installed = (file["digest"] if file else (observation.get("artifacts") or {}).get(program, "")).partition(" ")[0]
-    replaced = [f"it runs another program than {program}"] if running and installed not in ("", running) else []
-    return (*replaced, *found.get("deviations", ()))
+def deviations(observed: _host_observation.Component, observation: _host_observation.Observation) -> tuple[str, ...]:
+    """Describe how the process of a component differs from what a start would give it.
+
+    The binary is compared here, because a run may install it again after it has observed the process.
+    """
+    running_digest = observed.get("program_digest")
+    binary = observed.get("unit", {}).get("program", "")
+    installed_digest = _get_binary_digest(binary, observation)
+    reasons = list(observed.get("deviations", ()))
+    if running_digest and installed_digest not in ("", running_digest):
+        reasons.insert(0, f"it runs another program than {binary}")
+    return tuple(reasons)
+
+
+def _get_binary_digest(path: str, observation: _host_observation.Observation) -> str:
+    files = observation.get("files") or {}
+    artifacts = observation.get("artifacts") or {}
+    # A preview has the binary that it would install among the files.
+    file = files.get(path)
+    state = file["digest"] if file else artifacts.get(path, "")
+    return state.partition(" ")[0]
 
 
 def facts_from_observation(component: Component, observation: _host_observation.Observation) -> Facts:
-    """Facts about a component from an observation. What is not in the observation counts as absent, so that no step is missed."""
-    found, files = (observation.get("components") or {}).get(component.name), observation.get("files") or {}
-    if not found:
+    """Extract the facts about a component from the observation of its host.
+
+    What is not in the observation counts as absent, so that no step is missed.
+    """
+    observed = (observation.get("components") or {}).get(component.name)
+    files = observation.get("files") or {}
+    if not observed:
         return Facts(unit=Unit(), files=files, directories={}, user=False)
     return Facts(
-        unit=Unit(**found.get("unit", {})),
+        unit=Unit(**observed.get("unit", {})),
         files=files,
-        directories=found.get("directories", {}),
-        user=found.get("users", {}).get(component.user, False),
-        recorded=tuple(found.get("recorded", ())),
-        replaced=found.get("replaced", ""),
-        reloaded=found.get("reloaded", ""),
-        drift=tuple(found.get("drift", ())),
-        repairs=tuple(found.get("repairs", ())),
-        deviations=deviations(found, observation),
+        directories=observed.get("directories", {}),
+        user=observed.get("users", {}).get(component.user, False),
+        recorded=tuple(observed.get("recorded", ())),
+        replaced=observed.get("replaced", ""),
+        reloaded=observed.get("reloaded", ""),
+        drift=tuple(observed.get("drift", ())),
+        repairs=tuple(observed.get("repairs", ())),
+        deviations=deviations(observed, observation),
     )

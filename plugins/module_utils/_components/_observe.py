@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: observes components on a host: their records, units and files, and whether they are ready."""
+"""Private to quorate.kubernetes: observes the records, units, files and readiness of components on a host."""
 
 from __future__ import annotations
 
@@ -41,7 +41,10 @@ KEY_NAMES = {
     "/etc/kubernetes/kube-apiserver/encryption.yaml": r"""(?m)^[ -]*name: ['"]?(.+?)['"]?$""",
     "/etc/kubernetes/load-balancer/haproxy.cfg": r"\b[0-9a-f]{64}\b",
 }
-"""How files name their keys and CA bundles. The digest of these files does not show that, because it also depends on variables."""
+"""How files name their keys and CA bundles.
+
+The digest of these files does not show that, because it also depends on variables.
+"""
 
 
 def record_path(name: str) -> str:
@@ -49,20 +52,26 @@ def record_path(name: str) -> str:
 
 
 def read_records() -> dict[str, dict[str, Any]]:
-    """Records of all components of this host, by name."""
+    """Read the records of all components of this host, by name."""
     try:
         names = sorted(os.path.splitext(entry)[0] for entry in os.listdir(RECORDS) if entry.endswith(".json"))
     except FileNotFoundError:
         return {}
-    return {name: record for name in names if isinstance(record := _files.read_json(record_path(name)), dict)}
+    records = {}
+    for name in names:
+        record = _files.read_json(record_path(name))
+        if isinstance(record, dict):
+            records[name] = record
+    return records
 
 
 def record_of(component: _model.Component) -> dict[str, Any]:
-    """The record of a component, with which it can be observed and removed without its definition."""
+    """Build the record of a component, with which it can be observed and removed without its definition."""
+    files = component.written()
     return {
-        "files": [*(file.path for file in component.written()), component.inputs_path],
+        "files": [file.path for file in files] + [component.inputs_path],
         # Other tasks may write the files that are no inputs.
-        "digests": {file.path: file.digest for file in component.written() if file.restart or file.reload},
+        "digests": {file.path: file.digest for file in files if file.restart or file.reload},
         "watch": list(component.watch),
         "directories": [directory.path for directory in component.directories],
         "users": [component.user] if component.user else [],
@@ -72,13 +81,16 @@ def record_of(component: _model.Component) -> dict[str, Any]:
 
 
 def ready_of(record: Mapping[str, Any]) -> _model.Ready | None:
-    """Readiness checks from the record of a component; None if it has none."""
-    known = record.get("ready")
-    return _model.Ready(**{**known, "paths": tuple(known["paths"])}) if known else None
+    """Return the readiness checks in the record of a component, or None if it has none."""
+    if not record.get("ready"):
+        return None
+    checks = dict(record["ready"])
+    checks["paths"] = tuple(checks["paths"])
+    return _model.Ready(**checks)
 
 
 def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], digests: _files.Digests) -> Observation:
-    """The sections C(files) and C(components) of an observation, for the named components. Their records say what to look at."""
+    """Return the sections C(files) and C(components) of an observation. The records say what to look at."""
     names = list(names)
     states = _crash_loops.read_states(f"{name}.service" for name in names)
     files: dict[str, Any] = {}
@@ -87,90 +99,105 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
         record = records.get(name, {})
         inputs_path = _model.Component(name=name).inputs_path
         for path in (*record.get("files", []), inputs_path):
-            files[path] = _file_facts(path, digests)
+            files[path] = _observe_file(path, digests)
         for path in record.get("watch", []):
             # For a symbolic link the content of its target matters.
-            files.setdefault(path, _file_facts(os.path.realpath(path), digests))
-        state = states[f"{name}.service"]
-        is_at_work = record and state.active == "active"
-        unit: Any = dataclasses.asdict(_unit(state, files[inputs_path], inputs_path))
-        components[name] = {
-            "unit": unit,
-            "directories": {path: _files.directory_state(path) for path in record.get("directories", [])},
-            "users": {user: _users.user_exists(user) for user in record.get("users", [])},
-            "recorded": list(record.get("files", [])),
-            "replaced": record.get("replaced", ""),
-            "reloaded": record.get("reloaded", ""),
-            "named_keys": named_keys(record.get("files", [])),
-            "altered": [
-                path
-                for path in record.get("files", [])
-                if _is_altered(files[path], record.get("digests", {}).get(path))
-            ],
-            "drift": _drift.of(name, record, pid=state.pid) if is_at_work else [],
-            "repairs": _drift.repairs(name, pid=state.pid) if is_at_work else [],
-        }
-        if record and unit["active"] == "active" and (pid := states[f"{name}.service"].pid):
-            components[name]["program_digest"] = _overrides.program_digest(pid)
-            components[name]["deviations"] = _deviations(name, pid, components[name])
+            files.setdefault(path, _observe_file(os.path.realpath(path), digests))
+        components[name] = _observe_component(name, record, state=states[f"{name}.service"], files=files)
     return {"files": files, "components": components}
 
 
-def _deviations(name: str, pid: int, found: Component) -> list[str]:
-    """A process cannot be held against files that somebody has altered."""
-    if any(path.startswith(_model.UNIT_DIRECTORY) for path in found["altered"]):
+def _observe_component(
+    name: str, record: Mapping[str, Any], *, state: _units.UnitState, files: Mapping[str, Any]
+) -> Component:
+    inputs_path = _model.Component(name=name).inputs_path
+    recorded_paths = list(record.get("files", []))
+    recorded_digests = record.get("digests", {})
+    unit: Any = dataclasses.asdict(_inspect_unit(state, files[inputs_path], inputs_path))
+    component: Component = {
+        "unit": unit,
+        "directories": {path: _files.directory_state(path) for path in record.get("directories", [])},
+        "users": {user: _users.user_exists(user) for user in record.get("users", [])},
+        "recorded": recorded_paths,
+        "replaced": record.get("replaced", ""),
+        "reloaded": record.get("reloaded", ""),
+        "named_keys": named_keys(recorded_paths),
+        "altered": [path for path in recorded_paths if _is_altered(files[path], recorded_digests.get(path))],
+        "drift": [],
+        "repairs": [],
+    }
+    if record and state.active == "active":
+        component["drift"] = _drift.of(name, record, pid=state.pid)
+        component["repairs"] = _drift.repairs(name, pid=state.pid)
+        if state.pid:
+            component["program_digest"] = _overrides.program_digest(state.pid)
+            component["deviations"] = _find_deviations(name, state.pid, component)
+    return component
+
+
+def _find_deviations(name: str, pid: int, component: Component) -> list[str]:
+    # A process cannot be compared with a unit that somebody has altered.
+    if any(path.startswith(_model.UNIT_DIRECTORY) for path in component["altered"]):
         return []
-    return _overrides.deviations(name, pid, _overrides.own_texts(name, found["recorded"]))
+    return _overrides.deviations(name, pid, _overrides.own_texts(name, component["recorded"]))
 
 
-def _is_altered(found: Mapping[str, Any] | None, digest: str | None) -> bool:
-    return found is None or digest not in (None, found["digest"])
+def _is_altered(file: Mapping[str, Any] | None, recorded_digest: str | None) -> bool:
+    return file is None or recorded_digest not in (None, file["digest"])
 
 
 def named_keys(paths: Iterable[str]) -> list[str]:
-    """The names of the keys and the digests of the CA bundles in the files of a component, in their order. They are no secrets."""
-    texts = {path: (_files.read_file(path) or b"").decode("utf-8", "replace") for path in paths if path in KEY_NAMES}
-    return list(dict.fromkeys(name for path, text in texts.items() for name in re.findall(KEY_NAMES[path], text)))
+    """Read the names of keys and the digests of CA bundles from these files, in order. They are no secrets."""
+    names = []
+    for path in paths:
+        if path in KEY_NAMES:
+            names += re.findall(KEY_NAMES[path], _read_text(path))
+    return list(dict.fromkeys(names))
+
+
+def _read_text(path: str) -> str:
+    return (_files.read_file(path) or b"").decode("utf-8", "replace")
 
 
 def facts_of(component: _model.Component, digests: _files.Digests) -> _model.Facts:
-    """Facts about one component. They cover the files of its current definition and those of its record."""
+    """Gather the facts about one component. They cover the files of its definition and those of its record."""
     record = _files.read_json(record_path(component.name)) or {}
-    wanted = record_of(component)
-    together = {
-        key: list(dict.fromkeys([*record.get(key, []), *wanted[key]]))
-        for key in ("files", "watch", "directories", "users")
-    }
-    together["files"] += component.obsolete
-    together.update({key: record.get(key, "") for key in ("replaced", "reloaded")}, settled=record.get("settled", []))
-    observation = observe(
-        [component.name], {component.name: {**together, "digests": record.get("digests", {})}}, digests
-    )
-    if observation["components"][component.name].get("program_digest"):
+    new_record = record_of(component)
+    merged_record = dict(record)
+    for key in ("files", "watch", "directories", "users"):
+        merged_record[key] = list(dict.fromkeys([*record.get(key, []), *new_record[key]]))
+    merged_record["files"] += component.obsolete
+
+    observation = observe([component.name], {component.name: merged_record}, digests)
+    observed = observation["components"][component.name]
+    if observed.get("program_digest"):
         observation["artifacts"] = _artifacts_observe.observe_artifacts()
-    observation["components"][component.name]["recorded"] = record.get("files", [])
-    unit_text = (_files.read_file(component.unit_path) or b"").decode("utf-8", "replace")
-    return dataclasses.replace(_model.facts_from_observation(component, observation), unit_text=unit_text)
+    observed["recorded"] = record.get("files", [])
+    facts = _model.facts_from_observation(component, observation)
+    return dataclasses.replace(facts, unit_text=_read_text(component.unit_path))
 
 
-def _file_facts(path: str, digests: _files.Digests) -> dict[str, Any] | None:
+def _observe_file(path: str, digests: _files.Digests) -> dict[str, Any] | None:
     state = _files.file_state(path, digests)
     return None if state is None else dataclasses.asdict(state)
 
 
 def unit_of(component: _model.Component, digests: _files.Digests) -> _model.Unit:
-    """Only the unit of a component. That is cheap enough for a poll."""
+    """Observe only the unit of a component. That is cheap enough for a poll."""
     state = _units.unit_states([component.service])[component.service]
-    return _unit(state, _file_facts(component.inputs_path, digests), component.inputs_path)
+    return _inspect_unit(state, _observe_file(component.inputs_path, digests), component.inputs_path)
 
 
-def _unit(state: _units.UnitState, inputs: Mapping[str, Any] | None, inputs_path: str) -> _model.Unit:
-    running_inputs, started = "", 0.0
+def _inspect_unit(state: _units.UnitState, inputs: Mapping[str, Any] | None, inputs_path: str) -> _model.Unit:
+    """Add to systemd's state of a unit when it was started, and with which inputs."""
+    running_inputs = ""
+    started = 0.0
     if state.pid:
         running_inputs = _processes.environment(state.pid).get(_model.INPUTS_VARIABLE, "")
         started = _processes.started(state.pid) or 0.0
     elif state.active == "active":
-        # A oneshot unit that ended successfully has no process. If the drop-in is older than its start, it has the inputs of that start.
+        # A oneshot unit that ended successfully has no process.
+        # If the drop-in is older than its start, it has the inputs of that start.
         started = state.activated
         if inputs and inputs["changed"] < started:
             running_inputs = (_files.read_file(inputs_path) or b"").decode().strip().rpartition("=")[2]
@@ -187,7 +214,7 @@ def _unit(state: _units.UnitState, inputs: Mapping[str, Any] | None, inputs_path
 
 
 def why_not_ready(ready: _model.Ready, *, since: float = 0) -> str:
-    """Why a component is not ready; empty if it is.
+    """Run the readiness checks of a component. Return why it is not ready, or an empty string if it is.
 
     Args:
         ready: its readiness checks.
@@ -196,27 +223,30 @@ def why_not_ready(ready: _model.Ready, *, since: float = 0) -> str:
     for path in ready.paths:
         if not os.path.exists(path):
             return f"{path} is not there"
-    if ready.port and not _accepts(ready.port):
+    if ready.port and not _is_listening(ready.port):
         return f"nothing listens on port {ready.port}"
     try:
-        return _url_problem(ready) or _object_problem(ready, since)
+        return _check_url(ready) or _check_api_object(ready, since)
     except _host.HostError as error:
         return str(error).rstrip(".")
 
 
-def _url_problem(ready: _model.Ready) -> str:
+def _check_url(ready: _model.Ready) -> str:
     if not ready.url:
         return ""
-    answer = _answer(ready.url, ready)
+    answer = _request(ready.url, ready)
+    if answer.status == ready.status:
+        return ""
     # Kubernetes and etcd list all their checks, and mark those that fail.
-    body = "; ".join(line for line in answer.body.splitlines() if line.startswith("[-]")) or answer.body.strip()
-    return "" if answer.status == ready.status else f"{ready.url} answers {answer.status or 'nothing'}: {body[-400:]}"
+    failed_checks = [line for line in answer.body.splitlines() if line.startswith("[-]")]
+    details = "; ".join(failed_checks) or answer.body.strip()
+    return f"{ready.url} answers {answer.status or 'nothing'}: {details[-400:]}"
 
 
-def _object_problem(ready: _model.Ready, since: float) -> str:
+def _check_api_object(ready: _model.Ready, since: float) -> str:
     if not ready.object:
         return ""
-    answer = _answer(ready.object, ready)
+    answer = _request(ready.object, ready)
     if answer.status != 200:
         return f"{ready.object} answers {answer.status or 'nothing'}: {answer.body.strip()[-400:]}"
     return _readiness.condition_problem(
@@ -224,18 +254,19 @@ def _object_problem(ready: _model.Ready, since: float) -> str:
     )
 
 
-def _answer(url: str, ready: _model.Ready) -> _http.Answer:
+def _request(url: str, ready: _model.Ready) -> _http.Answer:
     context = _tls_context(ready.ca, ready.certificate, ready.key) if url.startswith("https:") else None
     return _http.http_request(url, context=context)
 
 
-@functools.lru_cache  # Not functools.cache: on Python 3.8 this module must load, so that the preflight can report the old version.
+# Not functools.cache: on Python 3.8 this module must load, so that the preflight can report the old version.
+@functools.lru_cache
 def _tls_context(ca: str, certificate: str, key: str) -> ssl.SSLContext:
-    """Cached, because creating a context takes longer than a request."""
+    """Return a TLS context. It is cached, because creating one takes longer than a request."""
     return _http.tls_context(ca=ca or None, certificate=certificate or None, key=key or None)
 
 
-def _accepts(port: int) -> bool:
+def _is_listening(port: int) -> bool:
     try:
         with socket.create_connection(("127.0.0.1", port), timeout=1):
             return True

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds out why the pods of a node are outdated, which only new pods cure.
 
-Each reason is read from what runs now, and completes "the pods still ...". It ends by itself when the pods are new, whoever has replaced them.
+Each reason is read from what runs now, and completes "the pods still ...". It ends by itself when the pods are new,
+whoever has replaced them.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ PACKAGES = ("containerd", "crio", "docker", "runc")
 
 
 def observe(versions: Mapping[str, str]) -> dict[str, list[str]]:
-    """The section C(outdated_pods) of an observation. C(versions) has the wanted version of each package."""
+    """Return the section C(outdated_pods) of an observation. C(versions) has the wanted version of each package."""
     pods: dict[str, set[str]] = {}
     for reason, pod in (*of_runtime(versions), *_flanneld.outdated_pods()):
         pods.setdefault(reason, set()).add(pod)
@@ -33,9 +34,10 @@ def observe(versions: Mapping[str, str]) -> dict[str, list[str]]:
 
 
 def of_runtime(versions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    """Reasons, each with NAMESPACE/NAME of a pod, or an empty text if its name is unknown.
+    """Yield the reasons that lie in the container runtime, each with NAMESPACE/NAME of its pod if that is known.
 
-    A pod keeps its shim, and containerd creates even the later containers of a pod with the OCI runtime of its first one.
+    A pod keeps its shim, and containerd creates even the later containers of a pod with the OCI runtime of its first
+    one.
     """
     installed = _artifacts_observe.record()
     digests = _files.Digests(_artifacts_observe.DIGESTS).load()
@@ -46,31 +48,40 @@ def of_runtime(versions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
             continue
         # A pod may end at any time.
         with contextlib.suppress(OSError, _host.HostError):
-            reasons = [
-                _other_version(path, versions) for path in (shim, _oci_runtime(pid, installed)) if path in installed
-            ]
+            binaries = (shim, _find_oci_runtime(pid, installed))
+            reasons = [_check_version(path, versions) for path in binaries if path in installed]
             # A shim is right if only its file was altered.
             is_replaced = not any(reasons) and _processes.is_replaced(pid, digests)
             if is_replaced and not _artifacts_observe.was_installed_with(shim, digests.of(f"/proc/{pid}/exe")):
                 reasons = [f"use a {os.path.basename(shim)} that was replaced since"]
-            yield from ((reason, _pod(pid)) for reason in reasons if reason)
+            for reason in filter(None, reasons):
+                yield reason, _read_pod_name(pid)
 
 
-def _other_version(program: str, versions: Mapping[str, str]) -> str:
-    package, version = program.split("/")[-3:-1]
+def _check_version(binary: str, versions: Mapping[str, str]) -> str:
+    """Return a reason if a binary at .../PACKAGE/VERSION/NAME lacks the wanted version."""
+    package, version = binary.split("/")[-3:-1]
     wanted = versions.get(package, version)
     return "" if version == wanted else f"use {package} {version} instead of {wanted}"
 
 
-def _oci_runtime(pid: int, installed: Collection[str]) -> str:
-    """A shim of containerd works in the bundle of its first container, and notes the program there. CRI-O has both in one package."""
-    name = (_files.read_file(f"/proc/{pid}/cwd/runtime", 4096) or b"").decode("utf-8", "replace") or "runc"
-    paths = (os.path.join(folder, name) for folder in _processes.environment(pid).get("PATH", "").split(":"))
-    return next((path for path in paths if path in installed), "")
+def _find_oci_runtime(pid: int, installed: Collection[str]) -> str:
+    """Return the path of the OCI runtime that a shim uses, if the collection has installed it.
+
+    A shim of containerd works in the bundle of its first container, and notes the binary there. CRI-O has both in one
+    package.
+    """
+    noted_name = _files.read_file(f"/proc/{pid}/cwd/runtime", 4096) or b"runc"
+    search_path = _processes.environment(pid).get("PATH", "")
+    for directory in search_path.split(":"):
+        path = os.path.join(directory, noted_name.decode("utf-8", "replace"))
+        if path in installed:
+            return path
+    return ""
 
 
-def _pod(pid: int) -> str:
-    """Only containerd names the pod in the bundle that its shim works in."""
+def _read_pod_name(pid: int) -> str:
+    """Return NAMESPACE/NAME of the pod of a shim. Only containerd names it in the bundle that its shim works in."""
     try:
         annotations = json.loads(_files.read_file(f"/proc/{pid}/cwd/config.json") or b"")["annotations"]
         return "/".join(annotations[f"io.kubernetes.cri.sandbox-{part}"] for part in ("namespace", "name"))

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: decides whether files of others would take the effect away from a change of a component.
+"""Private to quorate.kubernetes: decides whether foreign files, such as drop-ins, would override a planned change.
 
-A command line or a value of theirs may be a secret. So only paths, names that the collection has written, and digests leave the host.
+A command line or a value of theirs may be a secret. So only paths, names that the collection has written, and digests
+leave the host.
 """
 
 from __future__ import annotations
@@ -35,47 +36,66 @@ def digest(text: str) -> str:
 
 
 def texts(component: _model.Component) -> dict[str, str]:
+    """Return the content of each file that the definition of a component has, by path."""
     return {file.path: file.content for file in component.written()}
 
 
-def variables(own: Mapping[str, str]) -> dict[str, str]:
-    """The environment that the unit and the drop-ins among these texts set. Others may extend PATH."""
-    units = [text for path, text in sorted(own.items()) if path.startswith(_model.UNIT_DIRECTORY)]
-    values = [value for text in units for name, value in _unit_file.directives(text) if name == "Environment"]
-    found = {
-        name: text
-        for value in values
-        if _unit_file.is_literal(value)
-        for name, text in _unit_file.variables(value).items()
-    }
-    return {name: value for name, value in found.items() if name not in (_model.INPUTS_VARIABLE, "PATH")}
+def variables(own_files: Mapping[str, str]) -> dict[str, str]:
+    """Return the environment that the unit and the drop-ins among these files set. Others may extend PATH."""
+    environment = {}
+    for path, text in sorted(own_files.items()):
+        if not path.startswith(_model.UNIT_DIRECTORY):
+            continue
+        for directive, value in _unit_file.directives(text):
+            if directive == "Environment" and _unit_file.is_literal(value):
+                environment.update(_unit_file.variables(value))
+    return {name: value for name, value in environment.items() if name not in (_model.INPUTS_VARIABLE, "PATH")}
+
+
+def get_config_path(name: str) -> str:
+    """Return the configuration file of a component that merges further files over it, or else an empty string."""
+    if name not in CONFIGURATIONS:
+        return ""
+    path, _parse = CONFIGURATIONS[name]
+    return path
 
 
 def configured(name: str, text: str) -> dict[str, str]:
-    return {key: value for key, value in CONFIGURATIONS[name][1](text).items() if key not in ABOUT_THE_FILE}
+    """Return the settings in a configuration file of the named component."""
+    _path, parse = CONFIGURATIONS[name]
+    return {key: value for key, value in parse(text).items() if key not in ABOUT_THE_FILE}
 
 
-def settings(name: str, own: Mapping[str, str]) -> dict[str, str]:
-    """What the collection sets with these texts, and a file of others can override."""
-    path = CONFIGURATIONS[name][0] if name in CONFIGURATIONS else ""
-    return {**variables(own), **(configured(name, own[path]) if path in own else {})}
+def settings(name: str, own_files: Mapping[str, str]) -> dict[str, str]:
+    """Return what the collection sets with these files, and a foreign file can override."""
+    values = variables(own_files)
+    config_path = get_config_path(name)
+    if config_path in own_files:
+        values.update(configured(name, own_files[config_path]))
+    return values
 
 
 def writes(steps: Iterable[ComponentStep]) -> bool:
-    """A restart alone, as for a new CA, has its effect with any command line."""
+    """Whether a plan writes a file. A restart alone, as for a new CA, has its effect with any command line."""
     return any(step.verb == "write" for step in steps)
 
 
-def refusals(component: _model.Component, found: Overrides) -> list[str]:
-    """Why the new files of a component would not have their effect, with the remedy. A setting that they leave as it is may be overridden."""
-    lost: dict[str, list[str]] = {}
-    for name, value in settings(component.name, texts(component)).items() if found["settings"] else ():
-        if (other := found["settings"].get(digest(name))) and digest(value) not in (other["value"], other["written"]):
-            lost.setdefault(other["path"], []).append(name)
-    return [
-        *found["blocking"],
-        *(
-            f"{path} overrides {', '.join(names)} of {component.name}, so this change would have no effect. Remove that from the file, and run again."
-            for path, names in lost.items()
-        ),
-    ]
+def refusals(component: _model.Component, overrides: Overrides) -> list[str]:
+    """Explain why the new files of a component would not have their effect, with the remedy.
+
+    A setting that they leave as it is may be overridden.
+    """
+    messages = list(overrides["blocking"])
+    if not overrides["settings"]:
+        return messages
+    names_by_path: dict[str, list[str]] = {}
+    for name, value in settings(component.name, texts(component)).items():
+        override = overrides["settings"].get(digest(name))
+        if override and digest(value) not in (override["value"], override["written"]):
+            names_by_path.setdefault(override["path"], []).append(name)
+    for path, names in names_by_path.items():
+        messages.append(
+            f"{path} overrides {', '.join(names)} of {component.name}, so this change would have no effect. "
+            "Remove that from the file, and run again."
+        )
+    return messages

@@ -58,24 +58,27 @@ class ComponentStep:
             "attributes": "set owner and mode of",
             "inputs": "record inputs in",
         }
-        return f"{words.get(self.verb, self.verb)} {self.target}" + (f" ({self.reason})" if self.reason else "")
+        text = f"{words.get(self.verb, self.verb)} {self.target}"
+        return f"{text} ({self.reason})" if self.reason else text
 
 
 def plan(component: Component, facts: Facts) -> list[ComponentStep]:
-    """Steps from the observed state of a component to its definition, in order; empty if nothing differs."""
+    """Return the steps from the observed state of a component to its definition; none if nothing differs."""
     if component.state == ABSENT:
         return _plan_absent(component, facts)
     component = keep_installed_unit(component, facts.files)
     steps = _plan_files(component, facts)
     digest = inputs_digest(component, facts.files)
     inputs = inputs_file(component, digest)
-    if _differs(inputs, facts.files.get(inputs.path)):
+    if _compare_file(inputs, facts.files.get(inputs.path)):
         steps.append(ComponentStep("inputs", inputs.path))
-    return steps + _plan_unit(component, facts, digest)
+    if component.state == STOPPED:
+        return steps + _plan_stopped_unit(component, facts)
+    return steps + _plan_started_unit(component, facts, digest)
 
 
 def plans(components: Iterable[Component], observation: _host_observation.Observation) -> list[list[ComponentStep]]:
-    """The steps for each component, planned from the fact host_observation of its host."""
+    """Plan the steps for each component from the fact host_observation of its host."""
     return [plan(component, facts_from_observation(component, observation)) for component in components]
 
 
@@ -84,41 +87,38 @@ def _plan_files(component: Component, facts: Facts) -> list[ComponentStep]:
     if component.user and not facts.user:
         steps.append(ComponentStep("user", component.user))
     for directory in component.directories:
-        found = facts.directories.get(directory.path)
-        if found is None or tuple(found) != (directory.mode, directory.owner, directory.group):
+        observed = facts.directories.get(directory.path)
+        if observed is None or tuple(observed) != (directory.mode, directory.owner, directory.group):
             steps.append(ComponentStep("directory", directory.path, f"mode {directory.mode}, owner {directory.owner}"))
     for file in component.written():
-        reason = _differs(file, facts.files.get(file.path))
+        reason = _compare_file(file, facts.files.get(file.path))
         if reason in ("absent", "content"):
             steps.append(ComponentStep("write", file.path, reason))
         elif reason:
             steps.append(ComponentStep("attributes", file.path, reason))
-    dropped = filter(facts.files.get, _unwanted(component, [*facts.recorded, *component.obsolete]))
+    unwanted = _select_unwanted(component, [*facts.recorded, *component.obsolete])
+    dropped = [path for path in unwanted if facts.files.get(path)]
     steps += [ComponentStep("remove", path, "no longer part of " + component.name) for path in dropped]
     return steps
 
 
-def _unwanted(component: Component, paths: Sequence[str]) -> list[str]:
-    wanted = {*(file.path for file in component.written()), component.inputs_path}
+def _select_unwanted(component: Component, paths: Sequence[str]) -> list[str]:
+    wanted = {file.path for file in component.written()} | {component.inputs_path}
     return [path for path in dict.fromkeys(paths) if path not in wanted]
 
 
-def _plan_unit(component: Component, facts: Facts, digest: str) -> list[ComponentStep]:
+def _plan_started_unit(component: Component, facts: Facts, digest: str) -> list[ComponentStep]:
     unit = facts.unit
     steps = []
-    if component.state == STOPPED:
-        if unit.enabled and not unit.static:
-            steps.append(ComponentStep("disable", component.service))
-        return steps + ([ComponentStep("stop", component.service)] if unit.running else [])
     if not unit.enabled:
         steps.append(ComponentStep("enable", component.service))
     if not unit.running:
         steps.append(ComponentStep("start", component.service, "it is " + unit.active))
     elif unit.active == CRASH_LOOP:
         steps.append(ComponentStep("start", component.service, "it is in a crash loop"))
-    elif reason := _why_restart(component, facts, digest):
+    elif reason := _find_restart_reason(component, facts, digest):
         steps.append(ComponentStep("restart" if unit.process else "start", component.service, reason))
-    elif reason := _why_reload(component, facts):
+    elif reason := _find_reload_reason(component, facts):
         # A unit that is still starting cannot be reloaded, and may have read the old files.
         steps.append(ComponentStep("reload" if unit.active == "active" else "restart", component.service, reason))
     if facts.repairs:
@@ -126,37 +126,34 @@ def _plan_unit(component: Component, facts: Facts, digest: str) -> list[Componen
     return steps
 
 
-def _why_reload(component: Component, facts: Facts) -> str:
-    """Why a running component has to be reloaded; empty if it does not."""
-    written = [
-        file.path
-        for file in component.files
-        if file.reload and _differs(file, facts.files.get(file.path)) in ("absent", "content")
-    ]
-    if written:
-        return f"changed: {', '.join(written)}"
-    return "an earlier run was interrupted before it reloaded it" if facts.reloaded != reload_digest(component) else ""
+def _plan_stopped_unit(component: Component, facts: Facts) -> list[ComponentStep]:
+    steps = []
+    if facts.unit.enabled and not facts.unit.static:
+        steps.append(ComponentStep("disable", component.service))
+    if facts.unit.running:
+        steps.append(ComponentStep("stop", component.service))
+    return steps
 
 
-def _why_restart(component: Component, facts: Facts, digest: str) -> str:
-    """Why a running component has to be restarted; empty if it does not."""
+def _find_reload_reason(component: Component, facts: Facts) -> str:
+    """Return why a running component has to be reloaded, or an empty string."""
+    changed = [file.path for file in component.files if file.reload and _needs_write(file, facts)]
+    if changed:
+        return f"changed: {', '.join(changed)}"
+    if facts.reloaded != reload_digest(component):
+        return "an earlier run was interrupted before it reloaded it"
+    return ""
+
+
+def _find_restart_reason(component: Component, facts: Facts, digest: str) -> str:
+    """Return why a running component has to be restarted, or an empty string."""
     unit = facts.unit
     if unit.inputs != digest:
-        changed = _changed_inputs(component, facts)
-        return (
-            f"changed: {', '.join(changed)}"
-            if changed
-            else "a file that it watches has changed, or a run was interrupted before its restart"
-        )
-    # These files were modified before the process was started, so it runs with the modified content.
-    altered = [
-        file.path
-        for file in component.written()
-        if file.restart
-        and (found := facts.files.get(file.path))
-        and _differs(file, found) == "content"
-        and found["changed"] < unit.started
-    ]
+        changed = _list_changed_inputs(component, facts)
+        if changed:
+            return f"changed: {', '.join(changed)}"
+        return "a file that it watches has changed, or a run was interrupted before its restart"
+    altered = [file.path for file in component.written() if file.restart and _was_altered_before_start(file, facts)]
     if altered:
         return f"it was started with an altered {', '.join(altered)}"
     if unit.invocation and unit.invocation == facts.replaced:
@@ -164,29 +161,59 @@ def _why_restart(component: Component, facts: Facts, digest: str) -> str:
     return "; ".join([*facts.deviations, *facts.drift])
 
 
-def _changed_inputs(component: Component, facts: Facts) -> list[str]:
-    """The inputs that this run changes, and those that were changed after the start of the process."""
+def _needs_write(file: File, facts: Facts) -> bool:
+    return _compare_file(file, facts.files.get(file.path)) in ("absent", "content")
 
-    def is_newer(path: str) -> bool:
-        return bool((found := facts.files.get(path)) and found["changed"] > facts.unit.started)
 
+def _was_altered_before_start(file: File, facts: Facts) -> bool:
+    """Whether the process has read other content than the definition has."""
+    observed = facts.files.get(file.path)
+    if not observed:
+        return False
+    return observed["digest"] != file.digest and observed["changed"] < facts.unit.started
+
+
+def _was_changed_after_start(path: str, facts: Facts) -> bool:
+    observed = facts.files.get(path)
+    return bool(observed and observed["changed"] > facts.unit.started)
+
+
+def _list_changed_inputs(component: Component, facts: Facts) -> list[str]:
+    """List the inputs that this run changes, and those that were changed after the start of the process."""
     changed = []
-    for file in (one for one in component.written() if one.restart):
-        if _differs(file, facts.files.get(file.path)) in ("absent", "content"):
-            changed += _unit_changes(component, facts.unit_text) if file.path == component.unit_path else [file.path]
-        elif is_newer(file.path):
+    for file in component.written():
+        if not file.restart:
+            continue
+        needs_write = _needs_write(file, facts)
+        if needs_write and file.path == component.unit_path:
+            changed += _list_unit_changes(component, facts.unit_text)
+        elif needs_write or _was_changed_after_start(file.path, facts):
             changed.append(file.path)
-    return [*changed, *filter(is_newer, component.watch), *_unwanted(component, facts.recorded)]
+    changed += [path for path in component.watch if _was_changed_after_start(path, facts)]
+    return changed + _select_unwanted(component, facts.recorded)
 
 
-def _unit_changes(component: Component, before: str) -> list[str]:
-    """The flags that differ between two texts of a unit, without their values. Any other difference is named by the path of the unit."""
-    old, new = ({line.strip().rstrip(" \\") for line in text.splitlines()} for text in (before, component.unit))
+def _list_unit_changes(component: Component, old_unit: str) -> list[str]:
+    """Name the flags that differ between two texts of a unit, without their values.
+
+    Any other difference is named by the path of the unit.
+    """
+    if not old_unit:
+        return [component.unit_path]
     names = set()
-    for line in old ^ new if before else ():
+    for line in _split_unit(old_unit) ^ _split_unit(component.unit):
         flag = FLAG_LINE.match(line)
-        names.add(f"flag {flag[1]}" if flag else "program" if PROGRAM_LINE.fullmatch(line) else component.unit_path)
+        if flag:
+            names.add(f"flag {flag[1]}")
+        elif PROGRAM_LINE.fullmatch(line):
+            names.add("program")
+        else:
+            names.add(component.unit_path)
     return sorted(names) or [component.unit_path]
+
+
+def _split_unit(text: str) -> set[str]:
+    return {line.strip().rstrip(" \\") for line in text.splitlines()}
 
 
 def _plan_absent(component: Component, facts: Facts) -> list[ComponentStep]:
@@ -199,13 +226,13 @@ def _plan_absent(component: Component, facts: Facts) -> list[ComponentStep]:
     return steps + [ComponentStep("remove", path) for path in paths if facts.files.get(path)]
 
 
-def _differs(file: File, found: _host_observation.File | None) -> str:
-    """How a file differs from its definition: C(absent), C(content) or its wrong attributes; empty if it does not."""
-    if not found:
+def _compare_file(file: File, observed: _host_observation.File | None) -> str:
+    """Return how a file differs from its definition: C(absent), C(content), its wrong attributes, or nothing."""
+    if not observed:
         return "absent"
-    if found["digest"] != file.digest:
+    if observed["digest"] != file.digest:
         return "content"
-    attributes = {"mode": found["mode"], "owner": found["owner"], "group": found["group"]}
+    attributes = {"mode": observed["mode"], "owner": observed["owner"], "group": observed["group"]}
     wrong = [f"{name} {value}" for name, value in attributes.items() if value != getattr(file, name)]
     return ", ".join(wrong)
 
@@ -216,25 +243,31 @@ def interrupts(steps: Iterable[ComponentStep]) -> bool:
 
 
 def restart_reason(steps: Iterable[ComponentStep]) -> str:
-    """Why the steps restart a running unit; empty if they do not."""
+    """Return why the steps restart a running unit; empty if they do not."""
     return next((step.reason for step in steps if step.verb == RESTART), "")
 
 
 def repair_reason(steps: Iterable[ComponentStep]) -> str:
-    """What the steps repair in place; empty if nothing."""
+    """Return what the steps repair in place; empty if nothing."""
     return next((step.reason for step in steps if step.verb == REPAIR), "")
 
 
 def actions(components: Iterable[Component], plans: Iterable[Sequence[ComponentStep]]) -> dict[str, str]:
-    """Action for each component that has steps: C(restart), C(stop), C(start), C(reload), C(repair), or C(update) if only its files change."""
-    found = {component.name: {step.verb for step in steps} for component, steps in zip(components, plans) if steps}
-    return {
-        name: next((verb for verb in ("restart", "stop", "start", "reload", REPAIR) if verb in verbs), "update")
-        for name, verbs in found.items()
-    }
+    """Sum up the plan of each component that has steps in one word."""
+    return {component.name: _choose_action(steps) for component, steps in zip(components, plans) if steps}
+
+
+def _choose_action(steps: Iterable[ComponentStep]) -> str:
+    """Return the most disruptive verb of a plan, or C(update) if only files change."""
+    verbs = {step.verb for step in steps}
+    for verb in (RESTART, "stop", START, "reload", REPAIR):
+        if verb in verbs:
+            return verb
+    return "update"
 
 
 def host_action(actions_by_component: Mapping[str, str]) -> str:
-    """Action for a host: C(restart) if a component is restarted or stopped, C(start) for any other change, or C(unchanged)."""
-    found = set(actions_by_component.values())
-    return RESTART if found & {"restart", "stop"} else START if found else UNCHANGED
+    """Return C(restart) if a component is restarted or stopped, C(start) for any other change, or C(unchanged)."""
+    if any(action in (RESTART, "stop") for action in actions_by_component.values()):
+        return RESTART
+    return START if actions_by_component else UNCHANGED

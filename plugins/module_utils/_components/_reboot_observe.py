@@ -19,7 +19,10 @@ if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Reboot
 
 RECORD = f"{_files.STATE_DIRECTORY}/reboot"
-"""The playbook reboot writes the boot ID into this file on each host that it will reboot. It deletes the file after the last step of the host."""
+"""The playbook reboot writes the boot ID into this file on each host that it will reboot.
+
+It deletes the file after the last step of the host.
+"""
 
 UPDATED_PACKAGE = re.compile(r"^ +\* (\S+)$", re.MULTILINE)
 KERNEL = "/boot/vmlinuz-"
@@ -29,10 +32,10 @@ SYSTEM_CODE = re.compile(r"(/usr)?/(s?bin/[^/]+|lib(64)?/.+\.so[.\d]*)")
 
 
 def observe(root: str = "", *, components: Collection[str] = ()) -> Reboot:
-    """The section C(reboot) of an observation, for a host with these components. The paths are below `root`."""
-    packages = _packages_of_debian(root) or _packages_of_dnf()
+    """Return the section C(reboot) of an observation, for a host with these components. Paths are below C(root)."""
+    packages = _list_debian_packages(root) or _list_dnf_packages()
     reasons = [f"updated packages need it: {', '.join(packages)}"] if packages else []
-    reasons += [f"kernel {kernel} was installed after the last boot" for kernel in _new_kernels(root)]
+    reasons += [f"kernel {kernel} was installed after the last boot" for kernel in _list_new_kernels(root)]
     if not reasons and os.path.exists(f"{root}/run/reboot-required"):
         reasons = ["/run/reboot-required exists"]
     reasons += _find_replaced_code(components)
@@ -42,7 +45,7 @@ def observe(root: str = "", *, components: Collection[str] = ()) -> Reboot:
 
 
 def _find_replaced_code(components: Collection[str]) -> list[str]:
-    """A reason if processes of components run code that an update has replaced. needrestart leaves them alone."""
+    """Return a reason if components run code that an update has replaced. needrestart leaves them alone."""
     outdated = set()
     files = set()
     for pid in _processes.every():
@@ -57,14 +60,14 @@ def _find_replaced_code(components: Collection[str]) -> list[str]:
     return [f"processes of {', '.join(sorted(outdated))} still use the replaced {', '.join(sorted(files))}"]
 
 
-def _packages_of_debian(root: str) -> list[str]:
-    """Packages that asked for a reboot when they were installed. Each may be listed several times."""
+def _list_debian_packages(root: str) -> list[str]:
+    """List the packages that asked for a reboot when they were installed. The file may repeat them."""
     listed = _files.read_file(f"{root}/run/reboot-required.pkgs") or b""
     return sorted(set(listed.decode("utf-8", "replace").split()))
 
 
-def _packages_of_dnf() -> list[str]:
-    """Packages that were updated after the last boot and need a reboot, as dnf lists them."""
+def _list_dnf_packages() -> list[str]:
+    """Ask dnf for the packages that were updated after the last boot and need a reboot."""
     try:
         # Its exit code does not tell a needed reboot from an error, such as a missing plugin.
         listed = _host.run(["dnf", "--quiet", "needs-restarting", "--reboothint"], check=False, timeout=120)
@@ -73,9 +76,13 @@ def _packages_of_dnf() -> list[str]:
     return UPDATED_PACKAGE.findall(listed.out)
 
 
-def _new_kernels(root: str) -> list[str]:
-    """Kernels that were installed after the last boot. Older ones do not count, because the host may be configured to boot another one."""
+def _list_new_kernels(root: str) -> list[str]:
+    """List the kernels that were installed after the last boot.
+
+    Older ones do not count, because the host may be configured to boot another one.
+    """
     booted = time.time() - time.clock_gettime(time.CLOCK_BOOTTIME)
     # A package manager sets the time of the last modification to that of the package.
-    found = [path for path in glob.glob(f"{root}{KERNEL}*") if os.stat(path).st_ctime > booted]
-    return sorted(kernel for kernel in (path[len(root + KERNEL) :] for path in found) if kernel != platform.release())
+    new_images = [path for path in glob.glob(f"{root}{KERNEL}*") if os.stat(path).st_ctime > booted]
+    releases = [path[len(root + KERNEL) :] for path in new_images]
+    return sorted(release for release in releases if release != platform.release())

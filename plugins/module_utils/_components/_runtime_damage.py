@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: whether a container runtime fails because its data is damaged. Its errors decide."""
+"""Private to quorate.kubernetes: tells from the errors of a failing container runtime whether its data is damaged."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _u
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component
 
-_DAMAGED = "|".join(
+_DAMAGE_PATTERN = "|".join(
     (
         # containerd and Docker keep their metadata in bbolt.
         r"\(in \S*go\.etcd\.io/bbolt|invalid database|checksum error|file size too small",
@@ -29,14 +29,14 @@ _DAMAGED = "|".join(
 
 
 def find_in(errors: str) -> str:
-    """The first line that shows damaged data; empty if there is none."""
+    """Return the first line that shows damaged data; empty if there is none."""
     if re.search(_failure_cause.OF_THE_HOST, errors):
         return ""
-    return next((line for line in errors.splitlines() if re.search(_DAMAGED, line)), "")
+    return next((line for line in errors.splitlines() if re.search(_DAMAGE_PATTERN, line)), "")
 
 
 def observe(components: Mapping[str, Component]) -> dict[str, str]:
-    """The section C(runtime_damage) of an observation."""
+    """Return the section C(runtime_damage) of an observation."""
     damage = {}
     for name in _component_table.of_role("container_runtime"):
         is_failing = name in components and components[name]["unit"]["active"] not in ("active", "inactive")

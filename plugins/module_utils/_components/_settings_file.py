@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: lists the settings of a file of YAML, JSON or TOML, for which Python 3.9 has no parser.
+"""Private to quorate.kubernetes: lists the settings in YAML and TOML, for which Python 3.9 has no parser.
 
-It only tells which settings two files share, and whether they agree. Names are joined by dots. Values lose their quotes, brackets and blanks.
+It only tells which settings two files share, and whether they agree. Names are joined by dots. Values lose their
+quotes, brackets and blanks.
 """
 
 from __future__ import annotations
@@ -20,59 +21,78 @@ TOML_LINE = re.compile(rf"((?:{QUOTED}|[^=\"'])+)=(.*)")
 
 
 def of_yaml(text: str) -> dict[str, str]:
+    """Return the settings of a YAML or JSON file, by their dotted names."""
     with contextlib.suppress(ValueError):
-        return dict(_of_data("", json.loads(text)))
-    found: dict[str, str] = {}
-    parents: list[tuple[int, str]] = []
+        return dict(_flatten("", json.loads(text)))
+    raw_values: dict[str, str] = {}
+    # The keys that lead to the current setting, by their indentation.
+    keys_by_depth: dict[int, str] = {}
     name = ""
-    for line in _lines(text):
-        key, depth = YAML_KEY.match(line), len(line) - len(line.lstrip())
+    for line in _strip_comments(text):
+        match = YAML_KEY.match(line)
+        depth = len(line) - len(line.lstrip())
         # What is indented below a value or an item of a list belongs to it.
-        if key and not (found.get(name) and depth > parents[-1][0]):
-            parents = [*(one for one in parents if one[0] < depth), (depth, _plain(key[2]))]
-            name = ".".join(part for _depth, part in parents)
-            found[name] = key[3] or ""
+        continues_value = raw_values.get(name) and depth > max(keys_by_depth)
+        if match and not continues_value:
+            keys_by_depth = {level: key for level, key in keys_by_depth.items() if level < depth}
+            keys_by_depth[depth] = _strip_punctuation(match[2])
+            name = ".".join(keys_by_depth.values())
+            raw_values[name] = match[3] or ""
         elif name and line != "---":
-            found[name] += "," + line.strip().removeprefix("- ")
-    return dict(pair for name, value in found.items() if value for pair in _inline(name, value, ":"))
+            raw_values[name] += "," + line.strip().removeprefix("- ")
+    leaves = {name: value for name, value in raw_values.items() if value}
+    return _normalize_values(leaves, separator=":")
 
 
 def of_toml(text: str) -> dict[str, str]:
-    found: dict[str, str] = {}
-    table = name = ""
-    for line in map(str.strip, _lines(re.sub(r"(?s)(\"{3}|'{3}).*?\1", '"text"', text))):
-        unquoted = re.sub(QUOTED, "", found.get(name, ""))
-        if unquoted.count("[") > unquoted.count("]"):
-            found[name] += line
+    """Return the settings of a TOML file, by their dotted names."""
+    without_multiline_strings = re.sub(r"(?s)(\"{3}|'{3}).*?\1", '"text"', text)
+    raw_values: dict[str, str] = {}
+    table_prefix = ""
+    name = ""
+    for line in map(str.strip, _strip_comments(without_multiline_strings)):
+        unquoted = re.sub(QUOTED, "", raw_values.get(name, ""))
+        is_in_array = unquoted.count("[") > unquoted.count("]")
+        if is_in_array:
+            raw_values[name] += line
         elif line.startswith("["):
-            table = _plain(line) + "."
+            table_prefix = _strip_punctuation(line) + "."
         elif assignment := TOML_LINE.match(line):
-            name = table + _plain(assignment[1])
-            found[name] = assignment[2]
-    return dict(pair for name, value in found.items() for pair in _inline(name, value, "="))
+            name = table_prefix + _strip_punctuation(assignment[1])
+            raw_values[name] = assignment[2]
+    return _normalize_values(raw_values, separator="=")
 
 
-def _lines(text: str) -> Iterator[str]:
-    """Without comments and empty lines."""
-    return filter(None, (re.sub(rf"({QUOTED})|(?:^|\s)#.*", r"\1", line).rstrip() for line in text.splitlines()))
+def _strip_comments(text: str) -> Iterator[str]:
+    """Yield the lines of a text without comments, and skip empty ones."""
+    for line in text.splitlines():
+        content = re.sub(rf"({QUOTED})|(?:^|\s)#.*", r"\1", line).rstrip()
+        if content:
+            yield content
 
 
-def _of_data(name: str, data: Any) -> Iterator[tuple[str, str]]:
+def _flatten(name: str, data: Any) -> Iterator[tuple[str, str]]:
     if isinstance(data, dict):
         for key, value in data.items():
-            yield from _of_data(f"{name}.{key}".lstrip("."), value)
+            yield from _flatten(f"{name}.{key}".lstrip("."), value)
     else:
-        yield name, _plain(json.dumps(data))
+        yield name, _strip_punctuation(json.dumps(data))
 
 
-def _inline(name: str, value: str, separator: str) -> Iterator[tuple[str, str]]:
-    """A mapping on one line has several settings."""
-    if inner := re.fullmatch(r"\{([^{}\[\]]*)\}", value.strip()):
-        for key, _separator, text in (entry.partition(separator) for entry in inner[1].split(",") if entry.strip()):
-            yield f"{name}.{_plain(key)}", _plain(text)
-    else:
-        yield name, _plain(value)
+def _normalize_values(raw_values: dict[str, str], *, separator: str) -> dict[str, str]:
+    """Make values comparable. A mapping on one line becomes several settings."""
+    settings = {}
+    for name, value in raw_values.items():
+        inline_mapping = re.fullmatch(r"\{([^{}\[\]]*)\}", value.strip())
+        if not inline_mapping:
+            settings[name] = _strip_punctuation(value)
+            continue
+        for entry in inline_mapping[1].split(","):
+            if entry.strip():
+                key, _separator, text = entry.partition(separator)
+                settings[f"{name}.{_strip_punctuation(key)}"] = _strip_punctuation(text)
+    return settings
 
 
-def _plain(value: str) -> str:
+def _strip_punctuation(value: str) -> str:
     return re.sub(r"""[\s"'\[\]]""", "", value).strip(",")

@@ -10,17 +10,26 @@ import re
 from collections.abc import Mapping
 from typing import Optional
 
-# OnCalendar of systemd.time(7): a keyword, or weekdays, date and time, each optional; then an optional time zone. Only the format is checked.
-_WORD = re.compile(r"minutely|hourly|daily|weekly|monthly|quarterly|(semi|bi)-?annually|yearly|annually", re.IGNORECASE)
+# OnCalendar of systemd.time(7): a keyword, or weekdays, date and time, each optional; then an optional time zone.
+# Only the format is checked.
+_KEYWORD = re.compile(
+    r"minutely|hourly|daily|weekly|monthly|quarterly|(semi|bi)-?annually|yearly|annually", re.IGNORECASE
+)
 _DAY = r"(mon(day)?|tue(sday)?|wed(nesday)?|thu(rsday)?|fri(day)?|sat(urday)?|sun(day)?)"
 _DAYS = re.compile(rf"{_DAY}((\.\.|-){_DAY})?(,{_DAY}((\.\.|-){_DAY})?)*,?", re.IGNORECASE)
-_SOME = r"\d+(\.\d+)?(\.\.\d+(\.\d+)?)?(/\d+(\.\d+)?)?"
-_VALUES = rf"(\*|{_SOME}(,{_SOME})*)"
+_RANGE = r"\d+(\.\d+)?(\.\.\d+(\.\d+)?)?(/\d+(\.\d+)?)?"
+_VALUES = rf"(\*|{_RANGE}(,{_RANGE})*)"
 _DATE = re.compile(rf"({_VALUES}-)?{_VALUES}[-~]{_VALUES}", re.ASCII)
 _TIME = re.compile(rf"{_VALUES}:{_VALUES}(:{_VALUES})?", re.ASCII)
 _ZONE = re.compile(r"[A-Za-z][\w+-]*(/[\w+-]+)*", re.ASCII)
 
-RECORD, WRITE, REMOVE, RELOAD, START, RESTART, STOP = "record", "write", "remove", "reload", "start", "restart", "stop"
+RECORD = "record"
+WRITE = "write"
+REMOVE = "remove"
+RELOAD = "reload"
+START = "start"
+RESTART = "restart"
+STOP = "stop"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -46,22 +55,21 @@ class TimerStep:
 def is_calendar(text: str) -> bool:
     """Whether a text has the format of OnCalendar."""
     parts = [part for part in text.split(" ") if part]
-    if parts and _WORD.fullmatch(parts[0]):
+    if parts and _KEYWORD.fullmatch(parts[0]):
         rest = parts[1:]
     else:
         rest = parts
         for pattern in (_DAYS, _DATE, _TIME):
             if rest and pattern.fullmatch(rest[0]):
                 rest = rest[1:]
-    return (
-        len(rest) < len(parts)
-        and len(rest) <= 1
-        and all(_ZONE.fullmatch(zone) and not _DAYS.fullmatch(zone) for zone in rest)
-    )
+    has_schedule = len(rest) < len(parts)
+    if not has_schedule or len(rest) > 1:
+        return False
+    return all(_ZONE.fullmatch(zone) and not _DAYS.fullmatch(zone) for zone in rest)
 
 
 def links(timer: str, text: str) -> list[str]:
-    """Symbolic links that systemd creates when it enables a timer with this unit file."""
+    """List the symbolic links that systemd creates when it enables a timer with this unit file."""
     units = [line.partition("=")[2].strip() for line in text.splitlines() if line.startswith("WantedBy=")]
     return [f"/etc/systemd/system/{unit}.wants/{timer}" for unit in units]
 
@@ -76,7 +84,7 @@ def plan(
     recorded: bool,
     state: str,
 ) -> list[TimerStep]:
-    """Steps from the observed state of a timer to the wanted one.
+    """Return the steps from the observed state of a timer to the wanted one.
 
     Args:
         wanted: wanted files by path, including the units.
@@ -88,13 +96,12 @@ def plan(
         state: V(started) or V(absent).
     """
     if state == "absent":
-        there = [path for path, file in present.items() if file is not None]
-        steps = [TimerStep(STOP, timer, f"Stop {timer}, and do not start it at boot.")] if runs or enabled else []
-        steps += [TimerStep(REMOVE, path, f"Remove {path}.") for path in there]
-        steps += [TimerStep(RELOAD, "", "Reload the systemd unit files.")] if there else []
-        return [*steps, *([] if recorded else [TimerStep(RECORD, timer, f"Remove the record of {timer}.")])]
+        paths = [path for path, file in present.items() if file is not None]
+        return _plan_removal(timer, paths, needs_stop=runs or enabled, has_record=not recorded)
     changed = [path for path, file in wanted.items() if present.get(path) != file]
-    steps = [] if recorded else [TimerStep(RECORD, timer, f"Record what belongs to {timer}.")]
+    steps = []
+    if not recorded:
+        steps.append(TimerStep(RECORD, timer, f"Record what belongs to {timer}."))
     steps += [TimerStep(WRITE, path, f"Write {path}.") for path in changed]
     if any(path.endswith((".service", ".timer")) for path in changed):
         steps.append(TimerStep(RELOAD, "", "Reload the systemd unit files."))
@@ -103,4 +110,16 @@ def plan(
     elif any(path.endswith(".timer") for path in changed):
         # A running timer uses its new schedule only after a restart.
         steps.append(TimerStep(RESTART, timer, f"Restart {timer}."))
+    return steps
+
+
+def _plan_removal(timer: str, paths: list[str], *, needs_stop: bool, has_record: bool) -> list[TimerStep]:
+    steps = []
+    if needs_stop:
+        steps.append(TimerStep(STOP, timer, f"Stop {timer}, and do not start it at boot."))
+    if paths:
+        steps += [TimerStep(REMOVE, path, f"Remove {path}.") for path in paths]
+        steps.append(TimerStep(RELOAD, "", "Reload the systemd unit files."))
+    if has_record:
+        steps.append(TimerStep(RECORD, timer, f"Remove the record of {timer}."))
     return steps

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads the section [Service] of unit files and drop-ins, as systemd.syntax and systemd.service describe them."""
+"""Private to quorate.kubernetes: reads the section [Service] of unit files and drop-ins.
+
+The manual pages systemd.syntax and systemd.service describe the format.
+"""
 
 from __future__ import annotations
 
@@ -12,10 +15,11 @@ from collections.abc import Iterator
 
 
 def directives(text: str) -> Iterator[tuple[str, str]]:
-    """Name and value of each assignment, in their order."""
+    """Yield name and value of each assignment, in their order."""
     lines = [line for line in text.splitlines() if not line.lstrip().startswith(("#", ";"))]
     section = ""
-    for line in map(str.strip, "\n".join(lines).replace("\\\n", " ").splitlines()):
+    without_continuations = "\n".join(lines).replace("\\\n", " ")
+    for line in map(str.strip, without_continuations.splitlines()):
         name, equals, value = line.partition("=")
         if line.startswith("["):
             section = line
@@ -24,7 +28,7 @@ def directives(text: str) -> Iterator[tuple[str, str]]:
 
 
 def words(value: str) -> list[str]:
-    """Empty for a value that systemd would ignore, because a quote is not closed."""
+    """Split a value into words. There are none if systemd would ignore it, because a quote is not closed."""
     with contextlib.suppress(ValueError):
         return shlex.split(value)
     return []
@@ -36,28 +40,31 @@ def is_literal(value: str) -> bool:
 
 
 def command(unit: str) -> list[str]:
-    """The arguments that the process of a unit gets. Empty unless the text alone tells them."""
-    values = [value for name, value in directives(unit) if name == "ExecStart"]
-    if (
-        len(values) != 1
-        or not values[0].startswith("/")
-        or not is_literal(values[0])
-        or "$" in values[0].replace("$$", "")
-    ):
+    """Return the arguments that the process of a unit gets; none unless the text alone tells them."""
+    command_lines = [value for name, value in directives(unit) if name == "ExecStart"]
+    if len(command_lines) != 1:
         return []
-    # Other than a shell, systemd reads escapes between single quotes.
-    if "'" in values[0] and "\\" in re.sub(r'"(\\.|[^"\\])*"', "", values[0]):
+    line = command_lines[0]
+    has_variables = "$" in line.replace("$$", "")
+    if not line.startswith("/") or not is_literal(line) or has_variables:
         return []
-    return [word.replace("%%", "%").replace("$$", "$") for word in words(values[0])]
+    # Unlike a shell, systemd reads escapes between single quotes.
+    if "'" in line and "\\" in re.sub(r'"(\\.|[^"\\])*"', "", line):
+        return []
+    return [word.replace("%%", "%").replace("$$", "$") for word in words(line)]
 
 
 def variables(value: str) -> dict[str, str]:
-    """Those of a directive Environment."""
-    return {
-        name: text.replace("%%", "%") for name, equals, text in (word.partition("=") for word in words(value)) if equals
-    }
+    """Return the variables that a directive Environment sets."""
+    environment = {}
+    for word in words(value):
+        name, equals, text = word.partition("=")
+        if equals:
+            environment[name] = text.replace("%%", "%")
+    return environment
 
 
 def variables_of_file(text: str) -> dict[str, str]:
-    """Those of a file that a directive EnvironmentFile names."""
-    return {name: value.strip().strip("\"'") for name, value in re.findall(r"(?m)^[ \t]*(\w+)[ \t]*=(.*)$", text)}
+    """Return the variables in a file that a directive EnvironmentFile names."""
+    assignments = re.findall(r"(?m)^[ \t]*(\w+)[ \t]*=(.*)$", text)
+    return {name: value.strip().strip("\"'") for name, value in assignments}

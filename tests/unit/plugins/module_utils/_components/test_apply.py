@@ -78,6 +78,6 @@ def test_diff_names_each_file(
     component: Any = _apply.ComponentOnHost.__new__(_apply.ComponentOnHost)
     component._component = SimpleNamespace(written=lambda: (_model.File(str(path), content, secret=secret),))
     component.steps = [_plan.ComponentStep("write", str(path), "absent")]
-    [diff] = component.diffs()
+    [diff] = component.build_diffs()
     assert {name: text.replace(str(path), "PATH") for name, text in diff.items() if name in expected} == expected
     assert str(path) in (diff.get("prepared") or diff["after_header"])

@@ -62,6 +62,6 @@ def test_image_of_docker_hub_is_found_under_the_name_of_each_runtime(tmp_path, m
     (tmp_path / "runtime").write_text(f"#!/bin/sh\necho {listed}\n")
     (tmp_path / "runtime").chmod(0o755)
     monkeypatch.setattr(
-        _drift, "_lines", lambda *_any: [f"ExecStart={tmp_path}/runtime --option value load {tmp_path}/a.tar"]
+        _drift, "_read_lines", lambda *_any: [f"ExecStart={tmp_path}/runtime --option value load {tmp_path}/a.tar"]
     )
     assert _drift.of("container-images", {}) == ["the image docker.io/library/a:1 is missing"] * is_missing

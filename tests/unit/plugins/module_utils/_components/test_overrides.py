@@ -357,6 +357,6 @@ def test_process_needs_no_restart_if_only_its_file_was_altered(start, tmp_path, 
 def test_programs_of_the_operating_system(tmp_path, written, running, expected):
     shutil.copy(shutil.which("sh"), tmp_path / "haproxy")
     assert (
-        _overrides._other_flags(*(line.replace("ROOT", str(tmp_path)).split() for line in (written, running)))
+        _overrides._find_differing_flags(*(line.replace("ROOT", str(tmp_path)).split() for line in (written, running)))
         == expected
     )
