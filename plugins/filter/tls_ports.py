@@ -36,6 +36,11 @@ options:
       - The etcd for Events shares the certificates of the other etcd, so it is listed only if it is named here.
     type: raw
     default: []
+  kubelet_config:
+    description:
+      - The value of C(workers_kubelet_config), which may move the port of kubelet.
+    type: dict
+    default: {}
 """
 
 EXAMPLES = r"""
@@ -49,7 +54,7 @@ _value:
   sample: {"192.0.2.21:10250": /etc/kubernetes/kubelet/serving.crt}
 """
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
@@ -60,8 +65,14 @@ ETCD_PEER_CERTIFICATE = "/etc/etcd/pki/peer.crt"
 
 
 def tls_ports(
-    _input: Topology, *, host: str, certificates: Collection[str], components: Collection[str] = ()
+    _input: Topology,
+    *,
+    host: str,
+    certificates: Collection[str],
+    components: Collection[str] = (),
+    kubelet_config: Mapping[str, Any] | None = None,
 ) -> dict[str, str]:
+    kubelet_port = (kubelet_config or {}).get("port") or 10250
     address = _input["hosts"][host]["address"]
     by_kind = {
         "etcd": {
@@ -73,7 +84,7 @@ def tls_ports(
             f"{_ports.LOOPBACK}:10257": "/etc/kubernetes/kube-controller-manager/serving.crt",
             f"{_ports.LOOPBACK}:10259": "/etc/kubernetes/kube-scheduler/serving.crt",
         },
-        "node": {f"{address}:10250": "/etc/kubernetes/kubelet/serving.crt"},
+        "node": {f"{address}:{kubelet_port}": "/etc/kubernetes/kubelet/serving.crt"},
         "node_metrics": {f"{address}:9100": "/etc/kubernetes/metrics-proxy/serving.crt"},
     }
     # renew_certificates may run before site has installed what the inventory asks for.

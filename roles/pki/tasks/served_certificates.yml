@@ -5,4 +5,5 @@
       {{ cluster_topology | quorate.kubernetes.tls_ports(
            host=inventory_hostname,
            certificates=ansible_facts.host_observation.certificates,
-           components=ansible_facts.host_observation.components) }}
+           components=ansible_facts.host_observation.components,
+           kubelet_config=workers_kubelet_config | default({}) | quorate.kubernetes.as_mapping) }}
