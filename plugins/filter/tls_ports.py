@@ -57,11 +57,9 @@ _value:
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
-
-ETCD_SERVER_CERTIFICATE = "/etc/etcd/pki/server.crt"
-ETCD_PEER_CERTIFICATE = "/etc/etcd/pki/peer.crt"
 
 
 def tls_ports(
@@ -72,32 +70,21 @@ def tls_ports(
     components: Collection[str] = (),
     kubelet_config: Mapping[str, Any] | None = None,
 ) -> dict[str, str]:
-    kubelet_port = (kubelet_config or {}).get("port") or 10250
-    address = _input["hosts"][host]["address"]
-    by_kind = {
-        "etcd": {
-            f"{address}:{_ports.ETCD_CLIENT}": ETCD_SERVER_CERTIFICATE,
-            f"{address}:{_ports.ETCD_PEER}": ETCD_PEER_CERTIFICATE,
-        },
-        "master": {
-            f"{_ports.LOOPBACK}:{_input['api']['port']}": "/etc/kubernetes/kube-apiserver/serving.crt",
-            f"{_ports.LOOPBACK}:10257": "/etc/kubernetes/kube-controller-manager/serving.crt",
-            f"{_ports.LOOPBACK}:10259": "/etc/kubernetes/kube-scheduler/serving.crt",
-        },
-        "node": {f"{address}:{kubelet_port}": "/etc/kubernetes/kubelet/serving.crt"},
-        "node_metrics": {f"{address}:9100": "/etc/kubernetes/metrics-proxy/serving.crt"},
-    }
-    # renew_certificates may run before site has installed what the inventory asks for.
-    if "etcd-events" in components:
-        by_kind["etcd_events"] = {
-            f"{address}:{_ports.EVENTS_CLIENT}": ETCD_SERVER_CERTIFICATE,
-            f"{address}:{_ports.EVENTS_PEER}": ETCD_PEER_CERTIFICATE,
-        }
-
-    ports: dict[str, str] = {}
-    for kind in _input["hosts"][host]["kinds"]:
-        ports.update(by_kind.get(kind, {}))
-    return {port: path for port, path in ports.items() if path in certificates}
+    entry = _input["hosts"][host]
+    configured_ports = {"kube-apiserver": _input["api"]["port"], "kubelet": (kubelet_config or {}).get("port")}
+    endpoints = {}
+    for component in _component_table.components():
+        if not component.runs_on(entry["kinds"]):
+            continue
+        # renew_certificates may run before site has installed what the inventory asks for.
+        if component.name == "etcd-events" and component.name not in components:
+            continue
+        for port in component.tls_ports:
+            address = _ports.LOOPBACK if port.on_loopback else entry["address"]
+            number = configured_ports.get(component.name) or port.number
+            if port.certificate in certificates:
+                endpoints[f"{address}:{number}"] = port.certificate
+    return endpoints
 
 
 class FilterModule:

@@ -1,10 +1,12 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the table of all components that run on hosts, with their packages and versions.
+"""Private to quorate.kubernetes: the tables of all components that run on hosts, and of all packages.
 
 Downloads, version checks, the search for unmanaged services, the definitions of standalone components, the lab and the
-pages of the reference follow from it. docs/architecture.md explains how to add a component.
+pages of the reference follow from them. docs/architecture.md explains how to add a component.
+
+The agent of pools reads C(COMPONENTS). It must not read C(PACKAGES), or each new version there would drain all pools.
 """
 
 from __future__ import annotations
@@ -90,24 +92,44 @@ class Identity:
 
 
 @dataclasses.dataclass(frozen=True)
+class TlsPort:
+    """A port on which a component serves TLS. After a renewal, a run waits until it sends the new certificate.
+
+    Attributes:
+        number: the default port.
+        certificate: path of the certificate.
+        on_loopback: whether a run connects to the loopback address, and not to that of the host.
+    """
+
+    number: int
+    certificate: str
+    on_loopback: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
 class Component:
-    """A program that runs as a systemd unit.
+    """A binary that runs as a systemd unit.
 
     Attributes:
         name: name of the unit, without C(.service).
         kinds: kinds of hosts that run it.
+        package: the entry of C(PACKAGES) that has its binary.
         role: the role that defines it. Without one the component is standalone: this entry and the unit template
             C(NAME.service.j2) in the role node define it.
         program: file of the package that it runs, if that is not named like the unit.
         user: system user that it runs as; empty for root.
         local_ports: ports on the loopback address, and what each is for.
+        tls_ports: ports on which it serves a certificate of the role pki.
+        config_directory: directory of its configuration, if that is not /etc/kubernetes/NAME.
+        credentials: inventory variables whose passwords, tokens or keys its hosts get. The user is told to replace
+            them when such a host is expelled.
         metrics: URL of its metrics. A standalone component is ready when this URL answers. If it is on the loopback
             address, C(metrics-proxy) gives access to it: it forwards HTTPS unchanged, and adds TLS and a check of the
             client to plain HTTP.
         unless: a kind of hosts that do not run it.
-        identity: its user in Kubernetes. A standalone component gets a certificate, a kubeconfig in its folder, and its
+        identity: its user in Kubernetes. A standalone component gets a certificate, a kubeconfig in its directory, and its
             RBAC rules.
-        files: files of a standalone component in its folder. Each has the template C(NAME.FILE.j2) in the role node.
+        files: files of a standalone component in its directory. Each has the template C(NAME.FILE.j2) in the role node.
         table: its table of nftables, as family and name. It is restarted if the table is gone, and the table is removed
             with it.
         is_essential: whether the API or the pods of its host need it. It then comes before the other components when
@@ -116,10 +138,14 @@ class Component:
 
     name: str
     kinds: tuple[str, ...]
+    package: str
     role: str = ""
     program: str = ""
     user: str = ""
     local_ports: Mapping[int, str] = dataclasses.field(default_factory=dict)
+    tls_ports: tuple[TlsPort, ...] = ()
+    config_directory: str = ""
+    credentials: tuple[str, ...] = ()
     metrics: str = ""
     unless: str = ""
     identity: Optional[Identity] = None
@@ -128,12 +154,13 @@ class Component:
     is_essential: bool = True
 
     @property
-    def folder(self) -> str:
-        return f"/etc/kubernetes/{self.name}"
+    def directory(self) -> str:
+        """The directory of its configuration."""
+        return self.config_directory or f"/etc/kubernetes/{self.name}"
 
     @property
     def certificate(self) -> str:
-        return f"{self.folder}/client.crt"
+        return f"{self.directory}/client.crt"
 
     @property
     def file(self) -> str:
@@ -143,6 +170,212 @@ class Component:
     def runs_on(self, kinds: Collection[str]) -> bool:
         """Whether a host of these kinds runs it."""
         return any(kind in kinds for kind in self.kinds) and self.unless not in kinds
+
+
+_ETCD_SERVER_CERTIFICATE = "/etc/etcd/pki/server.crt"
+_ETCD_PEER_CERTIFICATE = "/etc/etcd/pki/peer.crt"
+_RUNTIME_CREDENTIALS = ("container_runtime_registries", "container_runtime_proxy")
+
+COMPONENTS = (
+    Component(
+        name="kube-apiserver",
+        package="kubernetes",
+        kinds=("master",),
+        role="masters",
+        user="kube-apiserver",
+        metrics="https://ADDRESS:6443/metrics",
+        tls_ports=(TlsPort(6443, "/etc/kubernetes/kube-apiserver/serving.crt", on_loopback=True),),
+    ),
+    Component(
+        name="kube-controller-manager",
+        package="kubernetes",
+        kinds=("master",),
+        role="masters",
+        user="kube-controller-manager",
+        local_ports={10257: "health and metrics"},
+        metrics="https://127.0.0.1:10257/metrics",
+        tls_ports=(TlsPort(10257, "/etc/kubernetes/kube-controller-manager/serving.crt", on_loopback=True),),
+    ),
+    Component(
+        name="kube-scheduler",
+        package="kubernetes",
+        kinds=("master",),
+        role="masters",
+        user="kube-scheduler",
+        local_ports={10259: "health and metrics"},
+        metrics="https://127.0.0.1:10259/metrics",
+        tls_ports=(TlsPort(10259, "/etc/kubernetes/kube-scheduler/serving.crt", on_loopback=True),),
+    ),
+    Component(
+        name="kubelet",
+        package="kubernetes",
+        kinds=("node",),
+        role="workers",
+        local_ports={10248: "health"},
+        metrics="https://ADDRESS:10250/metrics",
+        identity=Identity("system:node:", "system:nodes"),
+        tls_ports=(TlsPort(10250, "/etc/kubernetes/kubelet/serving.crt"),),
+    ),
+    Component(
+        name="kube-proxy",
+        package="kubernetes",
+        kinds=("node",),
+        role="workers",
+        local_ports={10249: "metrics", 10256: "health"},
+        metrics="http://127.0.0.1:10249/metrics",
+        unless=OWN_PROXY,
+        identity=Identity("system:kube-proxy:", "quorate:kube-proxies"),
+    ),
+    Component(
+        name="etcd",
+        package="etcd",
+        kinds=("etcd",),
+        role="etcd",
+        user="etcd",
+        local_ports={2381: "metrics"},
+        # HTTPS would need a client certificate of the CA of etcd.
+        # The role etcd uses plain HTTP only with node_metrics.
+        metrics="http://127.0.0.1:2381/metrics",
+        tls_ports=(TlsPort(2379, _ETCD_SERVER_CERTIFICATE), TlsPort(2380, _ETCD_PEER_CERTIFICATE)),
+        config_directory="/etc/etcd",
+    ),
+    Component(
+        name="etcd-events",
+        package="etcd",
+        kinds=("etcd_events",),
+        role="etcd",
+        program="etcd",
+        user="etcd",
+        local_ports={2384: "metrics"},
+        metrics="http://127.0.0.1:2384/metrics",
+        tls_ports=(TlsPort(2382, _ETCD_SERVER_CERTIFICATE), TlsPort(2383, _ETCD_PEER_CERTIFICATE)),
+        config_directory="/etc/etcd",
+    ),
+    Component(
+        name="containerd",
+        package="containerd",
+        kinds=("containerd",),
+        role="container_runtime",
+        config_directory="/etc/containerd",
+        credentials=_RUNTIME_CREDENTIALS,
+    ),
+    Component(
+        name="crio",
+        package="crio",
+        kinds=("crio",),
+        role="container_runtime",
+        config_directory="/etc/crio",
+        credentials=_RUNTIME_CREDENTIALS,
+    ),
+    Component(
+        name="docker",
+        package="docker",
+        kinds=("docker",),
+        role="container_runtime",
+        program="dockerd",
+        config_directory="/etc/docker",
+        credentials=_RUNTIME_CREDENTIALS,
+    ),
+    Component(
+        name="cri-dockerd",
+        package="cri_dockerd",
+        kinds=("docker",),
+        role="container_runtime",
+    ),
+    Component(
+        name="flanneld",
+        package="flannel",
+        kinds=("node",),
+        role="flannel",
+        local_ports={8471: "health"},
+        unless=OWN_NETWORK,
+        identity=Identity("system:flannel:", "quorate:flannel"),
+    ),
+    Component(
+        name=POLICY_ENGINE,
+        package="kube_network_policies",
+        kinds=("network_policy",),
+        program="netpol",
+        local_ports={9080: "metrics"},
+        metrics="http://127.0.0.1:9080/metrics",
+        identity=Identity(
+            "system:netpol:",
+            "quorate:network-policies",
+            reads={"": ("namespaces", "pods"), "networking.k8s.io": ("networkpolicies",)},
+        ),
+        files=("wait.sh",),
+        table="inet kube-network-policies",
+    ),
+    Component(
+        name="node-exporter",
+        package="node_exporter",
+        kinds=("node_metrics",),
+        program="node_exporter",
+        user="node-exporter",
+        local_ports={9100: "metrics"},
+        metrics="http://127.0.0.1:9100/metrics",
+        is_essential=False,
+    ),
+    Component(
+        name="log-shipper",
+        package="otelcol_contrib",
+        kinds=("node_logs",),
+        role="log_shipper",
+        program="otelcol-contrib",
+        user="log-shipper",
+        local_ports={8888: "metrics"},
+        metrics="http://127.0.0.1:8888/metrics",
+        is_essential=False,
+        credentials=("log_shipper_headers", "log_shipper_tls"),
+    ),
+    Component(
+        name="api-load-balancer",
+        package="haproxy",
+        kinds=("node",),
+        role="load_balancer",
+        program="haproxy",
+        user="haproxy",
+        local_ports={7443: "API, `cluster_api_local_port`", 8405: "metrics, with `node_metrics`"},
+        metrics="http://127.0.0.1:8405/metrics",
+        config_directory="/etc/kubernetes/load-balancer",
+    ),
+    Component(
+        name="metrics-proxy",
+        package="haproxy",
+        kinds=("node_metrics",),
+        role="monitoring",
+        program="haproxy",
+        user="haproxy",
+        is_essential=False,
+        tls_ports=(TlsPort(9100, "/etc/kubernetes/metrics-proxy/serving.crt"),),
+    ),
+    Component(
+        name="etcd-load-balancer",
+        package="haproxy",
+        kinds=("etcd_balancer",),
+        role="masters",
+        program="haproxy",
+        user="haproxy",
+        local_ports={7379: "etcd", 7382: "the etcd for Events"},
+    ),
+    Component(
+        name="api-virtual-address",
+        package="keepalived",
+        kinds=("virtual_address",),
+        role="load_balancer",
+        program="keepalived",
+        config_directory="/etc/kubernetes/virtual-address",
+    ),
+    Component(
+        name="pool-approver",
+        package="python3",
+        kinds=("pool_approver",),
+        role="masters",
+        program="python3",
+        user="pool-approver",
+        is_essential=False,
+    ),
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -157,15 +390,18 @@ class Package:
             other builds of the same files by name, each with its addresses and the C(kind) of the hosts that get it
             instead. With C(control_node), the files stay on the control node, and are the same for all architectures.
             With C(optional), hosts do without them if the source lacks them.
-        components: components that run a program of the package.
-        files: its other files, as in C(artifacts_extra).
+        files: its files besides the binaries of components, as in C(artifacts_extra).
     """
 
     name: str
     version: Union[str, Mapping[str, str]] = ""
     source: Mapping[str, Any] = dataclasses.field(default_factory=dict)
-    components: tuple[Component, ...] = ()
     files: Mapping[str, Mapping[str, Any]] = dataclasses.field(default_factory=dict)
+
+    @property
+    def components(self) -> list[Component]:
+        """The components that run a binary of the package."""
+        return [component for component in COMPONENTS if component.package == self.name]
 
 
 def _define_image(name: str, version: str, *, kind: str) -> Package:
@@ -184,48 +420,6 @@ PACKAGES = (
             "url": "https://dl.k8s.io/v{version}/bin/linux/{architecture}/{file}",
             "checksum": "https://dl.k8s.io/v{version}/bin/linux/{architecture}/{file}.sha256",
         },
-        components=(
-            Component(
-                name="kube-apiserver",
-                kinds=("master",),
-                role="masters",
-                user="kube-apiserver",
-                metrics="https://ADDRESS:6443/metrics",
-            ),
-            Component(
-                name="kube-controller-manager",
-                kinds=("master",),
-                role="masters",
-                user="kube-controller-manager",
-                local_ports={10257: "health and metrics"},
-                metrics="https://127.0.0.1:10257/metrics",
-            ),
-            Component(
-                name="kube-scheduler",
-                kinds=("master",),
-                role="masters",
-                user="kube-scheduler",
-                local_ports={10259: "health and metrics"},
-                metrics="https://127.0.0.1:10259/metrics",
-            ),
-            Component(
-                name="kubelet",
-                kinds=("node",),
-                role="workers",
-                local_ports={10248: "health"},
-                metrics="https://ADDRESS:10250/metrics",
-                identity=Identity("system:node:", "system:nodes"),
-            ),
-            Component(
-                name="kube-proxy",
-                kinds=("node",),
-                role="workers",
-                local_ports={10249: "metrics", 10256: "health"},
-                metrics="http://127.0.0.1:10249/metrics",
-                unless=OWN_PROXY,
-                identity=Identity("system:kube-proxy:", "quorate:kube-proxies"),
-            ),
-        ),
         files={"kubectl": {"kinds": ["master"], "link": True}},
     ),
     Package(
@@ -236,27 +430,6 @@ PACKAGES = (
             "member": "etcd-v{version}-linux-{architecture}/{file}",
             "checksum": "https://github.com/etcd-io/etcd/releases/download/v{version}/SHA256SUMS",
         },
-        components=(
-            Component(
-                name="etcd",
-                kinds=("etcd",),
-                role="etcd",
-                user="etcd",
-                local_ports={2381: "metrics"},
-                # HTTPS would need a client certificate of the CA of etcd.
-                # The role etcd uses plain HTTP only with node_metrics.
-                metrics="http://127.0.0.1:2381/metrics",
-            ),
-            Component(
-                name="etcd-events",
-                kinds=("etcd_events",),
-                role="etcd",
-                program="etcd",
-                user="etcd",
-                local_ports={2384: "metrics"},
-                metrics="http://127.0.0.1:2384/metrics",
-            ),
-        ),
         files={"etcdctl": {"kinds": ["etcd"], "link": True}, "etcdutl": {"kinds": ["etcd"], "link": True}},
     ),
     Package(
@@ -309,7 +482,6 @@ PACKAGES = (
                 }
             },
         },
-        components=(Component(name="containerd", kinds=("containerd",), role="container_runtime"),),
         files={"containerd-shim-runc-v2": {"kinds": ["containerd"]}, "ctr": {"kinds": ["containerd"], "link": True}},
     ),
     # A patch of the version that containerd tests with, in script/setup/runc-version of its sources.
@@ -331,7 +503,6 @@ PACKAGES = (
             "member": "cri-o/bin/{file}",
             "checksum": "https://storage.googleapis.com/cri-o/artifacts/cri-o.{architecture}.v{version}.tar.gz.sha256sum",
         },
-        components=(Component(name="crio", kinds=("crio",), role="container_runtime"),),
         files={
             **{name: {"kinds": ["crio"]} for name in ("conmon", "crun", "pinns")},
             "crictl": {"kinds": ["crio"], "link": True},
@@ -345,7 +516,6 @@ PACKAGES = (
             "url": "https://download.docker.com/linux/static/stable/{machine}/docker-{version}.tgz",
             "member": "docker/{file}",
         },
-        components=(Component(name="docker", kinds=("docker",), role="container_runtime", program="dockerd"),),
         files={
             **{name: {"kinds": ["docker"]} for name in ("containerd", "containerd-shim-runc-v2", "runc")},
             "docker": {"kinds": ["docker"], "link": True},
@@ -358,7 +528,6 @@ PACKAGES = (
             "url": "https://github.com/Mirantis/cri-dockerd/releases/download/v{version}/cri-dockerd-{version}.{architecture}.tgz",
             "member": "cri-dockerd/{file}",
         },
-        components=(Component(name="cri-dockerd", kinds=("docker",), role="container_runtime"),),
     ),
     # CRI-O brings its own crictl.
     Package(
@@ -391,16 +560,6 @@ PACKAGES = (
             "url": "https://github.com/flannel-io/flannel/releases/download/v{version}/flannel-v{version}-linux-{architecture}.tar.gz",
             "member": "flanneld",
         },
-        components=(
-            Component(
-                name="flanneld",
-                kinds=("node",),
-                role="flannel",
-                local_ports={8471: "health"},
-                unless=OWN_NETWORK,
-                identity=Identity("system:flannel:", "quorate:flannel"),
-            ),
-        ),
     ),
     Package(
         name="flannel_cni",
@@ -416,22 +575,6 @@ PACKAGES = (
             "url": "https://registry.k8s.io/v2/networking/kube-network-policies/manifests/v{version}",
             "member": "bin/{file}",
         },
-        components=(
-            Component(
-                name=POLICY_ENGINE,
-                kinds=("network_policy",),
-                program="netpol",
-                local_ports={9080: "metrics"},
-                metrics="http://127.0.0.1:9080/metrics",
-                identity=Identity(
-                    "system:netpol:",
-                    "quorate:network-policies",
-                    reads={"": ("namespaces", "pods"), "networking.k8s.io": ("networkpolicies",)},
-                ),
-                files=("wait.sh",),
-                table="inet kube-network-policies",
-            ),
-        ),
     ),
     _define_image("pause", "3.10", kind="node"),
     Package(
@@ -442,17 +585,6 @@ PACKAGES = (
             "member": "node_exporter-{version}.linux-{architecture}/{file}",
             "checksum": "https://github.com/prometheus/node_exporter/releases/download/v{version}/sha256sums.txt",
         },
-        components=(
-            Component(
-                name="node-exporter",
-                kinds=("node_metrics",),
-                program="node_exporter",
-                user="node-exporter",
-                local_ports={9100: "metrics"},
-                metrics="http://127.0.0.1:9100/metrics",
-                is_essential=False,
-            ),
-        ),
     ),
     Package(
         name="otelcol_contrib",
@@ -468,77 +600,15 @@ PACKAGES = (
                 "otelcol-contrib_{version}_linux_{architecture}.tar.gz.sha256"
             ),
         },
-        components=(
-            Component(
-                name="log-shipper",
-                kinds=("node_logs",),
-                role="log_shipper",
-                program="otelcol-contrib",
-                user="log-shipper",
-                local_ports={8888: "metrics"},
-                metrics="http://127.0.0.1:8888/metrics",
-                is_essential=False,
-            ),
-        ),
     ),
-    Package(
-        name="haproxy",
-        components=(
-            Component(
-                name="api-load-balancer",
-                kinds=("node",),
-                role="load_balancer",
-                program="haproxy",
-                user="haproxy",
-                local_ports={7443: "API, `cluster_api_local_port`", 8405: "metrics, with `node_metrics`"},
-                metrics="http://127.0.0.1:8405/metrics",
-            ),
-            Component(
-                name="metrics-proxy",
-                kinds=("node_metrics",),
-                role="monitoring",
-                program="haproxy",
-                user="haproxy",
-                is_essential=False,
-            ),
-            Component(
-                name="etcd-load-balancer",
-                kinds=("etcd_balancer",),
-                role="masters",
-                program="haproxy",
-                user="haproxy",
-                local_ports={7379: "etcd", 7382: "the etcd for Events"},
-            ),
-        ),
-    ),
-    Package(
-        name="keepalived",
-        components=(
-            Component(
-                name="api-virtual-address", kinds=("virtual_address",), role="load_balancer", program="keepalived"
-            ),
-        ),
-    ),
-    Package(
-        name="python3",
-        components=(
-            Component(
-                name="pool-approver",
-                kinds=("pool_approver",),
-                role="masters",
-                program="python3",
-                user="pool-approver",
-                is_essential=False,
-            ),
-        ),
-    ),
+    Package(name="haproxy"),
+    Package(name="keepalived"),
+    Package(name="python3"),
 )
 
 
 def components() -> Iterator[Component]:
-    """All components."""
-    for package in PACKAGES:
-        yield from package.components
+    return iter(COMPONENTS)
 
 
 def of_role(role: str) -> list[str]:
@@ -631,8 +701,9 @@ def on_control_node() -> list[str]:
 
 
 def package_of_component() -> dict[str, str]:
-    """The package of each component, if the collection installs it."""
-    return {component.name: package.name for package in PACKAGES if package.version for component in package.components}
+    """Return the package of each component, if the collection installs it."""
+    installed = {package.name for package in PACKAGES if package.version}
+    return {component.name: component.package for component in components() if component.package in installed}
 
 
 def versions(kubernetes: str) -> dict[str, str]:

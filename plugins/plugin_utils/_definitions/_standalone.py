@@ -66,12 +66,12 @@ def _build_inputs(component: Component, *, templates: Mapping[str, str], server:
         for name in component.files
     }
     if component.identity:
-        kubeconfig = build_kubeconfig(server, user=component.name, directory=component.folder)
+        kubeconfig = build_kubeconfig(server, user=component.name, directory=component.directory)
         files["kubeconfig"] = {"content": json.dumps(kubeconfig, indent=2)}
     return {
-        "directories": [{"path": component.folder, "mode": "0700", "owner": owner}] if files else [],
+        "directories": [{"path": component.directory, "mode": "0700", "owner": owner}] if files else [],
         "files": [
-            {"path": f"{component.folder}/{name}", "mode": "0600", "owner": owner, **source}
+            {"path": f"{component.directory}/{name}", "mode": "0600", "owner": owner, **source}
             for name, source in files.items()
         ],
         "watch": [CA] if component.identity else [],

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._exposure import ExposedSecrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._expulsion import FILE
 
@@ -46,14 +47,19 @@ def list_exposed_variables(kinds: Collection[str], *, has_pools: bool) -> list[s
     is_node = any(kind in kinds for kind in ("node", "master", "worker", "pool"))
     # Every kubelet may read the files of all pools, and etcd stores them.
     reads_pool_files = has_pools and (is_node or "etcd" in kinds)
-    variables = []
-    if reads_pool_files or "node_logs" in kinds:
-        variables += ["log_shipper_headers", "log_shipper_tls"]
+    possible_kinds = list(kinds)
     if reads_pool_files or is_node:
-        variables += ["container_runtime_registries", "container_runtime_proxy"]
+        # The kinds of an expelled host may lack its container runtime.
+        possible_kinds += ["node", *_component_table.RUNTIMES]
+    if reads_pool_files:
+        possible_kinds += _component_table.options()
+    variables: list[str] = []
+    for component in _component_table.components():
+        if component.runs_on(possible_kinds):
+            variables += component.credentials
     if reads_pool_files:
         variables.append("artifacts_mirror")
-    return variables
+    return list(dict.fromkeys(variables))
 
 
 def build_report(

@@ -80,7 +80,8 @@ COMMON = {
 
 
 NEW_OPTION = """
-PACKAGES += (Package(name="probe", version="1.0.0", components=(Component(name="probe", kinds=("node_probe",)),)),)
+PACKAGES += (Package(name="probe", version="1.0.0"),)
+COMPONENTS += (Component(name="probe", package="probe", kinds=("node_probe",)),)
 """
 
 

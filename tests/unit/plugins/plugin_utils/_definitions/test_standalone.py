@@ -11,12 +11,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _standalone
 
 IDENTITY = _component_table.Identity("system:probe:", "quorate:probes", reads={"": ("services",)})
-PROBE = _component_table.Component("probe", kinds=("node",), user="probe", identity=IDENTITY, files=("config.yaml",))
+PROBE = _component_table.Component(
+    "probe", kinds=("node",), package="probe", user="probe", identity=IDENTITY, files=("config.yaml",)
+)
 
 
 @pytest.fixture
 def _only_probe(monkeypatch):
-    monkeypatch.setattr(_component_table, "PACKAGES", (_component_table.Package("probe", components=(PROBE,)),))
+    monkeypatch.setattr(_component_table, "COMPONENTS", (PROBE,))
 
 
 @pytest.mark.usefixtures("_only_probe")
@@ -43,6 +45,6 @@ def test_only_those_that_run_it_have_its_rights(of_pools, groups):
 
 def test_pools_have_the_rights_of_an_option(monkeypatch):
     option = dataclasses.replace(PROBE, kinds=("node_probe",))
-    monkeypatch.setattr(_component_table, "PACKAGES", (_component_table.Package("probe", components=(option,)),))
+    monkeypatch.setattr(_component_table, "COMPONENTS", (option,))
     _role, binding = _standalone.build_rbac_objects(of_pools=["node"])
     assert "system:nodes" in [one["name"] for one in binding["subjects"]]
