@@ -72,7 +72,8 @@ class ActionModule(_base.Action):
     ) -> tuple[list[dict[str, Any]], dict[str, str]]:
         """Return the objects of the approver and of all pools, and the revision of each pool."""
         topology = _cluster_topology.copy_of(task_vars)
-        agent = _program.archive("agent")
+        agent = _program.load("agent")
+        archive = agent.build_archive()
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
         if arguments["hosts_have_left"]:
             topology = {**topology, "leaving": {}}
@@ -88,8 +89,9 @@ class ActionModule(_base.Action):
             # A preview has not made the key.
             is_new = self._task.check_mode and store.read(_authority.TOKEN_KEY) is None
             token = "" if is_new else _pool_secrets.token(store, pool, topology["pools"][pool]["token_version"])
-            objects += _objects.of_pool(pool, token=token, definition=definition, agent=agent)
-            revisions[pool] = _objects.revision(definition, agent)
+            revisions[pool] = _objects.compute_revision(definition, agent.digest)
+            definition["revision"] = revisions[pool]
+            objects += _objects.of_pool(pool, token=token, definition=definition, agent=archive)
         return objects, revisions
 
 

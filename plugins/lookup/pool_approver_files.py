@@ -40,13 +40,21 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _program
 
 
+def list_files(directory: str) -> list[dict[str, Any]]:
+    """List the sources, and a file with their digest. Only that restarts the approver, so a new comment does not."""
+    approver = _program.load("approver")
+    sources = [
+        {"path": f"{directory}/{path}", "content": text, "restart": False} for path, text in approver.files.items()
+    ]
+    return [*sources, {"path": f"{directory}/digest.txt", "content": f"{approver.digest}\n"}]
+
+
 class LookupModule(LookupBase):
     """Lists the files of the approver."""
 
     def run(self, terms: list[str], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(var_options=variables, direct=kwargs)
-        return [
-            {"path": f"{folder}/{path}", "content": text}
-            for folder in terms
-            for path, text in _program.files("approver").items()
-        ]
+        files = []
+        for directory in terms:
+            files += list_files(directory)
+        return files

@@ -17,7 +17,6 @@ SLOW = {
     "_witness",
     "test_ansible.py",
     "test_program.py",
-    "test_python_source.py",
 }
 
 

@@ -16,9 +16,13 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _program
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 
 RBAC = "rbac.authorization.k8s.io"
+
+MAX_SECRET_BYTES = 2**20
+"""The API refuses a Secret whose values together are larger."""
 
 
 def _build_object(kind: str, name: str, **fields: Any) -> dict[str, Any]:
@@ -30,12 +34,13 @@ def _encode_secret_data(values: Mapping[str, bytes]) -> dict[str, str]:
     return {name: base64.b64encode(value).decode() for name, value in values.items()}
 
 
-def revision(definition: Mapping[str, Any], agent: bytes) -> str:
-    """The digest of what machines do.
+def compute_revision(definition: Mapping[str, Any], agent_digest: str) -> str:
+    """Compute the digest of what the machines of a pool do.
 
-    Comments in the templates of the collection reach running nodes with the next revision.
+    Comments in the templates of the collection do not count. They reach running nodes with the next revision.
     """
-    return hashlib.sha256(json.dumps(_without_comments(definition), sort_keys=True).encode() + agent).hexdigest()[:16]
+    text = json.dumps(_without_comments(definition), sort_keys=True) + agent_digest
+    return hashlib.sha256(text.encode()).hexdigest()[:16]
 
 
 def _without_comments(value: Any) -> Any:
@@ -70,7 +75,9 @@ def of_pool(pool: str, *, token: str, definition: Mapping[str, Any], agent: byte
         "usage-bootstrap-authentication": "true",
         "auth-extra-groups": _model.token_group(pool),
     }
-    content = json.dumps({**definition, "revision": revision(definition, agent)}, sort_keys=True).encode()
+    content = json.dumps(definition, sort_keys=True).encode()
+    if len(agent) + len(content) > MAX_SECRET_BYTES:
+        agent = _program.compress(agent)
     # A node has no group but system:nodes.
     readers = [
         {"apiGroup": RBAC, "kind": "Group", "name": group} for group in (_model.token_group(pool), "system:nodes")

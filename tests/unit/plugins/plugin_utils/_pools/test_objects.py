@@ -20,5 +20,9 @@ COMMENT = next(line for line in UNIT.splitlines(keepends=True) if line.startswit
     ],
 )
 def test_revision(unit, is_same):
-    before, after = (_objects.revision({"components": [{"unit": text}]}, b"agent") for text in (UNIT, unit))
+    before, after = (_objects.compute_revision({"components": [{"unit": text}]}, "agent") for text in (UNIT, unit))
     assert (before == after) == is_same
+
+
+def test_another_agent_makes_a_new_revision():
+    assert _objects.compute_revision({}, "old") != _objects.compute_revision({}, "new")
