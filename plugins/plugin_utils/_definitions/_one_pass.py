@@ -12,7 +12,6 @@ from __future__ import annotations
 import collections
 import dataclasses
 import json
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
@@ -21,6 +20,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _run_plan, _steps
@@ -29,7 +29,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 PREFIX = "quorate.kubernetes."
 KEYWORDS = frozenset({"name", "vars", "when", "register", "run_once", "changed_when"})
 
-WORD = re.compile(r"\w+")
 
 FETCHING_MODULE = "artifacts"
 """The only module that runs outside of check mode.
@@ -123,26 +122,27 @@ def _differs(action: _base.Action, step: _steps.Step, host_variables: Mapping[st
 def _is_condition_met(condition: str | None, evaluator: _expressions.Evaluator) -> bool:
     if condition is None:
         return True
-    expression = _ansible.trusted(f"{{{{ 'x' if {condition} else '' }}}}")
-    return bool(evaluator.evaluate(expression).value)
+    # ansible-core 2.18 has no public way to evaluate a condition, and wraps it like this itself.
+    template = _ansible.trusted("{% if " + condition + " %}met{% else %}unmet{% endif %}")
+    return bool(evaluator.evaluate(template).value == "met")
 
 
 def _find_reused_variables(arguments: Mapping[str, Any], role_variables: Mapping[str, Any]) -> list[str]:
-    """Guess which expressions the arguments use more than once, so that they can be evaluated once in advance.
+    """List the variables that the arguments use more than once, so that they can be evaluated once in advance.
 
-    Each name comes after those that it uses. A wrong guess only costs time.
+    Each name comes after those that it uses. A use that the parser cannot see, as in a lookup, only costs time.
     """
     uses: collections.Counter[str] = collections.Counter()
     order: list[str] = []
 
     def visit(value: Any) -> None:
-        for name in WORD.findall(str(value)):
+        for name in _jinja.list_variables(value):
             uses[name] += 1
             if uses[name] == 1 and name in role_variables:
                 visit(role_variables[name])
                 order.append(name)
 
-    visit(list(arguments.values()))
+    visit(arguments)
     reused = {name: role_variables[name] for name in order if uses[name] > 1}
     return [name for name, value in reused.items() if isinstance(value, str) and not _expressions.is_plain(value)]
 

@@ -31,7 +31,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 HOST = "quorate-mark-of-host"
 """Its name in the inventory."""
 
-OWN_ENTRY = "{{ cluster_topology.hosts[inventory_hostname] }}"
+ROLES_WITH_HOST_ENTRY = ("adopt", "etcd", "flannel", "log_shipper", "masters", "monitoring", "pki", "workers")
+"""Each of these roles has the variable C(__ROLE_self), which is the entry of its host in the topology."""
+
 UNKNOWN = "variables_of_the_host"
 
 
@@ -58,16 +60,27 @@ def build_unknown_variables(names: Iterable[str]) -> dict[str, Any]:
     return variables
 
 
+def _bind_host_entries(variables: Mapping[str, Any]) -> dict[str, Any]:
+    """Give each C(__ROLE_self) its value, unless the user has redefined it.
+
+    ansible-core 2.18 would evaluate such a variable to a text, and read all keys of the entry for that.
+    """
+    entry = _cluster_topology.of(variables)["hosts"][HOST]
+    bound = {}
+    for role in ROLES_WITH_HOST_ENTRY:
+        name = f"__{role}_self"
+        if variables.get(name) == _expressions.of_role(role)[name]:
+            bound[name] = entry
+    return bound
+
+
 class StandIn:
     """Evaluates what the roles want of a worker. C(variables) are all that a task of the roles would have."""
 
     def __init__(
         self, action: ActionBase, variables: Mapping[str, Any], *, templates: type[_templates.Templates]
     ) -> None:
-        # ansible-core 2.18 evaluates such a variable to a text, and would read all keys for it.
-        aliases = [name for name, value in variables.items() if isinstance(value, str) and value == OWN_ENTRY]
-        topology_entry = _cluster_topology.of(variables)["hosts"][HOST]
-        self._variables = {**variables, **dict.fromkeys(aliases, topology_entry)}
+        self._variables = {**variables, **_bind_host_entries(variables)}
         self._evaluator = _expressions.Evaluator(action._templar, self._variables)
         self._templates = templates(action, self._variables)
 

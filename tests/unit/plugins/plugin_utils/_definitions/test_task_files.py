@@ -6,6 +6,7 @@ import inspect
 import re
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _one_pass, _stand_in
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _steps
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
 
@@ -35,3 +36,19 @@ def test_files_that_the_stand_in_reads_say_so():
     read_files = set(re.findall(r"\w+/tasks/\w+\.yml", inspect.getsource(_stand_in)))
     assert read_files
     assert find_files_that_name("_stand_in.py") == read_files
+
+
+def test_the_stand_in_knows_each_variable_that_is_the_entry_of_the_host():
+    host_entry = _jinja.parse("{{ cluster_topology.hosts[inventory_hostname] }}")
+    names = set()
+    for role in _templates.ROLES.iterdir():
+        for name, value in _expressions.of_role(role.name).items():
+            if isinstance(value, str) and _jinja.parse(value) == host_entry:
+                names.add(name)
+    assert names == {f"__{role}_self" for role in _stand_in.ROLES_WITH_HOST_ENTRY}
+
+
+def test_jinja_parses_all_variables_of_the_roles():
+    """Ansible accepts some backslashes that Jinja alone refuses."""
+    for role in _templates.ROLES.iterdir():
+        _jinja.list_variables(_expressions.of_role(role.name))

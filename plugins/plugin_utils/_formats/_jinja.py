@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: answers questions about the Jinja in the roles, with Jinja's own parser.
+
+Nothing is rendered here. C(jinja2.meta) is not used, because it refuses filters that only Ansible knows.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+import jinja2
+from jinja2 import nodes
+
+_ENVIRONMENT = jinja2.Environment(autoescape=True)
+
+
+@functools.cache
+def parse(text: str) -> nodes.Template:
+    """Return the syntax tree of a template. Trees are equal if their texts differ only in formatting."""
+    return _ENVIRONMENT.parse(text)
+
+
+def list_variables(value: Any) -> list[str]:
+    """List the variables that the templates in a value name, once for each use."""
+    names = []
+    for template in _parse_all(value):
+        names += [node.name for node in template.find_all(nodes.Name)]
+    return names
+
+
+def has_condition(value: Any) -> bool:
+    """Whether a template in a value has an inline if."""
+    return any(template.find(nodes.CondExpr) for template in _parse_all(value))
+
+
+def reads_only_attribute(text: str, *, variable: str, attribute: str) -> bool:
+    """Whether a template reads VARIABLE.ATTRIBUTE, and uses this variable for nothing else."""
+    # This only saves the time for parsing.
+    if variable not in text or attribute not in text:
+        return False
+    wanted = nodes.Getattr(nodes.Name(variable, "load"), attribute, "load")
+    reads = [node for node in parse(text).find_all(nodes.Getattr) if node == wanted]
+    return bool(reads) and len(reads) == list_variables(text).count(variable)
+
+
+def _parse_all(value: Any) -> Iterator[nodes.Template]:
+    if isinstance(value, Mapping):
+        value = list(value.values())
+    if isinstance(value, list):
+        for item in value:
+            yield from _parse_all(item)
+    elif isinstance(value, str):
+        yield parse(value)
