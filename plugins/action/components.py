@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Sections
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _groups,
     _host_action,
@@ -63,7 +63,7 @@ def _watches_file_of(component: _model.Component, other: _model.Component) -> bo
     return any(file.path in component.watch for file in other.files)
 
 
-def _correct_observation(returned: Observation, *, before: Observation, actions: Mapping[str, str]) -> Observation:
+def _correct_observation(returned: Sections, *, before: Observation, actions: Mapping[str, str]) -> Sections:
     """Correct the observation that the module has returned after a change."""
     restarts = dict(returned.get("restarts") or {})
     for name, action in actions.items():

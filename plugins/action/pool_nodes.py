@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 
 def _merge_results(earlier: _api.Result, latest: _api.Result) -> _api.Result:
     """Keep the changes of the first call of the module. Later calls only wait."""
-    changes = {key: earlier[key] for key in ("changed", "diff") if key in earlier}
+    changes: dict[str, Any] = {key: earlier[key] for key in ("changed", "diff") if key in earlier}
     return {**latest, **changes}
 
 
