@@ -121,14 +121,14 @@ class Component:
         local_ports: ports on the loopback address, and what each is for.
         tls_ports: ports on which it serves a certificate of the role pki.
         config_directory: directory of its configuration, if that is not /etc/kubernetes/NAME.
-        credentials: inventory variables whose passwords, tokens or keys its hosts get. The user is told to replace
-            them when such a host is expelled.
+        credentials: inventory variables whose passwords, tokens or keys its hosts get. The user is told to replace them
+            when such a host is expelled.
         metrics: URL of its metrics. A standalone component is ready when this URL answers. If it is on the loopback
             address, C(metrics-proxy) gives access to it: it forwards HTTPS unchanged, and adds TLS and a check of the
             client to plain HTTP.
         unless: a kind of hosts that do not run it.
-        identity: its user in Kubernetes. A standalone component gets a certificate, a kubeconfig in its directory, and its
-            RBAC rules.
+        identity: its user in Kubernetes. A standalone component gets a certificate, a kubeconfig in its directory, and
+            its RBAC rules.
         files: files of a standalone component in its directory. Each has the template C(NAME.FILE.j2) in the role node.
         table: its table of nftables, as family and name. It is restarted if the table is gone, and the table is removed
             with it.
