@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: compares the bridge of a node and the interfaces of its running pods with what a new pod would get, and repairs them."""
+"""Private to quorate.kubernetes: checks and repairs the bridge of a node and the interfaces of its running pods.
+
+They should have the settings that the CNI plugins would give to a new pod.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _pods, _reservations
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import (
     Kernel,
-    mtu_difference,
+    describe_mtu_difference,
 )
 
 LINK_LOCAL = ipaddress.IPv6Interface("fe80::1/64")
@@ -23,136 +26,157 @@ LINK_LOCAL = ipaddress.IPv6Interface("fe80::1/64")
 
 
 class Repair(NamedTuple):
-    """A difference that is repaired while pods run. C(item) tells apart differences with the same text."""
+    """A difference, and the function that repairs it while pods run.
+
+    C(item) tells apart differences with the same text.
+    """
 
     text: str
     apply: Callable[[], None]
     item: str = ""
 
 
-class Pod(NamedTuple):
-    """The other end of a port. C(is_plain) is false if something in the pod has copied the MTU, such as gVisor, a virtual machine or Docker."""
+class PodInterface(NamedTuple):
+    """The end of a veth pair that is inside a pod.
+
+    Its MTU cannot be changed if something in the pod has copied it, such as gVisor, a virtual machine or Docker.
+    """
 
     namespace: str
     link: _netlink.Link
-    is_plain: bool
+    can_change_mtu: bool
 
 
-def ports(cni: _model.Cni, kernel: Kernel) -> list[_netlink.Link]:
-    """The host's end of each pod on the bridge."""
+def list_ports(cni: _model.Cni, kernel: Kernel) -> list[_netlink.Link]:
+    """Return the host's end of the veth pair of each pod on the bridge."""
     bridge = kernel.links.get(cni.bridge)
-    return [link for link in kernel.links.values() if bridge and link.kind == "veth" and link.master == bridge.number]
+    if bridge is None:
+        return []
+    return [link for link in kernel.links.values() if link.kind == "veth" and link.master == bridge.number]
 
 
-def repairs(
+def plan_repairs(
     cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel, reserved: Collection[_reservations.Address]
 ) -> Iterator[Repair]:
-    """Without pods there is little to repair, because the plugin sets up the bridge for each new one."""
-    bridge, attached = kernel.links.get(cni.bridge), ports(cni, kernel)
-    if (bridge or cni.is_bridged) and len(attached) < sum(address.version == 4 for address in reserved):
-        loose = [
-            link
-            for link in kernel.links.values()
-            if link.kind == "veth" and not link.master and link.name.startswith("veth")
-        ]
-        for link, pod in _pods_of(loose, subnets).items():
-            text = (
-                f"running pods are not attached to the bridge {cni.bridge}"
-                if bridge
-                else f"the bridge {cni.bridge} is missing"
-            )
-            yield Repair(text, functools.partial(_attach, cni, link, pod, subnets.gateways[0]), link.name)
-    if bridge is None:
+    """Yield the repairs that the bridge and its pods need. C(reserved) has the addresses that pods were given."""
+    bridge = kernel.links.get(cni.bridge)
+    ports = list_ports(cni, kernel)
+    pod_count = sum(address.version == 4 for address in reserved)
+    if (bridge or cni.is_bridged) and len(ports) < pod_count:
+        yield from _plan_attachments(cni, subnets, kernel)
+    # A bridge without pods needs no repair, because the plugin sets it up for each new pod.
+    if bridge is None or not ports:
         return
-    if attached and not bridge.up:
+    if not bridge.up:
         yield Repair(f"the bridge {bridge.name} is down", functools.partial(_netlink.set_up, bridge))
-    for link in attached:
-        if not link.up:
-            yield Repair(
-                f"ports of the bridge {bridge.name} are down", functools.partial(_netlink.set_up, link), link.name
-            )
-    for gateway in subnets.gateways if cni.is_gateway and attached and bridge.up else ():
-        yield from _address(bridge, gateway, kernel, reserved)
-    if attached:
-        yield from _mtus(bridge, attached, subnets, cni.mtu or subnets.mtu)
+    for port in ports:
+        if not port.up:
+            set_up = functools.partial(_netlink.set_up, port)
+            yield Repair(f"ports of the bridge {bridge.name} are down", set_up, port.name)
+    if cni.is_gateway and bridge.up:
+        for gateway in subnets.gateways:
+            yield from _plan_gateway_repair(bridge, gateway, kernel, reserved)
+    yield from _plan_mtu_repairs(bridge, ports, subnets, cni.mtu or subnets.mtu)
 
 
-def outdated(cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel) -> str:
-    """What pods still have whose MTU is too large, and cannot be changed from outside; empty if there are none."""
+def describe_outdated_pods(cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel) -> str:
+    """Describe the pods whose MTU is too large and cannot be changed from outside. Empty if there are none."""
     wanted = cni.mtu or subnets.mtu
-    larger = [link for link in ports(cni, kernel) if link.mtu > wanted]
-    plain = [link for link, pod in _pods_of(larger, subnets).items() if pod.is_plain]
-    return next((f"have the MTU {link.mtu} instead of {wanted}" for link in larger if link not in plain), "")
+    too_large = [port for port in list_ports(cni, kernel) if port.mtu > wanted]
+    pods = _find_pod_interfaces(too_large, subnets)
+    for port in too_large:
+        if port not in pods or not pods[port].can_change_mtu:
+            return f"have the MTU {port.mtu} instead of {wanted}"
+    return ""
 
 
-def _address(
+def _plan_attachments(cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel) -> Iterator[Repair]:
+    """Yield a repair for each running pod that is not on any bridge."""
+    text = f"running pods are not attached to the bridge {cni.bridge}"
+    if cni.bridge not in kernel.links:
+        text = f"the bridge {cni.bridge} is missing"
+    veths = [link for link in kernel.links.values() if link.kind == "veth" and link.name.startswith("veth")]
+    detached = [link for link in veths if not link.master]
+    for link, pod in _find_pod_interfaces(detached, subnets).items():
+        yield Repair(text, functools.partial(_attach, cni, link, pod, subnets.gateways[0]), link.name)
+
+
+def _plan_gateway_repair(
     bridge: _netlink.Link, gateway: _netlink.Interface, kernel: Kernel, reserved: Collection[_reservations.Address]
 ) -> Iterator[Repair]:
-    present = [one for one in kernel.addresses_of(bridge) if one.version == gateway.version]
-    # The plugin refuses new pods beside these.
-    foreign = [one for one in present if one != gateway and (one.version == 4 or one.ip in gateway.network)]
-    is_used = any(address in gateway.network for address in reserved)
-    if not is_used or any(
-        address in one.network and address not in gateway.network for one in present for address in reserved
-    ):
-        return  # If pods have addresses of a former subnet, they have to start again.
+    """Check the address and the route of the bridge for one IP version."""
+    if not any(address in gateway.network for address in reserved):
+        return
+    present = [address for address in kernel.addresses_of(bridge) if address.version == gateway.version]
+    outside_subnet = [address for address in reserved if address not in gateway.network]
+    for bridge_address in present:
+        if any(address in bridge_address.network for address in outside_subnet):
+            return  # Pods with addresses of a former subnet have to start again.
 
-    def replace() -> None:
-        # From the last one, because the kernel deletes the later addresses of a network with its first.
-        for one in reversed([one for one in present if one == gateway or one in foreign]):
-            _netlink.delete_address(bridge, one)
-        _netlink.add_address(bridge, gateway)
-
+    # The plugin refuses new pods if any of these is not the gateway.
+    competing = [address for address in present if address.version == 4 or address.ip in gateway.network]
+    foreign = [address for address in competing if address != gateway]
+    replace = functools.partial(_replace_addresses, bridge, competing, gateway)
     if foreign:
         yield Repair(f"the bridge {bridge.name} has the address {foreign[0]}, but should have only {gateway}", replace)
     elif gateway not in present:
         yield Repair(f"the bridge {bridge.name} lacks its address {gateway}", replace)
-    elif not any(route.network == str(gateway.network) and route.link == bridge.number for route in kernel.routes):
+    elif not kernel.has_route(str(gateway.network), bridge):
         yield Repair(f"the route to {gateway.network} through the bridge {bridge.name} is missing", replace)
-    elif gateway.version == 6 and not any(one.is_link_local for one in present):
-        yield Repair(
-            f"the bridge {bridge.name} lacks a link-local address",
-            functools.partial(_netlink.add_address, bridge, LINK_LOCAL),
-        )
+    elif gateway.version == 6 and not any(address.is_link_local for address in present):
+        add_link_local = functools.partial(_netlink.add_address, bridge, LINK_LOCAL)
+        yield Repair(f"the bridge {bridge.name} lacks a link-local address", add_link_local)
 
 
-def _mtus(
-    bridge: _netlink.Link, attached: Sequence[_netlink.Link], subnets: _model.Subnets, wanted: int
+def _replace_addresses(bridge: _netlink.Link, old: Sequence[_netlink.Interface], new: _netlink.Interface) -> None:
+    # Start with the last one, because the kernel deletes the later addresses of a network with its first.
+    for address in reversed(old):
+        _netlink.delete_address(bridge, address)
+    _netlink.add_address(bridge, new)
+
+
+def _plan_mtu_repairs(
+    bridge: _netlink.Link, ports: Sequence[_netlink.Link], subnets: _model.Subnets, wanted: int
 ) -> Iterator[Repair]:
     if len(subnets.gateways) > 1 and wanted < _model.SMALLEST_IPV6_MTU:
         return  # The kernel would remove the IPv6 addresses of the pods.
-    plain = {
-        link: pod
-        for link, pod in _pods_of([link for link in attached if link.mtu != wanted], subnets).items()
-        if pod.is_plain
-    }
-    for link, pod in plain.items():
-        yield Repair(
-            mtu_difference("running pods", link.mtu, wanted), functools.partial(_set_mtu, link, pod, wanted), link.name
-        )
+    differing = [port for port in ports if port.mtu != wanted]
+    pods = _find_pod_interfaces(differing, subnets)
+    repairable = {port: pod for port, pod in pods.items() if pod.can_change_mtu}
+    for port, pod in repairable.items():
+        text = describe_mtu_difference("running pods", port.mtu, wanted)
+        yield Repair(text, functools.partial(_set_mtu, port, pod, wanted), port.name)
     # A bridge follows its smallest port, until somebody sets its MTU.
-    smallest = min(link.mtu for link in attached)
-    if not plain and bridge.mtu != min(smallest, wanted):
-        text = mtu_difference(f"the bridge {bridge.name}", bridge.mtu, min(smallest, wanted))
-        yield Repair(text, functools.partial(_netlink.set_mtu, bridge, min(smallest, wanted)))
+    smallest = min(port.mtu for port in ports)
+    bridge_mtu = min(smallest, wanted)
+    if not repairable and bridge.mtu != bridge_mtu:
+        text = describe_mtu_difference(f"the bridge {bridge.name}", bridge.mtu, bridge_mtu)
+        yield Repair(text, functools.partial(_netlink.set_mtu, bridge, bridge_mtu))
 
 
-def _pods_of(links: Sequence[_netlink.Link], subnets: _model.Subnets) -> dict[_netlink.Link, Pod]:
-    """Those of the veth interfaces whose other end has an address of the node's subnet."""
-    by_numbers = {(link.number, link.peer): link for link in links}
-    found = {}
-    for namespace in (_pods.namespaces() or ()) if links else ():
-        own = {one.link for one in namespace.addresses if one.address.ip in subnets.gateways[0].network}
+def _find_pod_interfaces(links: Sequence[_netlink.Link], subnets: _model.Subnets) -> dict[_netlink.Link, PodInterface]:
+    """Return the other end of each veth interface of the host, if that end has an address of the node's subnet."""
+    if not links:
+        return {}
+    subnet = subnets.gateways[0].network
+    host_links = {(link.number, link.peer): link for link in links}
+    interfaces = {}
+    for namespace in _pods.read_namespaces() or ():
+        links_in_subnet = {entry.link for entry in namespace.addresses if entry.address.ip in subnet}
         # Each namespace has the interface lo, and one that is down for some modules of the kernel.
-        is_plain = all(inner.kind == "veth" or inner.name == "lo" or not inner.up for inner in namespace.links)
-        for inner in namespace.links:
-            if inner.kind == "veth" and inner.number in own and (link := by_numbers.get((inner.peer, inner.number))):
-                found[link] = Pod(namespace.path, inner, is_plain)
-    return found
+        has_only_veths = all(link.kind == "veth" or link.name == "lo" or not link.up for link in namespace.links)
+        for pod_link in namespace.links:
+            host_link = host_links.get((pod_link.peer, pod_link.number))
+            if host_link and pod_link.kind == "veth" and pod_link.number in links_in_subnet:
+                interfaces[host_link] = PodInterface(namespace.path, pod_link, can_change_mtu=has_only_veths)
+    return interfaces
 
 
-def _set_mtu(link: _netlink.Link, pod: Pod, mtu: int) -> None:
-    """The pod's end first, so that the next run finds an interrupted change. A pod that has lowered its own MTU keeps that."""
+def _set_mtu(link: _netlink.Link, pod: PodInterface, mtu: int) -> None:
+    """Set the MTU of both ends of a veth pair. A pod that has lowered its own MTU keeps that.
+
+    The pod's end comes first, so that the next run finds an interrupted change.
+    """
     if pod.link.mtu > mtu or pod.link.mtu == link.mtu:
         # The pod may have ended.
         with contextlib.suppress(FileNotFoundError):
@@ -160,13 +184,17 @@ def _set_mtu(link: _netlink.Link, pod: Pod, mtu: int) -> None:
     _netlink.set_mtu(link, mtu)
 
 
-def _attach(cni: _model.Cni, link: _netlink.Link, pod: Pod, gateway: _netlink.Interface) -> None:
-    if not any(one.name == cni.bridge for one in _netlink.links()):
+def _attach(cni: _model.Cni, link: _netlink.Link, pod: PodInterface, gateway: _netlink.Interface) -> None:
+    """Attach a pod to the bridge. Create the bridge if it is missing."""
+    if _find_link(cni.bridge) is None:
         # With another MAC address, pods would not reach their gateway for up to a minute.
-        _netlink.add_bridge(
-            cni.bridge, mac=_network.inside(pod.namespace, functools.partial(_netlink.known_mac, str(gateway.ip)))
-        )
-    bridge = next((one for one in _netlink.links() if one.name == cni.bridge), None)
+        former_mac = _network.inside(pod.namespace, functools.partial(_netlink.known_mac, str(gateway.ip)))
+        _netlink.add_bridge(cni.bridge, mac=former_mac)
+    bridge = _find_link(cni.bridge)
     if bridge is None:
         raise _host.HostError(f"Something has deleted the bridge {cni.bridge} again.")
     _netlink.attach(link, bridge, hairpin=cni.hairpin)
+
+
+def _find_link(name: str) -> _netlink.Link | None:
+    return next((link for link in _netlink.links() if link.name == name), None)

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: holds the pod network of a node, as it is now, against the settings of flanneld.
+"""Private to quorate.kubernetes: compares the pod network of a node with the settings of flanneld, and repairs it.
 
-A B(loss) needs a start of flanneld. A B(repair) is made in place, and interrupts nothing.
+There are two kinds of differences. B(Drift) needs a restart of flanneld. A B(repair) is made in place, and interrupts
+nothing.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network i
     _tunnel_plan,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._bridge import Repair
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import Kernel, Loss
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import Drift, Kernel
 
 COMPONENT = "flanneld"
 SERVICE = f"{COMPONENT}.service"
@@ -43,119 +44,144 @@ SETTLE_SECONDS = 1.0
 """A difference counts if it lasts this long. flanneld and the plugins make several changes for one node or pod."""
 
 START_SECONDS = 15.0
-"""flanneld is ready before it adds the routes. A difference counts only if it lasts until flanneld has been ready for this long."""
+"""flanneld is ready before it adds the routes.
+
+A difference counts only if it lasts until flanneld has been ready for this long.
+"""
 
 PLUGIN_SECONDS = 5.0
-"""How much longer a difference has to last while a plugin connects a pod. The first pod of a node sets up the bridge."""
+"""How much longer a difference has to last while a plugin connects a pod.
+
+The first pod of a node sets up the bridge.
+"""
 
 REPAIR_ROUNDS = 5
 """One repair uncovers the next: a new bridge lacks its address."""
 
-Difference = TypeVar("Difference", Loss, Repair)
+Difference = TypeVar("Difference", Drift, Repair)
 
 
-class Network:
+class NodeNetwork:
     """The pod network of this node."""
 
-    def __init__(self, subnets: _model.Subnets, flags: dict[str, str], store: _store.Nodes | _store.Leases) -> None:
+    def __init__(
+        self, subnets: _model.Subnets, flags: dict[str, str], store: _store.KubernetesStore | _store.Leases
+    ) -> None:
         self.subnets = subnets
         self.flags = flags
         self.store = store
 
     @functools.cached_property
     def config(self) -> _model.Config | None:
-        """None if the store does not answer. What depends on it is not compared then."""
+        """The configuration of flannel. None if the store does not answer: what depends on it is not compared then."""
         return self.store.config()
 
-    def losses(self, *, seconds: float) -> list[Loss]:
-        """The store is asked again at the end, because a node may have left or changed meanwhile."""
+    @property
+    def _has_forward_rules(self) -> bool:
+        return _model.is_true(self.flags.get("iptables-forward-rules", "true"))
+
+    def find_drift(self, *, seconds: float) -> list[Drift]:
+        """Return the drift of tunnels and routes. flanneld gets C(seconds) to add missing entries for other nodes."""
         config = self.config
         if config is None or config.backend not in _tunnel_plan.OVERHEAD:
             return []
-        first = kernel()
-        known = len(list(itertools.islice(routes_to_nodes(self.subnets, first), _store.SAMPLE)))
+        initial_state = kernel()
+        sampled_routes = list(itertools.islice(routes_to_nodes(self.subnets, initial_state), _store.MAX_SAMPLED_NODES))
         # WireGuard has one route for all nodes.
-        with_others = known < _store.SAMPLE and config.backend != "wireguard"
-        ask = functools.partial(self.store.announcements, config, self.subnets, with_others=with_others)
+        with_others = len(sampled_routes) < _store.MAX_SAMPLED_NODES and config.backend != "wireguard"
 
-        def compare(now: Kernel, announced: _model.Announcements | None) -> list[Loss]:
-            return list(_tunnel_plan.losses(config, self.subnets, now, flags=self.flags, announced=announced))
+        def read_store() -> _model.Announcements | None:
+            return self.store.read_announcements(config, self.subnets, with_others=with_others)
 
-        announced = ask()
-        found = compare(first, announced)
-        # Only entries come after the start.
-        found = _lasting(
-            found,
-            lambda: compare(kernel(), announced),
-            seconds=seconds if any(one.item for one in found) else SETTLE_SECONDS,
-        )
-        return _lasting(found, lambda: compare(kernel(), ask()), seconds=0)
+        def compare(state: Kernel, announced: _model.Announcements | None) -> list[Drift]:
+            return list(_tunnel_plan.find_drift(config, self.subnets, state, flags=self.flags, announced=announced))
 
-    def lost_rules(self) -> list[str]:
-        return _rules.of_flannel(self.config, self.subnets, forwards=self._forwards) if self.config else []
+        announced = read_store()
+        differences = compare(initial_state, announced)
+        # Once flanneld is ready, it adds only the entries for other nodes.
+        lacks_entries = any(difference.item for difference in differences)
+        timeout = seconds if lacks_entries else SETTLE_SECONDS
+        differences = _keep_persistent(differences, lambda: compare(kernel(), announced), seconds=timeout)
+        # Read the store again, because a node may have left or changed meanwhile.
+        return _keep_persistent(differences, lambda: compare(kernel(), read_store()), seconds=0)
 
-    @property
-    def _forwards(self) -> bool:
-        return _model.is_true(self.flags.get("iptables-forward-rules", "true"))
+    def find_missing_rules(self) -> list[str]:
+        if self.config is None:
+            return []
+        return _rules.find_missing_flannel_rules(self.config, self.subnets, forwards=self._has_forward_rules)
 
-    def repairs(self) -> list[Repair]:
-        found = _lasting(list(self._repairs()), self._repairs, seconds=SETTLE_SECONDS)
-        is_busy = bool(found and _reservations.being_connected())
-        return _lasting(found, self._repairs, seconds=PLUGIN_SECONDS) if is_busy else found
+    def plan_repairs(self) -> list[Repair]:
+        """Return the repairs for the differences that do not go away by themselves."""
+        needed = list(self._find_repairs())
+        needed = _keep_persistent(needed, self._find_repairs, seconds=SETTLE_SECONDS)
+        if needed and _reservations.find_connecting_sandboxes():
+            return _keep_persistent(needed, self._find_repairs, seconds=PLUGIN_SECONDS)
+        return needed
 
-    def _repairs(self) -> Iterator[Repair]:
-        now, cni = kernel(with_entries=False), read_cni()
+    def _find_repairs(self) -> Iterator[Repair]:
+        state = kernel(with_entries=False)
+        cni = read_cni()
         if self.config:
-            yield from _tunnel_repairs(self.config, self.subnets, now)
-        if self.config and self.config.nftables and os.path.exists(_model.NFTABLES_SCRIPT):
-            for text in _rules.of_script(self.subnets, forwards=self._forwards):
-                yield Repair(text, _rules.run_script)
+            yield from _plan_tunnel_repairs(self.config, self.subnets, state)
+            if self.config.nftables and os.path.exists(_model.NFTABLES_SCRIPT):
+                for text in _rules.find_missing_script_rules(self.subnets, forwards=self._has_forward_rules):
+                    yield Repair(text, _rules.run_script)
         if cni is None:
             return
         reserved = _reservations.read(cni)
-        yield from _bridge.repairs(cni, self.subnets, now, reserved)
-        own = {
-            address: owner
-            for address, owner in reserved.items()
-            if any(address in one.network for one in self.subnets.gateways)
-        }
+        yield from _bridge.plan_repairs(cni, self.subnets, state, reserved)
+        yield from self._plan_address_release(cni, state, reserved)
+        yield from _host_ports.plan_repairs(cni, self.subnets)
+
+    def _plan_address_release(
+        self, cni: _model.Cni, state: Kernel, reserved: dict[_reservations.Address, str]
+    ) -> Iterator[Repair]:
+        in_subnets = {address: owner for address, owner in reserved.items() if self.subnets.contains(address)}
+        versions = [address.version for address in in_subnets]
         # On a healthy node each pod has one port, and one address of each version.
-        most = max(sum(address.version == version for address in own) for version in (4, 6))
-        if most > len(_bridge.ports(cni, now)) and (lost := _reservations.leaked(cni, own)):
-            text = _reservations.describe(cni, self.subnets.gateways, own, lost)
-            yield Repair(text, functools.partial(_reservations.release, cni, lost))
-        yield from _host_ports.repairs(cni, self.subnets)
+        if max(versions.count(4), versions.count(6)) <= len(_bridge.list_ports(cni, state)):
+            return
+        leaked = _reservations.find_leaked(cni, in_subnets)
+        if leaked:
+            text = _reservations.describe_leak(cni, self.subnets.gateways, in_subnets, leaked)
+            yield Repair(text, functools.partial(_reservations.release, cni, leaked))
 
 
-def _tunnel_repairs(config: _model.Config, subnets: _model.Subnets, now: Kernel) -> Iterator[Repair]:
-    wanted = _tunnel_plan.tunnel_mtus(config, subnets, now)
-    for name, link in now.links.items():
-        if link.mtu != wanted.get(name, link.mtu):
-            text = _tunnel_plan.mtu_difference(f"the interface {name}", link.mtu, wanted[name])
-            yield Repair(text, functools.partial(_netlink.set_mtu, link, wanted[name]))
-        elif len(wanted) == len(subnets.gateways) and name not in wanted and _model.VXLAN_TUNNEL.fullmatch(name):
+def _plan_tunnel_repairs(config: _model.Config, subnets: _model.Subnets, state: Kernel) -> Iterator[Repair]:
+    wanted_mtus = _tunnel_plan.compute_tunnel_mtus(config, subnets, state)
+    has_all_tunnels = len(wanted_mtus) == len(subnets.gateways)
+    for name, link in state.links.items():
+        if name in wanted_mtus:
+            if link.mtu != wanted_mtus[name]:
+                text = _tunnel_plan.describe_mtu_difference(f"the interface {name}", link.mtu, wanted_mtus[name])
+                yield Repair(text, functools.partial(_netlink.set_mtu, link, wanted_mtus[name]))
+        elif has_all_tunnels and _model.VXLAN_TUNNEL.fullmatch(name):
             yield Repair(f"the interface {name} of a former VNI is left over", functools.partial(_netlink.delete, link))
 
 
-def _lasting(found: list[Difference], look: Callable[[], Iterable[Difference]], *, seconds: float) -> list[Difference]:
-    """Those of the differences that each look finds again."""
+def _keep_persistent(
+    differences: list[Difference], compare: Callable[[], Iterable[Difference]], *, seconds: float
+) -> list[Difference]:
+    """Repeat a comparison for some seconds, and return those of the differences that it finds every time."""
 
     def are_gone() -> bool:
-        former = {(one.text, one.item) for one in found}
-        found[:] = [one for one in look() if (one.text, one.item) in former]
-        return not found
+        nonlocal differences
+        previous = {(difference.text, difference.item) for difference in differences}
+        differences = [difference for difference in compare() if (difference.text, difference.item) in previous]
+        return not differences
 
-    if found:
+    if differences:
         _host.wait_until(are_gone, timeout=seconds, poll=0.25)
-    return found
+    return differences
 
 
-def routes_to_nodes(subnets: _model.Subnets, now: Kernel) -> Iterator[_netlink.Route]:
-    """The IPv4 routes to the pods of other nodes."""
-    pods = ipaddress.ip_network(subnets.networks[4])
-    return (
-        route for route in now.routes if route.gateway and ipaddress.ip_address(route.network.partition("/")[0]) in pods
-    )
+def routes_to_nodes(subnets: _model.Subnets, state: Kernel) -> Iterator[_netlink.Route]:
+    """Yield the IPv4 routes to the pods of other nodes."""
+    pod_network = ipaddress.ip_network(subnets.networks[4])
+    for route in state.routes:
+        destination = route.network.partition("/")[0]
+        if route.gateway and ipaddress.ip_address(destination) in pod_network:
+            yield route
 
 
 def read_subnets() -> _model.Subnets | None:
@@ -167,6 +193,7 @@ def read_cni() -> _model.Cni | None:
 
 
 def kernel(*, with_entries: bool = True) -> Kernel:
+    """Read the interfaces, addresses and routes of the host. C(with_entries) adds the neighbour and FDB entries."""
     port = (_files.read_file("/sys/module/vxlan/parameters/udp_port") or b"").strip()
     return Kernel(
         links={link.name: link for link in _netlink.links()},
@@ -178,57 +205,65 @@ def kernel(*, with_entries: bool = True) -> Kernel:
     )
 
 
-def _network(pid: int) -> Network | None:
-    """With the flags of the running process, if there is one. None if the node has no subnet."""
+def _read_network(pid: int) -> NodeNetwork | None:
+    """Return the pod network, with the flags of flanneld if it runs. None if the node has no subnet."""
     subnets = read_subnets()
     if subnets is None:
         return None
     environment = _processes.environment(pid)
-    arguments = (_files.read_file(f"/proc/{pid}/cmdline") or b"").decode("utf-8", "replace").split("\0")[1:-1]
+    command_line = _files.read_file(f"/proc/{pid}/cmdline") or b""
+    arguments = command_line.decode("utf-8", "replace").split("\0")[1:-1]
     flags = _model.parse_flags(arguments, environment)
-    return Network(subnets, flags, _store.of(flags, environment))
+    return NodeNetwork(subnets, flags, _store.open_store(flags, environment))
 
 
 def losses(pid: int) -> list[str]:
-    """What a running flanneld has set up at its start, and does not set up again while it runs. A sentence each."""
-    network = _network(pid)
+    """Return a sentence for each thing that is lost or wrong, and that flanneld sets up only at its start."""
+    network = _read_network(pid)
     if network is None:
-        return [f"{_model.SUBNET_FILE} is {'damaged' if os.path.exists(_model.SUBNET_FILE) else 'missing'}"]
-    ready_for = 0.0
+        state = "damaged" if os.path.exists(_model.SUBNET_FILE) else "missing"
+        return [f"{_model.SUBNET_FILE} is {state}"]
+    ready_seconds = 0.0
     with contextlib.suppress(OSError):
-        ready_for = abs(time.time() - os.path.getmtime(_model.SUBNET_FILE))
-    found = network.losses(seconds=max(SETTLE_SECONDS, START_SECONDS - ready_for))
-    return _once([*(one.text for one in found), *network.lost_rules()])
+        ready_seconds = abs(time.time() - os.path.getmtime(_model.SUBNET_FILE))
+    timeout = max(SETTLE_SECONDS, START_SECONDS - ready_seconds)
+    texts = [drift.text for drift in network.find_drift(seconds=timeout)]
+    return _deduplicate(texts + network.find_missing_rules())
 
 
 def repairs(pid: int) -> list[str]:
-    """What no start of flanneld sets right, a sentence each."""
-    network = _network(pid)
-    return _once(one.text for one in network.repairs()) if network else []
+    """Return a sentence for each difference that a restart of flanneld would not correct."""
+    network = _read_network(pid)
+    if network is None:
+        return []
+    return _deduplicate(step.text for step in network.plan_repairs())
 
 
 def outdated_pods() -> Iterator[tuple[str, str]]:
-    """What only new pods set right. Their names are unknown."""
-    subnets, cni = read_subnets(), read_cni()
-    if (
-        subnets
-        and cni
-        and (reason := _bridge.outdated(cni, subnets, Kernel({link.name: link for link in _netlink.links()})))
-    ):
+    """Yield why pods have to be replaced. The second value is for the name of the pod, which is unknown here."""
+    subnets = read_subnets()
+    cni = read_cni()
+    if subnets is None or cni is None:
+        return
+    links = {link.name: link for link in _netlink.links()}
+    reason = _bridge.describe_outdated_pods(cni, subnets, Kernel(links))
+    if reason:
         yield reason, ""
 
 
-def _once(texts: Iterable[str]) -> list[str]:
+def _deduplicate(texts: Iterable[str]) -> list[str]:
     return list(dict.fromkeys(texts))
 
 
 def prepare_start(pid: int) -> None:
     """Delete the tunnels that the next start of flanneld would take over with their faults, or with entries of former nodes."""
-    network = _network(pid)
-    damaged = {one.tunnel for one in network.losses(seconds=SETTLE_SECONDS) if one.tunnel} if network else set()
+    network = _read_network(pid)
+    if network is None:
+        return
+    damaged = {drift.tunnel for drift in network.find_drift(seconds=SETTLE_SECONDS) if drift.tunnel}
     if not damaged:
         return
-    # A running flanneld would create them again. It keeps no state, so it need not end in order.
+    # A running flanneld would create them again. It keeps no state, so it can be killed.
     _units.systemctl("stop", "--no-block", SERVICE)
     _host.run(["systemctl", "kill", "--signal=KILL", SERVICE], check=False)
     _units.systemctl("stop", SERVICE)
@@ -239,22 +274,28 @@ def prepare_start(pid: int) -> None:
 
 def repair(pid: int) -> None:
     """Make all repairs. One may fail because its pod has ended, so only a difference that stays is an error."""
-    network, errors = _network(pid), []
+    network = _read_network(pid)
+    if network is None:
+        return
+    errors: list[str] = []
     for _round in range(REPAIR_ROUNDS):
-        found = network.repairs() if network else []
-        if not found:
+        steps = network.plan_repairs()
+        if not steps:
             return
-        errors = [error for one in found if (error := _attempt(one))]
-    if network and (left := _once(one.text for one in network.repairs())):
-        cause = (
-            errors[0] if errors else "Other software undoes the repair. Keep it from the interfaces and rules of pods."
-        )
-        raise _host.HostError(f"The pod network could not be repaired: {'; '.join(left)}. {cause}")
+        errors = _apply_repairs(steps)
+    remaining = _deduplicate(step.text for step in network.plan_repairs())
+    if not remaining:
+        return
+    cause = errors[0] if errors else "Other software undoes the repair. Keep it from the interfaces and rules of pods."
+    raise _host.HostError(f"The pod network could not be repaired: {'; '.join(remaining)}. {cause}")
 
 
-def _attempt(one: Repair) -> str:
-    try:
-        one.apply()
-    except (_host.HostError, OSError) as error:
-        return str(error)
-    return ""
+def _apply_repairs(steps: Iterable[Repair]) -> list[str]:
+    """Try each repair, and return the error messages."""
+    messages = []
+    for step in steps:
+        try:
+            step.apply()
+        except (_host.HostError, OSError) as error:
+            messages.append(str(error))
+    return [message for message in messages if message]

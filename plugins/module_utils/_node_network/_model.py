@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import ipaddress
 import json
@@ -26,7 +25,7 @@ NFTABLES_SCRIPT = "/etc/kubernetes/flanneld/nftables-mode.sh"
 CNI_FILE = "/etc/cni/net.d/10-flannel.conflist"
 
 SMALLEST_IPV6_MTU = 1280
-UNICAST = re.compile(r"(?!(00:){5}00)[0-9a-f][02468ace](:[0-9a-f]{2}){5}")
+UNICAST_MAC = re.compile(r"(?!(00:){5}00)[0-9a-f][02468ace](:[0-9a-f]{2}){5}")
 VXLAN_TUNNEL = re.compile(r"flannel(-v6)?\.\d+")
 
 
@@ -37,8 +36,8 @@ class Subnets:
     Attributes:
         gateways: the address of the bridge in each subnet of the node, IPv4 first.
         networks: the pod network of each version of IP.
-        mtu: that of new pods.
-        masquerades: whether flanneld has rules for that.
+        mtu: the MTU of new pods.
+        masquerades: whether flanneld masquerades packets that leave the pod network.
     """
 
     gateways: tuple[Interface, ...]
@@ -48,16 +47,23 @@ class Subnets:
 
     @staticmethod
     def parse(content: bytes | None) -> Subnets | None:
-        found = dict(re.findall(r"(?m)^FLANNEL_(\w+)=(\S+)$", (content or b"").decode("utf-8", "replace")))
-        prefixes = {4: "", 6: "IPV6_"} if "IPV6_SUBNET" in found else {4: ""}
+        """Parse SUBNET_FILE. Return None if it is missing or damaged."""
+        text = (content or b"").decode("utf-8", "replace")
+        values = dict(re.findall(r"(?m)^FLANNEL_(\w+)=(\S+)$", text))
         try:
-            gateways = tuple(ipaddress.ip_interface(found[f"{prefix}SUBNET"]) for prefix in prefixes.values())
-            networks = {
-                version: str(ipaddress.ip_network(found[f"{prefix}NETWORK"])) for version, prefix in prefixes.items()
-            }
-            return Subnets(gateways, networks, int(found["MTU"]), found.get("IPMASQ") == "true")
+            gateways = [ipaddress.ip_interface(values["SUBNET"])]
+            networks = {4: str(ipaddress.ip_network(values["NETWORK"]))}
+            if "IPV6_SUBNET" in values:
+                gateways.append(ipaddress.ip_interface(values["IPV6_SUBNET"]))
+                networks[6] = str(ipaddress.ip_network(values["IPV6_NETWORK"]))
+            mtu = int(values["MTU"])
         except (KeyError, ValueError):
             return None
+        return Subnets(tuple(gateways), networks, mtu, masquerades=values.get("IPMASQ") == "true")
+
+    def contains(self, address: ipaddress.IPv4Address | ipaddress.IPv6Address) -> bool:
+        """Whether an address is in a subnet of this node."""
+        return any(address in gateway.network for gateway in self.gateways)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,18 +76,20 @@ class Config:
 
     @staticmethod
     def parse(content: bytes | None) -> Config | None:
-        found = _lowered(parse_object(content))
-        options = _lowered(found.get("backend"))
-        return Config(str(options["type"]), options, found.get("enablenftables") is True) if "type" in options else None
+        document = _lowercase_keys(parse_object(content))
+        options = _lowercase_keys(document.get("backend"))
+        if "type" not in options:
+            return None
+        return Config(str(options["type"]), options, nftables=document.get("enablenftables") is True)
 
-    def number(self, name: str, default: int) -> int:
+    def get_number(self, name: str, default: int) -> int:
         value = self.options.get(name)
         return value if isinstance(value, int) and value > 0 else default
 
 
 @dataclasses.dataclass(frozen=True)
-class End:
-    """What a node announces for one version of IP. C(host) is the address to which others send the packets for its subnet."""
+class Endpoint:
+    """What a node announces for one IP version. Other nodes send the packets for C(subnet) to the address C(host)."""
 
     subnet: str
     host: str
@@ -89,72 +97,85 @@ class End:
 
     @property
     def version(self) -> int:
-        return 6 if ":" in self.subnet else 4
+        return get_ip_version(self.subnet)
 
 
 @dataclasses.dataclass(frozen=True)
 class Announcements:
-    """What the store of flannel has.
+    """The endpoints that nodes have published in the store of flannel.
 
     Attributes:
-        own: the ends of this node; none if it is not announced.
-        others: the ends of some other nodes.
+        own: the endpoints of this node; none if it is not announced.
+        others: the endpoints of some other nodes.
         overwritten: whether the user has replaced the announced address of this node.
     """
 
-    own: Sequence[End]
-    others: Sequence[End] = ()
+    own: Sequence[Endpoint]
+    others: Sequence[Endpoint] = ()
     overwritten: bool = False
 
 
-def ends_of_node(node: Mapping[str, Any], *, prefix: str, backend: str, versions: Collection[int]) -> list[End]:
-    """What flanneld has written into the annotations of a Node. C(prefix) ends with their separator."""
-    notes, subnets = node["metadata"].get("annotations") or {}, (node.get("spec") or {}).get("podCIDRs") or ()
-    if notes.get(f"{prefix}kube-subnet-manager") != "true" or notes.get(f"{prefix}backend-type") != backend:
+def parse_node_endpoints(
+    node: Mapping[str, Any], *, prefix: str, backend: str, versions: Collection[int]
+) -> list[Endpoint]:
+    """Parse what flanneld has written into the annotations of a Node. C(prefix) ends with their separator."""
+    annotations = node["metadata"].get("annotations") or {}
+    subnets = (node.get("spec") or {}).get("podCIDRs") or ()
+    if annotations.get(f"{prefix}kube-subnet-manager") != "true" or annotations.get(f"{prefix}backend-type") != backend:
         return []
     keys = {4: ("public-ip", "backend-data"), 6: ("public-ipv6", "backend-v6-data")}
-    parts = {
-        version: (notes.get(prefix + keys[version][0]), parse_object(notes.get(prefix + keys[version][1])))
-        for version in versions
-    }
-    return _ends(subnets, parts, backend)
+    announced = {}
+    for version in versions:
+        host_key, data_key = keys[version]
+        announced[version] = (annotations.get(prefix + host_key), parse_object(annotations.get(prefix + data_key)))
+    return _build_endpoints(subnets, announced, backend)
 
 
-def ends_of_lease(key: str, value: bytes, *, backend: str, versions: Collection[int]) -> list[End]:
-    """What flanneld has written into a key of etcd."""
-    lease, keys = parse_object(value), {4: ("PublicIP", "BackendData"), 6: ("PublicIPv6", "BackendV6Data")}
-    parts = {version: (lease.get(keys[version][0]), lease.get(keys[version][1])) for version in versions}
-    return _ends(subnets_of_key(key), parts, backend) if lease.get("BackendType") == backend else []
+def parse_lease_endpoints(key: str, value: bytes, *, backend: str, versions: Collection[int]) -> list[Endpoint]:
+    """Parse a subnet lease that flanneld has written into etcd."""
+    lease = parse_object(value)
+    if lease.get("BackendType") != backend:
+        return []
+    keys = {4: ("PublicIP", "BackendData"), 6: ("PublicIPv6", "BackendV6Data")}
+    announced = {}
+    for version in versions:
+        host_key, data_key = keys[version]
+        announced[version] = (lease.get(host_key), lease.get(data_key))
+    return _build_endpoints(subnets_of_key(key), announced, backend)
 
 
 def subnets_of_key(key: str) -> list[str]:
-    return [part.replace("-", "/") for part in key.rpartition("/")[2].split("&")]
+    """Return the subnets in the key of a lease in etcd."""
+    name = key.rpartition("/")[2]
+    return [part.replace("-", "/") for part in name.split("&")]
 
 
 def key_of_subnets(prefix: str, subnets: Sequence[str]) -> str:
-    """The key of a lease in etcd, such as C(PREFIX/subnets/10.244.1.0-24&fd00:1::-64)."""
-    return f"{prefix.rstrip('/')}/subnets/" + "&".join(subnet.replace("/", "-") for subnet in subnets)
+    """Return the key of a lease in etcd, such as C(PREFIX/subnets/10.244.1.0-24&fd00:1::-64)."""
+    name = "&".join(subnet.replace("/", "-") for subnet in subnets)
+    return f"{prefix.rstrip('/')}/subnets/{name}"
 
 
-def _ends(subnets: Sequence[str], parts: Mapping[int, tuple[Any, Any]], backend: str) -> list[End]:
-    """C(parts) has the host and the data of the backend for each version of IP. No flanneld has entries for a node if one of them is unusable."""
-    found = []
-    for version, (host, data) in parts.items():
-        mac = str(_lowered(data).get("vtepmac", "")).lower()
+def _build_endpoints(subnets: Sequence[str], announced: Mapping[int, tuple[Any, Any]], backend: str) -> list[Endpoint]:
+    """Build the endpoints of a node from its host address and backend data for each IP version.
+
+    Return none if one of them is unusable, because no flanneld has entries for such a node.
+    """
+    endpoints = []
+    for version, (host, backend_data) in announced.items():
+        mac = str(_lowercase_keys(backend_data).get("vtepmac", "")).lower()
         try:
-            [subnet] = [one for one in map(ipaddress.ip_network, subnets) if one.version == version]
+            networks = [ipaddress.ip_network(text) for text in subnets]
+            [subnet] = [network for network in networks if network.version == version]
             address = ipaddress.ip_address(str(host))
         except ValueError:
             return []
-        if (
-            address.version != version
-            or address.is_unspecified
-            or address.is_multicast
-            or (backend == "vxlan" and not UNICAST.fullmatch(mac))
-        ):
+        if address.version != version or address.is_unspecified or address.is_multicast:
             return []
-        found.append(End(str(subnet), str(address), mac))
-    return found
+        if backend == "vxlan" and not UNICAST_MAC.fullmatch(mac):
+            return []
+        endpoints.append(Endpoint(str(subnet), str(address), mac))
+    return endpoints
 
 
 @dataclasses.dataclass(frozen=True)
@@ -162,12 +183,12 @@ class Cni:
     """How the CNI configuration connects pods.
 
     Attributes:
-        name: that of the network.
+        name: the name of the CNI network.
         bridge: the name of the bridge.
         is_bridged: whether the plugin bridge connects the pods. Another plugin may use a bridge too.
         is_gateway: whether the bridge has the first address of each subnet.
         hairpin: whether a pod reaches itself through a Service.
-        mtu: that of pods; 0 if flanneld decides.
+        mtu: the MTU of pods; 0 if flanneld decides.
         reservations: the directory of the plugin host-local; empty if another one gives out the addresses.
         portmap: the settings of the plugin for hostPorts; empty without it.
     """
@@ -183,38 +204,61 @@ class Cni:
 
     @staticmethod
     def parse(content: bytes | None) -> Cni | None:
-        found = parse_object(content)
+        """Parse CNI_FILE. Return None if it is missing, damaged, or not for flannel."""
+        document = parse_object(content)
         try:
-            [plugin] = [one for one in found["plugins"] if one["type"] == "flannel"]
-            delegate, ipam = plugin.get("delegate") or {}, plugin.get("ipam") or {}
-            folder = f"{ipam.get('dataDir') or '/var/lib/cni/networks'}/{found['name']}"
+            [flannel] = [plugin for plugin in document["plugins"] if plugin["type"] == "flannel"]
+            portmaps = [plugin for plugin in document["plugins"] if plugin["type"] == "portmap"]
+            delegate = flannel.get("delegate") or {}
+            wants_gateway = bool(delegate.get("isGateway", True) or delegate.get("isDefaultGateway"))
+            ipam = flannel.get("ipam") or {}
+            is_host_local = ipam.get("type", "host-local") == "host-local"
+            data_directory = ipam.get("dataDir") or "/var/lib/cni/networks"
             return Cni(
-                name=found["name"],
+                name=document["name"],
                 bridge=delegate.get("bridge", "cni0"),
                 is_bridged=delegate.get("type", "bridge") == "bridge",
-                is_gateway=bool(delegate.get("isGateway", True) or delegate.get("isDefaultGateway"))
-                and not delegate.get("vlan"),
+                is_gateway=wants_gateway and not delegate.get("vlan"),
                 hairpin=bool(delegate.get("hairpinMode")),
                 mtu=int(delegate.get("mtu") or 0),
-                reservations=folder if ipam.get("type", "host-local") == "host-local" else "",
-                portmap=next((one for one in found["plugins"] if one["type"] == "portmap"), {}),
+                reservations=f"{data_directory}/{document['name']}" if is_host_local else "",
+                portmap=portmaps[0] if portmaps else {},
             )
         except (AttributeError, KeyError, TypeError, ValueError):
             return None
 
 
 def parse_flags(arguments: Sequence[str], environment: Mapping[str, str]) -> dict[str, str]:
-    """The flags of flanneld. The environment has those that the command line lacks."""
-    flags = {
-        name[9:].lower().replace("_", "-"): value for name, value in environment.items() if name.startswith("FLANNELD_")
-    }
-    given: dict[str, str] = {}
-    for word, following in zip(arguments, [*arguments[1:], "-"]):
-        name, equals, value = word.lstrip("-").partition("=")
+    """Return the flags of flanneld. Its command line wins over its environment."""
+    flags = {}
+    for variable, value in environment.items():
+        if variable.startswith("FLANNELD_"):
+            name = variable.removeprefix("FLANNELD_").lower().replace("_", "-")
+            flags[name] = value
+    flags.update(_parse_command_line(arguments))
+    return flags
+
+
+def _parse_command_line(arguments: Sequence[str]) -> dict[str, str]:
+    flags: dict[str, str] = {}
+    for index, argument in enumerate(arguments):
+        if not argument.startswith("-"):
+            continue
+        name, equals, value = argument.lstrip("-").partition("=")
         # flanneld takes the first of several interfaces, and the last of other values.
-        if word.startswith("-") and not (name == "iface" and name in given):
-            given[name] = value if equals else "true" if following.startswith("-") else following
-    return {**flags, **given}
+        if name == "iface" and name in flags:
+            continue
+        if equals:
+            flags[name] = value
+        elif index + 1 < len(arguments) and not arguments[index + 1].startswith("-"):
+            flags[name] = arguments[index + 1]
+        else:
+            flags[name] = "true"
+    return flags
+
+
+def get_ip_version(address: str) -> int:
+    return 6 if ":" in address else 4
 
 
 def is_true(flag: str) -> bool:
@@ -222,12 +266,13 @@ def is_true(flag: str) -> bool:
 
 
 def parse_object(content: bytes | str | None) -> dict[str, Any]:
-    """A JSON object; empty for anything else."""
-    with contextlib.suppress(ValueError):
-        if isinstance(found := json.loads(content or ""), dict):
-            return found
-    return {}
+    """Parse a JSON object. Return an empty one for anything else."""
+    try:
+        document = json.loads(content or "")
+    except ValueError:
+        return {}
+    return document if isinstance(document, dict) else {}
 
 
-def _lowered(found: Any) -> dict[str, Any]:
-    return {name.lower(): value for name, value in found.items()} if isinstance(found, dict) else {}
+def _lowercase_keys(document: Any) -> dict[str, Any]:
+    return {name.lower(): value for name, value in document.items()} if isinstance(document, dict) else {}

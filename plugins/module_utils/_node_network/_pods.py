@@ -14,56 +14,75 @@ from typing import Any, NamedTuple
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _grpc, _host, _netlink, _network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
 
-NAMESPACES = ("/run/netns/*", "/run/docker/netns/*")
-"""Where container runtimes keep the networks of pods."""
+NAMESPACE_PATTERNS = ("/run/netns/*", "/run/docker/netns/*")
+"""Where container runtimes keep the network namespaces of pods."""
 
-RESULTS = ("/var/lib/cni/results", "/var/lib/cni/cache/results")
+RESULT_DIRECTORIES = ("/var/lib/cni/results", "/var/lib/cni/cache/results")
 """Where they keep the input and the result of the plugins of each sandbox."""
 
 KUBELET_SETTINGS = "/etc/kubernetes/kubelet/config.yaml"
+# From api.proto of the Container Runtime Interface.
+_ITEMS_FIELD = 1
+_ID_FIELD = 1
+_STATE_FIELD = 3
+_SANDBOX_READY = 0
 
 
-class Namespace(NamedTuple):
+class NetworkNamespace(NamedTuple):
     path: str
     links: list[_netlink.Link]
     addresses: list[_netlink.Address]
 
 
 def namespace_paths() -> list[str]:
-    return sorted(path for pattern in NAMESPACES for path in glob.glob(pattern))
+    paths = []
+    for pattern in NAMESPACE_PATTERNS:
+        paths.extend(glob.glob(pattern))
+    return sorted(paths)
 
 
-def namespaces() -> list[Namespace] | None:
-    """The networks of all pods; None if one cannot be read."""
-    found = []
+def read_namespaces() -> list[NetworkNamespace] | None:
+    """Read the network namespaces of all pods. Return None if one cannot be read."""
+    namespaces = []
     for path in namespace_paths():
         try:
-            found.append(Namespace(path, *_network.inside(path, lambda: (_netlink.links(), _netlink.addresses()))))
+            links, addresses = _network.inside(path, lambda: (_netlink.links(), _netlink.addresses()))
+            namespaces.append(NetworkNamespace(path, links, addresses))
         except ImportError:
             return None
         except OSError as error:
             # The file of a pod that starts or ends is gone, or is no namespace.
             if error.errno not in (errno.ENOENT, errno.EINVAL):
                 return None
-    return found
+    return namespaces
 
 
-def sandboxes() -> dict[str, bool] | None:
-    """Whether each sandbox of the container runtime is ready, by its ID; None without an answer. One that is being created may be absent."""
-    endpoint = re.search(rb"(?m)^containerRuntimeEndpoint: (unix://\S+)$", _files.read_file(KUBELET_SETTINGS) or b"")
+def list_sandboxes() -> dict[str, bool] | None:
+    """Ask the container runtime whether each sandbox is ready, by its ID. Return None if it does not answer.
+
+    A sandbox that is being created may be absent.
+    """
+    kubelet_settings = _files.read_file(KUBELET_SETTINGS) or b""
+    endpoint = re.search(rb"(?m)^containerRuntimeEndpoint: (unix://\S+)$", kubelet_settings)
     if not endpoint:
         return None
+    is_ready = {}
     try:
-        answer = _grpc.call(endpoint[1].decode(), "runtime.v1.RuntimeService/ListPodSandbox")
-        return {_grpc.data(one, 1).decode(): _grpc.integer(one, 3) == 0 for one in _grpc.values(answer, 1)}
+        response = _grpc.call(endpoint[1].decode(), "runtime.v1.RuntimeService/ListPodSandbox")
+        for sandbox in _grpc.values(response, _ITEMS_FIELD):
+            sandbox_id = _grpc.data(sandbox, _ID_FIELD).decode()
+            is_ready[sandbox_id] = _grpc.integer(sandbox, _STATE_FIELD) == _SANDBOX_READY
     except _host.HostError:
         return None
+    return is_ready
 
 
-def results(network: str) -> Iterator[dict[str, Any]]:
-    """What the plugins of a network got and returned, for each sandbox that they have set up."""
-    for folder in RESULTS:
-        for name in _files.names_in(folder):
-            found = _model.parse_object(_files.read_file(f"{folder}/{name}")) if name.startswith(f"{network}-") else {}
-            if found.get("networkName") == network and "containerId" in found:
-                yield found
+def read_cni_results(network: str) -> Iterator[dict[str, Any]]:
+    """Yield the cached input and result of the CNI plugins, for each sandbox of a network."""
+    for directory in RESULT_DIRECTORIES:
+        for name in _files.names_in(directory):
+            if not name.startswith(f"{network}-"):
+                continue
+            result = _model.parse_object(_files.read_file(f"{directory}/{name}"))
+            if result.get("networkName") == network and "containerId" in result:
+                yield result

@@ -8,7 +8,6 @@ They leak if a host loses its power or its runtime loses its data. CNI 0.3.1 has
 
 from __future__ import annotations
 
-import contextlib
 import ipaddress
 import os
 import re
@@ -20,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network i
 
 Address = Union[ipaddress.IPv4Address, ipaddress.IPv6Address]
 
-RELEASED = _files.STATE_DIRECTORY + "/released-addresses.json"
+RELEASED_FILE = _files.STATE_DIRECTORY + "/released-addresses.json"
 """A copy of the reservations that were released last."""
 
 PLUGINS = (b"flannel", b"bridge", b"host-local")
@@ -28,69 +27,82 @@ LOCK_SECONDS = 30
 
 
 def read(cni: _model.Cni) -> dict[Address, str]:
-    """The ID of the sandbox for each reserved address. A loss of power may have left it empty."""
-    found = {}
-    for name in _files.names_in(cni.reservations) if cni.reservations else ():
-        with contextlib.suppress(ValueError):
+    """Return the ID of the sandbox for each reserved address. A loss of power may have left the ID empty."""
+    if not cni.reservations:
+        return {}
+    owners = {}
+    for name in _files.names_in(cni.reservations):
+        try:
             address = ipaddress.ip_address(name)
-            if (content := _files.read_file(f"{cni.reservations}/{name}")) is not None:
-                found[address] = content.decode("utf-8", "replace").strip().partition("\r")[0]
-    return found
+        except ValueError:
+            continue
+        content = _files.read_file(f"{cni.reservations}/{name}")
+        if content is not None:
+            text = content.decode("utf-8", "replace").strip()
+            owners[address] = text.partition("\r")[0]
+    return owners
 
 
-def leaked(cni: _model.Cni, reserved: Mapping[Address, str]) -> dict[Address, str]:
-    """Those of the reservations that nothing uses. If a source does not answer, there are none.
+def find_leaked(cni: _model.Cni, reserved: Mapping[Address, str]) -> dict[Address, str]:
+    """Return the reservations that nothing uses. If a source does not answer, there are none.
 
-    The sources are asked in the order in which a starting pod appears in them, so that it cannot slip through.
+    The sources are read in the order in which a starting pod appears in them, so that it cannot slip through.
     """
-    in_plugins = being_connected()
-    namespaces = _pods.namespaces()
-    connected = {one["containerId"] for one in _pods.results(cni.name) if os.path.exists(one.get("netns") or "")}
-    sandboxes = _pods.sandboxes()
+    connecting = find_connecting_sandboxes()
+    namespaces = _pods.read_namespaces()
+    results = _pods.read_cni_results(cni.name)
+    connected = {result["containerId"] for result in results if os.path.exists(result.get("netns") or "")}
+    sandboxes = _pods.list_sandboxes()
     if namespaces is None or sandboxes is None:
         return {}
-    used, known = (
-        {one.address.ip for namespace in namespaces for one in namespace.addresses},
-        {*in_plugins, *connected, *sandboxes},
-    )
-    return {address: owner for address, owner in reserved.items() if owner not in known and address not in used}
+    existing = connecting | connected | set(sandboxes)
+    in_use: set[Address] = set()
+    for namespace in namespaces:
+        in_use.update(entry.address.ip for entry in namespace.addresses)
+    return {address: owner for address, owner in reserved.items() if owner not in existing and address not in in_use}
 
 
-def being_connected() -> set[str]:
-    """The sandboxes for which a plugin runs now."""
-    found: set[str] = set()
+def find_connecting_sandboxes() -> set[str]:
+    """Return the IDs of the sandboxes for which a CNI plugin runs now."""
+    sandbox_ids: set[str] = set()
     for pid in filter(str.isdigit, os.listdir("/proc")):
-        if (_files.read_file(f"/proc/{pid}/comm") or b"").startswith(PLUGINS):
+        process_name = _files.read_file(f"/proc/{pid}/comm") or b""
+        if process_name.startswith(PLUGINS):
             environment = _files.read_file(f"/proc/{pid}/environ") or b""
-            found.update(
-                one.decode("utf-8", "replace") for one in re.findall(rb"CNI_CONTAINERID=([^\0]+)", environment)
-            )
-    return found
+            values = re.findall(rb"CNI_CONTAINERID=([^\0]+)", environment)
+            sandbox_ids.update(value.decode("utf-8", "replace") for value in values)
+    return sandbox_ids
 
 
-def describe(
+def describe_leak(
     cni: _model.Cni,
     gateways: Sequence[_netlink.Interface],
     reserved: Mapping[Address, str],
-    lost: Mapping[Address, str],
+    leaked: Mapping[Address, str],
 ) -> str:
+    subject = "address is" if len(leaked) == 1 else "addresses are"
+    text = f"{len(leaked)} leaked {subject} reserved in {cni.reservations} for pods that no longer exist"
+    if any(_is_subnet_full(gateway, reserved) for gateway in gateways):
+        text += ", and no address is free"
+    return text
+
+
+def _is_subnet_full(gateway: _netlink.Interface, reserved: Mapping[Address, str]) -> bool:
     # host-local gives out neither the first, the last nor the gateway's address.
-    is_full = any(
-        sum(address in one.network for address in reserved) >= one.network.num_addresses - 3 for one in gateways
-    )
-    what = f"{len(lost)} leaked {'address is' if len(lost) == 1 else 'addresses are'} reserved in {cni.reservations}"
-    return f"{what} for pods that no longer exist" + (", and no address is free" if is_full else "")
+    capacity = gateway.network.num_addresses - 3
+    return sum(address in gateway.network for address in reserved) >= capacity
 
 
-def release(cni: _model.Cni, lost: Mapping[Address, str]) -> None:
+def release(cni: _model.Cni, leaked: Mapping[Address, str]) -> None:
     """Delete reservations that are still leaked, while host-local waits."""
     with open(f"{cni.reservations}/lock", "ab") as lock:
         if not _host.wait_until(lambda: _files.try_lock(lock), timeout=LOCK_SECONDS):
             raise _host.HostError(
                 f"The plugin host-local has held {lock.name} for {LOCK_SECONDS} s. End its process, and run again."
             )
-        still = leaked(cni, {address: owner for address, owner in read(cni).items() if lost.get(address) == owner})
-        if still:
-            _files.write_json(RELEASED, {str(address): owner for address, owner in still.items()})
-        for address in still:
+        unchanged = {address: owner for address, owner in read(cni).items() if leaked.get(address) == owner}
+        still_leaked = find_leaked(cni, unchanged)
+        if still_leaked:
+            _files.write_json(RELEASED_FILE, {str(address): owner for address, owner in still_leaked.items()})
+        for address in still_leaked:
             _files.remove_file(f"{cni.reservations}/{address}")

@@ -8,7 +8,6 @@ Only short chains are read, because all rules of a large cluster take seconds. W
 
 from __future__ import annotations
 
-import contextlib
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
@@ -32,33 +31,40 @@ PROXY_JUMPS = (
 )
 
 
-def of_flannel(config: _model.Config, subnets: _model.Subnets, *, forwards: bool) -> list[str]:
-    purposes = [name for name, is_used in (("masquerade", subnets.masquerades), ("forward", forwards)) if is_used]
-
-    def look() -> Iterator[str]:
-        for version in subnets.networks:
-            if config.nftables:
-                chains = [{"masquerade": "postrtg", "forward": "forward"}[name] for name in purposes]
-                yield from _of_table(f"{FAMILIES[version]} flannel-ipv{version}", chains)
-                continue
-            jumps = {
-                "masquerade": ("nat", "POSTROUTING", "FLANNEL-POSTRTG"),
-                "forward": ("filter", "FORWARD", "FLANNEL-FWD"),
-            }
-            for name in purposes:
-                if lacks_jump(version, *jumps[name]):
-                    yield f"the {name} rules of flannel are missing in {IPTABLES[version]}"
-
-    return _lasting(look, seconds=0 if config.nftables else RESYNC_SECONDS)
+def find_missing_flannel_rules(config: _model.Config, subnets: _model.Subnets, *, forwards: bool) -> list[str]:
+    """Describe the missing rules of flanneld. C(forwards) says whether it should have forward rules."""
+    if config.nftables:
+        return _wait_for_rules(lambda: _check_flannel_nftables(subnets, forwards=forwards), seconds=0)
+    return _wait_for_rules(lambda: _check_flannel_iptables(subnets, forwards=forwards), seconds=RESYNC_SECONDS)
 
 
-def of_script(subnets: _model.Subnets, *, forwards: bool) -> Iterator[str]:
-    """What is missing of the rules that the unit adds to those of flanneld with nftables."""
-    if _is_empty("ip flannel-ipv4", "loopback"):
+def _check_flannel_nftables(subnets: _model.Subnets, *, forwards: bool) -> Iterator[str]:
+    chains = []
+    if subnets.masquerades:
+        chains.append("postrtg")
+    if forwards:
+        chains.append("forward")
+    for version in subnets.networks:
+        yield from _check_nftables_table(f"{FAMILIES[version]} flannel-ipv{version}", chains)
+
+
+def _check_flannel_iptables(subnets: _model.Subnets, *, forwards: bool) -> Iterator[str]:
+    for version in subnets.networks:
+        if subnets.masquerades and lacks_jump(version, "nat", "POSTROUTING", "FLANNEL-POSTRTG"):
+            yield f"the masquerade rules of flannel are missing in {IPTABLES[version]}"
+        if forwards and lacks_jump(version, "filter", "FORWARD", "FLANNEL-FWD"):
+            yield f"the forward rules of flannel are missing in {IPTABLES[version]}"
+
+
+def find_missing_script_rules(subnets: _model.Subnets, *, forwards: bool) -> Iterator[str]:
+    """Describe the missing rules of NFTABLES_SCRIPT, which the unit of flanneld runs in the mode nftables."""
+    if _is_chain_empty("ip flannel-ipv4", "loopback"):
         yield "the rules that keep pods from the loopback addresses are missing"
-    for version in subnets.networks if forwards else ():
-        drops = "-P FORWARD DROP" in (listed(version, "filter", "FORWARD") or "")
-        if drops and lacks_jump(version, "filter", "FORWARD", "FLANNEL-ACCEPT"):
+    if not forwards:
+        return
+    for version in subnets.networks:
+        rules = list_iptables_chain(version, "filter", "FORWARD") or ""
+        if "-P FORWARD DROP" in rules and lacks_jump(version, "filter", "FORWARD", "FLANNEL-ACCEPT"):
             yield f"{IPTABLES[version]} drops the packets that the node forwards"
 
 
@@ -67,87 +73,106 @@ def run_script() -> None:
 
 
 def of_proxy(settings: Sequence[str]) -> list[str]:
-    """C(settings) are the lines of the configuration of kube-proxy.
+    """Describe the missing rules of kube-proxy. C(settings) are the lines of its configuration.
 
-    With iptables it notices only that its chains were deleted, and not that they were flushed. With nftables it notices neither.
-    With ipvs it writes all rules every 30 s.
+    With iptables, kube-proxy notices that its chains were deleted, but not that they were flushed.
+    With nftables it notices neither. With ipvs it writes all rules every 30 s.
     """
-    found = {name: value.strip("'\"") for name, _colon, value in (line.partition(": ") for line in settings)}
-    versions = (4, 6) if ":" in found.get("clusterCIDR", "") else (4,)
-
-    def look() -> Iterator[str]:
-        for version in versions:
-            if found.get("mode") == "nftables":
-                yield from _of_table(f"{FAMILIES[version]} kube-proxy", ["nat-prerouting"])
-            elif found.get("mode") == "iptables" and any(lacks_jump(version, *jump) for jump in PROXY_JUMPS):
-                yield f"the rules of kube-proxy are missing in {IPTABLES[version]}"
-
-    if not any(look()):
+    config = {}
+    for line in settings:
+        name, _colon, value = line.partition(": ")
+        config[name] = value.strip("'\"")
+    mode = config.get("mode", "")
+    versions = (4, 6) if ":" in config.get("clusterCIDR", "") else (4,)
+    if not any(_check_proxy(mode, versions)):
         return []
-    has_started = _has_started(found.get("healthzBindAddress", "").rpartition(":")[2], versions)
-    return _lasting(look, seconds=1 if has_started else FIRST_SYNC_SECONDS)
+    health_port = config.get("healthzBindAddress", "").rpartition(":")[2]
+    timeout = 1 if _has_started(health_port, versions) else FIRST_SYNC_SECONDS
+    return _wait_for_rules(lambda: _check_proxy(mode, versions), seconds=timeout)
+
+
+def _check_proxy(mode: str, versions: Sequence[int]) -> Iterator[str]:
+    for version in versions:
+        if mode == "nftables":
+            yield from _check_nftables_table(f"{FAMILIES[version]} kube-proxy", ["nat-prerouting"])
+        elif mode == "iptables" and any(lacks_jump(version, *jump) for jump in PROXY_JUMPS):
+            yield f"the rules of kube-proxy are missing in {IPTABLES[version]}"
 
 
 def _has_started(port: str, versions: Sequence[int]) -> bool:
-    """kube-proxy is healthy before it has written any rule. Its answer has a status for each version of IP whose rules it has written."""
+    """Whether kube-proxy is past its first sync.
+
+    It is healthy before it has written any rule. Its answer has a status for each IP version whose rules it has
+    written.
+    """
     answer = _http.http_request(f"http://127.0.0.1:{port or 10256}/livez", timeout=2)
     return answer.status != 200 or all(f'"IPv{version}"' in answer.body for version in versions)
 
 
-def _lasting(look: Callable[[], Iterable[str]], *, seconds: float) -> list[str]:
-    found: list[str] = []
+def _wait_for_rules(check: Callable[[], Iterable[str]], *, seconds: float) -> list[str]:
+    """Repeat a check until it reports nothing or the time is over. Return its last report."""
+    missing: list[str] = []
 
-    def is_whole() -> bool:
-        found[:] = look()
-        return not found
+    def is_complete() -> bool:
+        nonlocal missing
+        missing = list(check())
+        return not missing
 
-    _host.wait_until(is_whole, timeout=seconds, poll=0.5)
-    return found
+    _host.wait_until(is_complete, timeout=seconds, poll=0.5)
+    return missing
 
 
 def lacks_jump(version: int, table: str, chain: str, target: str) -> bool:
     """Whether a built-in chain of iptables does not lead to a chain that has rules."""
-    rules = listed(version, table, chain)
+    rules = list_iptables_chain(version, table, chain)
     if rules is None:
         return False
     if not re.search(rf"(?m) -j {target}$", rules):
         return True
     # The whole chain is read only if it seems to have no first rule.
-    return listed(version, table, target, "1") == "" and listed(version, table, target) == f"-N {target}"
+    first_rule = list_iptables_chain(version, table, target, "1")
+    return first_rule == "" and list_iptables_chain(version, table, target) == f"-N {target}"
 
 
-def listed(version: int, table: str, *chain: str) -> str | None:
-    """The rules of a chain of iptables; None if they cannot be read."""
-    return _output(IPTABLES[version], "--wait", "2", "--table", table, "--list-rules", *chain)
+def list_iptables_chain(version: int, table: str, *chain: str) -> str | None:
+    """Return the rules of a chain, or only one if a number follows its name. None if they cannot be read."""
+    return _read_output(IPTABLES[version], "--wait", "2", "--table", table, "--list-rules", *chain)
 
 
-def listed_table(table: str) -> str | None:
-    """A small table of nftables. Empty if it does not exist, None if it cannot be read."""
-    with contextlib.suppress(_host.HostError):
-        done = _host.run(["nft", "--numeric", "list", "table", *table.split()], timeout=10, check=False)
-        return done.out if not done.code or "No such file" in done.err else None
-    return None
+def list_nftables_table(table: str) -> str | None:
+    """Return the rules of a small table. Empty if it does not exist, None if it cannot be read."""
+    try:
+        result = _host.run(["nft", "--numeric", "list", "table", *table.split()], timeout=10, check=False)
+    except _host.HostError:
+        return None
+    if result.code and "No such file" not in result.err:
+        return None
+    return result.out
 
 
-def _of_table(table: str, chains: Sequence[str]) -> Iterator[str]:
-    tables = _output("nft", "list", "tables") if chains else None
+def _check_nftables_table(table: str, chains: Sequence[str]) -> Iterator[str]:
+    tables = _read_output("nft", "list", "tables") if chains else None
     if tables is None:
         return
     if f"table {table}" not in tables.splitlines():
         yield f"the table {table} of nftables is missing"
-    elif any(_is_empty(table, chain) for chain in chains):
+    elif any(_is_chain_empty(table, chain) for chain in chains):
         yield f"rules are missing in the table {table} of nftables"
 
 
-def _is_empty(table: str, chain: str) -> bool:
-    with contextlib.suppress(_host.HostError):
-        done = _host.run(["nft", "--terse", "list", "chain", *table.split(), chain], timeout=10, check=False)
-        rules = [line for line in done.out.splitlines() if not re.match(r"\s*(table |chain |comment |type |}|$)", line)]
-        return "No such file" in done.err if done.code else not rules
-    return False
+def _is_chain_empty(table: str, chain: str) -> bool:
+    """Whether a chain of nftables is missing or has no rules."""
+    try:
+        result = _host.run(["nft", "--terse", "list", "chain", *table.split(), chain], timeout=10, check=False)
+    except _host.HostError:
+        return False
+    if result.code:
+        return "No such file" in result.err
+    rules = [line for line in result.out.splitlines() if not re.match(r"\s*(table |chain |comment |type |}|$)", line)]
+    return not rules
 
 
-def _output(*arguments: str) -> str | None:
+def _read_output(*arguments: str) -> str | None:
     try:
         return _host.run(arguments, timeout=10).out.strip()
     except _host.HostError:

@@ -15,12 +15,15 @@ from typing import Any, NamedTuple
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _grpc, _host, _http
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
 
-SAMPLE = 16
-"""How many other nodes are read at most. A node with routes to as many reads none, so a large cluster gets one small request from each node."""
+MAX_SAMPLED_NODES = 16
+"""How many other nodes are read at most.
+
+A node with routes to as many reads none, so a large cluster gets one small request from each node.
+"""
 
 
-class Nodes:
-    """flannel_store: kubernetes."""
+class KubernetesStore:
+    """Reads the annotations of the Nodes, for C(flannel_store: kubernetes). C(name) is that of this node."""
 
     def __init__(self, flags: Mapping[str, str], name: str) -> None:
         self._flags = flags
@@ -29,36 +32,58 @@ class Nodes:
     def config(self) -> _model.Config | None:
         return _model.Config.parse(_files.read_file(self._flags.get("net-config-path", _model.NODE_SETTINGS)))
 
-    def announcements(
+    def read_announcements(
         self, config: _model.Config, subnets: _model.Subnets, *, with_others: bool
     ) -> _model.Announcements | None:
-        listed = self._get(f"nodes?limit={SAMPLE + 1}").get("items") if with_others else []
-        if listed is None:
+        """Read the endpoints of this node, and optionally of some others. Return None if the API does not answer."""
+        nodes = {}
+        if with_others:
+            items = self._get(f"nodes?limit={MAX_SAMPLED_NODES + 1}").get("items")
+            if items is None:
+                return None
+            nodes = {node["metadata"]["name"]: node for node in items}
+        own_node = nodes.pop(self._name, None)
+        if not own_node:
+            own_node = self._get(f"nodes/{urllib.parse.quote(self._name, safe='')}")
+        if "spec" not in own_node:
             return None
-        nodes = {node["metadata"]["name"]: node for node in listed}
-        own = nodes.pop(self._name, None) or self._get(f"nodes/{urllib.parse.quote(self._name, safe='')}")
-        if "spec" not in own:
-            return None
-        prefix = self._flags.get("kube-annotation-prefix", "flannel.alpha.coreos.com")
-        prefix += "/" if "/" not in prefix else "" if prefix.endswith(("/", "-")) else "-"
-        notes = own["metadata"].get("annotations") or {}
-        ends = functools.partial(_model.ends_of_node, prefix=prefix, backend=config.backend, versions=subnets.networks)
-        return _model.Announcements(
-            own=ends(own),
-            others=[end for node in nodes.values() for end in ends(node)],
-            overwritten=any(notes.get(f"{prefix}public-{name}-overwrite") for name in ("ip", "ipv6")),
+
+        prefix = self._get_annotation_prefix()
+        parse = functools.partial(
+            _model.parse_node_endpoints, prefix=prefix, backend=config.backend, versions=subnets.networks
         )
+        others = []
+        for node in nodes.values():
+            others.extend(parse(node))
+        annotations = own_node["metadata"].get("annotations") or {}
+        overwritten = any(annotations.get(f"{prefix}public-{name}-overwrite") for name in ("ip", "ipv6"))
+        return _model.Announcements(own=parse(own_node), others=others, overwritten=overwritten)
+
+    def _get_annotation_prefix(self) -> str:
+        """Return the prefix with the separator that flanneld adds to it."""
+        prefix = self._flags.get("kube-annotation-prefix", "flannel.alpha.coreos.com")
+        if "/" not in prefix:
+            return f"{prefix}/"
+        if prefix.endswith(("/", "-")):
+            return prefix
+        return f"{prefix}-"
 
     def _get(self, path: str) -> dict[str, Any]:
-        text = (_files.read_file(self._flags.get("kubeconfig-file", "")) or b"").decode("utf-8", "replace")
-        found = dict(re.findall(r"(?m)^\s*([a-z-]+): (\S+)$", text))
-        if not (self._name and found.keys() >= {"server", "certificate-authority", "client-certificate", "client-key"}):
+        """Read an object with the kubeconfig of flanneld. Return an empty one if that fails."""
+        content = _files.read_file(self._flags.get("kubeconfig-file", "")) or b""
+        kubeconfig = dict(re.findall(r"(?m)^\s*([a-z-]+): (\S+)$", content.decode("utf-8", "replace")))
+        required = {"server", "certificate-authority", "client-certificate", "client-key"}
+        if not self._name or not required.issubset(kubeconfig):
             return {}
-        url = f"{found['server']}/api/v1/{path}"
-        answer = _http.ask(
-            url, ca=found["certificate-authority"], certificate=found["client-certificate"], key=found["client-key"]
+        response = _http.ask(
+            f"{kubeconfig['server']}/api/v1/{path}",
+            ca=kubeconfig["certificate-authority"],
+            certificate=kubeconfig["client-certificate"],
+            key=kubeconfig["client-key"],
         )
-        return _model.parse_object(answer.body) if answer and answer.status == 200 else {}
+        if not response or response.status != 200:
+            return {}
+        return _model.parse_object(response.body)
 
 
 class Keys(NamedTuple):
@@ -79,24 +104,37 @@ class Etcd:
         self._timeout = timeout
 
     def read(self, key: str, *, is_prefix: bool = False, limit: int = 0) -> Keys:
-        answer = self._call(
-            "KV/Range", _grpc.encode((1, key.encode()), (2, _end_of(key) if is_prefix else b""), (3, limit))
-        )
-        values = {
-            _grpc.data(pair, 1).decode("utf-8", "replace"): _grpc.data(pair, 5) for pair in _grpc.values(answer, 2)
-        }
-        return Keys(values, _grpc.integer(_grpc.data(answer, 1), 3))
+        range_end = _compute_range_end(key) if is_prefix else b""
+        request = _grpc.encode((1, key.encode()), (2, range_end), (3, limit))
+        response = self._call("KV/Range", request)
+        values = {}
+        for pair in _grpc.values(response, 2):
+            name = _grpc.data(pair, 1).decode("utf-8", "replace")
+            values[name] = _grpc.data(pair, 5)
+        header = _grpc.data(response, 1)
+        return Keys(values, revision=_grpc.integer(header, 3))
 
     def create(self, values: Mapping[str, bytes], *, prefix: str, since: int, seconds: int) -> bool:
         """Write keys that expire, unless a key with the prefix was created after the revision C(since)."""
-        lease = _grpc.integer(self._call("Lease/LeaseGrant", _grpc.encode((1, seconds))), 2)
-        less, by_creation = 2, 1
-        guard = _grpc.encode((1, less), (2, by_creation), (3, prefix.encode()), (5, since + 1), (64, _end_of(prefix)))
-        puts = [
-            (2, _grpc.encode((2, _grpc.encode((1, key.encode()), (2, value), (3, lease)))))
-            for key, value in values.items()
-        ]
-        return bool(_grpc.integer(self._call("KV/Txn", _grpc.encode((1, guard), *puts)), 2))
+        grant = self._call("Lease/LeaseGrant", _grpc.encode((1, seconds)))
+        lease_id = _grpc.integer(grant, 2)
+        result_less = 2
+        target_create_revision = 1
+        comparison = _grpc.encode(
+            (1, result_less),
+            (2, target_create_revision),
+            (3, prefix.encode()),
+            (5, since + 1),
+            (64, _compute_range_end(prefix)),
+        )
+        transaction = [(1, comparison)]
+        for key, value in values.items():
+            put_request = _grpc.encode((1, key.encode()), (2, value), (3, lease_id))
+            operation = _grpc.encode((2, put_request))
+            transaction.append((2, operation))
+        response = self._call("KV/Txn", _grpc.encode(*transaction))
+        succeeded = _grpc.integer(response, 2)
+        return bool(succeeded)
 
     def _call(self, method: str, request: bytes) -> bytes:
         context = _http.tls_context(**self._tls) if self._tls["ca"] else None
@@ -110,16 +148,22 @@ class Etcd:
         return _grpc.call(self._endpoints[0], f"etcdserverpb.{method}", request, context=context, timeout=self._timeout)
 
 
-def _end_of(prefix: str) -> bytes:
-    return prefix.encode()[:-1] + bytes([prefix.encode()[-1] + 1])
+def _compute_range_end(prefix: str) -> bytes:
+    """Return the first key after all keys with the prefix."""
+    raw = prefix.encode()
+    return raw[:-1] + bytes([raw[-1] + 1])
 
 
 class Leases:
-    """flannel_store: etcd."""
+    """Reads the subnet leases in etcd, for C(flannel_store: etcd)."""
 
     def __init__(self, flags: Mapping[str, str]) -> None:
-        ca, certificate, key = (flags.get(f"etcd-{name}file", "") for name in ("ca", "cert", "key"))
-        self._etcd = Etcd(flags["etcd-endpoints"].split(","), ca=ca, certificate=certificate, key=key)
+        self._etcd = Etcd(
+            flags["etcd-endpoints"].split(","),
+            ca=flags.get("etcd-cafile", ""),
+            certificate=flags.get("etcd-certfile", ""),
+            key=flags.get("etcd-keyfile", ""),
+        )
         self._prefix = flags.get("etcd-prefix", "/coreos.com/network").rstrip("/")
 
     def config(self) -> _model.Config | None:
@@ -129,28 +173,33 @@ class Leases:
         except _host.HostError:
             return None
 
-    def announcements(
+    def read_announcements(
         self, config: _model.Config, subnets: _model.Subnets, *, with_others: bool
     ) -> _model.Announcements | None:
-        own = _model.key_of_subnets(self._prefix, [str(one.network) for one in subnets.gateways])
+        """Read the endpoints of this node, and optionally of some others. Return None if etcd does not answer."""
+        own_key = _model.key_of_subnets(self._prefix, [str(gateway.network) for gateway in subnets.gateways])
+        leases = {}
         try:
-            leases = (
-                self._etcd.read(_model.key_of_subnets(self._prefix, []), is_prefix=True, limit=SAMPLE + 1).values
-                if with_others
-                else {}
-            )
-            if own not in leases:
-                leases.update(self._etcd.read(own).values)
+            if with_others:
+                lease_prefix = _model.key_of_subnets(self._prefix, [])
+                leases = self._etcd.read(lease_prefix, is_prefix=True, limit=MAX_SAMPLED_NODES + 1).values
+            if own_key not in leases:
+                leases.update(self._etcd.read(own_key).values)
         except _host.HostError:
             return None
-        ends = {
-            key: _model.ends_of_lease(key, value, backend=config.backend, versions=subnets.networks)
-            for key, value in leases.items()
-        }
-        return _model.Announcements(own=ends.pop(own, []), others=[end for found in ends.values() for end in found])
+        own = []
+        others = []
+        for key, value in leases.items():
+            endpoints = _model.parse_lease_endpoints(key, value, backend=config.backend, versions=subnets.networks)
+            if key == own_key:
+                own = endpoints
+            else:
+                others.extend(endpoints)
+        return _model.Announcements(own=own, others=others)
 
 
-def of(flags: Mapping[str, str], environment: Mapping[str, str]) -> Nodes | Leases:
+def open_store(flags: Mapping[str, str], environment: Mapping[str, str]) -> KubernetesStore | Leases:
+    """Return the store that a flanneld with these flags and this environment uses."""
     if "etcd-endpoints" in flags and not _model.is_true(flags.get("kube-subnet-mgr", "")):
         return Leases(flags)
-    return Nodes(flags, environment.get("NODE_NAME", ""))
+    return KubernetesStore(flags, environment.get("NODE_NAME", ""))

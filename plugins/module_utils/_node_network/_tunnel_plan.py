@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
     Announcements,
     Config,
-    End,
+    Endpoint,
     Subnets,
 )
 
@@ -38,8 +38,11 @@ VXLAN_OVERHEAD = {4: 50, 6: 70}
 """The kernel refuses a tunnel whose packets would not fit its parent."""
 
 
-class Loss(NamedTuple):
-    """A difference. C(tunnel) is the interface to delete before the start, and C(item) tells apart differences with the same text."""
+class Drift(NamedTuple):
+    """A difference that needs a restart of flanneld.
+
+    C(tunnel) is the interface to delete before the start. C(item) tells apart differences with the same text.
+    """
 
     text: str
     tunnel: str = ""
@@ -58,147 +61,187 @@ class Kernel:
     vxlan_port: int = 8472
 
     def addresses_of(self, link: Link) -> list[Interface]:
-        return [one.address for one in self.addresses if one.link == link.number]
+        return [entry.address for entry in self.addresses if entry.link == link.number]
 
-    def uplink(self, iface: str) -> Link | None:
-        """The interface that the flag iface names, by its name or by an address."""
-        numbers = {one.link for one in self.addresses if str(one.address.ip) == iface}
-        return next(
-            (link for link in sorted(self.links.values()) if link.name == iface or link.number in numbers), None
-        )
+    def find_uplink(self, iface: str) -> Link | None:
+        """Return the interface that the flag iface of flanneld names, by its name or by an address."""
+        links_with_address = {entry.link for entry in self.addresses if str(entry.address.ip) == iface}
+        for link in sorted(self.links.values()):
+            if link.name == iface or link.number in links_with_address:
+                return link
+        return None
+
+    def has_route(self, network: str, link: Link) -> bool:
+        return any(route.network == network and route.link == link.number for route in self.routes)
 
 
-def tunnel_name(config: Config, version: int) -> str:
-    """Empty if the backend has no tunnel that is compared."""
+def get_tunnel_name(config: Config, version: int) -> str:
+    """Return the name of the tunnel for an IP version. Empty if the backend has no tunnel that is compared."""
     suffix = "-v6" if version == 6 else ""
     if config.backend == "wireguard":
-        return "flannel-wg" + (suffix if config.options.get("mode", "separate") == "separate" else "")
-    return f"flannel{suffix}.{config.number('vni', 1)}" if config.backend == "vxlan" else ""
+        is_separate = config.options.get("mode", "separate") == "separate"
+        return f"flannel-wg{suffix}" if is_separate else "flannel-wg"
+    if config.backend == "vxlan":
+        return f"flannel{suffix}.{config.get_number('vni', 1)}"
+    return ""
 
 
-def pod_mtu(config: Config, uplink: Link) -> int:
-    return (uplink.mtu if config.backend == "host-gw" else config.number("mtu", uplink.mtu)) - OVERHEAD[config.backend]
+def compute_pod_mtu(config: Config, uplink: Link) -> int:
+    outer_mtu = uplink.mtu if config.backend == "host-gw" else config.get_number("mtu", uplink.mtu)
+    return outer_mtu - OVERHEAD[config.backend]
 
 
-def tunnel_mtus(config: Config, subnets: Subnets, kernel: Kernel) -> dict[str, int]:
-    """The MTU that each existing tunnel should have."""
-    by_number = {link.number: link for link in kernel.links.values()}
-    wanted = {}
+def compute_tunnel_mtus(config: Config, subnets: Subnets, kernel: Kernel) -> dict[str, int]:
+    """Return the MTU that each existing tunnel should have."""
+    links_by_number = {link.number: link for link in kernel.links.values()}
+    mtus = {}
     for version in subnets.networks:
-        if link := kernel.links.get(tunnel_name(config, version)):
-            parent = by_number.get(link.vxlan.parent) if link.vxlan else None
-            wanted[link.name] = min(subnets.mtu, parent.mtu - VXLAN_OVERHEAD[version]) if parent else subnets.mtu
-    return wanted
+        tunnel = kernel.links.get(get_tunnel_name(config, version))
+        if tunnel is None:
+            continue
+        mtu = subnets.mtu
+        if tunnel.vxlan and tunnel.vxlan.parent in links_by_number:
+            parent = links_by_number[tunnel.vxlan.parent]
+            mtu = min(mtu, parent.mtu - VXLAN_OVERHEAD[version])
+        mtus[tunnel.name] = mtu
+    return mtus
 
 
-def mtu_difference(what: str, found: int, wanted: int) -> str:
-    return f"the MTU of {what} is {found}, {'more' if found > wanted else 'less'} than {wanted}"
+def describe_mtu_difference(subject: str, actual: int, wanted: int) -> str:
+    comparison = "more" if actual > wanted else "less"
+    return f"the MTU of {subject} is {actual}, {comparison} than {wanted}"
 
 
-def losses(
+def find_drift(
     config: Config, subnets: Subnets, kernel: Kernel, *, flags: Mapping[str, str], announced: Announcements | None
-) -> Iterator[Loss]:
-    """What needs a start of flanneld. C(announced) is None if the store has not answered."""
-    uplink = kernel.uplink(flags.get("iface", ""))
-    if uplink and subnets.mtu != pod_mtu(config, uplink):
-        yield Loss(mtu_difference("new pods", subnets.mtu, pod_mtu(config, uplink)))
-    # Versions of flannel differ in the local address of a tunnel behind NAT.
-    is_translated = bool(flags.get("public-ip"))
+) -> Iterator[Drift]:
+    """Yield the differences that need a restart of flanneld. C(announced) is None if the store has not answered."""
+    uplink = kernel.find_uplink(flags.get("iface", ""))
+    if uplink and subnets.mtu != compute_pod_mtu(config, uplink):
+        yield Drift(describe_mtu_difference("new pods", subnets.mtu, compute_pod_mtu(config, uplink)))
     if announced and not announced.own:
-        yield Loss("flanneld no longer announces the node to the others")
+        yield Drift("flanneld no longer announces the node to the others")
     for gateway in subnets.gateways:
-        name = tunnel_name(config, gateway.version)
-        others = _reachable(announced, gateway) if announced else []
-        link, own = kernel.links.get(name), _own(announced, gateway, is_translated=is_translated)
+        name = get_tunnel_name(config, gateway.version)
+        peers = _list_peers(announced, gateway) if announced else []
         if not name:
-            yield from _direct_routes(kernel, uplink, others)
-        elif link is None:
-            yield Loss(f"the interface {name} is missing")
-        elif fault := _fault(link, config, kernel, gateway) or _vxlan_fault(link, config, kernel, uplink, own):
-            yield Loss(f"the interface {name} {fault}", name)
+            yield from _check_direct_routes(kernel, uplink, peers)
+            continue
+        tunnel = kernel.links.get(name)
+        if tunnel is None:
+            yield Drift(f"the interface {name} is missing")
+            continue
+        fault = _find_tunnel_fault(tunnel, config, kernel, gateway)
+        if not fault:
+            own = _find_own_endpoint(announced, gateway, is_behind_nat=bool(flags.get("public-ip")))
+            fault = _find_vxlan_fault(tunnel, config, kernel, uplink, own)
+        if fault:
+            yield Drift(f"the interface {name} {fault}", tunnel=name)
         elif config.backend == "vxlan":
-            yield from _entries(link, kernel, others)
-        elif not any(
-            route.network == subnets.networks[gateway.version] and route.link == link.number for route in kernel.routes
-        ):
-            yield Loss(f"routes of the interface {name} are missing")
+            yield from _check_vxlan_entries(tunnel, kernel, peers)
+        elif not kernel.has_route(subnets.networks[gateway.version], tunnel):
+            yield Drift(f"routes of the interface {name} are missing")
 
 
-def _own(announced: Announcements | None, gateway: Interface, *, is_translated: bool) -> End | None:
+def _find_own_endpoint(announced: Announcements | None, gateway: Interface, *, is_behind_nat: bool) -> Endpoint | None:
+    """Return the endpoint of this node. Its host is empty if the tunnel may have another local address."""
     if announced is None:
         return None
-    end = next((end for end in announced.own if end.version == gateway.version), None)
-    return dataclasses.replace(end, host="") if end and (announced.overwritten or is_translated) else end
+    for endpoint in announced.own:
+        if endpoint.version != gateway.version:
+            continue
+        # Versions of flannel differ in the local address of a tunnel behind NAT.
+        if announced.overwritten or is_behind_nat:
+            return dataclasses.replace(endpoint, host="")
+        return endpoint
+    return None
 
 
-def _reachable(announced: Announcements, gateway: Interface) -> list[End]:
-    """The other nodes for which flanneld can have entries. No start helps if two nodes share a subnet, an address or a MAC address."""
-    own = [end for end in announced.own if end.version == gateway.version] or [End(str(gateway.network), "")]
-    others = [end for end in announced.others if end.version == gateway.version]
-    uses = collections.Counter(value for end in (*own, *others) for value in (end.subnet, end.host, end.mac) if value)
-    return [end for end in others if max(uses[end.subnet], uses[end.host], uses[end.mac]) == 1]
+def _list_peers(announced: Announcements, gateway: Interface) -> list[Endpoint]:
+    """Return the other nodes for which flanneld can have entries.
+
+    Nodes that share a subnet, an address or a MAC address are left out, because no restart helps them.
+    """
+    own = [endpoint for endpoint in announced.own if endpoint.version == gateway.version]
+    if not own:
+        own = [Endpoint(subnet=str(gateway.network), host="")]
+    others = [endpoint for endpoint in announced.others if endpoint.version == gateway.version]
+    uses: collections.Counter[str] = collections.Counter()
+    for endpoint in own + others:
+        uses.update(value for value in (endpoint.subnet, endpoint.host, endpoint.mac) if value)
+    return [peer for peer in others if max(uses[peer.subnet], uses[peer.host], uses[peer.mac]) == 1]
 
 
-def _fault(link: Link, config: Config, kernel: Kernel, gateway: Interface) -> str:
+def _find_tunnel_fault(link: Link, config: Config, kernel: Kernel, gateway: Interface) -> str:
     if link.kind != config.backend:
         return f"is no tunnel of {config.backend}"
     if not link.up:
         return "is down"
     wanted = gateway.network.network_address
-    return "" if wanted in (one.ip for one in kernel.addresses_of(link)) else f"lacks its address {wanted}"
+    if not any(address.ip == wanted for address in kernel.addresses_of(link)):
+        return f"lacks its address {wanted}"
+    return ""
 
 
-def _vxlan_fault(link: Link, config: Config, kernel: Kernel, uplink: Link | None, own: End | None) -> str:
+def _find_vxlan_fault(link: Link, config: Config, kernel: Kernel, uplink: Link | None, own: Endpoint | None) -> str:
     if link.vxlan is None:
         return ""
-    compared = {
-        "VNI": (link.vxlan.vni, config.number("vni", 1)),
-        "UDP port": (link.vxlan.port, config.number("port", kernel.vxlan_port)),
-        "local address": (link.vxlan.local, own and own.host),
-    }
-    for what, (found, wanted) in compared.items():
-        if wanted and found != wanted:
-            return f"has the {what} {found or 'none'} instead of {wanted}"
+    settings = (
+        ("VNI", link.vxlan.vni, config.get_number("vni", 1)),
+        ("UDP port", link.vxlan.port, config.get_number("port", kernel.vxlan_port)),
+        ("local address", link.vxlan.local, own.host if own else ""),
+    )
+    for setting, actual, wanted in settings:
+        if wanted and actual != wanted:
+            return f"has the {setting} {actual or 'none'} instead of {wanted}"
     if uplink and link.vxlan.parent != uplink.number:
         return f"does not use {uplink.name}"
-    return (
-        f"has the MAC address {link.mac}, but the other nodes send to {own.mac}"
-        if own and own.mac not in ("", link.mac)
-        else ""
-    )
+    if own and own.mac not in ("", link.mac):
+        return f"has the MAC address {link.mac}, but the other nodes send to {own.mac}"
+    return ""
 
 
-def _entries(link: Link, kernel: Kernel, others: Sequence[End]) -> Iterator[Loss]:
-    """A packet for another node needs a route, the MAC address of its gateway, and the host that has this MAC address."""
-    routed = {route.network.partition("/")[0] for route in kernel.routes}
+def _check_vxlan_entries(link: Link, kernel: Kernel, peers: Sequence[Endpoint]) -> Iterator[Drift]:
+    """Check the three entries that a packet for another node needs.
+
+    A route names the gateway, a neighbour entry has its MAC address, and an FDB entry has the host with that address.
+    """
+    destinations = {route.network.partition("/")[0] for route in kernel.routes}
     gateways = {route.gateway for route in kernel.routes if route.link == link.number and route.gateway}
-    macs = {one.address: one.mac for one in kernel.neighbours if one.link == link.number}
-    hosts = {one.mac: one.address for one in kernel.forwarding if one.link == link.number}
-    lacking = {
-        "routes": macs.keys() - routed,
-        "neighbour entries": gateways - macs.keys(),
-        "FDB entries": {gateway for gateway in gateways & macs.keys() if macs[gateway] not in hosts},
-    }
-    for end in others:
-        gateway = end.subnet.partition("/")[0]
-        ways = {(route.gateway, route.link) for route in kernel.routes if route.network == end.subnet}
+    mac_by_gateway = {entry.address: entry.mac for entry in kernel.neighbours if entry.link == link.number}
+    host_by_mac = {entry.mac: entry.address for entry in kernel.forwarding if entry.link == link.number}
+
+    # The tables have to agree with each other, also for nodes that were not read from the store.
+    without_route = mac_by_gateway.keys() - destinations
+    without_neighbour = gateways - mac_by_gateway.keys()
+    without_fdb = {gateway for gateway in gateways - without_neighbour if mac_by_gateway[gateway] not in host_by_mac}
+    for peer in peers:
+        gateway = peer.subnet.partition("/")[0]
+        routes = [route for route in kernel.routes if route.network == peer.subnet]
         # With DirectRouting, the route to a node of the same network bypasses the tunnel.
-        if any(way == end.host for way, _link in ways):
+        if any(route.gateway == peer.host for route in routes):
             continue
-        if (gateway, link.number) not in ways:
-            lacking["routes"].add(gateway)
-        elif macs.get(gateway) != end.mac:
-            lacking["neighbour entries"].add(gateway)
-        elif hosts.get(end.mac) != end.host:
-            lacking["FDB entries"].add(gateway)
-    for what, items in lacking.items():
-        yield from (Loss(f"{what} of the interface {link.name} are missing", link.name, item) for item in items)
+        if not any(route.gateway == gateway and route.link == link.number for route in routes):
+            without_route.add(gateway)
+        elif mac_by_gateway.get(gateway) != peer.mac:
+            without_neighbour.add(gateway)
+        elif host_by_mac.get(peer.mac) != peer.host:
+            without_fdb.add(gateway)
+
+    missing = {"routes": without_route, "neighbour entries": without_neighbour, "FDB entries": without_fdb}
+    for table, affected_gateways in missing.items():
+        for gateway in affected_gateways:
+            yield Drift(f"{table} of the interface {link.name} are missing", tunnel=link.name, item=gateway)
 
 
-def _direct_routes(kernel: Kernel, uplink: Link | None, others: Sequence[End]) -> Iterator[Loss]:
-    """The routes of the backend host-gw. The kernel takes only a gateway in a network of the uplink."""
-    near = [one.network for one in kernel.addresses_of(uplink)] if uplink else []
+def _check_direct_routes(kernel: Kernel, uplink: Link | None, peers: Sequence[Endpoint]) -> Iterator[Drift]:
+    """Check the routes of the backend host-gw. The kernel accepts only a gateway in a network of the uplink."""
+    if uplink is None:
+        return
+    local_networks = [address.network for address in kernel.addresses_of(uplink)]
     routes = {(route.network, route.gateway) for route in kernel.routes}
-    for end in others:
-        if (end.subnet, end.host) not in routes and any(ipaddress.ip_address(end.host) in network for network in near):
-            yield Loss("routes to the pods of other nodes are missing", item=end.subnet)
+    for peer in peers:
+        if (peer.subnet, peer.host) in routes:
+            continue
+        if any(ipaddress.ip_address(peer.host) in network for network in local_networks):
+            yield Drift("routes to the pods of other nodes are missing", item=peer.subnet)

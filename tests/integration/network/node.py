@@ -19,18 +19,21 @@ SANDBOXES = Path("/run/sandboxes.json")
 """In place of a container runtime. The scenario troubles asks a real one."""
 
 FUNCTIONS = {
-    **{name: getattr(_flanneld, name) for name in ("losses", "repairs", "prepare_start", "repair")},
+    "losses": _flanneld.losses,
+    "repairs": _flanneld.repairs,
+    "prepare_start": _flanneld.prepare_start,
+    "repair": _flanneld.repair,
     "outdated_pods": lambda _pid: "".join(reason for reason, _pod in _flanneld.outdated_pods()),
     "observe": lambda _pid: _pod_network.observe(None, deleted=False, probe=True),
     "proxy_rules": lambda _pid: _rules.of_proxy(["mode: iptables"]),
 }
 
 if __name__ == "__main__":
-    _model.CNI_FILE, _host_ports.PLUGINS = "/run/flannel.conflist", sys.argv[1]
+    _model.CNI_FILE, _host_ports.PLUGIN_DIRECTORY = "/run/flannel.conflist", sys.argv[1]
     _model.NFTABLES_SCRIPT = "/run/nftables-mode.sh"
     _flanneld.SETTLE_SECONDS, _flanneld.START_SECONDS, _rules.RESYNC_SECONDS = 0.0, 0.0, 0.0
     _flanneld.PLUGIN_SECONDS = 0.0
-    _pods.sandboxes = lambda: json.loads(SANDBOXES.read_text(encoding="utf-8"))
+    _pods.list_sandboxes = lambda: json.loads(SANDBOXES.read_text(encoding="utf-8"))
     for line in sys.stdin:
         name, pid = json.loads(line)
         sys.stdout.write(json.dumps(FUNCTIONS[name](pid)) + "\n")

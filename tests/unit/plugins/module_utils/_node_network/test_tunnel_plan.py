@@ -17,14 +17,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network i
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
     Announcements,
     Config,
-    End,
+    Endpoint,
     Subnets,
 )
 
 UPLINK = Link(2, "eth0", mtu=1500)
 VXLAN = Link(3, "flannel.1", "vxlan", mtu=1450, mac="m1", vxlan=Vxlan(1, 8472, "192.0.2.1", 2))
 WIREGUARD = Link(3, "flannel-wg", "wireguard", mtu=1420)
-OWN, OTHER = End("10.244.1.0/24", "192.0.2.1", "m1"), End("10.244.2.0/24", "192.0.2.2", "m2")
+OWN, OTHER = Endpoint("10.244.1.0/24", "192.0.2.1", "m1"), Endpoint("10.244.2.0/24", "192.0.2.2", "m2")
 
 
 def losses(backend, mtu, *links, own=OWN, others=(), flags=None, **entries):
@@ -37,7 +37,7 @@ def losses(backend, mtu, *links, own=OWN, others=(), flags=None, **entries):
     ]
     kernel = _tunnel_plan.Kernel({link.name: link for link in (UPLINK, *links)}, addresses, **entries)
     announced = Announcements([own] if own else [], others)
-    found = _tunnel_plan.losses(
+    found = _tunnel_plan.find_drift(
         Config(backend), subnets, kernel, flags={"iface": "192.0.2.1", **(flags or {})}, announced=announced
     )
     return [one.text for one in found]
@@ -74,10 +74,10 @@ def test_wireguard(mtu, links, routes, expected):
             {"own": None}, ["flanneld no longer announces the node to the others"], id="Node without annotations"
         ),
         pytest.param({"forwarding": [Neighbour(3, "192.0.2.9", "former")]}, [], id="entry of a former MAC address"),
-        pytest.param({"others": [End(OTHER.subnet, OWN.host, "m0")]}, [], id="former Node of this host"),
-        pytest.param({"others": [OTHER, End("10.244.3.0/24", "192.0.2.3", OTHER.mac)]}, [], id="clones"),
+        pytest.param({"others": [Endpoint(OTHER.subnet, OWN.host, "m0")]}, [], id="former Node of this host"),
+        pytest.param({"others": [OTHER, Endpoint("10.244.3.0/24", "192.0.2.3", OTHER.mac)]}, [], id="clones"),
         pytest.param(
-            {"own": End(OWN.subnet, "203.0.113.1", "m1"), "flags": {"public-ip": "203.0.113.1"}}, [], id="NAT"
+            {"own": Endpoint(OWN.subnet, "203.0.113.1", "m1"), "flags": {"public-ip": "203.0.113.1"}}, [], id="NAT"
         ),
     ],
 )
@@ -86,13 +86,13 @@ def test_vxlan(given, expected):
 
 
 def test_what_no_start_would_change_is_no_loss():
-    assert losses("host-gw", 1500, others=[End(OTHER.subnet, "198.51.100.2")]) == []
+    assert losses("host-gw", 1500, others=[Endpoint(OTHER.subnet, "198.51.100.2")]) == []
 
 
 @pytest.mark.parametrize(
     ("changes", "expected"),
     [
-        ({}, [End(OWN.subnet, OWN.host, "0a:00:00:00:00:01")]),
+        ({}, [Endpoint(OWN.subnet, OWN.host, "0a:00:00:00:00:01")]),
         ({"backend-type": "host-gw"}, []),
         ({"public-ip": "none"}, []),
         ({"public-ip": "224.0.0.1"}, []),
@@ -111,7 +111,7 @@ def test_ends_of_node(changes, expected):
         "metadata": {"annotations": {f"p/{key}": value for key, value in {**notes, **changes}.items()}},
         "spec": {"podCIDRs": [OWN.subnet, "fd00::/64"]},
     }
-    assert _model.ends_of_node(node, prefix="p/", backend="vxlan", versions=[4]) == expected
+    assert _model.parse_node_endpoints(node, prefix="p/", backend="vxlan", versions=[4]) == expected
 
 
 def test_flags():
