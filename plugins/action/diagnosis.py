@@ -13,7 +13,7 @@ import json
 import os
 import platform
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any, ClassVar
 
 import yaml
@@ -34,14 +34,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _plan_file, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
 
-STATE = "diagnosis"
+STATE_FILE = "diagnosis"
+Gap = tuple[str, str, list[str]]
+"""A part that the archive will lack, the reason, and the affected hosts."""
 PLAN_RESULTS = ("__diagnose_survey", "__pki_checked", "__diagnose_alike", "__diagnose_changes")
 """The results of the tasks that make the plan, in their order."""
 ADVICE = "Known secrets, and anything that looks like a secret, are redacted. It contains host names and addresses, so review it before you share it."
 
 
-class Diagnosis:
-    """Each public method is a state of the module."""
+class DiagnosisRun:
+    """The work of the playbook diagnose on the control node. Each public method implements a state of the module."""
 
     def __init__(
         self,
@@ -52,93 +54,110 @@ class Diagnosis:
         loader: Any,
         display: Callable[[str], None],
     ) -> None:
-        self._arguments, self._task_vars, self._templar, self._display = arguments, task_vars, templar, display
+        self._arguments = arguments
+        self._task_vars = task_vars
+        self._templar = templar
         self._loader = loader
+        self._display = display
         self._topology = _cluster_topology.of(task_vars)
         self._plan = _run_plan.load()
 
-    def begun(self) -> dict[str, Any]:
-        if unknown := set(self._arguments["hosts"]).difference(self._plan.cluster.inventory):
+    def prepare(self) -> dict[str, Any]:
+        """Check the settings, and create the directory of the archive."""
+        unknown = set(self._arguments["hosts"]).difference(self._plan.cluster.inventory)
+        if unknown:
             raise _base.Refused(
                 f"diagnose_hosts has {show_hosts(unknown)}, but the inventory has no such master, worker or etcd member."
             )
-        _local.make_private_directory(self._directory())
+        _local.make_private_directory(self._resolve_directory())
         return {}
 
-    def chosen(self) -> dict[str, Any]:
-        status, names = self._task_vars.get("status_found") or {}, self._task_vars["ansible_play_hosts_all"]
-        report, observed = (
-            plain(status.get("report") or {}),
-            _observation.of_cluster(self._topology, self._task_vars["hostvars"]),
-        )
-        silent = {name: self._variables(name).get("status_host") or {} for name in names if name not in observed}
-        # A host that has failed to observe itself may still tell why.
-        reachable = set(names).difference(name for name, result in silent.items() if result.get("unreachable"))
-        troubled = [
-            name for name in _content.in_trouble(report, control_plane=self._plan.cluster.lock) if name in reachable
-        ]
-        read = [
-            name
-            for name in dict.fromkeys([*self._arguments["hosts"], *troubled[: _content.MOST_HOSTS]])
-            if name in reachable
-        ]
-        refusal = _why_no_plan(_memory.read())
-        gaps = [
-            *([] if report else [("status", str(status.get("msg")), [])]),
-            *([("plan", refusal, [])] if refusal else []),
-            *(
-                []
-                if refusal or report.get("versions")
-                else [("objects", "no API server has answered, so the plan may list all", [])]
-            ),
-            *(
-                ("all" if name not in reachable else "versions and plan", _reason(result), [name])
-                for name, result in silent.items()
-            ),
-            *(("all", "outside of the limit", [name]) for name in set(self._topology["in_use"]).difference(names)),
-            *(
-                ("journals", "too many hosts are in trouble. Name those that you need in diagnose_hosts", [name])
-                for name in set(troubled).difference(read)
-            ),
-        ]
-        unused = set(self._arguments["hosts"]).difference(self._topology["in_use"])
-        gaps += [("all", "it is an unused spare or a replaced member", [name]) for name in unused]
-        _run_folder.write(STATE, {"report": report, "gaps": gaps})
-        answered = [name for name in names if name in observed]
-        part = _model.Diagnosis(
-            read, [name for name in self._plan.cluster.lock if name in observed], [] if refusal else answered
-        )
-        _run_plan.save(dataclasses.replace(self._plan, diagnosis=part, preview=_model.Preview(self._plan.cluster)))
-        return {}
-
-    def written(self) -> dict[str, Any]:
-        now, state = time.time(), _run_folder.read(STATE)
-        archive = _content.Archive(_redaction.Redactor(self._secrets()))
-        for gap in state["gaps"]:
-            archive.lacks(*gap)
-        if state["report"]:
-            archive.add_data("status.json", state["report"])
-        self._add_plan(archive)
-        self._add_history(archive)
+    def choose_hosts(self) -> dict[str, Any]:
+        """Decide which hosts the later plays ask for journals, history and a plan."""
+        status = self._task_vars.get("status_found") or {}
+        report = plain(status.get("report") or {})
+        play_hosts = self._task_vars["ansible_play_hosts_all"]
         observed = _observation.of_cluster(self._topology, self._task_vars["hostvars"])
-        versions = {
-            "control_node": _own_versions(),
-            "inventory": self._topology["versions"],
-            "hosts": _content.versions(observed),
-        }
-        archive.add_data("versions.json", versions)
-        archive.add_data("units.json", _content.unit_states(observed))
-        for host in self._plan.diagnosis.read:
-            archive.add_host(host, _answers.of_host(host), units=self._topology["components"])
-        name, summary = f"diagnosis-{time_stamp(now)}", archive.summary()
-        title = f"Diagnosis of the cluster {self._topology['name']}, whose state is {state['report'].get('state', 'unknown')}. It has:"
+        unobserved = [name for name in play_hosts if name not in observed]
+        failures = {name: self._read_variables(name).get("status_host") or {} for name in unobserved}
+
+        # A host that has failed to observe itself may still tell why.
+        unreachable = {name for name, result in failures.items() if result.get("unreachable")}
+        reachable = set(play_hosts) - unreachable
+        ranking = _content.rank_suspect_hosts(report, control_plane=self._plan.cluster.lock)
+        suspects = [name for name in ranking if name in reachable]
+        requested = [name for name in self._arguments["hosts"] if name in reachable]
+        journal_hosts = list(dict.fromkeys(requested + suspects[: _content.MAX_HOSTS]))
+
+        refusal = _find_plan_refusal(_memory.read())
+        gaps: list[Gap] = []
+        if not report:
+            gaps.append(("status", str(status.get("msg")), []))
+        if refusal:
+            gaps.append(("plan", refusal, []))
+        elif not report.get("versions"):
+            gaps.append(("objects", "no API server has answered, so the plan may list all", []))
+        gaps.extend(self._list_host_gaps(failures, skipped_suspects=set(suspects).difference(journal_hosts)))
+        _run_folder.write(STATE_FILE, {"report": report, "gaps": gaps})
+
+        history_hosts = [name for name in self._plan.cluster.lock if name in observed]
+        observed_hosts = [name for name in play_hosts if name in observed]
+        hosts = _model.Diagnosis(read=journal_hosts, history=history_hosts, compare=[] if refusal else observed_hosts)
+        _run_plan.save(dataclasses.replace(self._plan, diagnosis=hosts, preview=_model.Preview(self._plan.cluster)))
+        return {}
+
+    def _list_host_gaps(
+        self, failures: Mapping[str, Mapping[str, Any]], *, skipped_suspects: Collection[str]
+    ) -> Iterator[Gap]:
+        for name, result in failures.items():
+            part = "all" if result.get("unreachable") else "versions and plan"
+            yield part, _get_failure_message(result), [name]
+        in_use = set(self._topology["in_use"])
+        for name in in_use.difference(self._task_vars["ansible_play_hosts_all"]):
+            yield "all", "outside of the limit", [name]
+        for name in skipped_suspects:
+            yield "journals", "too many hosts are in trouble. Name those that you need in diagnose_hosts", [name]
+        for name in set(self._arguments["hosts"]) - in_use:
+            yield "all", "it is an unused spare or a replaced member", [name]
+
+    def write_archive(self) -> dict[str, Any]:
+        """Write all that the run has gathered into one redacted archive, and print what it has."""
+        now = time.time()
+        saved = _run_folder.read(STATE_FILE)
+        archive = self._build_archive(saved["report"], saved["gaps"])
+        summary = archive.summarize()
+        cluster_state = saved["report"].get("state", "unknown")
+        title = f"Diagnosis of the cluster {self._topology['name']}, whose state is {cluster_state}. It has:"
         archive.files["README.txt"] = "\n".join([title, *summary, ADVICE, ""]).encode()
-        path, content = os.path.join(self._directory(), f"{name}.tar.gz"), archive.packed(name, now=now)
+
+        name = f"diagnosis-{time_stamp(now)}"
+        path = os.path.join(self._resolve_directory(), f"{name}.tar.gz")
+        content = archive.pack(name, now=now)
         _local.write_private(path, content)
         self._display("\n".join([f"Wrote {path} ({len(content) / 1024:,.0f} KiB). It has:", *summary, ADVICE]))
         return {"path": path}
 
-    def _directory(self) -> str:
+    def _build_archive(self, report: Mapping[str, Any], gaps: Collection[Gap]) -> _content.DiagnosisArchive:
+        archive = _content.DiagnosisArchive(_redaction.Redactor(self._find_secrets()))
+        for part, reason, hosts in gaps:
+            archive.add_gap(part, reason, hosts)
+        if report:
+            archive.add_data("status.json", report)
+        self._add_plan(archive)
+        self._add_history(archive)
+        observed = _observation.of_cluster(self._topology, self._task_vars["hostvars"])
+        versions = {
+            "control_node": _read_control_node_versions(),
+            "inventory": self._topology["versions"],
+            "hosts": _content.summarize_versions(observed),
+        }
+        archive.add_data("versions.json", versions)
+        archive.add_data("units.json", _content.summarize_unit_states(observed))
+        for host in self._plan.diagnosis.read:
+            archive.add_host(host, _answers.load(host), units=self._topology["components"])
+        return archive
+
+    def _resolve_directory(self) -> str:
         sources = self._task_vars.get("ansible_inventory_sources") or []
         directory = _snapshot_files.safe_folder(os.path.abspath(self._arguments["directory"]), sources=sources)
         if _snapshot_files.is_read_as_inventory(directory, sources=sources):
@@ -147,104 +166,127 @@ class Diagnosis:
             )
         return directory
 
-    def _variables(self, host: str) -> Mapping[str, Any]:
+    def _read_variables(self, host: str) -> Mapping[str, Any]:
         return _ansible.raw_variables(self._task_vars["hostvars"], host)
 
-    def _add_plan(self, archive: _content.Archive) -> None:
+    def _add_plan(self, archive: _content.DiagnosisArchive) -> None:
         failed = _run_plan.build_view(self._task_vars)["run"]["failed"]
         for host in failed:
-            archive.lacks("plan", _reason(self._variables(host).get("ansible_failed_result") or {}), [host])
+            result = self._read_variables(host).get("ansible_failed_result") or {}
+            archive.add_gap("plan", _get_failure_message(result), [host])
         compared = set(self._plan.diagnosis.compare).difference(failed)
         if "preview_changes" in self._plan.decided:
-            absent = set(self._plan.cluster.hosts).difference(compared)
+            not_compared = set(self._plan.cluster.hosts).difference(compared)
+            changes = _plan_file.list_previewed_changes(self._plan)
             # Without a key it has no digests, so nobody can guess a setting from them, or approve it.
             plan = _plan_file.build_document(
-                _plan_file.list_previewed_changes(self._plan),
-                key=b"",
-                cluster=self._topology["name"],
-                playbook="site",
-                hooks={},
-                not_compared=absent,
+                changes, key=b"", cluster=self._topology["name"], playbook="site", hooks={}, not_compared=not_compared
             )
             archive.add_data("plan.json", plan)
-            archive.add_text("plan.md", _plan_markdown.render(archive.redacted(plan)))
+            archive.add_text("plan.md", _plan_markdown.render(archive.redact_data(plan)))
         elif compared:
-            results = (
-                self._variables(host).get(name) or {}
-                for name in PLAN_RESULTS
-                for host in [*self._plan.cluster.lock, min(compared)]
-            )
-            archive.lacks("plan", _reason(next((one for one in results if one.get("failed")), {})))
+            failure = self._find_failed_plan_task([*self._plan.cluster.lock, min(compared)])
+            archive.add_gap("plan", _get_failure_message(failure))
 
-    def _add_history(self, archive: _content.Archive) -> None:
-        results = {
-            host: plain(self._variables(host).get("__diagnose_history") or {}) for host in self._plan.diagnosis.history
-        }
-        runs = {host: result["runs"] for host, result in results.items() if isinstance(result.get("runs"), list)}
-        for host in results.keys() - runs.keys():
-            archive.lacks("history", _reason(results[host]), [host])
-        if runs:
-            records = _history.merge_records(
-                (run for own in runs.values() for run in own), limit=self._arguments["history_length"]
-            )
-            archive.add_text("history.txt", "\n".join([*_history.format_report(archive.redacted(records)), ""]))
-        elif not results:
-            archive.lacks("history", "no master and no etcd member has answered")
+    def _find_failed_plan_task(self, hosts: Collection[str]) -> Mapping[str, Any]:
+        for variable in PLAN_RESULTS:
+            for host in hosts:
+                result = self._read_variables(host).get(variable) or {}
+                if result.get("failed"):
+                    return result
+        return {}
 
-    def _secrets(self) -> Iterator[str]:
-        """Those of the environment, of pki, and of the variables of all hosts. Expressions are evaluated only for hosts whose text is in the archive."""
-        yield from _secrets.of_value(os.environ, is_secret=False)
+    def _add_history(self, archive: _content.DiagnosisArchive) -> None:
+        if not self._plan.diagnosis.history:
+            archive.add_gap("history", "no master and no etcd member has answered")
+            return
+        runs = []
+        has_history = False
+        for host in self._plan.diagnosis.history:
+            result = plain(self._read_variables(host).get("__diagnose_history") or {})
+            if isinstance(result.get("runs"), list):
+                runs.extend(result["runs"])
+                has_history = True
+            else:
+                archive.add_gap("history", _get_failure_message(result), [host])
+        if has_history:
+            records = _history.merge_records(runs, limit=self._arguments["history_length"])
+            lines = _history.format_report(archive.redact_data(records))
+            archive.add_text("history.txt", "\n".join([*lines, ""]))
+
+    def _find_secrets(self) -> Iterator[str]:
+        """Yield the secrets in the environment, in the directory pki, and in the variables of all hosts."""
+        yield from _secrets.find_secrets(os.environ, is_secret=False)
         with contextlib.suppress(_authority.AuthorityError):
-            for key in _authority.AuthorityStore(
-                self._arguments["pki_directory"], self._arguments["pki_passphrase"]
-            ).encryption_keys():
-                yield from (key["secret"], base64.b64decode(key["secret"]).hex())
-        specs, seen = _expressions.known().specs, {}
+            store = _authority.AuthorityStore(self._arguments["pki_directory"], self._arguments["pki_passphrase"])
+            for key in store.encryption_keys():
+                yield key["secret"]
+                yield base64.b64decode(key["secret"]).hex()
+        yield from self._find_variable_secrets()
+
+    def _find_variable_secrets(self) -> Iterator[str]:
+        """Search each value once. Evaluate it again only for the hosts whose text is in the archive."""
+        specs = _expressions.known().specs
         finder = _secrets.Variables(directory=self._topology["inventory_directory"], loader=self._loader)
-        quoted = {*self._plan.diagnosis.read, *self._plan.cluster.lock}
+        hosts_in_archive = {*self._plan.diagnosis.read, *self._plan.cluster.lock}
+        # Hosts share the values of their groups. Each value is kept here, so that its ID is not used again.
+        searched: dict[int, Any] = {}
         for host in self._topology["in_use"]:
-            variables = self._variables(host)
+            variables = self._read_variables(host)
             evaluator = _expressions.Evaluator(self._templar, {**variables, "hostvars": self._task_vars["hostvars"]})
-            for name, value in variables.items():
+            for name, raw in variables.items():
                 is_secret = bool(specs[name].get("no_log")) if name in specs else _redaction.is_secret_name(name)
-                # Hosts share the values of their groups. Each is kept, so that its ID is not used again.
-                if (is_secret or name in specs or name.lower().endswith(("_proxy", "_env"))) and (
-                    host in quoted or id(value) not in seen
-                ):
-                    seen[id(value)] = value
-                    with contextlib.suppress(_expressions.ExpressionError):
-                        found = plain(value) if _expressions.is_plain(value) else evaluator.evaluate(value).value
-                        yield from finder.secrets(name, found, is_secret=is_secret)
+                may_have_secrets = is_secret or name in specs or name.lower().endswith(("_proxy", "_env"))
+                if not may_have_secrets:
+                    continue
+                if id(raw) in searched and host not in hosts_in_archive:
+                    continue
+                searched[id(raw)] = raw
+                with contextlib.suppress(_expressions.ExpressionError):
+                    value = plain(raw) if _expressions.is_plain(raw) else evaluator.evaluate(raw).value
+                    yield from finder.secrets(name, value, is_secret=is_secret)
 
 
-def _why_no_plan(memory: _memory.Memory) -> str:
-    """A comparison sends hosts what they should have. An outdated inventory may name a host that must no longer get it."""
+def _read_control_node_versions() -> dict[str, str]:
+    versions = {
+        "python": platform.python_version(),
+        "system": platform.platform(),
+        "collection": _read_collection_version(),
+    }
+    for package in ("ansible-core", "cryptography", "jinja2"):
+        with contextlib.suppress(importlib.metadata.PackageNotFoundError):
+            versions[package] = importlib.metadata.version(package)
+    return versions
+
+
+def _read_collection_version() -> str:
+    # An installed collection has a manifest, and a clone has galaxy.yml.
+    root = _templates.ROLES.parent
+    manifest = _local.read(str(root / "MANIFEST.json"))
+    if manifest:
+        return json.loads(manifest)["collection_info"]["version"]
+    galaxy = _local.read(str(root / "galaxy.yml")) or b"{}"
+    return yaml.safe_load(galaxy).get("version", "unknown")
+
+
+def _find_plan_refusal(memory: _memory.Memory) -> str:
+    """Return why the run must not make a plan; empty if it may.
+
+    A comparison sends hosts what they should have. An outdated inventory may name a host that must no longer get it.
+    """
     if memory.findings:
         return f"site would refuse this checkout: {memory.findings[0].what}"
     return "" if memory.checked or memory.is_new else "no master has confirmed that this checkout is up to date"
 
 
-def _reason(result: Mapping[str, Any]) -> str:
+def _get_failure_message(result: Mapping[str, Any]) -> str:
     return str(result.get("msg") or "a task has failed. The output of the run has its message")
 
 
-def _own_versions() -> dict[str, str]:
-    """An installed collection has a manifest, and a clone has galaxy.yml."""
-    root, found = _templates.ROLES.parent, {"python": platform.python_version(), "system": platform.platform()}
-    if manifest := _local.read(str(root / "MANIFEST.json")):
-        found["collection"] = json.loads(manifest)["collection_info"]["version"]
-    else:
-        found["collection"] = yaml.safe_load(_local.read(str(root / "galaxy.yml")) or b"{}").get("version", "unknown")
-    for package in ("ansible-core", "cryptography", "jinja2"):
-        with contextlib.suppress(importlib.metadata.PackageNotFoundError):
-            found[package] = importlib.metadata.version(package)
-    return found
-
-
-STATES: Mapping[str, Callable[[Diagnosis], dict[str, Any]]] = {
-    "begun": Diagnosis.begun,
-    "chosen": Diagnosis.chosen,
-    "written": Diagnosis.written,
+STATES: Mapping[str, Callable[[DiagnosisRun], dict[str, Any]]] = {
+    "begun": DiagnosisRun.prepare,
+    "chosen": DiagnosisRun.choose_hosts,
+    "written": DiagnosisRun.write_archive,
 }
 
 
@@ -263,6 +305,8 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        return STATES[arguments["state"]](
-            Diagnosis(arguments, task_vars, templar=self._templar, loader=self._loader, display=self._display.display)
+        run = DiagnosisRun(
+            arguments, task_vars, templar=self._templar, loader=self._loader, display=self._display.display
         )
+        method = STATES[arguments["state"]]
+        return method(run)

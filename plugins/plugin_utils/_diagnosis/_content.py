@@ -17,18 +17,18 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _observe, _redaction
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis._answers import Answer
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis._answers import UnitsReport
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _upgrade
 
-MOST_HOSTS = 20
+MAX_HOSTS = 20
 """So many hosts in trouble are read. More of them likely have the same cause."""
-MOST_REASONS = 50
-LONGEST_REASON = 20_000
+MAX_REASONS = 50
+MAX_REASON_LENGTH = 20_000
 
-_CONTROL = re.compile(r"\x1b\[[\d;]{0,20}m|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
+_CONTROL_CHARACTERS = re.compile(r"\x1b\[[\d;]{0,20}m|[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 """They could change what the terminal of a reader shows."""
 
-MEANINGS = {
+FILE_DESCRIPTIONS = {
     "status.json": "what is broken, as the playbook status reports it",
     "plan.md": "what site would change",
     "plan.json": "the same with all hosts",
@@ -38,58 +38,58 @@ MEANINGS = {
 }
 
 
-def in_trouble(report: Mapping[str, Any], *, control_plane: Sequence[str]) -> list[str]:
-    """The hosts whose journals may have a cause, the likeliest first. C(report) is the data of status.json, or empty.
+def rank_suspect_hosts(report: Mapping[str, Any], *, control_plane: Sequence[str]) -> list[str]:
+    """Return the hosts whose journals may show a cause, the likeliest first.
 
-    Findings take turns, so that one with thousands of hosts does not hide the others.
+    C(report) is the data of status.json, or empty.
     """
-    findings = report.get("findings", ())
-    ranked = sorted(
-        (one["state"] != "broken", turn, name) for one in findings for turn, name in enumerate(one["hosts"])
-    )
-    named = [name for _is_warning, _turn, name in ranked]
+    # Findings take turns, so that one with thousands of hosts does not hide the others.
+    ranking = []
+    for finding in report.get("findings", ()):
+        is_warning = finding["state"] != "broken"
+        for turn, name in enumerate(finding["hosts"]):
+            ranking.append((is_warning, turn, name))
+    affected = list(dict.fromkeys(name for _is_warning, _turn, name in sorted(ranking)))
     if report and report["state"] != "broken":
-        return list(dict.fromkeys(named))
-    first = MOST_HOSTS - min(len(control_plane), MOST_HOSTS // 2)
-    return list(dict.fromkeys([*[*dict.fromkeys(named)][:first], *control_plane, *named]))
+        return affected
+    control_plane_places = min(len(control_plane), MAX_HOSTS // 2)
+    most_affected = affected[: MAX_HOSTS - control_plane_places]
+    return list(dict.fromkeys([*most_affected, *control_plane, *affected]))
 
 
-def versions(observations: Mapping[str, Observation]) -> list[dict[str, Any]]:
-    """Hosts with the same versions share an entry."""
-    return _grouped(
-        {
-            name: {
-                "platform": {key: value for key, value in one["platform"].items() if key != "hostname"},
-                "components": _upgrade.running_versions(one),
-            }
-            for name, one in observations.items()
-        }
-    )
+def summarize_versions(observations: Mapping[str, Observation]) -> list[dict[str, Any]]:
+    """Return the platforms and component versions. Hosts with the same ones share an entry."""
+    entries = {}
+    for name, observation in observations.items():
+        platform = {key: value for key, value in observation["platform"].items() if key != "hostname"}
+        entries[name] = {"platform": platform, "components": _upgrade.running_versions(observation)}
+    return _group_equal_entries(entries)
 
 
-def unit_states(observations: Mapping[str, Observation]) -> list[dict[str, Any]]:
-    """Likewise for the states of their units."""
-    return _grouped(
-        {
-            name: {"units": {unit: found["unit"]["active"] for unit, found in one["components"].items()}}
-            for name, one in observations.items()
-        }
-    )
+def summarize_unit_states(observations: Mapping[str, Observation]) -> list[dict[str, Any]]:
+    """Return the states of the units. Hosts with the same ones share an entry."""
+    entries = {}
+    for name, observation in observations.items():
+        states = {unit: component["unit"]["active"] for unit, component in observation["components"].items()}
+        entries[name] = {"units": states}
+    return _group_equal_entries(entries)
 
 
-def _grouped(of_hosts: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
-    groups: dict[str, list[str]] = {}
-    for name, value in of_hosts.items():
-        groups.setdefault(json.dumps(value, sort_keys=True), []).append(name)
-    return [
-        {**json.loads(value), "hosts": names}
-        for value, names in sorted(groups.items(), key=lambda group: len(group[1]))
-    ]
+def _group_equal_entries(entry_by_host: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
+    """Return each distinct entry with its hosts, the rarest first."""
+    hosts_by_json: dict[str, list[str]] = {}
+    for name, entry in entry_by_host.items():
+        hosts_by_json.setdefault(json.dumps(entry, sort_keys=True), []).append(name)
+    groups = [{**json.loads(text), "hosts": hosts} for text, hosts in hosts_by_json.items()]
+    return sorted(groups, key=lambda group: len(group["hosts"]))
 
 
 @dataclasses.dataclass
-class Archive:
-    """Every text passes the redactor on its way in."""
+class DiagnosisArchive:
+    """Collects the files of the archive, and redacts every text that is added.
+
+    C(gaps) has the affected hosts for each missing part and its reason.
+    """
 
     redactor: _redaction.Redactor
     files: dict[str, bytes] = dataclasses.field(default_factory=dict)
@@ -97,68 +97,83 @@ class Archive:
     gaps: dict[tuple[str, str], list[str]] = dataclasses.field(default_factory=dict)
 
     def add_text(self, path: str, text: str) -> None:
-        redacted = self.redactor.text(text)
-        shown = _CONTROL.sub("", redacted)
+        redacted = self.redactor.redact(text)
+        printable = _CONTROL_CHARACTERS.sub("", redacted)
         # Control characters may have split a secret.
-        self.files[path] = (shown if shown == redacted else self.redactor.text(shown)).encode("utf-8", "replace")
+        if printable != redacted:
+            printable = self.redactor.redact(printable)
+        self.files[path] = printable.encode("utf-8", "replace")
 
     def add_data(self, path: str, data: Any) -> None:
-        self.files[path] = (json.dumps(self.redacted(data), indent=1) + "\n").encode()
+        self.files[path] = (json.dumps(self.redact_data(data), indent=1) + "\n").encode()
 
-    def add_host(self, name: str, answer: Answer, *, units: Collection[str]) -> None:
-        """Only the inventory and C(units) decide paths. The journals of other units share a file."""
-        folder, others = f"hosts/{urllib.parse.quote(name, safe='').replace('..', '%2E%2E')}", []
-        for unit, text in answer.journals.items():
+    def add_host(self, name: str, report: UnitsReport, *, units: Collection[str]) -> None:
+        """Add the units and journals of a host.
+
+        Only the inventory and C(units) decide paths, never the host. The journals of other units share a file.
+        """
+        safe_name = urllib.parse.quote(name, safe="").replace("..", "%2E%2E")
+        directory = f"hosts/{safe_name}"
+        others = []
+        for unit, text in report.journals.items():
             if unit == _observe.KERNEL or unit in units:
-                self.add_text(f"{folder}/{unit}.log", text)
+                self.add_text(f"{directory}/{unit}.log", text)
             else:
                 others.append(f"### {unit}\n{text}")
         if others:
-            self.add_text(f"{folder}/others.log", "\n".join(others))
-        if answer.units:
-            self.add_text(f"{folder}/units.txt", answer.units)
+            self.add_text(f"{directory}/others.log", "\n".join(others))
+        if report.units:
+            self.add_text(f"{directory}/units.txt", report.units)
             self.hosts.append(name)
-        for problem in answer.problems:
-            self.lacks("units or journals", problem, [name])
+        for problem in report.problems:
+            self.add_gap("units or journals", problem, [name])
 
-    def lacks(self, what: str, why: str, hosts: Iterable[str] = ()) -> None:
-        """Note what could not be had. Hosts with the same reason share a line."""
-        self.gaps.setdefault((what, one_line(self.redactor.text(why[:LONGEST_REASON]))), []).extend(hosts)
+    def add_gap(self, part: str, reason: str, hosts: Iterable[str] = ()) -> None:
+        """Note that a part of the archive is missing. Hosts with the same reason share a line."""
+        safe_reason = one_line(self.redactor.redact(reason[:MAX_REASON_LENGTH]))
+        self.gaps.setdefault((part, safe_reason), []).extend(hosts)
 
-    def redacted(self, data: Any) -> Any:
-        seen: dict[str, str] = {}
+    def redact_data(self, data: Any) -> Any:
+        """Return a copy of nested data in which all strings are redacted."""
+        cache: dict[str, str] = {}
 
-        def walk(value: Any) -> Any:
+        def redact(value: Any) -> Any:
             if isinstance(value, Mapping):
-                return {walk(key): walk(item) for key, item in value.items()}
+                return {redact(key): redact(item) for key, item in value.items()}
             if isinstance(value, (list, tuple)):
-                return [walk(item) for item in value]
-            if isinstance(value, str) and value not in seen:
-                seen[value] = self.redactor.text(value)
-            return seen[value] if isinstance(value, str) else value
+                return [redact(item) for item in value]
+            if not isinstance(value, str):
+                return value
+            if value not in cache:
+                cache[value] = self.redactor.redact(value)
+            return cache[value]
 
-        return walk(data)
+        return redact(data)
 
-    def summary(self) -> list[str]:
-        """What the archive has, and what it lacks."""
-        has = {path: meaning for path, meaning in MEANINGS.items() if path in self.files}
+    def summarize(self) -> list[str]:
+        """Return lines that say what the archive has, and what it lacks."""
+        contents = {path: description for path, description in FILE_DESCRIPTIONS.items() if path in self.files}
         if self.hosts:
-            has["hosts/"] = f"units and recent journals of {show_hosts(self.hosts, most=MOST_HOSTS)}"
-        gaps = [
-            f"  {what}{f' of {show_hosts(hosts)}' * bool(hosts)}: {why}" for (what, why), hosts in self.gaps.items()
-        ]
-        return [
-            *(f"  {path:<15}{meaning}" for path, meaning in has.items()),
-            *(["It lacks:", *gaps[:MOST_REASONS]] if gaps else []),
-            *([f"  and {len(gaps) - MOST_REASONS} more"] if gaps[MOST_REASONS:] else []),
-        ]
+            contents["hosts/"] = f"units and recent journals of {show_hosts(self.hosts, most=MAX_HOSTS)}"
+        lines = [f"  {path:<15}{description}" for path, description in contents.items()]
+        gaps = list(self.gaps.items())
+        if gaps:
+            lines.append("It lacks:")
+        for (part, reason), hosts in gaps[:MAX_REASONS]:
+            subject = f"{part} of {show_hosts(hosts)}" if hosts else part
+            lines.append(f"  {subject}: {reason}")
+        if len(gaps) > MAX_REASONS:
+            lines.append(f"  and {len(gaps) - MAX_REASONS} more")
+        return lines
 
-    def packed(self, folder: str, *, now: float) -> bytes:
-        """The files in one folder, as tar.gz."""
+    def pack(self, directory: str, *, now: float) -> bytes:
+        """Return a tar.gz that has all files in one directory."""
         content = io.BytesIO()
         with tarfile.open(fileobj=content, mode="w:gz", compresslevel=6) as archive:
             for path, data in sorted(self.files.items()):
-                entry = tarfile.TarInfo(f"{folder}/{path}")
-                entry.size, entry.mtime, entry.mode = len(data), int(now), 0o600
+                entry = tarfile.TarInfo(f"{directory}/{path}")
+                entry.size = len(data)
+                entry.mtime = int(now)
+                entry.mode = 0o600
                 archive.addfile(entry, io.BytesIO(data))
         return content.getvalue()

@@ -44,17 +44,23 @@ PUBLIC_KEYS = frozenset(
 )
 """Keys in secret variables whose values also occur in harmless messages."""
 
-TEXTS, FILES = {names.text for names in _inventory_check.SETS}, {names.files for names in _inventory_check.SETS}
+MANIFEST_TEXT_VARIABLES = {names.text for names in _inventory_check.SETS}
+MANIFEST_FILE_VARIABLES = {names.files for names in _inventory_check.SETS}
 
 
 class Variables:
-    """Finds the secrets in the values of variables, also in the manifests that they name. C(directory) is that of the inventory."""
+    """Finds the secrets in the values of variables, also in the manifests that they name.
+
+    C(directory) is that of the inventory.
+    """
 
     def __init__(self, *, directory: str, loader: Any) -> None:
-        self._directory, self._loader = directory, loader
-        self._read: list[_reader.Given] = []
+        self._directory = directory
+        self._loader = loader
+        self._searched_manifests: list[_reader.Given] = []
 
     def secrets(self, name: str, value: Any, *, is_secret: bool) -> Iterator[str]:
+        """Yield the secrets in one variable. C(is_secret) says whether it is secret as a whole."""
         if name in _value_types.STRUCTURES:
             # A secret may be inside a text that stands for a mapping.
             with contextlib.suppress(VariableError):
@@ -63,57 +69,79 @@ class Variables:
 
     def _find(self, name: str, value: Any, *, is_secret: bool) -> Iterator[str]:
         if name == _addon_table.EXTRA and isinstance(value, Mapping):
-            return (secret for row in value.values() if isinstance(row, Mapping) for secret in self._of_addon(row))
-        if value and name in TEXTS | FILES:
-            text, files = ("", _text_values.as_list(value)) if name in FILES else (str(value), [])
-            given = _reader.Given(text=text, files=files, directory=self._directory)
-            value = [] if given in self._read else _reader.read(given, loader=self._loader).objects
-            self._read.append(given)
-        return of_value(value, is_secret=is_secret)
+            for addon in value.values():
+                if isinstance(addon, Mapping):
+                    yield from self._find_in_addon(addon)
+            return
+        if value and name in MANIFEST_FILE_VARIABLES:
+            value = self._read_manifests(text="", files=_text_values.as_list(value))
+        elif value and name in MANIFEST_TEXT_VARIABLES:
+            value = self._read_manifests(text=str(value), files=[])
+        yield from find_secrets(value, is_secret=is_secret)
 
-    def _of_addon(self, row: Mapping[str, Any]) -> Iterator[str]:
-        """Any value of a chart may be a secret. Names of charts and namespaces are none, and the logs would be useless without them."""
-        for key, value in row.items():
+    def _read_manifests(self, *, text: str, files: Any) -> Any:
+        """Return the objects of manifests, unless they were searched before."""
+        source = _reader.Given(text=text, files=files, directory=self._directory)
+        if source in self._searched_manifests:
+            return []
+        objects = _reader.read(source, loader=self._loader).objects
+        self._searched_manifests.append(source)
+        return objects
+
+    def _find_in_addon(self, addon: Mapping[str, Any]) -> Iterator[str]:
+        # Any value of a chart may be a secret. Names of charts and namespaces are not, and logs are useless without them.
+        for key, value in addon.items():
             yield from self._find(f"addons_{key}", value, is_secret=key in ("password", "values"))
-        for name in _text_values.as_list(row.get("values_files")):
+        for name in _text_values.as_list(addon.get("values_files")):
             with contextlib.suppress(AnsibleError):
-                yield from of_value(
-                    plain(self._loader.load_from_file(_charts.path_of(str(name), self._directory))), is_secret=True
-                )
+                path = _charts.path_of(str(name), self._directory)
+                values = plain(self._loader.load_from_file(path))
+                yield from find_secrets(values, is_secret=True)
 
 
-def of_value(value: Any, *, is_secret: bool) -> Iterator[str]:
-    """The secrets in plain data. If it is not secret as a whole, these are logins in URLs, values with the name of a secret, and those of Secrets."""
+def find_secrets(value: Any, *, is_secret: bool) -> Iterator[str]:
+    """Yield the secrets in plain data.
+
+    If it is not secret as a whole, these are logins in URLs, values with the name of a secret, and the data of Secrets.
+    """
     if isinstance(value, Mapping):
-        yield from _of_mapping(value, is_secret=is_secret)
+        yield from _find_in_mapping(value, is_secret=is_secret)
     elif isinstance(value, (list, tuple)):
-        yield from (secret for item in value for secret in of_value(item, is_secret=is_secret))
+        for item in value:
+            yield from find_secrets(item, is_secret=is_secret)
     elif isinstance(value, (str, int)) and not isinstance(value, bool):
-        yield from _of_text(str(value), is_secret=is_secret)
+        yield from _find_in_text(str(value), is_secret=is_secret)
 
 
-def _of_mapping(value: Mapping[Any, Any], *, is_secret: bool) -> Iterator[str]:
-    # It describes fields with the names of secrets.
-    if value.get("kind") == "CustomResourceDefinition":
+def _find_in_mapping(mapping: Mapping[Any, Any], *, is_secret: bool) -> Iterator[str]:
+    # A CRD only describes fields that have the names of secrets.
+    if mapping.get("kind") == "CustomResourceDefinition":
         return
-    if value.get("kind") == "Secret":
-        plain, data = (
-            [*one.values()] if isinstance(one, Mapping) else [] for one in (value.get("stringData"), value.get("data"))
-        )
-        yield from of_value([plain, data], is_secret=True)
-        for encoded in data:
+    if mapping.get("kind") == "Secret":
+        yield from _find_in_secret_object(mapping)
+        return
+    if mapping.get("username") and mapping.get("password"):
+        yield f"{mapping['username']}:{mapping['password']}"
+    for key, value in mapping.items():
+        is_secret_value = _redaction.is_secret_name(str(key)) or (is_secret and key not in PUBLIC_KEYS)
+        yield from find_secrets(value, is_secret=is_secret_value)
+
+
+def _find_in_secret_object(secret: Mapping[Any, Any]) -> Iterator[str]:
+    string_data = secret.get("stringData")
+    if isinstance(string_data, Mapping):
+        yield from find_secrets(list(string_data.values()), is_secret=True)
+    data = secret.get("data")
+    if isinstance(data, Mapping):
+        yield from find_secrets(list(data.values()), is_secret=True)
+        for encoded in data.values():
             with contextlib.suppress(ValueError):
-                yield from _of_text(base64.b64decode(str(encoded)).decode(), is_secret=True)
-        return
-    if value.get("username") and value.get("password"):
-        yield f"{value['username']}:{value['password']}"
-    for key, item in value.items():
-        yield from of_value(
-            item, is_secret=_redaction.is_secret_name(str(key)) or (is_secret and key not in PUBLIC_KEYS)
-        )
+                decoded = base64.b64decode(str(encoded)).decode()
+                yield from _find_in_text(decoded, is_secret=True)
 
 
-def _of_text(text: str, *, is_secret: bool) -> Iterator[str]:
+def _find_in_text(text: str, *, is_secret: bool) -> Iterator[str]:
     yield from _redaction.logins(text)
     if is_secret and not re.fullmatch(r"\w+://[^\s/]+/?", text):
-        yield from (text, text.removeprefix("Bearer ").removeprefix("Basic "))
+        yield text
+        yield text.removeprefix("Bearer ").removeprefix("Basic ")

@@ -39,7 +39,7 @@ KNOWN = 'p@ss/"wörd" 100%'
     ],
 )
 def test_secret_is_known_by_its_form(text):
-    assert "hunter2" not in _redaction.Redactor().text(text)
+    assert "hunter2" not in _redaction.Redactor().redact(text)
 
 
 @pytest.mark.parametrize(
@@ -56,7 +56,7 @@ def test_secret_is_known_by_its_form(text):
     ],
 )
 def test_harmless_text_stays(text):
-    assert _redaction.Redactor(["true", "a"]).text(text) == text
+    assert _redaction.Redactor(["true", "a"]).redact(text) == text
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def test_harmless_text_stays(text):
     + [base64.b64encode(f"{user}:{KNOWN}".encode()).decode() for user in ("a", "ab", "abc")],
 )
 def test_known_value_is_found_in_each_encoding(form):
-    redacted = _redaction.Redactor([KNOWN]).text(f"before {form} after")
+    redacted = _redaction.Redactor([KNOWN]).redact(f"before {form} after")
     assert (secrets_in_text(redacted, {"known": KNOWN}), _redaction.MASK in redacted, len(redacted) < 35) == (
         set(),
         True,
@@ -80,7 +80,7 @@ def test_private_key_is_found_in_a_journal(key):
     pem = _x509.private_pem(key).decode()
     lines = [f"2026-01-01T00:00:00 kubelet: {line}" for line in pem.splitlines()]
     text = "\n".join([*lines, json.dumps(pem), base64.b64encode(pem.encode()).decode()])
-    assert secrets_in_text(_redaction.Redactor().text(text), {"key": pem}) == set()
+    assert secrets_in_text(_redaction.Redactor().redact(text), {"key": pem}) == set()
 
 
 def test_environment_of_a_unit_stays_on_the_host(tmp_path):
@@ -89,14 +89,14 @@ def test_environment_of_a_unit_stays_on_the_host(tmp_path):
         '[Service]\nEnvironment="HTTPS_PROXY=http://anna:a%%21b-proxy@proxy:3128" \\\n  OTHER=continued-line\n'
         f"#Environment=OLD=commented-out\nEnvironment=NODE_NAME=worker-0001\nEnvironmentFile=-{tmp_path}/*.env\nExecStart=/bin/a\n"
     )
-    shown = _observe.without_environment(unit)
+    shown = _observe.mask_environment(unit)
     assert [word for word in ("anna", "continued", "commented") if word in shown] == []
     assert [
         word for word in ("HTTPS_PROXY=", "OTHER=", "EnvironmentFile=-/", "ExecStart=/bin/a") if word not in shown
     ] == []
-    redactor = _redaction.Redactor(_observe.environment_secrets(unit))
+    redactor = _redaction.Redactor(_observe.find_environment_secrets(unit))
     assert (
-        redactor.text("a!b-proxy, continued-line, from the file, worker-0001, existing")
+        redactor.redact("a!b-proxy, continued-line, from the file, worker-0001, existing")
         == "(secret), " * 3 + "worker-0001, existing"
     )
 
@@ -106,7 +106,9 @@ def test_journal_has_no_output_of_containers():
     output = "\n".join(
         json.dumps({"__REALTIME_TIMESTAMP": "1000", "SYSLOG_IDENTIFIER": "dockerd", **one}) for one in entries
     )
-    assert [line.partition(" dockerd: ")[2][:2] for line in _observe.journal_text(f"{output}\n{{cut").splitlines()] == [
+    assert [
+        line.partition(" dockerd: ")[2][:2] for line in _observe.format_journal(f"{output}\n{{cut").splitlines()
+    ] == [
         "a",
         "c\ufffd",
         "(a",
@@ -115,5 +117,9 @@ def test_journal_has_no_output_of_containers():
 
 def test_huge_journal_keeps_its_last_whole_lines():
     text = "".join(f"line {number} {'x' * 4000}\n" for number in range(1000))
-    kept = _observe.newest(text)
-    assert (len(kept) <= _observe.JOURNAL_BYTES, kept.startswith("line "), text.endswith(kept)) == (True, True, True)
+    kept = _observe.keep_last_lines(text)
+    assert (len(kept) <= _observe.MAX_JOURNAL_BYTES, kept.startswith("line "), text.endswith(kept)) == (
+        True,
+        True,
+        True,
+    )

@@ -32,11 +32,11 @@ def report(state, *findings):
     ],
 )
 def test_hosts_in_trouble(found, expected):
-    assert _content.in_trouble(found, control_plane=["m1", "m2"])[: _content.MOST_HOSTS] == expected
+    assert _content.rank_suspect_hosts(found, control_plane=["m1", "m2"])[: _content.MAX_HOSTS] == expected
 
 
 def test_answer_decides_no_path_and_no_terminal():
-    archive = _content.Archive(Redactor(["known value"]))
+    archive = _content.DiagnosisArchive(Redactor(["known value"]))
     journals = {"../../status.json": "a", "/etc/passwd": "b", "kubelet": "\x1b]0;title\x07known \x1b[1mvalue\n"}
     archive.add_host("../w1", _answers.parse({"units": "c", "journals": journals, "problems": []}), units=["kubelet"])
     assert sorted(archive.files) == [f"hosts/%2E%2E%2Fw1/{name}" for name in ("kubelet.log", "others.log", "units.txt")]
@@ -50,21 +50,21 @@ def test_answer_decides_no_path_and_no_terminal():
         {"journals": {"a": 1}},
         {"problems": "a"},
         {"problems": ["a"] * 1000},
-        {"units": "a" * (_answers.MOST_CHARACTERS + 1)},
+        {"units": "a" * (_answers.MAX_CHARACTERS + 1)},
     ],
     ids=range(5),
 )
 def test_invalid_answer_is_dropped(wrong):
-    assert _answers.parse({"units": "", "journals": {}, "problems": [], **wrong}) == _answers.Answer(
+    assert _answers.parse({"units": "", "journals": {}, "problems": [], **wrong}) == _answers.UnitsReport(
         problems=[_answers.INVALID]
     )
 
 
 def test_summary_of_a_large_cluster_is_short():
-    archive = _content.Archive(Redactor())
+    archive = _content.DiagnosisArchive(Redactor())
     for name in WORKERS:
-        archive.lacks("all", f"no route to {name}", [name])
-    assert len(archive.summary()) == _content.MOST_REASONS + 2
+        archive.add_gap("all", f"no route to {name}", [name])
+    assert len(archive.summarize()) == _content.MAX_REASONS + 2
 
 
 @pytest.mark.parametrize(
@@ -82,7 +82,7 @@ def test_summary_of_a_large_cluster_is_short():
     ids=range(8),
 )
 def test_secrets_of_a_variable(value, is_secret):
-    assert Redactor(_secrets.of_value(value, is_secret=is_secret)).text("hunter2 harmless") == "(secret) harmless"
+    assert Redactor(_secrets.find_secrets(value, is_secret=is_secret)).redact("hunter2 harmless") == "(secret) harmless"
 
 
 @pytest.mark.parametrize("name", ["addons_text", "addons_cloud_files"])
@@ -95,4 +95,4 @@ def test_secrets_of_manifests(name, tmp_path):
     found = _secrets.Variables(directory=str(tmp_path), loader=None).secrets(
         name, text if "text" in name else "a.yml", is_secret=False
     )
-    assert Redactor(found).text("hunter2 harmless") == "(secret) harmless"
+    assert Redactor(found).redact("hunter2 harmless") == "(secret) harmless"
