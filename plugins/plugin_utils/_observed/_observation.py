@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads what a run has observed. Most of it is in the fact C(host_observation), which is updated here too."""
+"""Private to quorate.kubernetes: reads and updates the fact C(host_observation), which has the state of a host.
+
+An observation counts only in the run that has collected it. Cached facts of earlier runs are ignored.
+"""
 
 from __future__ import annotations
 
@@ -17,76 +20,94 @@ FACT = "host_observation"
 
 
 def current(task_vars: Mapping[str, Any]) -> Observation:
-    """The fact of the task's host. Empty if it was not collected in this run."""
+    """Return the observation of the task's host. Empty if this run has none."""
     return of_host(task_vars, run=run_of(task_vars))
 
 
 def of_host(variables: Mapping[str, Any], *, run: str) -> Observation:
-    """The fact in the variables of a host. Empty if it was not collected in this run, because cached facts of earlier runs are ignored."""
+    """Return the observation in the variables of a host. Empty if this run has none."""
     # The fact is a top-level variable only if Ansible injects facts.
     observation = (variables.get("ansible_facts") or {}).get(FACT) or variables.get(FACT) or {}
     return cast(Observation, observation) if observation.get("run") == run else {}
 
 
 def of_hosts(names: Iterable[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Observation]:
-    """The facts of several hosts. Empty for a host without facts of this run, or one that is not in the inventory."""
-
-    def variables(name: str) -> Mapping[str, Any]:
+    """Return the observation of each host. Empty if this run has none, or if the host is not in the inventory."""
+    observations = {}
+    for name in names:
         fact = _ansible.fact(hostvars, name, FACT) if name in hostvars else None
-        return {FACT: fact} if fact and fact.get("run") == run else _ansible.raw_variables(hostvars, name)
-
-    return {name: of_host(variables(name), run=run) for name in names}
+        if fact and fact.get("run") == run:
+            observations[name] = cast(Observation, fact)
+        else:
+            observations[name] = of_host(_ansible.raw_variables(hostvars, name), run=run)
+    return observations
 
 
 def of_cluster(topology: Topology, hostvars: Mapping[str, Any]) -> dict[str, Observation]:
-    """The facts of all hosts of the cluster that have facts of this run."""
-    return {name: one for name, one in of_hosts(topology["hosts"], hostvars, run=topology["run"]).items() if one}
+    """Return the observations of all hosts of the cluster that this run has observed."""
+    observations = of_hosts(topology["hosts"], hostvars, run=topology["run"])
+    return {name: observation for name, observation in observations.items() if observation}
 
 
 def of_masters(task_vars: Mapping[str, Any]) -> list[Observation]:
-    """For what is in the API. Workers are not trusted: a compromised one could claim that RBAC objects exist."""
+    """Return the observations of the masters, which tell what is in the API.
+
+    Workers are not trusted with that: a compromised one could claim that RBAC objects exist.
+    """
     masters = [name for name, host in _cluster_topology.hosts_of(task_vars).items() if "master" in host["kinds"]]
     return list(of_hosts(masters, task_vars.get("hostvars") or {}, run=run_of(task_vars)).values())
 
 
 def registered(hostvars: Mapping[str, Any], names: Iterable[str], variable: str, *, key: str) -> Mapping[str, Any]:
-    """The registered result of a query that only one of the hosts made. Empty if there is none. Results without the key are of skipped tasks."""
-    results = (hostvars[name].get(variable) or {} for name in names)
-    return next((result for result in results if key in result), {})
+    """Return the registered result of a query that only one of the hosts made. Empty if there is none."""
+    for name in names:
+        result = hostvars[name].get(variable) or {}
+        # The hosts that skipped the task have a result without the key.
+        if key in result:
+            return result
+    return {}
 
 
 def returned(result: Mapping[str, Any]) -> Sections:
-    """The sections that a module has returned, which HostAction has validated."""
+    """Return the sections of the observation in the result of a module. HostAction has validated them."""
     return cast(Sections, result.get("observation") or {})
 
 
 def problem(result: Mapping[str, Any]) -> str:
-    """Why the returned fact, or a returned part of it, has an invalid form. Empty if it is valid."""
-    whole = (result.get("ansible_facts") or {}).get(FACT)
-    found = _observation_shape.problem(whole, whole=True) if whole is not None else ""
-    part = result.get("observation")
-    return found or (_observation_shape.problem(part, whole=False) if part is not None else "")
+    """Validate the fact and the sections in the result of a module. Return the first error, or an empty string."""
+    fact = (result.get("ansible_facts") or {}).get(FACT)
+    if fact is not None:
+        error = _observation_shape.find_problem(fact, whole=True)
+        if error:
+            return error
+    sections = result.get("observation")
+    if sections is None:
+        return ""
+    return _observation_shape.find_problem(sections, whole=False)
 
 
 def run_of(task_vars: Mapping[str, Any]) -> str:
-    """ID of this run. The module topology creates one in each run."""
+    """Return the ID of this run, which the module topology has created."""
     topology = _cluster_topology.find(task_vars)
     return str(topology.get("run", "")) if topology else ""
 
 
 def merged(observation: Observation, part: Sections) -> Observation:
-    """The fact with updated entries. Each section of `part` is merged into the section of the same name."""
-    together = dict(observation)
-    for section, entries in part.items():
-        known = together.get(section)
-        together[section] = (
-            {**known, **entries} if isinstance(known, Mapping) and isinstance(entries, Mapping) else entries
-        )
-    return cast(Observation, together)
+    """Return a copy of the observation, with each section of C(part) merged into the section of the same name."""
+    updated = dict(observation)
+    for section, new_entries in part.items():
+        old_entries = updated.get(section)
+        if isinstance(old_entries, Mapping) and isinstance(new_entries, Mapping):
+            updated[section] = {**old_entries, **new_entries}
+        else:
+            updated[section] = new_entries
+    return cast(Observation, updated)
 
 
 def with_updated_facts(result: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """The result of a module, with the fact updated from the observation that the module returned."""
-    if not (part := returned(result)):
+    """Return the result of a module, with the fact updated from the sections that the module returned."""
+    sections = returned(result)
+    if not sections:
         return dict(result)
-    return {**result, "ansible_facts": {FACT: merged(current(task_vars), part)}}
+    observation = merged(current(task_vars), sections)
+    return {**result, "ansible_facts": {FACT: observation}}

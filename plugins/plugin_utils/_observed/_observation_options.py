@@ -8,6 +8,7 @@ This is the one task that each host has in each run. Expressions in its argument
 
 from __future__ import annotations
 
+import itertools
 import os
 from collections.abc import Callable
 from typing import Any
@@ -24,7 +25,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._sys
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "mount", "nft", "openssl")
 BOOTSTRAP = "/etc/etcd/bootstrap.env"
 SETTINGS = "/etc/kubernetes/cluster.json"
-FIXED_SETTINGS = (SETTINGS, *(path for plugin in PLUGINS.values() for path in plugin.contents))
+_NETWORK_FILES = tuple(itertools.chain.from_iterable(plugin.contents for plugin in PLUGINS.values()))
+FIXED_SETTINGS = (SETTINGS, *_NETWORK_FILES)
 """The files in which a node has the settings that cannot change."""
 CONTENTS = (
     BOOTSTRAP,
@@ -34,85 +36,79 @@ CONTENTS = (
     *_firewall.FILES,
     *_selinux.FILES,
 )
+"""The files whose content a host returns."""
 
 EVENTS_BOOTSTRAP = "/etc/etcd/events-bootstrap.env"
 
-Setting = Callable[[str], Any]
-"""The value of a variable of the host; None if the inventory does not set it."""
+SettingReader = Callable[[str], Any]
+"""Returns the value of a variable of the host; None if the inventory does not set it."""
 
 
-def for_status(topology: Topology, name: str, setting: Setting) -> dict[str, Any]:
-    snapshots = setting("etcd_snapshot_directory") or "/var/lib/quorate/snapshots"
-    coredns = setting("addons_coredns")
-    dns = {"probe_dns": topology["services"]["api"]} if coredns is None or boolean(coredns, strict=False) else {}
-    return {
-        **_node_and_member(topology, name, setting),
-        **dns,
-        "etcd_snapshot_directory": snapshots,
-        "probe_network": True,
-        "reboot": True,
-    }
+def build_status_options(topology: Topology, name: str, read_setting: SettingReader) -> dict[str, Any]:
+    """Return the options for a playbook that reports the health of the host."""
+    snapshot_directory = read_setting("etcd_snapshot_directory") or "/var/lib/quorate/snapshots"
+    coredns = read_setting("addons_coredns")
+    options = _build_common_options(topology, name, read_setting)
+    if coredns is None or boolean(coredns, strict=False):
+        options["probe_dns"] = topology["services"]["api"]
+    return {**options, "etcd_snapshot_directory": snapshot_directory, "probe_network": True, "reboot": True}
 
 
-def for_changes(topology: Topology, name: str, setting: Setting) -> dict[str, Any]:
+def build_change_options(topology: Topology, name: str, read_setting: SettingReader) -> dict[str, Any]:
+    """Return the options for a playbook that compares the host with the inventory."""
     host = topology["hosts"][name]
-    logs = setting("etcd_log_directory") or f"{_data_directory(setting)}/member"
+    log_directory = read_setting("etcd_log_directory") or f"{_get_data_directory(read_setting)}/member"
+    options = _build_common_options(topology, name, read_setting)
+    if "master" in host["kinds"]:
+        options["objects_server"] = f"https://127.0.0.1:{topology['api']['port']}"
+        options["addons"] = True
+    commands = list(COMMANDS)
+    if "virtual_address" in host["kinds"]:
+        commands.extend(VIRTUAL_ADDRESS)
+    commands.extend(read_setting("node_packages") or ())
     return {
-        **_node_and_member(topology, name, setting),
-        **(
-            {"objects_server": f"https://127.0.0.1:{topology['api']['port']}", "addons": True}
-            if "master" in host["kinds"]
-            else {}
-        ),
-        "commands": list(
-            dict.fromkeys(
-                [
-                    *COMMANDS,
-                    *(VIRTUAL_ADDRESS if "virtual_address" in host["kinds"] else ()),
-                    *(setting("node_packages") or ()),
-                ]
-            )
-        ),
+        **options,
+        "commands": list(dict.fromkeys(commands)),
         "contents": (*CONTENTS, EVENTS_BOOTSTRAP) if "etcd_events" in host["kinds"] else CONTENTS,
         "features": host["requirements"]["features"],
         "modules": host["expects"]["modules"],
         # A member without a write-ahead log has no data, even if etcd has created other files there.
-        "probes": [f"{logs}/wal", "/etc/NetworkManager", "/etc/redhat-release"],
+        "probes": [f"{log_directory}/wal", "/etc/NetworkManager", "/etc/redhat-release"],
         "programs_directory": os.path.dirname(os.path.dirname(topology["binaries"]["kubernetes"])),
         "services": [*topology["components"], _firewall.FIREWALLD],
     }
 
 
-def _node_and_member(topology: Topology, name: str, setting: Setting) -> dict[str, Any]:
-    host, logs = topology["hosts"][name], setting("etcd_log_directory")
-    events = (setting("etcd_events_directory") or EVENTS_DIRECTORY) if "etcd_events" in host["kinds"] else ""
-    return {
-        **({"network": network} if (network := _network(topology, host)) else {}),
-        "node": {"name": host["name"], "server": topology["api"]["local"] if "node" in host["kinds"] else ""},
-        **(
-            {"runtime_versions": {one: topology["versions"][one] for one in _outdated_pods.PACKAGES}}
-            if "node" in host["kinds"]
-            else {}
-        ),
-        **({"etcd_directory": _data_directory(setting)} if "etcd" in host["kinds"] else {}),
-        **({"etcd_events_directory": events} if events else {}),
-        **({"etcd_log_directory": f"{logs}/wal"} if logs else {}),
-    }
+def _build_common_options(topology: Topology, name: str, read_setting: SettingReader) -> dict[str, Any]:
+    host = topology["hosts"][name]
+    is_node = "node" in host["kinds"]
+    log_directory = read_setting("etcd_log_directory")
+    options: dict[str, Any] = {}
+    network = _build_network_options(topology, host)
+    if network:
+        options["network"] = network
+    options["node"] = {"name": host["name"], "server": topology["api"]["local"] if is_node else ""}
+    if is_node:
+        options["runtime_versions"] = {package: topology["versions"][package] for package in _outdated_pods.PACKAGES}
+    if "etcd" in host["kinds"]:
+        options["etcd_directory"] = _get_data_directory(read_setting)
+    if "etcd_events" in host["kinds"]:
+        options["etcd_events_directory"] = read_setting("etcd_events_directory") or EVENTS_DIRECTORY
+    if log_directory:
+        options["etcd_log_directory"] = f"{log_directory}/wal"
+    return options
 
 
-def _network(topology: Topology, host: Host) -> dict[str, Any]:
-    is_master, api = "master" in host["kinds"], topology["api"]
-    asked = {
-        "abilities": list(host["expects"]["abilities"]),
-        "ipv6": bool(host["address_ipv6"]),
-        "policies_server": is_master and f"https://127.0.0.1:{api['port']}",
-        "virtual_address": is_master and api["virtual_address"],
-    }
-    return {name: value for name, value in asked.items() if value}
+def _build_network_options(topology: Topology, host: Host) -> dict[str, Any]:
+    options: dict[str, Any] = {"abilities": list(host["expects"]["abilities"]), "ipv6": bool(host["address_ipv6"])}
+    if "master" in host["kinds"]:
+        options["policies_server"] = f"https://127.0.0.1:{topology['api']['port']}"
+        options["virtual_address"] = topology["api"]["virtual_address"]
+    return {name: value for name, value in options.items() if value}
 
 
-def _data_directory(setting: Setting) -> str:
-    return str(setting("etcd_data_directory") or DATA_DIRECTORY)
+def _get_data_directory(read_setting: SettingReader) -> str:
+    return str(read_setting("etcd_data_directory") or DATA_DIRECTORY)
 
 
-PURPOSES = {"changes": for_changes, "status": for_status}
+PURPOSES = {"changes": build_change_options, "status": build_status_options}

@@ -18,26 +18,35 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observati
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 
 LARGEST = 4 * 2**20
-"""Bytes of an observation, which the task of every host has in its memory. Its largest part is the Node, which etcd limits to 1.5 MiB."""
+"""The size limit of an observation.
+
+The task of every host has it in its memory. Its largest part is the Node, which etcd limits to 1.5 MiB.
+"""
 
 Shape = Callable[[str, Any], Iterator[str]]
 """Validates a value. Takes the path of the value in the observation and the value, and yields errors."""
 
 
-def _kind(type_name: str, fits: Callable[[Any], bool]) -> Shape:
+def _build_scalar_shape(type_name: str, is_valid: Callable[[Any], bool]) -> Shape:
     def check(path: str, value: Any) -> Iterator[str]:
-        if not fits(value):
+        if not is_valid(value):
             yield f"{path} is no {type_name}"
 
     return check
 
 
 def nullable(shape: Shape) -> Shape:
-    return lambda path, value: iter(()) if value is None else shape(path, value)
+    """Return a shape that also accepts None."""
+
+    def check(path: str, value: Any) -> Iterator[str]:
+        if value is not None:
+            yield from shape(path, value)
+
+    return check
 
 
 def items(shape: Shape) -> Shape:
-    """A list of values of one shape."""
+    """Return the shape of a list whose items all have one shape."""
 
     def check(path: str, value: Any) -> Iterator[str]:
         if not isinstance(value, (list, tuple)):
@@ -50,7 +59,7 @@ def items(shape: Shape) -> Shape:
 
 
 def by_name(shape: Shape) -> Shape:
-    """A mapping with any strings as keys, and values of one shape."""
+    """Return the shape of a mapping with any strings as keys, and values of one shape."""
 
     def check(path: str, value: Any) -> Iterator[str]:
         if not isinstance(value, Mapping) or not all(isinstance(name, str) for name in value):
@@ -63,14 +72,16 @@ def by_name(shape: Shape) -> Shape:
 
 
 def fields(required: Mapping[str, Shape], optional: Mapping[str, Shape] | None = None) -> Shape:
-    """A mapping with these keys and no others."""
+    """Return the shape of a mapping with these keys and no others."""
     known = {**required, **(optional or {})}
 
     def check(path: str, value: Any) -> Iterator[str]:
         if not isinstance(value, Mapping):
             yield f"{path} is no mapping"
             return
-        yield from (f"{path}.{name} is missing" for name in required if name not in value)
+        for name in required:
+            if name not in value:
+                yield f"{path}.{name} is missing"
         for name, item in value.items():
             if name in known:
                 yield from known[name](f"{path}.{name}", item)
@@ -85,10 +96,10 @@ def _is_usable(number: float) -> bool:
     return not isinstance(number, bool) and abs(number) < 2**64
 
 
-TEXT = _kind("text", lambda value: isinstance(value, str))
-BOOLEAN = _kind("truth value", lambda value: isinstance(value, bool))
-NUMBER = _kind("number", lambda value: isinstance(value, (int, float)) and _is_usable(value))
-INTEGER = _kind("whole number", lambda value: isinstance(value, int) and _is_usable(value))
+TEXT = _build_scalar_shape("text", lambda value: isinstance(value, str))
+BOOLEAN = _build_scalar_shape("truth value", lambda value: isinstance(value, bool))
+NUMBER = _build_scalar_shape("number", lambda value: isinstance(value, (int, float)) and _is_usable(value))
+INTEGER = _build_scalar_shape("whole number", lambda value: isinstance(value, int) and _is_usable(value))
 
 _SCALARS: Mapping[Any, Shape] = {
     str: TEXT,
@@ -99,27 +110,29 @@ _SCALARS: Mapping[Any, Shape] = {
 }
 
 
-def of_type(kind: Any) -> Shape:
-    """The shape that a type describes. It raises KeyError for a type that it cannot validate."""
-    if typing.is_typeddict(kind):
-        shapes = _of_fields(kind)
-        return fields({name: shape for name, shape in shapes.items() if name in kind.__required_keys__}, shapes)
-    origin, arguments = typing.get_origin(kind), typing.get_args(kind)
+def of_type(annotation: Any) -> Shape:
+    """Return the shape for a type annotation. Raise KeyError for a type that cannot be validated."""
+    if typing.is_typeddict(annotation):
+        shapes = _build_field_shapes(annotation)
+        required = {name: shape for name, shape in shapes.items() if name in annotation.__required_keys__}
+        return fields(required, optional=shapes)
+    origin = typing.get_origin(annotation)
+    arguments = typing.get_args(annotation)
     if origin in (types.UnionType, typing.Union) and arguments[1:] == (types.NoneType,):
         return nullable(of_type(arguments[0]))
     if origin in (list, Sequence):
         return items(of_type(arguments[0]))
     if origin is dict and arguments[0] is str:
         return by_name(of_type(arguments[1]))
-    return _SCALARS[kind]
+    return _SCALARS[annotation]
 
 
-def _of_fields(kind: Any) -> dict[str, Shape]:
-    return {name: of_type(one) for name, one in typing.get_type_hints(kind).items()}
+def _build_field_shapes(typed_dict: Any) -> dict[str, Shape]:
+    return {name: of_type(annotation) for name, annotation in typing.get_type_hints(typed_dict).items()}
 
 
-SECTIONS = _of_fields(Report)
-ON_REQUEST = {
+SECTIONS = _build_field_shapes(Report)
+OPTIONAL_SECTIONS = {
     name: SECTIONS[name]
     for name in (
         "addons",
@@ -132,17 +145,16 @@ ON_REQUEST = {
         "runtime_damage",
     )
 }
-WHOLE = {name: shape for name, shape in SECTIONS.items() if name not in (*ON_REQUEST, "restarts")}
+REQUIRED_SECTIONS = {name: shape for name, shape in SECTIONS.items() if name not in (*OPTIONAL_SECTIONS, "restarts")}
 """Sections that the module host_facts always returns. Other modules return only the sections that they changed."""
 
 
-def problem(observation: Any, *, whole: bool) -> str:
-    """The first error in an observation; empty if it is valid. If not `whole`, sections may be missing."""
-    shape = fields(WHOLE, ON_REQUEST) if whole else fields({}, SECTIONS)
-    if found := next(shape("observation", observation), ""):
-        return one_line(found)
-    return (
-        f"observation has more than {LARGEST // 2**20} MiB"
-        if len(json.dumps(observation, default=str)) > LARGEST
-        else ""
-    )
+def find_problem(observation: Any, *, whole: bool) -> str:
+    """Return the first error in an observation; empty if it is valid. Unless C(whole), any section may be missing."""
+    shape = fields(REQUIRED_SECTIONS, OPTIONAL_SECTIONS) if whole else fields({}, SECTIONS)
+    error = next(shape("observation", observation), "")
+    if error:
+        return one_line(error)
+    if len(json.dumps(observation, default=str)) > LARGEST:
+        return f"observation has more than {LARGEST // 2**20} MiB"
+    return ""

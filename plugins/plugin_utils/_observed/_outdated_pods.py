@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: words which pods are outdated, for the summary of a run and for the playbook status."""
+"""Private to quorate.kubernetes: describes pods that still run with former settings, for summaries and for status."""
 
 from __future__ import annotations
 
@@ -14,23 +14,32 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 RENEWS = "-e workers_drain=true"
 """The option with which site drains such nodes, and ends the pods that stay."""
 
-MOST_REASONS = 8
-SHOWN_PODS = 3
+MAX_REASONS = 8
+MAX_SHOWN_PODS = 3
 
 
 def of(observation: Observation) -> dict[str, list[str]]:
-    """The reasons of a host with their pods, fit for a terminal."""
-    found = itertools.islice(observation.get("outdated_pods", {}).items(), MOST_REASONS)
-    return {one_line(reason): [one_line(pod) for pod in pods] for reason, pods in found}
+    """Return the outdated pods of a host by reason. All texts are safe to print."""
+    reported = observation.get("outdated_pods", {})
+    reasons = {}
+    for reason, pods in itertools.islice(reported.items(), MAX_REASONS):
+        reasons[one_line(reason)] = [one_line(pod) for pod in pods]
+    return reasons
 
 
 def sentences(hosts: Mapping[str, Mapping[str, Sequence[str]]]) -> Iterator[tuple[str, tuple[str, ...]]]:
-    """One for each reason, with its hosts."""
-    for reason in dict.fromkeys(reason for reasons in hosts.values() for reason in reasons):
-        names = tuple(name for name in hosts if reason in hosts[name])
-        pods = sorted(pod for name in names for pod in hosts[name][reason])
-        more = f" and {len(pods) - SHOWN_PODS} more" if len(pods) > SHOWN_PODS else ""
-        yield (
-            f"pods on {show_hosts(names)} still {reason}" + (f": {', '.join(pods[:SHOWN_PODS])}{more}" if pods else ""),
-            names,
-        )
+    """Yield a sentence and the affected hosts for each reason. C(hosts) has the pods of each host by reason."""
+    hosts_by_reason: dict[str, list[str]] = {}
+    pods_by_reason: dict[str, list[str]] = {}
+    for name, reasons in hosts.items():
+        for reason, pods in reasons.items():
+            hosts_by_reason.setdefault(reason, []).append(name)
+            pods_by_reason.setdefault(reason, []).extend(pods)
+    for reason, names in hosts_by_reason.items():
+        sentence = f"pods on {show_hosts(names)} still {reason}"
+        pods = sorted(pods_by_reason[reason])
+        if pods:
+            sentence += f": {', '.join(pods[:MAX_SHOWN_PODS])}"
+        if len(pods) > MAX_SHOWN_PODS:
+            sentence += f" and {len(pods) - MAX_SHOWN_PODS} more"
+        yield sentence, tuple(names)

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import find_problem
 from tests import observations
 
 FILE = {"digest": "00", "mode": "0600", "owner": "root", "group": "root", "changed": 1.0}
@@ -71,7 +71,7 @@ COMPLETE: dict[str, Any] = {
 
 
 def test_complete_observation_is_valid() -> None:
-    assert problem(COMPLETE, whole=True) == ""
+    assert find_problem(COMPLETE, whole=True) == ""
 
 
 @pytest.mark.parametrize(
@@ -116,17 +116,17 @@ def test_problem_names_the_invalid_value(path: list[str], value: Any, expected: 
     for name in path[:-1]:
         parent = parent[name]
     parent[path[-1]] = value
-    assert problem(observation, whole=True) == expected.replace("['kubelet'].active", "['kubelet'].unit.active")
+    assert find_problem(observation, whole=True) == expected.replace("['kubelet'].active", "['kubelet'].unit.active")
 
 
 @pytest.mark.parametrize("name", sorted(COMPLETE))
 def test_missing_section_is_a_problem(name: str) -> None:
     assert (
-        problem({key: value for key, value in COMPLETE.items() if key != name}, whole=True)
+        find_problem({key: value for key, value in COMPLETE.items() if key != name}, whole=True)
         == f"observation.{name} is missing"
     )
 
 
 def test_update_from_a_module_may_have_only_some_sections() -> None:
-    assert problem({"files": {"/a": FILE}, "restarts": {"kubelet": {"at": 1, "seconds": 2.5}}}, whole=False) == ""
-    assert problem({"files": {"/a": FILE}, "other": 1}, whole=False) == "observation.other is unknown"
+    assert find_problem({"files": {"/a": FILE}, "restarts": {"kubelet": {"at": 1, "seconds": 2.5}}}, whole=False) == ""
+    assert find_problem({"files": {"/a": FILE}, "other": 1}, whole=False) == "observation.other is unknown"
