@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module node. It sends a client certificate with the module, and reports what the module waits for."""
+"""Action plugin of the module node.
+
+It sends a client certificate with the module, and reports what the module waits for.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
-COMPARED = ("present", "initialized")
+OBSERVABLE_STATES = ("present", "initialized")
 """The states that the facts of the hosts can show."""
 
 CHANGES = {
@@ -31,18 +34,16 @@ CHANGES = {
 """Name and action of the change that each state makes."""
 
 
-def together(before: _api.Result, now: _api.Result) -> _api.Result:
-    """Merge the results of several executions. The last one says what is still waited for."""
-    return {
-        **now,
-        "changed": bool(before.get("changed") or now.get("changed")),
-        **{key: _united(before, now, key) for key in ("nodes", "evicted", "diff") if key in before or key in now},
-    }
-
-
-def _united(before: _api.Result, now: _api.Result, key: str) -> list[Any]:
-    known = before.get(key) or []
-    return [*known, *(entry for entry in now.get(key) or [] if entry not in known)]
+def merge_results(earlier: _api.Result, latest: _api.Result) -> _api.Result:
+    """Merge the results of several executions. The latest one says what is still waited for."""
+    result = dict(latest)
+    result["changed"] = bool(earlier.get("changed") or latest.get("changed"))
+    for key in ("nodes", "evicted", "diff"):
+        if key in earlier or key in latest:
+            old_entries = earlier.get(key) or []
+            new_entries = [entry for entry in latest.get(key) or [] if entry not in old_entries]
+            result[key] = [*old_entries, *new_entries]
+    return result
 
 
 def is_satisfied(arguments: Mapping[str, Any], observed: Mapping[str, Observation]) -> bool:
@@ -53,14 +54,18 @@ def is_satisfied(arguments: Mapping[str, Any], observed: Mapping[str, Observatio
         observed: facts of the hosts, by the name of the node.
     """
     state = arguments.get("state", "present")
-    if state not in COMPARED:
+    if state not in OBSERVABLE_STATES:
         return False
-    nodes = {name: node for name, one in observed.items() if (node := one.get("node"))}
-    wants = _node_plan.all_wanted(arguments)
-    if _node_plan.changes(state, wants, nodes, by="", force=False):
+    nodes = {}
+    for name, observation in observed.items():
+        node = observation.get("node")
+        if node:
+            nodes[name] = node
+    wanted_nodes = _node_plan.all_wanted(arguments)
+    if _node_plan.changes(state, wanted_nodes, nodes, by="", force=False):
         return False
     if state == "initialized":
-        return not _cloud_plan.uninitialized([want.name for want in wants], nodes)
+        return not _cloud_plan.uninitialized([wanted.name for wanted in wanted_nodes], nodes)
     return not _node_plan.not_ready(
         arguments.get("wait_ready") or [], nodes, version=arguments.get("wait_version") or ""
     )
@@ -75,12 +80,14 @@ class ActionModule(_api.ApiAction):
         arguments = self.public_arguments()
         result = self._run(arguments, task_vars)
         if result.get("changed"):
-            _note(self.notes, arguments, reported=result.get("nodes") or (), topology=_cluster_topology.find(task_vars))
+            _note_changes(
+                self.notes, arguments, reported=result.get("nodes") or (), topology=_cluster_topology.find(task_vars)
+            )
         return result
 
     def _run(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
-            if is_satisfied(arguments, _observed(task_vars, arguments)):
+            if is_satisfied(arguments, _get_node_observations(task_vars, arguments)):
                 return {**_node_plan.report([]), "waiting": [], "executions": 0}
             identity = self.identity(task_vars)
         except _node_plan.NodeError as error:
@@ -91,45 +98,71 @@ class ActionModule(_api.ApiAction):
             plan = _node_plan.report_without_server(arguments)
             return {**plan, "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
         timeout = float(arguments.get("wait_timeout", 300))
-        done = self.poll({**arguments, "identity": identity}, task_vars=task_vars, timeout=timeout, merge=together)
-        return _results.with_former_names("node", done)
+        result = self.poll(
+            {**arguments, "identity": identity}, task_vars=task_vars, timeout=timeout, merge=merge_results
+        )
+        return _results.with_former_names("node", result)
 
 
-def _note(
+def _note_changes(
     notes: _journal.Notes, arguments: Mapping[str, Any], *, reported: Iterable[str], topology: Topology | None
 ) -> None:
-    """Names come from the task. The master only says which nodes differ."""
-    wants, state = {want.name: want for want in _node_plan.all_wanted(arguments)}, arguments.get("state", "present")
-    parts = (topology.get("hosts"), topology.get("leaving")) if topology else ()
-    host_of = {host["name"]: name for part in parts for name, host in (part or {}).items()}
+    """Add the changed nodes to the journal. Names come from the task: the master only says which of them differ."""
+    if not topology:
+        return
+    state = arguments.get("state", "present")
     subject, action = CHANGES[state]
-    names = sorted(wants.keys() & set(map(str, reported)) or wants)
-    for want in (wants[name] for name in names if name in host_of):
-        lines = [
-            *(f"label {key}={value}" for key, value in sorted((want.labels or {}).items())),
-            *(f"taint {key}={value}:{effect}" for (key, effect), value in sorted((want.taints or {}).items())),
-        ]
-        content, details = ([lines, want.annotations], lines) if state == "present" else (None, [])
-        notes.add(kind="node", name=subject, action=action, content=content, details=details, host=host_of[want.name])
-    # Machines come and go, so their names are no part of a plan.
-    if (of_pools := [name for name in names if name not in host_of]) and topology and topology.get("pools"):
-        name = subject if state == "present" else "nodes"
+    wanted_nodes = {wanted.name: wanted for wanted in _node_plan.all_wanted(arguments)}
+    changed = wanted_nodes.keys() & {str(name) for name in reported}
+    if not changed:
+        changed = set(wanted_nodes)
+    host_by_node = _map_nodes_to_hosts(topology)
+
+    for name in sorted(changed.intersection(host_by_node)):
+        details = []
+        content = None
+        if state == "present":
+            details = _describe_labels_and_taints(wanted_nodes[name])
+            content = [details, wanted_nodes[name].annotations]
+        notes.add(kind="node", name=subject, action=action, content=content, details=details, host=host_by_node[name])
+
+    # The machines of pools come and go, so their names are no part of a plan.
+    pool_nodes = sorted(changed.difference(host_by_node))
+    if pool_nodes and topology.get("pools"):
         notes.add(
             kind="pools",
-            name=name,
+            name=subject if state == "present" else "nodes",
             action=action,
-            details=of_pools,
+            details=pool_nodes,
             host=_journal.CLUSTER,
             serves=_implied_changes.find_served_by_pool_nodes(topology),
         )
 
 
-def _observed(task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Observation]:
-    """Facts of this run about the nodes of the task, by the name of the node."""
-    if arguments.get("state", "present") not in COMPARED:
+def _map_nodes_to_hosts(topology: Topology) -> dict[str, str]:
+    """Return the inventory name for each node name, also of the hosts that leave the cluster."""
+    host_by_node = {}
+    for hosts in (topology.get("hosts"), topology.get("leaving")):
+        for name, host in (hosts or {}).items():
+            host_by_node[host["name"]] = name
+    return host_by_node
+
+
+def _describe_labels_and_taints(wanted: _node_plan.Wanted) -> list[str]:
+    labels = wanted.labels or {}
+    taints = wanted.taints or {}
+    label_lines = [f"label {key}={value}" for key, value in sorted(labels.items())]
+    taint_lines = [f"taint {key}={value}:{effect}" for (key, effect), value in sorted(taints.items())]
+    return label_lines + taint_lines
+
+
+def _get_node_observations(task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Observation]:
+    """Return what this run has observed on the nodes of the task, by the name of the node."""
+    if arguments.get("state", "present") not in OBSERVABLE_STATES:
         return {}
-    wanted = {*(want.name for want in _node_plan.all_wanted(arguments)), *(arguments.get("wait_ready") or ())}
+    wanted = {node.name for node in _node_plan.all_wanted(arguments)}
+    wanted.update(arguments.get("wait_ready") or ())
     hosts = _cluster_topology.hosts_of(task_vars)
-    names = {host: entry["name"] for host, entry in hosts.items() if entry["name"] in wanted}
-    observed = _observation.of_hosts(names, task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars))
-    return {names[host]: one for host, one in observed.items()}
+    node_names = {host: entry["name"] for host, entry in hosts.items() if entry["name"] in wanted}
+    observed = _observation.of_hosts(node_names, task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars))
+    return {node_names[host]: observation for host, observation in observed.items()}

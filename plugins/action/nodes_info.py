@@ -13,6 +13,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _host_action
 
 OPTIONAL_SECONDS = 90
+"""The time limit of a query with C(required: false)."""
 
 
 class ActionModule(_api.InfoAction):
@@ -31,8 +32,6 @@ class ActionModule(_api.InfoAction):
                 result = super().perform(task_vars)
         except (AnsibleError, _host_action.NoAnswer) as error:
             result = {"msg": str(error) or "The master does not answer."}
-        return (
-            result
-            if "nodes" in result
-            else {"changed": False, "problem": result.get("msg"), "executions": result.get("executions", 0)}
-        )
+        if "nodes" in result:
+            return result
+        return {"changed": False, "problem": result.get("msg"), "executions": result.get("executions", 0)}

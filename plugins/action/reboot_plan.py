@@ -10,15 +10,16 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Reboot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
-RESTARTED = {"etcd": "etcd_restart", "master": "control_plane_restart", "node": "nodes_restart"}
+RESTART_GROUPS = {"etcd": "etcd_restart", "master": "control_plane_restart", "node": "nodes_restart"}
 """The group that a host of each kind joins, as if its components had to restart."""
 
-UNFINISHED = "reboot_unfinished"
+UNFINISHED_GROUP = "reboot_unfinished"
 """Group of the hosts that have rebooted in an interrupted run, and only lack the steps after the reboot."""
 
 
@@ -32,31 +33,43 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        host, state = task_vars["inventory_hostname"], _observation.current(task_vars).get("reboot")
+        host = task_vars["inventory_hostname"]
+        state = _observation.current(task_vars).get("reboot")
         if not state:
             raise _base.Refused(
-                "It is unknown whether this host has to reboot, because it was not observed. Run host_facts with reboot: true first."
+                "It is unknown whether this host has to reboot, because it was not observed. "
+                "Run host_facts with reboot: true first."
             )
-        interrupted = _run_plan.load_data()["survey"]["reboot_interrupted"] or task_vars["groups"].get(
-            _groups.REBOOT_INTERRUPTED
-        )
-        further = {
-            "packages will be upgraded": arguments["upgrade"],
-            "an interrupted run has left it": state["planned"],
-            "reboot_all is set": arguments["all"] and not interrupted,
-        }
-        # The run prints them. A compromised host could add lines to the printed order.
-        reasons = [*map(_problem.one_line, state["reasons"]), *(reason for reason, holds in further.items() if holds)]
+        reasons = _list_reasons(state, arguments, resumes=_resumes_interrupted_run(task_vars))
         if reasons and state["boot"] == _processes.boot_id():
             raise _base.Refused(
-                f"{host} has to reboot, but this run works on {host} itself and would end with it. Nothing was rebooted. Leave the host out with "
-                f"--limit 'all:!{host}'. Then reboot it from another machine."
+                f"{host} has to reboot, but this run works on {host} itself and would end with it. "
+                f"Nothing was rebooted. Leave the host out with --limit 'all:!{host}'. "
+                "Then reboot it from another machine."
             )
+        groups = []
         if reasons:
-            groups = [RESTARTED.get(kind, "") for kind in _cluster_topology.of(task_vars)["hosts"][host]["kinds"]]
-        else:
-            groups = [UNFINISHED] if state["rebooted"] else []
-        return {
-            "reasons": reasons,
-            **_groups.add_to_groups(self, task_vars, groups if arguments["join_groups"] else []),
-        }
+            kinds = _cluster_topology.of(task_vars)["hosts"][host]["kinds"]
+            groups = [RESTART_GROUPS.get(kind, "") for kind in kinds]
+        elif state["rebooted"]:
+            groups = [UNFINISHED_GROUP]
+        group_result = _groups.add_to_groups(self, task_vars, groups if arguments["join_groups"] else [])
+        return {"reasons": reasons, **group_result}
+
+
+def _resumes_interrupted_run(task_vars: Mapping[str, Any]) -> bool:
+    if _run_plan.load_data()["survey"]["reboot_interrupted"]:
+        return True
+    return bool(task_vars["groups"].get(_groups.REBOOT_INTERRUPTED))
+
+
+def _list_reasons(state: Reboot, arguments: Mapping[str, Any], *, resumes: bool) -> list[str]:
+    # The run prints the reasons. A compromised host could add lines to the printed order.
+    reasons = [_problem.one_line(reason) for reason in state["reasons"]]
+    if arguments["upgrade"]:
+        reasons.append("packages will be upgraded")
+    if state["planned"]:
+        reasons.append("an interrupted run has left it")
+    if arguments["all"] and not resumes:
+        reasons.append("reboot_all is set")
+    return reasons

@@ -63,51 +63,62 @@ CONFIG_MAP = "kube-root-ca.crt"
 KEY = "ca.crt"
 
 
-def bundles(client: _client.Client) -> dict[str, tuple[str, str]]:
-    """For each namespace its bundle, and when that was written."""
-    found = {}
-    for entry in client.collection(_client.CONFIG_MAPS.path(), query=_client.with_field("metadata.name", CONFIG_MAP)):
-        written = max((one.get("time") or "" for one in entry["metadata"].get("managedFields") or []), default="")
-        found[entry["metadata"]["namespace"]] = (
-            (entry.get("data") or {}).get(KEY, ""),
-            written or entry["metadata"]["creationTimestamp"],
-        )
-    return found
+def read_bundles(client: _client.Client) -> dict[str, tuple[str, str]]:
+    """Return the CA bundle of each namespace, and when it was written."""
+    bundles = {}
+    query = _client.with_field("metadata.name", CONFIG_MAP)
+    for config_map in client.collection(_client.CONFIG_MAPS.path(), query=query):
+        metadata = config_map["metadata"]
+        update_times = [entry["time"] for entry in metadata.get("managedFields") or [] if entry.get("time")]
+        written_at = max(update_times) if update_times else metadata["creationTimestamp"]
+        data = config_map.get("data") or {}
+        bundles[metadata["namespace"]] = (data.get(KEY, ""), written_at)
+    return bundles
 
 
-def workload(pod: Mapping[str, Any]) -> str:
-    """The workload of a pod, as C(NAMESPACE/KIND/NAME)."""
+def format_workload(pod: Mapping[str, Any]) -> str:
+    """Return the workload that owns a pod, as C(NAMESPACE/KIND/NAME)."""
     metadata = pod["metadata"]
-    owner = next(iter(metadata.get("ownerReferences") or []), {"kind": "Pod", "name": metadata["name"]})
-    kind, name = owner["kind"], owner["name"]
-    template = (metadata.get("labels") or {}).get("pod-template-hash")
-    if kind == "ReplicaSet" and template and name.endswith(f"-{template}"):
-        kind, name = "Deployment", name[: -len(template) - 1]
+    owners = metadata.get("ownerReferences")
+    if not owners:
+        return f"{metadata['namespace']}/pod/{metadata['name']}"
+    kind = owners[0]["kind"]
+    name = owners[0]["name"]
+    template_hash = (metadata.get("labels") or {}).get("pod-template-hash")
+    if kind == "ReplicaSet" and template_hash and name.endswith(f"-{template_hash}"):
+        kind = "Deployment"
+        name = name.removesuffix(f"-{template_hash}")
     return f"{metadata['namespace']}/{kind.lower()}/{name}"
 
 
-def outdated(pods: Iterable[Mapping[str, Any]], written: Mapping[str, str]) -> list[str]:
-    """Workloads whose pods have started before their namespace had the current bundle.
+def find_outdated_workloads(pods: Iterable[Mapping[str, Any]], written: Mapping[str, str]) -> list[str]:
+    """Return the workloads whose pods have started before their namespace had the current bundle.
 
     Args:
         pods: all pods.
         written: for each namespace, when its bundle was written.
     """
-    found = set()
+    workloads = set()
     for pod in pods:
-        sources = [
-            source
-            for volume in pod["spec"].get("volumes") or []
-            for source in (volume.get("projected") or {}).get("sources") or []
-        ]
-        if not any((source.get("configMap") or {}).get("name") == CONFIG_MAP for source in sources):
+        if not _mounts_bundle(pod):
             continue
-        states = [status.get("state") or {} for status in (pod.get("status") or {}).get("containerStatuses") or []]
-        started = [state["running"]["startedAt"] for state in states if state.get("running")]
+        containers = (pod.get("status") or {}).get("containerStatuses") or []
+        states = [container.get("state") or {} for container in containers]
+        start_times = [state["running"]["startedAt"] for state in states if state.get("running")]
         # Both are in UTC, in a format that can be compared as text.
-        if started and min(started) < written.get(pod["metadata"]["namespace"], ""):
-            found.add(workload(pod))
-    return sorted(found)
+        if start_times and min(start_times) < written.get(pod["metadata"]["namespace"], ""):
+            workloads.add(format_workload(pod))
+    return sorted(workloads)
+
+
+def _mounts_bundle(pod: Mapping[str, Any]) -> bool:
+    for volume in pod["spec"].get("volumes") or []:
+        projected = volume.get("projected") or {}
+        for source in projected.get("sources") or []:
+            config_map = source.get("configMap") or {}
+            if config_map.get("name") == CONFIG_MAP:
+                return True
+    return False
 
 
 def main() -> None:
@@ -121,16 +132,16 @@ def main() -> None:
     with module.failing_on(_client.KubernetesError):
         client = _client.client_of(module.params)
 
-        def outdated_namespaces() -> list[str]:
-            return sorted(name for name, (bundle, _written) in bundles(client).items() if bundle.strip() != wanted)
+        def list_outdated_namespaces() -> list[str]:
+            return sorted(name for name, (bundle, _written) in read_bundles(client).items() if bundle.strip() != wanted)
 
-        if not _host.wait_until(lambda: not outdated_namespaces(), timeout=module.params["wait"], poll=1.0):
-            names = ", ".join(outdated_namespaces())
+        if not _host.wait_until(lambda: not list_outdated_namespaces(), timeout=module.params["wait"], poll=1.0):
+            names = ", ".join(list_outdated_namespaces())
             module.fail_json(
                 msg=f"The ConfigMap {CONFIG_MAP} does not have the current CA bundle in {names}. The controller manager writes it: look at its journal."
             )
-        written = {name: time for name, (_bundle, time) in bundles(client).items()}
-        workloads = outdated(client.collection(_client.PODS.path()), written)
+        written = {name: time for name, (_bundle, time) in read_bundles(client).items()}
+        workloads = find_outdated_workloads(client.collection(_client.PODS.path()), written)
     module.exit_json(changed=False, workloads=workloads)
 
 

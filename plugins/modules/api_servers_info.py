@@ -100,14 +100,15 @@ class ApiServers:
         self.causes: dict[str, str] = {}
 
     def are_ready(self) -> bool:
+        """Ask all servers, and store in C(causes) why each is not ready."""
         with ThreadPoolExecutor(max_workers=max(1, len(self._probes))) as pool:
             answers = list(pool.map(_observe.why_not_ready, self._probes.values()))
         self.causes = dict(zip(self._probes, answers))
         return not any(answers)
 
 
-def versions_of(servers: Mapping[str, str], *, ca: str, certificate: str, key: str) -> dict[str, str]:
-    """Version of each API server that responds."""
+def read_versions(servers: Mapping[str, str], *, ca: str, certificate: str, key: str) -> dict[str, str]:
+    """Return the version of each API server that responds."""
     context = _http.tls_context(ca=ca, certificate=certificate, key=key)
     with ThreadPoolExecutor(max_workers=max(1, len(servers))) as pool:
         answers = list(pool.map(lambda url: _http.http_request(f"{url}/version", context=context), servers.values()))
@@ -118,11 +119,12 @@ def versions_of(servers: Mapping[str, str], *, ca: str, certificate: str, key: s
     }
 
 
-def _too_old(params: Mapping[str, Any], *, check_mode: bool) -> str:
+def _find_version_problem(params: Mapping[str, Any], *, check_mode: bool) -> str:
+    """Return why the API servers are too old for the option C(at_least); empty if they are not."""
     # In check mode, a fresh host has no client certificate yet.
     if not params["at_least"] or (check_mode and _files.file_state(params["certificate"]) is None):
         return ""
-    versions = versions_of(params["servers"], ca=params["ca"], certificate=params["certificate"], key=params["key"])
+    versions = read_versions(params["servers"], ca=params["ca"], certificate=params["certificate"], key=params["key"])
     return _api_servers.node_version_problem(versions, wanted=params["at_least"])
 
 
@@ -135,9 +137,9 @@ def main() -> None:
         _host.HostError, _version.VersionError, KeyError, ValueError, prefix="Asking the API servers failed"
     ):
         _host.wait_until(servers.are_ready, timeout=module.params["wait"])
-        too_old = _too_old(module.params, check_mode=module.check_mode)
-    if too_old:
-        module.fail_json(msg=too_old, servers=servers.causes)
+        version_problem = _find_version_problem(module.params, check_mode=module.check_mode)
+    if version_problem:
+        module.fail_json(msg=version_problem, servers=servers.causes)
     problem = _api_servers.stop_problem(servers.causes)
     if module.params["required"] and problem:
         module.fail_json(msg=problem, servers=servers.causes)

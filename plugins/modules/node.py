@@ -290,78 +290,77 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 START_SECONDS = 60.0
 
 
-def present(nodes: _node_apply.Nodes) -> dict[str, Any]:
+def ensure_present(nodes: _node_apply.Nodes) -> dict[str, Any]:
     """Set labels, annotations and taints, and wait for the nodes."""
     reasons: dict[str, str] = {}
 
-    def pending() -> list[str]:
+    def attempt() -> list[str]:
         live = nodes.change_registered()
-        missing = [want.name for want in nodes.wanted if want.name not in live]
-        named = dict.fromkeys([*missing, *nodes.options["wait_ready"]])
+        unregistered = [wanted.name for wanted in nodes.wanted if wanted.name not in live]
         reasons.clear()
-        reasons.update(
-            {
-                name: line
-                for name in named
-                for line in _node_plan.not_ready([name], live, version=nodes.options["wait_version"])
-            }
-        )
+        for name in [*unregistered, *nodes.options["wait_ready"]]:
+            for reason in _node_plan.not_ready([name], live, version=nodes.options["wait_version"]):
+                reasons[name] = reason
         return list(reasons.values())
 
-    return {**nodes.result(nodes.wait(pending)), "not_ready": reasons}
+    waiting = nodes.wait(attempt)
+    return {**nodes.result(waiting), "not_ready": reasons}
 
 
-def cordoned(nodes: _node_apply.Nodes) -> dict[str, Any]:
+def cordon(nodes: _node_apply.Nodes) -> dict[str, Any]:
     return nodes.result(nodes.change_patiently())
 
 
-def uncordoned(nodes: _node_apply.Nodes) -> dict[str, Any]:
+def uncordon(nodes: _node_apply.Nodes) -> dict[str, Any]:
     """Uncordon the nodes, once the nodes and pods that are waited for are ready."""
-    names, pods, rebooted = (nodes.options[name] for name in ("wait_ready", "wait_pods", "wait_pods_since"))
+    options = nodes.options
+    names = options["wait_ready"]
 
-    def pending() -> list[str]:
-        lines = _node_plan.not_ready(
-            names, nodes.live(), version=nodes.options["wait_version"], since=nodes.options["wait_since"]
+    def attempt() -> list[str]:
+        waiting = _node_plan.not_ready(
+            names, nodes.live(), version=options["wait_version"], since=options["wait_since"]
         )
-        if pods and not lines:
-            lines = _drain_plan.not_ready_again(pods, _drain_apply.pods_on(nodes.client, names), since=rebooted)
-        if not lines:
+        if options["wait_pods"] and not waiting:
+            pods = _drain_apply.pods_on(nodes.client, names)
+            waiting = _drain_plan.not_ready_again(options["wait_pods"], pods, since=options["wait_pods_since"])
+        if not waiting:
             nodes.change()
-        return lines
+        return waiting
 
-    return nodes.result(nodes.wait(pending))
+    return nodes.result(nodes.wait(attempt))
 
 
-def initialized(nodes: _node_apply.Nodes) -> dict[str, Any]:
-    """Hand the nodes over to the cloud controller manager, and wait for it."""
-    waiting = nodes.wait(
-        lambda: _cloud_plan.uninitialized([want.name for want in nodes.wanted], nodes.change_registered())
-    )
+def initialize(nodes: _node_apply.Nodes) -> dict[str, Any]:
+    """Hand the nodes over to the cloud controller manager, and wait for it. Undo that if the time runs out."""
+    names = [wanted.name for wanted in nodes.wanted]
+    waiting = nodes.wait(lambda: _cloud_plan.uninitialized(names, nodes.change_registered()))
     if waiting and nodes.is_last_call:
         live = nodes.live()
-        known = [want for want in nodes.wanted if want.name in live]
-        nodes.apply(_node_plan.changes("taken_back", known, live, by="", force=False), state="taken_back")
+        registered = [wanted for wanted in nodes.wanted if wanted.name in live]
+        rollback = _node_plan.changes("taken_back", registered, live, by="", force=False)
+        nodes.apply(rollback, state="taken_back")
     return nodes.result(waiting)
 
 
-def absent(nodes: _node_apply.Nodes) -> dict[str, Any]:
+def delete(nodes: _node_apply.Nodes) -> dict[str, Any]:
     nodes.delete()
     return nodes.result()
 
 
 STATES: Mapping[str, Callable[[_node_apply.Nodes], dict[str, Any]]] = {
-    "present": present,
-    "cordoned": cordoned,
-    "uncordoned": uncordoned,
+    "present": ensure_present,
+    "cordoned": cordon,
+    "uncordoned": uncordon,
     "drained": _node_drain.drained,
-    "initialized": initialized,
-    "absent": absent,
+    "initialized": initialize,
+    "absent": delete,
 }
 
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Do the work of the module, and return its result."""
-    client, state = _client.client_of(parameters), parameters["state"]
+    client = _client.client_of(parameters)
+    state = parameters["state"]
     nodes = _node_apply.Nodes(client, parameters)
     if check_mode and not client.reachable():
         return {
@@ -369,13 +368,15 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
             "msg": f"No API server answers at {parameters['server']} yet.",
         }
     if state in ("cordoned", "drained", "uncordoned") and not check_mode:
-        # These outlast an API server that is down for their own time, and report it.
+        # These states retry for wait_timeout if the API server is down, and then report it themselves.
         with contextlib.suppress(_client.KubernetesError):
             client.wait_ready(START_SECONDS - parameters["wait_timeout"])
     else:
         client.wait_ready(0 if check_mode else START_SECONDS)
     if check_mode:
-        return _node_drain.planned(nodes) if state == "drained" else _node_plan.report(nodes.changes(nodes.live()))
+        if state == "drained":
+            return _node_drain.planned(nodes)
+        return _node_plan.report(nodes.changes(nodes.live()))
     result = STATES[state](nodes)
     if result["waiting"] and nodes.is_last_call:
         result["failed"] = True

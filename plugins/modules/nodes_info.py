@@ -115,7 +115,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 
 
 def read_volumes(params: dict[str, Any], nodes: list[dict[str, Any]]) -> dict[str, Any]:
-    """It neither retries nor fails, because that would hold up the expulsion of a compromised host."""
+    """List the local volumes. Neither retry nor fail: that would hold up the expulsion of a compromised host."""
     client = _client.Client(params["server"], context=_client.context_of(params), timeout=10, patience=0)
     try:
         return {"volumes": _volumes.by_node(client.collection(_volumes.VOLUMES.path()), nodes)}

@@ -20,7 +20,7 @@ def test_results_are_merged() -> None:
         "left": ["m"],
         "failed": True,
     }
-    assert node.together(first, last) == {
+    assert node.merge_results(first, last) == {
         "changed": True,
         "nodes": ["w1", "w2"],
         "evicted": ["a/x", "a/y"],

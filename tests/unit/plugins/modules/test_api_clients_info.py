@@ -52,7 +52,7 @@ def owned(kind: str, name: str, **labels: str) -> dict[str, Any]:
     ],
 )
 def test_outdated_workloads(pods: list[dict[str, Any]], expected: list[str]) -> None:
-    assert api_clients_info.outdated(pods, WRITTEN) == expected
+    assert api_clients_info.find_outdated_workloads(pods, WRITTEN) == expected
 
 
 @pytest.mark.parametrize(
@@ -67,7 +67,7 @@ def test_outdated_workloads(pods: list[dict[str, Any]], expected: list[str]) -> 
     ],
 )
 def test_workload_of_a_pod(metadata: dict[str, Any], expected: str) -> None:
-    assert api_clients_info.workload(pod(**metadata)) == expected
+    assert api_clients_info.format_workload(pod(**metadata)) == expected
 
 
 class Client:
@@ -92,4 +92,4 @@ class Client:
 def test_time_at_which_a_bundle_was_written(managed: list[dict[str, str]] | None, expected: str) -> None:
     metadata = {"namespace": "shop", "creationTimestamp": "2026-01-01T00:00:00Z", "managedFields": managed}
     client: Any = Client({"metadata": metadata, "data": {"ca.crt": "pem"}})
-    assert api_clients_info.bundles(client) == {"shop": ("pem", expected)}
+    assert api_clients_info.read_bundles(client) == {"shop": ("pem", expected)}
