@@ -15,25 +15,22 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans, _steps
 
-RESULTS = (*(step.registers for step in _steps.list_planning_steps()), _host_plans.REBOOT)
+REGISTERED_RESULTS = (*(step.registers for step in _steps.list_planning_steps()), _host_plans.REBOOT)
 
-RETURNING = "etcd_returning"
+RETURNING_GROUP = "etcd_returning"
 """Group of the etcd hosts that have data of this cluster but are down."""
 
 
-def steps(
+def plan_steps(
     topology: Topology, hostvars: Mapping[str, Any], *, returning: Collection[str], drain: bool
 ) -> list[_rollout_plan.RolloutStep]:
-    """The order, from the plans and query results that earlier tasks registered. C(drain) says whether the playbook drains nodes."""
-    plans = {
-        name: _host_plans.build_plan(
-            {key: hostvars[name].get(key) or {} for key in RESULTS}, one, kinds=topology["hosts"][name]["kinds"]
-        )
-        for name, one in _observation.of_cluster(topology, hostvars).items()
-    }
-    return _host_plans.order_steps(
-        topology, hostvars, _host_plans.with_drains(topology, hostvars, plans, drain=drain), returning=returning
-    )
+    """Order the changes that earlier tasks have registered. C(drain) says whether the playbook drains nodes."""
+    plans = {}
+    for name, observation in _observation.of_cluster(topology, hostvars).items():
+        results = {variable: hostvars[name].get(variable) or {} for variable in REGISTERED_RESULTS}
+        plans[name] = _host_plans.build_plan(results, observation, kinds=topology["hosts"][name]["kinds"])
+    plans_with_drains = _host_plans.with_drains(topology, hostvars, plans, drain=drain)
+    return _host_plans.order_steps(topology, hostvars, plans_with_drains, returning=returning)
 
 
 class ActionModule(_base.LocalAction):
@@ -43,11 +40,11 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"drain": {"type": "bool", "default": False}}
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        returning = task_vars["groups"].get(RETURNING, ())
-        found = steps(
+        returning = task_vars["groups"].get(RETURNING_GROUP, ())
+        steps = plan_steps(
             _cluster_topology.of(task_vars), task_vars["hostvars"], returning=returning, drain=arguments["drain"]
         )
-        order = _decide.plan_order(found, nodes=(), starts_masters=False)
+        order = _decide.plan_order(steps, nodes=(), starts_masters=False)
         for step in order.steps:
             self._display.display(step["text"])
         return {

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
 import time
@@ -16,10 +15,11 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import field
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import get_field
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
@@ -28,10 +28,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _hardening,
     _page,
+    _parse,
     _report,
     _reservation_notes,
+    _text,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._report_types import StatusReport
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, HEALTHY, WARNING
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -55,12 +58,12 @@ COLOURS = {
     HEALTHY: _ansible.setting("COLOR_OK"),
 }
 
-WAITING = "status_waiting"
+WAITING_GROUP = "status_waiting"
 """Group that the host of this task joins if the run waits."""
 
-SHORTEST_PAUSE = 5.0
-MOST_LOOKS = 20
-"""Maximum number of looks at the cluster in one run. Each one is an include in the one before it, which costs Ansible more and more time."""
+MIN_PAUSE_SECONDS = 5.0
+MAX_ATTEMPTS = 20
+"""How often one run observes the cluster. Each attempt is included by the previous one, which slows Ansible down."""
 
 NOTED_VARIABLES = sorted({*_hardening.VARIABLES, *_reservation_notes.VARIABLES})
 """The variables that the notes of the report depend on."""
@@ -74,138 +77,172 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         now = time.time()
         try:
-            report = _report.data(facts_of(arguments, task_vars, templar=self._templar, now=now))
+            facts = collect_facts(arguments, task_vars, templar=self._templar, now=now)
+            report = _report.build_report(facts)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error)}
-        result: dict[str, Any] = {"report": report, "begun": arguments["begun"] or now}
-        left = result["begun"] + arguments["wait"] - now
-        result["again"] = report["state"] == BROKEN and left > 0
-        if result["again"]:
-            self._pause(
-                report, min(left, max(SHORTEST_PAUSE, arguments["wait"] / MOST_LOOKS)), waited=now - result["begun"]
-            )
-            return {**result, **_groups.add_to_groups(self, task_vars, [WAITING] if arguments["join_groups"] else [])}
-        for state, line in _report.lines(report):
-            self._display.display(line, color=COLOURS.get(state))
-        problem = _write(report, arguments["directory"] or "", sources=task_vars.get("ansible_inventory_sources") or [])
-        return {**result, "warnings": [problem]} if problem else result
+        begun = arguments["begun"] or now
+        seconds_left = begun + arguments["wait"] - now
+        should_retry = report["state"] == BROKEN and seconds_left > 0
+        result: dict[str, Any] = {"report": report, "begun": begun, "again": should_retry}
+        if should_retry:
+            interval = max(MIN_PAUSE_SECONDS, arguments["wait"] / MAX_ATTEMPTS)
+            self._pause(report, min(seconds_left, interval), waited=now - begun)
+            groups = [WAITING_GROUP] if arguments["join_groups"] else []
+            return {**result, **_groups.add_to_groups(self, task_vars, groups)}
 
-    def _pause(self, report: Mapping[str, Any], seconds: float, *, waited: float) -> None:
-        broken = [
-            f"{_report.label(one['category'])}: {one['what']}" for one in report["findings"] if one["state"] == BROKEN
-        ]
-        for line in broken:
-            self._display.display(f"Waiting for {waited:.0f} s: {line}")
+        for state, line in _text.format_lines(report):
+            self._display.display(line, color=COLOURS.get(state))
+        sources = task_vars.get("ansible_inventory_sources") or []
+        problem = _write_files(report, arguments["directory"] or "", sources=sources)
+        if problem:
+            result["warnings"] = [problem]
+        return result
+
+    def _pause(self, report: StatusReport, seconds: float, *, waited: float) -> None:
+        for finding in report["findings"]:
+            if finding["state"] == BROKEN:
+                label = _text.get_label(finding["category"])
+                self._display.display(f"Waiting for {waited:.0f} s: {label}: {finding['what']}")
         time.sleep(seconds)
 
 
-def facts_of(
+def collect_facts(
     arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, templar: Any, now: float
-) -> _status_model.Facts:
-    """The facts that the tasks of the role status have registered, and those of the control node."""
-    topology, hostvars = _cluster_topology.copy_of(task_vars), task_vars["hostvars"]
+) -> _status_model.ClusterFacts:
+    """Combine the results that the tasks of the role status have registered with what the control node knows."""
+    topology = _cluster_topology.copy_of(task_vars)
     names = [name for name in task_vars["ansible_play_hosts_all"] if name in topology["hosts"]]
-    variables = {name: _read_variables(hostvars, name) for name in names}
-    cluster = _registered(variables, "status_cluster")
+    variables = {name: _read_variables(task_vars["hostvars"], name) for name in names}
+    observations = {name: _parse.get_observation(variables[name].get("status_host")) for name in names}
+    cluster_result = _find_registered(variables, "status_cluster")
+    etcd_result = cluster_result.get("etcd") or _find_registered(variables, "status_etcd")
     store = _authority.AuthorityStore(arguments["pki_directory"])
-    issuers = {
-        name: store.issuer(name)
-        for name in (_pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES)
-    }
-    observed = {name: _status_model.observation_of(one.get("status_host")) for name, one in variables.items()}
-    folder, memory = arguments["backup_directory"], _memory.read()
+    ca_names = _pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES
+    issuers = {name: store.issuer(name) for name in ca_names}
+    memory = _memory.read()
     drill = memory.document.drill
-    folders = (folder, _snapshot_files.hidden(folder)) if folder else ()
-    return _status_model.Facts(
+    return _status_model.ClusterFacts(
         now=now,
         topology=topology,
-        hosts={
-            name: _status_model.host(
-                one.get("status_host"),
-                login=login(name, one),
-                wanted=topology["hosts"][name],
-                plugin=topology["network"]["plugin"],
-                programs=topology["binaries"].values(),
-            )
-            for name, one in variables.items()
-        },
-        api=_status_model.api(cluster, hosts=by_node_name(topology["hosts"])),
-        etcd=_status_model.etcd(cluster.get("etcd") or _registered(variables, "status_etcd")),
+        hosts={name: _parse_host(topology, name, variables[name]) for name in names},
+        api=_parse.parse_api(cluster_result, hosts=by_node_name(topology["hosts"])),
+        etcd=_parse.parse_etcd(etcd_result),
         authorities={name: issuer.not_after for name, issuer in issuers.items() if issuer},
         rotations=tuple(_rotation.unfinished(store)),
-        cut_off=tuple(_rotation_repair.find(store, topology, observed)),
-        snapshot=_status_model.newest_snapshot(
-            [name for one in folders if os.path.isdir(one) for name in os.listdir(one)]
-        ),
+        cut_off=tuple(_rotation_repair.find(store, topology, observations)),
+        snapshot=_find_local_snapshot_time(arguments["backup_directory"]),
         backup=memory.document.backup["time"],
         backup_has_keys=memory.document.backup["keys"],
-        drill=_status_model.Drill(drill["time"], drill["snapshot"], drill["begun"]),
+        drill=_status_model.DrillState(drill["time"], drill["snapshot"], drill["begun"]),
         outdated=tuple(memory.findings),
-        pinned=_pinned(arguments["checksum_file"]),
-        machines=_Machines(templar, task_vars).read(variables),
-        settings=_status_model.Settings(
-            inventory=_failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or []),
-            coredns=arguments["coredns"],
-            backup_days=arguments["backup_days"],
-            drill_days=arguments["drill_days"],
-            # Playbooks renew a certificate during this time. If half of it is over, none has run.
-            certificate_seconds=_pki_plan.renewal_window(arguments["certificate_days"], arguments["renew_before_days"])
-            / 2,
-            without_election=without_election(_ansible.raw_variables(hostvars, topology["masters"][0])),
-        ),
+        pinned=_read_pinned_versions(arguments["checksum_file"]),
+        machines=_MachineSettingsReader(templar, task_vars).read(variables),
+        settings=_build_settings(arguments, task_vars, topology),
     )
 
 
-class _Machines:
-    """Evaluates the variables of the notes. A value without an expression is converted once for all hosts."""
+def _parse_host(topology: Topology, name: str, variables: Mapping[str, Any]) -> _status_model.HostState:
+    return _parse.parse_host(
+        variables.get("status_host"),
+        login=build_ssh_destination(name, variables),
+        wanted=topology["hosts"][name],
+        plugin=topology["network"]["plugin"],
+        binary_directories=topology["binaries"].values(),
+    )
+
+
+def _find_local_snapshot_time(backup_directory: str | None) -> float:
+    if not backup_directory:
+        return 0.0
+    file_names = []
+    for directory in (backup_directory, _snapshot_files.hidden(backup_directory)):
+        if os.path.isdir(directory):
+            file_names.extend(os.listdir(directory))
+    return _status_model.newest_snapshot(file_names)
+
+
+def _build_settings(
+    arguments: Mapping[str, Any], task_vars: Mapping[str, Any], topology: Topology
+) -> _status_model.StatusSettings:
+    renewal_seconds = _pki_plan.renewal_window(arguments["certificate_days"], arguments["renew_before_days"])
+    master_variables = _ansible.raw_variables(task_vars["hostvars"], topology["masters"][0])
+    return _status_model.StatusSettings(
+        inventory=_failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or []),
+        coredns=arguments["coredns"],
+        backup_days=arguments["backup_days"],
+        drill_days=arguments["drill_days"],
+        # Playbooks renew a certificate during this time. If half of it is over, none has run.
+        certificate_seconds=renewal_seconds / 2,
+        without_election=find_disabled_elections(master_variables),
+    )
+
+
+class _MachineSettingsReader:
+    """Evaluates NOTED_VARIABLES for hosts and pools. A value without an expression is converted once for all hosts."""
 
     def __init__(self, templar: Any, task_vars: Mapping[str, Any]) -> None:
-        self._templar, self._task_vars = templar, task_vars
-        self._converted: dict[str, Any] = {}
+        self._templar = templar
+        self._task_vars = task_vars
+        self._cache: dict[str, Any] = {}
 
-    def read(self, variables: Mapping[str, Mapping[str, Any]]) -> dict[str, _status_model.Machine]:
-        topology, hostvars, found = _cluster_topology.of(self._task_vars), self._task_vars["hostvars"], {}
-        for name, own in variables.items():
-            is_plain = _expressions.is_plain([own[key] for key in NOTED_VARIABLES])
-            context = own if is_plain else {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars}
-            found[name] = self._machine(context, kinds=topology["hosts"][name]["kinds"])
-        for name, settings in (
-            _pool_settings.of_pools(self._templar, self._task_vars).items() if topology["pools"] else ()
-        ):
-            of_pool = {
+    def read(self, variables: Mapping[str, Mapping[str, Any]]) -> dict[str, _status_model.MachineSettings]:
+        topology = _cluster_topology.of(self._task_vars)
+        hostvars = self._task_vars["hostvars"]
+        machines = {}
+        for name, host_variables in variables.items():
+            context = host_variables
+            if not _expressions.is_plain([host_variables[key] for key in NOTED_VARIABLES]):
+                context = {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars}
+            machines[name] = self._evaluate(context, kinds=topology["hosts"][name]["kinds"])
+        if not topology["pools"]:
+            return machines
+        for name, settings in _pool_settings.of_pools(self._templar, self._task_vars).items():
+            pool_variables = {
                 **settings,
                 "inventory_dir": topology["inventory_directory"],
                 "inventory_hostname": name,
                 _cluster_topology.FACT: topology,
             }
-            found[f"pool {name}"] = self._machine(
-                _pool_settings.evaluator(self._templar, self._task_vars, of_pool).given(), kinds=["node"]
-            )
-        return found
+            context = _pool_settings.evaluator(self._templar, self._task_vars, pool_variables).given()
+            machines[f"pool {name}"] = self._evaluate(context, kinds=["node"])
+        return machines
 
-    def _machine(self, variables: Mapping[str, Any], *, kinds: Collection[str]) -> _status_model.Machine:
-        evaluator, values = _expressions.Evaluator(self._templar, variables), {}
-        given = {name: raw for name in NOTED_VARIABLES if (raw := variables.get(name)) is not None}
-        for name, raw in given.items():
-            # An expression may need the observation of a host that is unreachable.
-            with contextlib.suppress(_expressions.ExpressionError):
-                if (key := repr((name, raw))) not in self._converted or not _expressions.is_plain(raw):
-                    self._converted[key] = evaluator.for_roles(name)
-                values[name] = self._converted[key]
-        return _status_model.Machine(kinds, values, unknown=given.keys() - values.keys())
-
-
-def _pinned(path: str | None) -> set[tuple[str, str]]:
-    """A damaged file stops the playbooks that install binaries, but says nothing about the cluster."""
-    return {
-        (parts[0], parts[1])
-        for key in _inventory_records.read_checksums(path or "")
-        if len(parts := key.split("/")) > 2
-    }
+    def _evaluate(self, variables: Mapping[str, Any], *, kinds: Collection[str]) -> _status_model.MachineSettings:
+        evaluator = _expressions.Evaluator(self._templar, variables)
+        values = {}
+        unknown = set()
+        for name in NOTED_VARIABLES:
+            raw = variables.get(name)
+            if raw is None:
+                continue
+            cache_key = repr((name, raw))
+            try:
+                if cache_key not in self._cache or not _expressions.is_plain(raw):
+                    self._cache[cache_key] = evaluator.for_roles(name)
+                values[name] = self._cache[cache_key]
+            except _expressions.ExpressionError:
+                # An expression may need the observation of a host that is unreachable.
+                unknown.add(name)
+        return _status_model.MachineSettings(kinds, values, unknown=unknown)
 
 
-def without_election(variables: Mapping[str, Any]) -> tuple[str, ...]:
-    """The components whose leader election the variables of a master turn off. Only a cluster with one master may do that."""
+def _read_pinned_versions(path: str | None) -> set[tuple[str, str]]:
+    """Return the package and version of each entry in the checksum file.
+
+    A damaged file is ignored. It stops the playbooks that install binaries, but says nothing about the cluster.
+    """
+    pinned = set()
+    for key in _inventory_records.read_checksums(path or ""):
+        parts = key.split("/")
+        if len(parts) > 2:
+            package, version = parts[:2]
+            pinned.add((package, version))
+    return pinned
+
+
+def find_disabled_elections(variables: Mapping[str, Any]) -> tuple[str, ...]:
+    """Return the components whose leader election is turned off. Only a cluster with one master may do that."""
 
     def read_flag(variable: str) -> Any:
         flags = variables.get(variable)
@@ -214,32 +251,39 @@ def without_election(variables: Mapping[str, Any]) -> tuple[str, ...]:
     switches = (
         ("kube-controller-manager", read_flag("masters_controller_manager_flags")),
         ("kube-scheduler", read_flag("masters_scheduler_flags")),
-        ("kube-scheduler", field(variables, "masters_scheduler_config", "leaderElection", "leaderElect")),
+        ("kube-scheduler", get_field(variables, "masters_scheduler_config", "leaderElection", "leaderElect")),
     )
     return tuple(name for name, value in switches if _go_flags.parse_bool(value) is False)
 
 
 def _read_variables(hostvars: Mapping[str, Any], name: str) -> dict[str, Any]:
-    """Only these, because all variables of a host have a copy of its facts."""
+    """Return only the variables that the report needs, because the whole set has a copy of the host's facts."""
     variables = _ansible.raw_variables(hostvars, name)
     keys = ("status_host", "status_cluster", "status_etcd", "ansible_host", "ansible_user", *NOTED_VARIABLES)
     return {key: variables.get(key) for key in keys}
 
 
-def _registered(variables: Mapping[str, Mapping[str, Any]], name: str) -> Mapping[str, Any]:
-    """The result of a query that was made once. All hosts of the run have it."""
-    return next((one[name] for one in variables.values() if one.get(name)), {})
+def _find_registered(variables: Mapping[str, Mapping[str, Any]], name: str) -> Mapping[str, Any]:
+    """Return the result of a query that was made once. All hosts of the run have it."""
+    for host_variables in variables.values():
+        if host_variables.get(name):
+            return host_variables[name]
+    return {}
 
 
-def login(name: str, variables: Mapping[str, Any]) -> str:
-    """The destination for ssh, from the inventory. Expressions are not evaluated: the name of the host is used instead."""
-    address, user = (str(variables.get(key) or "") for key in ("ansible_host", "ansible_user"))
-    address = name if not address or "{{" in address else address
-    return address if not user or "{{" in user else f"{user}@{address}"
+def build_ssh_destination(name: str, variables: Mapping[str, Any]) -> str:
+    """Return C(USER@ADDRESS) from the inventory. Values with an expression are ignored."""
+    address = str(variables.get("ansible_host") or "")
+    if not address or "{{" in address:
+        address = name
+    user = str(variables.get("ansible_user") or "")
+    if not user or "{{" in user:
+        return address
+    return f"{user}@{address}"
 
 
-def _write(report: Mapping[str, Any], directory: str, *, sources: Sequence[str]) -> str:
-    """Write the files. Return why they were not written, or an empty text."""
+def _write_files(report: StatusReport, directory: str, *, sources: Sequence[str]) -> str:
+    """Write status.json and status.html. Return why they were not written, or an empty string."""
     if not directory:
         return ""
     directory = _snapshot_files.safe_folder(directory, sources=sources)
@@ -251,7 +295,7 @@ def _write(report: Mapping[str, Any], directory: str, *, sources: Sequence[str])
     try:
         _local.make_private_directory(directory)
         _local.write_private(str(Path(directory, "status.json")), (json.dumps(report, indent=1) + "\n").encode())
-        _local.write_private(str(Path(directory, "status.html")), _page.page(report).encode())
+        _local.write_private(str(Path(directory, "status.html")), _page.render_page(report).encode())
     except _local.LocalError as error:
         return str(error)
     return ""

@@ -176,7 +176,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 }
 
 ANSWER_SECONDS = 5.0
-EMPTY: dict[str, dict[str, Any]] = {
+EMPTY_RESULTS: dict[str, dict[str, Any]] = {
     "nodes": {"nodes": []},
     "leaders": {"leaders": {}},
     "risks": {"deprecated": [], "webhooks": [], "blocked_pods": []},
@@ -193,8 +193,8 @@ WORKLOADS = {
 ADDONS_NAMESPACE = "kube-system"
 
 
-class Cluster:
-    """Reads the state of a cluster."""
+class ClusterReader:
+    """Reads the state of a cluster. A request that fails is noted in C(unread), and gives an empty result."""
 
     def __init__(self, clients: Mapping[str, _kubernetes_client.Client]) -> None:
         self._clients = clients
@@ -202,32 +202,78 @@ class Cluster:
         self.nodes: list[dict[str, Any]] = []
         self.unread: list[str] = []
 
-    def servers(self) -> dict[str, dict[str, str]]:
-        """Version and readiness of each API server."""
+    def read_servers(self) -> dict[str, dict[str, str]]:
+        """Return the version and readiness of each API server. Later reads use the first one that is ready."""
         with ThreadPoolExecutor(max_workers=max(1, len(self._clients))) as pool:
-            answers = dict(zip(self._clients, pool.map(_version_and_readiness, self._clients.values())))
+            answers = dict(zip(self._clients, pool.map(_read_server, self._clients.values())))
         ready = [name for name, answer in answers.items() if not answer["cause"]]
         self._server = self._clients[ready[0]] if ready else None
         return answers
 
-    def read(self, what: str) -> dict[str, Any]:
+    def read(self, subject: str) -> dict[str, Any]:
         """Read one of the choices of the option C(gather). If no API server is ready, the result is empty."""
         readers: dict[str, Callable[[_kubernetes_client.Client], dict[str, Any]]] = {
-            "nodes": self._nodes,
-            "leaders": self._leaders,
-            "risks": self._risks,
-            "addons": self._addons,
+            "nodes": self._read_nodes,
+            "leaders": self._read_leaders,
+            "risks": self._read_risks,
+            "addons": self._read_addons,
         }
         if self._server is None:
-            self.unread.append(f"{what}: no API server is ready")
-            return dict(EMPTY[what])
-        return readers[what](self._server)
+            self.unread.append(f"{subject}: no API server is ready")
+            return dict(EMPTY_RESULTS[subject])
+        return readers[subject](self._server)
 
-    def _nodes(self, server: _kubernetes_client.Client) -> dict[str, Any]:
-        self.nodes = self._collection(server, _kubernetes_client.NODES.path())
+    def _read_risks(self, server: _kubernetes_client.Client) -> dict[str, Any]:
+        """Read what could break or block an upgrade."""
+        deprecated = self._read_deprecated_apis()
+        configurations = []
+        for resource in WEBHOOKS:
+            configurations.extend(self._list_objects(server, resource.path()))
+        budgets = self._list_objects(server, _kubernetes_client.BUDGETS.path())
+        pods = []
+        for namespace in _cluster_state.exhausted_namespaces(budgets):
+            pods.extend(self._list_objects(server, _kubernetes_client.PODS.path(namespace=namespace)))
+        return {
+            "deprecated": deprecated,
+            "webhooks": _cluster_state.fail_closed_webhooks(configurations),
+            "blocked_pods": _cluster_state.blocked_pods(pods, budgets),
+        }
+
+    def _read_deprecated_apis(self) -> list[dict[str, str]]:
+        entries = {}
+        # Each API server counts only the requests that it received itself.
+        for name, client in self._clients.items():
+            try:
+                metrics = client.text(_kubernetes_client.ApiPath("metrics"))
+            except _kubernetes_client.KubernetesError as error:
+                self.unread.append(f"requests for deprecated APIs on {name}: {error}")
+                continue
+            for entry in _cluster_state.deprecated_apis(metrics):
+                entries[entry["api"]] = entry
+        return [entries[api] for api in sorted(entries)]
+
+    def _read_addons(self, server: _kubernetes_client.Client) -> dict[str, Any]:
+        workloads: list[dict[str, Any]] = []
+        for kind, resource in WORKLOADS.items():
+            items = self._list_objects(server, resource.path(namespace=ADDONS_NAMESPACE))
+            # The items of a list have no kind.
+            workloads.extend({**item, "kind": kind} for item in items)
+        try:
+            records = list(_addons.records(server))
+        except _kubernetes_client.KubernetesError as error:
+            self.unread.append(f"the records of the add-ons: {error}")
+            records = []
+        addons = []
+        for workload in workloads:
+            reason = self._explain_not_ready(server, workload)
+            addons.append({"kind": workload["kind"], "name": workload["metadata"]["name"], "reason": reason})
+        return {"addon_records": records, "addons": addons}
+
+    def _read_nodes(self, server: _kubernetes_client.Client) -> dict[str, Any]:
+        self.nodes = self._list_objects(server, _kubernetes_client.NODES.path())
         return {"nodes": _node_plan.summaries(self.nodes)}
 
-    def _leaders(self, server: _kubernetes_client.Client) -> dict[str, Any]:
+    def _read_leaders(self, server: _kubernetes_client.Client) -> dict[str, Any]:
         leases = {}
         for name in _cluster_state.CONTROLLERS:
             try:
@@ -236,61 +282,15 @@ class Cluster:
                 self.unread.append(f"the leader of {name}: {error}")
         return {"leaders": _cluster_state.holders(leases)}
 
-    def _risks(self, server: _kubernetes_client.Client) -> dict[str, Any]:
-        deprecated: dict[str, dict[str, str]] = {}
-        # Each API server counts only the requests that it received itself.
-        for name, client in self._clients.items():
-            try:
-                deprecated.update(
-                    {
-                        entry["api"]: entry
-                        for entry in _cluster_state.deprecated_apis(client.text(_kubernetes_client.ApiPath("metrics")))
-                    }
-                )
-            except _kubernetes_client.KubernetesError as error:
-                self.unread.append(f"requests for deprecated APIs on {name}: {error}")
-        configurations = [configuration for kind in WEBHOOKS for configuration in self._collection(server, kind.path())]
-        budgets = self._collection(server, _kubernetes_client.BUDGETS.path())
-        pods = [
-            pod
-            for namespace in _cluster_state.exhausted_namespaces(budgets)
-            for pod in self._collection(server, _kubernetes_client.PODS.path(namespace=namespace))
-        ]
-        return {
-            "deprecated": sorted(deprecated.values(), key=lambda entry: entry["api"]),
-            "webhooks": _cluster_state.fail_closed_webhooks(configurations),
-            "blocked_pods": _cluster_state.blocked_pods(pods, budgets),
-        }
-
-    def _addons(self, server: _kubernetes_client.Client) -> dict[str, Any]:
-        # Objects of a collection have no kind.
-        found = [
-            {**thing, "kind": kind}
-            for kind, resource in WORKLOADS.items()
-            for thing in self._collection(server, resource.path(namespace=ADDONS_NAMESPACE))
-        ]
-        try:
-            records = [*_addons.records(server)]
-        except _kubernetes_client.KubernetesError as error:
-            self.unread.append(f"the records of the add-ons: {error}")
-            records = []
-        return {
-            "addon_records": records,
-            "addons": [
-                {"kind": one["kind"], "name": one["metadata"]["name"], "reason": self._unready(server, one)}
-                for one in found
-            ],
-        }
-
-    def _unready(self, server: _kubernetes_client.Client, workload: Mapping[str, Any]) -> str:
+    def _explain_not_ready(self, server: _kubernetes_client.Client, workload: Mapping[str, Any]) -> str:
         state = _readiness.readiness(workload)
         if state.ready:
             return ""
         path = _kubernetes_client.PODS.path(namespace=ADDONS_NAMESPACE)
-        pods = self._collection(server, path, query={"labelSelector": _readiness.pod_selector(workload)})
+        pods = self._list_objects(server, path, query={"labelSelector": _readiness.pod_selector(workload)})
         return "; ".join([state.reason, *_readiness.pod_problems(pods)])
 
-    def _collection(
+    def _list_objects(
         self,
         server: _kubernetes_client.Client,
         path: _kubernetes_client.ApiPath,
@@ -304,13 +304,13 @@ class Cluster:
             return []
 
 
-def _version_and_readiness(client: _kubernetes_client.Client) -> dict[str, str]:
+def _read_server(client: _kubernetes_client.Client) -> dict[str, str]:
     try:
         client.text(_kubernetes_client.READY)
-        version, cause = str(client.request("GET", _kubernetes_client.ApiPath("version"))["gitVersion"]).lstrip("v"), ""
+        response = client.request("GET", _kubernetes_client.ApiPath("version"))
     except _kubernetes_client.KubernetesError as error:
-        version, cause = "", str(error)
-    return {"version": version, "cause": cause}
+        return {"version": "", "cause": str(error)}
+    return {"version": str(response["gitVersion"]).lstrip("v"), "cause": ""}
 
 
 def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
@@ -320,23 +320,21 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
         name: _kubernetes_client.Client(url, context=context, timeout=ANSWER_SECONDS, patience=0)
         for name, url in parameters["servers"].items()
     }
-    cluster = Cluster(clients)
-    result: dict[str, Any] = {"servers": cluster.servers()}
-    for what in parameters["gather"]:
-        result.update(cluster.read(what))
+    cluster = ClusterReader(clients)
+    result: dict[str, Any] = {"servers": cluster.read_servers()}
+    for subject in parameters["gather"]:
+        result.update(cluster.read(subject))
     if parameters["etcd_endpoints"]:
         result["etcd"] = _etcd_client.state(_etcd_client.Connection.of_member(parameters["etcd_endpoints"]))
     if parameters["symptoms"]:
         ready = {name: url for name, url in parameters["servers"].items() if not result["servers"][name]["cause"]}
-        source = _reader.Source(ready, context=context)
-        answers = (
-            _observe.answers(
-                source, domain=parameters["cluster_domain"], nodes=cluster.nodes, dns_address=parameters["dns_address"]
+        reader = _reader.ApiReader(ready, context=context)
+        probe_results = {}
+        if ready:
+            probe_results = _observe.run_probes(
+                reader, domain=parameters["cluster_domain"], nodes=cluster.nodes, dns_address=parameters["dns_address"]
             )
-            if ready
-            else {}
-        )
-        result["symptoms"] = {question: dataclasses.asdict(answer) for question, answer in answers.items()}
+        result["symptoms"] = {probe: dataclasses.asdict(probe_result) for probe, probe_result in probe_results.items()}
     return {**result, "unread": cluster.unread}
 
 

@@ -11,18 +11,20 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model, _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom, field
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Look
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom, get_field
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
 
 WORKLOADS = {"DaemonSet": _reader.DAEMON_SETS, "Deployment": _reader.DEPLOYMENTS, "StatefulSet": _reader.STATEFUL_SETS}
-MOST_ADDONS = 200
+MAX_ADDONS = 200
 
 
-def addons(look: Look) -> Iterator[Symptom]:
-    """The subject of each symptom is its add-on."""
-    with look.source.connect() as client:
-        for name, text in look.first(MOST_ADDONS, _observe.records(client).items(), noun="add-ons"):
-            if not (record := _model.parse(text)):
+def probe_addons(context: ProbeContext) -> Iterator[Symptom]:
+    """Check the workloads, health conditions and Helm releases of each add-on. The subject is the add-on."""
+    with context.reader.connect() as client:
+        records = _observe.records(client)
+        for name, text in context.take_first(MAX_ADDONS, records.items(), noun="add-ons"):
+            record = _model.parse(text)
+            if not record:
                 yield Symptom(
                     name,
                     "its record is damaged",
@@ -31,43 +33,58 @@ def addons(look: Look) -> Iterator[Symptom]:
                     name=_model.PREFIX + name,
                 )
                 continue
-            workloads = (_model.Sign(one) for one in record.objects if one.kind in WORKLOADS)
-            for sign in dict.fromkeys([*workloads, *record.health]):
-                yield from _of_object(name, sign, _observe.find(client, sign.identity))
+            workloads = [_model.Sign(identity) for identity in record.objects if identity.kind in WORKLOADS]
+            for health in dict.fromkeys([*workloads, *record.health]):
+                live = _observe.find(client, health.identity)
+                yield from _check_object(name, health, live)
             for release in record.releases:
-                yield from _of_release(name, release, look)
+                yield from _check_release_status(context, name, release)
+                yield from _check_release_workloads(context, name, release)
 
 
-def _of_object(addon: str, sign: _model.Sign, live: Optional[dict[str, Any]]) -> Iterator[Symptom]:
-    if not (cause := _observe.problem(sign, live)):
+def _check_object(addon: str, health: _model.Sign, live: Optional[dict[str, Any]]) -> Iterator[Symptom]:
+    problem = _observe.problem(health, live)
+    if not problem:
         return
-    name = sign.identity
+    cause = f"{health.identity}: {problem}"
     if live is None:
-        yield Symptom(addon, f"{name}: {cause}", is_serious=True)
+        yield Symptom(addon, cause, is_serious=True)
         return
     # A workload that is being scaled or rolled out still serves.
-    serves = not sign.condition and (field(live, "status", "readyReplicas") or field(live, "status", "numberReady"))
-    namespace = live["metadata"].get("namespace", "")
-    yield Symptom(addon, f"{name}: {cause}", not serves, kind=name.kind.lower(), namespace=namespace, name=name.name)
-
-
-def _of_release(addon: str, release: str, look: Look) -> Iterator[Symptom]:
-    namespace, _slash, name = release.partition("/")
-    with look.source.connect(headers=_reader.METADATA_ONLY) as client:
-        revisions = client.collection(
-            _client.SECRETS.path(namespace=namespace), query={"labelSelector": f"owner=helm,name={name}"}
-        )
-    states = sorted(
-        (int(one["metadata"]["labels"].get("version", 0)), one["metadata"]["labels"].get("status")) for one in revisions
+    ready_pods = get_field(live, "status", "readyReplicas") or get_field(live, "status", "numberReady")
+    yield Symptom(
+        addon,
+        cause,
+        is_serious=bool(health.condition) or not ready_pods,
+        kind=health.identity.kind.lower(),
+        namespace=live["metadata"].get("namespace", ""),
+        name=health.identity.name,
     )
-    if not states or states[-1][1] != "deployed":
-        is_serious = all(state != "deployed" for _number, state in states)
-        yield Symptom(addon, f"the release {release} is {states[-1][1] if states else 'not installed'}", is_serious)
-    with look.source.connect() as client:
+
+
+def _check_release_status(context: ProbeContext, addon: str, release: str) -> Iterator[Symptom]:
+    """Check that the latest revision is deployed. Helm stores each revision in a Secret."""
+    namespace, _slash, name = release.partition("/")
+    query = {"labelSelector": f"owner=helm,name={name}"}
+    with context.reader.connect(headers=_reader.METADATA_ONLY) as client:
+        secrets = client.collection(_client.SECRETS.path(namespace=namespace), query=query)
+    revisions = []
+    for secret in secrets:
+        labels = secret["metadata"]["labels"]
+        revisions.append((int(labels.get("version", 0)), labels.get("status")))
+    statuses = [status for _number, status in sorted(revisions)]
+    latest = statuses[-1] if statuses else "not installed"
+    if latest != "deployed":
+        yield Symptom(addon, f"the release {release} is {latest}", is_serious="deployed" not in statuses)
+
+
+def _check_release_workloads(context: ProbeContext, addon: str, release: str) -> Iterator[Symptom]:
+    namespace, _slash, name = release.partition("/")
+    query = {"labelSelector": "app.kubernetes.io/managed-by=Helm"}
+    with context.reader.connect() as client:
         for kind, listing in WORKLOADS.items():
-            for one in client.collection(
-                listing.path(namespace=namespace), query={"labelSelector": "app.kubernetes.io/managed-by=Helm"}
-            ):
-                if field(one, "metadata", "annotations", "meta.helm.sh/release-name") == name:
-                    live = {**one, "apiVersion": "apps/v1", "kind": kind}
-                    yield from _of_object(addon, _model.Sign(_manifests_plan.identity(live)), live)
+            for workload in client.collection(listing.path(namespace=namespace), query=query):
+                if get_field(workload, "metadata", "annotations", "meta.helm.sh/release-name") == name:
+                    live = {**workload, "apiVersion": "apps/v1", "kind": kind}
+                    health = _model.Sign(_manifests_plan.identity(live))
+                    yield from _check_object(addon, health, live)

@@ -11,11 +11,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
     CLOUD_CONTROLLER,
     Symptom,
-    about,
-    field,
-    seconds_of,
+    attach_object,
+    get_field,
+    parse_timestamp,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, Look
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
 
 LEASES = Listing(
     "/apis/coordination.k8s.io/v1", "leases", fields=f"metadata.namespace={_cluster_state.LEASE_NAMESPACE}"
@@ -27,38 +27,36 @@ ELECTION_SECONDS = 10
 START_SECONDS = 60
 
 
-def leaders(look: Look) -> Iterator[Symptom]:
-    """Leases that nobody renews. Those of other software are left out, because they stay when it is removed."""
-    leases = {lease["metadata"]["name"]: lease for lease in look.objects(LEASES)}
+def probe_leaders(context: ProbeContext) -> Iterator[Symptom]:
+    """Find leader Leases that nobody renews. Those of other software are left out: they stay when it is removed."""
+    leases = {lease["metadata"]["name"]: lease for lease in context.list_objects(LEASES)}
     holders = _cluster_state.holders(leases)
     for name in (*_cluster_state.CONTROLLERS, CLOUD_CONTROLLER):
-        if name not in leases:
-            if name != CLOUD_CONTROLLER and not look.limits:
+        lease = leases.get(name)
+        if lease is None:
+            if name != CLOUD_CONTROLLER and not context.limits:
                 yield Symptom(name, "its Lease does not exist", is_serious=True)
             continue
-        renewed = seconds_of(field(leases[name], "spec", "renewTime"))
-        if look.now - renewed > (field(leases[name], "spec", "leaseDurationSeconds") or 0) + ELECTION_SECONDS:
-            cause = (
-                f"{holders[name]} does not renew the Lease, and no other takes it"
-                if name in holders
-                else "nobody takes its Lease"
-            )
-            yield about(
-                Symptom(name, cause, is_serious=True, node=holders.get(name, ""), since=renewed), "lease", leases[name]
-            )
+        renewed_at = parse_timestamp(get_field(lease, "spec", "renewTime"))
+        duration = get_field(lease, "spec", "leaseDurationSeconds") or 0
+        if context.now - renewed_at <= duration + ELECTION_SECONDS:
+            continue
+        cause = "nobody takes its Lease"
+        if name in holders:
+            cause = f"{holders[name]} does not renew the Lease, and no other takes it"
+        symptom = Symptom(name, cause, is_serious=True, node=holders.get(name, ""), since=renewed_at)
+        yield attach_object(symptom, "lease", lease)
 
 
-def aggregated_apis(look: Look) -> Iterator[Symptom]:
-    """APIServices that the API servers cannot reach. One whose pods may still be starting is not serious."""
-    for one in look.objects(API_SERVICES):
-        available = _readiness.condition(one, "Available")
-        if field(one, "spec", "service") and available.get("status") == "False":
-            since = seconds_of(available.get("lastTransitionTime"))
-            is_serious = look.now - since > START_SECONDS or available.get("reason") in (
-                "ServiceNotFound",
-                "ServicePortError",
-            )
-            symptom = Symptom(
-                one["metadata"]["name"], _readiness.explanation(available, absent=""), is_serious, since=since
-            )
-            yield about(symptom, "apiservice", one)
+def probe_aggregated_apis(context: ProbeContext) -> Iterator[Symptom]:
+    """Find APIServices that the API servers cannot reach. One whose pods may still be starting is not serious."""
+    for api_service in context.list_objects(API_SERVICES):
+        available = _readiness.condition(api_service, "Available")
+        if not get_field(api_service, "spec", "service") or available.get("status") != "False":
+            continue
+        since = parse_timestamp(available.get("lastTransitionTime"))
+        is_misconfigured = available.get("reason") in ("ServiceNotFound", "ServicePortError")
+        is_serious = is_misconfigured or context.now - since > START_SECONDS
+        cause = _readiness.explanation(available, absent="")
+        symptom = Symptom(api_service["metadata"]["name"], cause, is_serious, since=since)
+        yield attach_object(symptom, "apiservice", api_service)

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the signs of trouble that a master finds in the API, for the playbook status.
+"""Private to quorate.kubernetes: the problems that a master finds in the API, for the playbook status.
 
-Objects stay on the master. Only what is wrong travels to the control node, which words the findings.
+A B(probe) checks one subject, such as webhooks, and returns a B(symptom) for each problem. The objects stay on the
+master. Only the symptoms travel to the control node, which turns them into findings.
 """
 
 from __future__ import annotations
@@ -13,11 +14,21 @@ import datetime
 from collections.abc import Mapping
 from typing import Any
 
-Thing = Mapping[str, Any]
+KubernetesObject = Mapping[str, Any]
 
-CONDITIONS, TAINTS, LEADERS, AGGREGATED_APIS = "conditions", "taints", "leaders", "aggregated_apis"
-WEBHOOKS, POD_CREATION, CONTROLLERS, SCHEDULING = "webhooks", "pod_creation", "controllers", "scheduling"
-SANDBOXES, TERMINATING, DNS, ADDONS = "sandboxes", "terminating", "dns", "addons"
+# The names of the probes.
+CONDITIONS = "conditions"
+TAINTS = "taints"
+LEADERS = "leaders"
+AGGREGATED_APIS = "aggregated_apis"
+WEBHOOKS = "webhooks"
+POD_CREATION = "pod_creation"
+CONTROLLERS = "controllers"
+SCHEDULING = "scheduling"
+SANDBOXES = "sandboxes"
+TERMINATING = "terminating"
+DNS = "dns"
+ADDONS = "addons"
 QUESTIONS = (
     CONDITIONS,
     TAINTS,
@@ -73,8 +84,8 @@ class Symptom:
 
 
 @dataclasses.dataclass(frozen=True)
-class Answer:
-    """The answer to one question.
+class ProbeResult:
+    """What one probe has found.
 
     Attributes:
         symptoms: what is wrong.
@@ -87,33 +98,41 @@ class Answer:
     limits: tuple[str, ...] = ()
 
 
-def seconds_of(time: Any) -> float:
-    """A time of the API in seconds since the epoch; 0 if there is none."""
+def parse_timestamp(timestamp: Any) -> float:
+    """Convert a timestamp of the API to seconds since the epoch. Return 0 if there is none."""
+    whole_seconds = str(timestamp)[:19]
     try:
-        return (
-            datetime.datetime.strptime(str(time)[:19], "%Y-%m-%dT%H:%M:%S")
-            .replace(tzinfo=datetime.timezone.utc)
-            .timestamp()
-        )
+        parsed = datetime.datetime.strptime(whole_seconds, "%Y-%m-%dT%H:%M:%S")
     except ValueError:
         return 0.0
+    return parsed.replace(tzinfo=datetime.timezone.utc).timestamp()
 
 
-def field(thing: Thing, *keys: str) -> Any:
-    """A nested field of an object; None if it is missing."""
-    value: Any = thing
+def get_creation_time(obj: KubernetesObject) -> float:
+    return parse_timestamp(obj["metadata"].get("creationTimestamp"))
+
+
+def is_terminating(obj: KubernetesObject) -> bool:
+    return bool(obj["metadata"].get("deletionTimestamp"))
+
+
+def get_field(obj: KubernetesObject, *keys: str) -> Any:
+    """Return a nested field of an object, or None if it is missing."""
+    value: Any = obj
     for key in keys:
         value = value.get(key) if isinstance(value, Mapping) else None
     return value
 
 
-def called(thing: Thing) -> str:
-    """The name of an object, after its namespace if it has one."""
-    return "/".join(filter(None, (thing["metadata"].get("namespace"), thing["metadata"]["name"])))
+def format_name(obj: KubernetesObject) -> str:
+    """Return C(NAMESPACE/NAME), or only the name if the object has no namespace."""
+    namespace = obj["metadata"].get("namespace")
+    name = obj["metadata"]["name"]
+    return f"{namespace}/{name}" if namespace else name
 
 
-def about(symptom: Symptom, kind: str, thing: Thing) -> Symptom:
-    """The symptom with the object that shows more."""
+def attach_object(symptom: Symptom, kind: str, obj: KubernetesObject) -> Symptom:
+    """Return the symptom with a reference to the object that the user should inspect."""
     return dataclasses.replace(
-        symptom, kind=kind, namespace=thing["metadata"].get("namespace", ""), name=thing["metadata"]["name"]
+        symptom, kind=kind, namespace=obj["metadata"].get("namespace", ""), name=obj["metadata"]["name"]
     )

@@ -10,12 +10,12 @@ from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    KubernetesObject,
     Symptom,
-    Thing,
-    field,
-    seconds_of,
+    get_field,
+    parse_timestamp,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Look
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
 
 CONDITION_TAINTS = {
     "node.kubernetes.io/disk-pressure": "DiskPressure",
@@ -37,35 +37,42 @@ GOOD_IF_TRUE = re.compile(r"(?<!Not)(Ready|Healthy|Available|Reachable|Running|S
 """Other conditions name a problem, as those of node-problem-detector do."""
 
 
-def _ready(look: Look) -> Iterator[Thing]:
-    """The conditions of other nodes are out of date."""
-    return (node for node in look.nodes if _readiness.condition(node, "Ready").get("status") == "True")
+def _list_ready_nodes(context: ProbeContext) -> Iterator[KubernetesObject]:
+    """Return the nodes that are Ready. The conditions of the others are out of date."""
+    return (node for node in context.nodes if _readiness.condition(node, "Ready").get("status") == "True")
 
 
-def conditions(look: Look) -> Iterator[Symptom]:
-    """Conditions that report a problem, also those of other software."""
-    for node in _ready(look):
-        for one in node["status"]["conditions"]:
-            kind = one.get("type", "")
-            if one.get("status") == ("False" if GOOD_IF_TRUE.search(kind) else "True"):
+def probe_conditions(context: ProbeContext) -> Iterator[Symptom]:
+    """Find node conditions that report a problem, also those of other software."""
+    for node in _list_ready_nodes(context):
+        for condition in node["status"]["conditions"]:
+            name = condition.get("type", "")
+            bad_status = "False" if GOOD_IF_TRUE.search(name) else "True"
+            if condition.get("status") == bad_status:
                 yield Symptom(
-                    kind if one["status"] == "True" else f"{kind}=False",
-                    _readiness.explanation(one, absent=""),
-                    is_serious=kind in CONDITION_TAINTS.values(),
+                    subject=name if bad_status == "True" else f"{name}=False",
+                    cause=_readiness.explanation(condition, absent=""),
+                    is_serious=name in CONDITION_TAINTS.values(),
                     node=node["metadata"]["name"],
-                    since=seconds_of(one.get("lastTransitionTime")),
+                    since=parse_timestamp(condition.get("lastTransitionTime")),
                 )
 
 
-def taints(look: Look) -> Iterator[Symptom]:
-    """Taints of Kubernetes that have outlasted their reason."""
-    for node in _ready(look):
-        for taint in field(node, "spec", "taints") or []:
+def probe_taints(context: ProbeContext) -> Iterator[Symptom]:
+    """Find taints of Kubernetes that stay on a node although their reason is gone."""
+    for node in _list_ready_nodes(context):
+        for taint in get_field(node, "spec", "taints") or []:
             key = taint["key"]
-            if key not in CONDITION_TAINTS and key not in OUTAGE_TAINTS:
+            if key in OUTAGE_TAINTS:
+                condition = _readiness.condition(node, "Ready")
+                cause = "the node is Ready"
+            elif key in CONDITION_TAINTS:
+                condition = _readiness.condition(node, CONDITION_TAINTS[key])
+                if condition.get("status") == "True":
+                    continue
+                cause = f"{CONDITION_TAINTS[key]} is over"
+            else:
                 continue
-            reason = _readiness.condition(node, CONDITION_TAINTS.get(key, "Ready"))
-            since = max(seconds_of(reason.get("lastTransitionTime")), seconds_of(taint.get("timeAdded")))
-            if (key in OUTAGE_TAINTS or reason.get("status") != "True") and look.now - since > SETTLE_SECONDS:
-                cause = "the node is Ready" if key in OUTAGE_TAINTS else f"{CONDITION_TAINTS[key]} is over"
+            since = max(parse_timestamp(condition.get("lastTransitionTime")), parse_timestamp(taint.get("timeAdded")))
+            if context.now - since > SETTLE_SECONDS:
                 yield Symptom(key, cause, node=node["metadata"]["name"], since=since)

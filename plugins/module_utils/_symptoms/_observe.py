@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: asks a cluster all questions at once, and changes nothing."""
+"""Private to quorate.kubernetes: runs all probes of a cluster in parallel. They change nothing."""
 
 from __future__ import annotations
 
@@ -23,82 +23,101 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
     _webhooks,
     _workloads,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Answer, Symptom, Thing
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Look, Source
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    KubernetesObject,
+    ProbeResult,
+    Symptom,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ApiReader, ProbeContext
 
 PAUSE_SECONDS = 4.0
-"""Before a second look. A leader renews its Lease every 2 s."""
-LONGEST_FIRST_LOOK = 20.0
-"""What has failed for so long needs no second look."""
-MOST_SYMPTOMS = 5000
-LONGEST_CAUSE = 500
+"""The pause before a probe is repeated. A leader renews its Lease every 2 s."""
+MAX_FIRST_ATTEMPT_SECONDS = 20.0
+"""A probe that has failed for so long is not repeated."""
+MAX_SYMPTOMS = 5000
+MAX_CAUSE_LENGTH = 500
 
 
 @dataclasses.dataclass(frozen=True)
-class Question:
-    """How symptoms are found. If they may be over in a moment, C(identity) tells which ones a second look has found again."""
+class Probe:
+    """A search for one kind of problem.
 
-    ask: Callable[[Look], Iterable[Symptom]]
-    identity: Optional[Callable[[Symptom], Hashable]] = None
+    Attributes:
+        run: yields the symptoms.
+        identify: returns a key for a symptom. Set it if symptoms may be transient. The probe is then repeated,
+            and a symptom counts only if its key appears both times.
+    """
+
+    run: Callable[[ProbeContext], Iterable[Symptom]]
+    identify: Optional[Callable[[Symptom], Hashable]] = None
 
 
-def _subject(symptom: Symptom) -> str:
+def _get_subject(symptom: Symptom) -> str:
     return symptom.subject
 
 
-QUESTIONS = {
-    _model.CONDITIONS: Question(_nodes.conditions),
-    _model.TAINTS: Question(_nodes.taints),
+PROBES = {
+    _model.CONDITIONS: Probe(_nodes.probe_conditions),
+    _model.TAINTS: Probe(_nodes.probe_taints),
     # A Lease that was renewed in between only looks old, because its leader has a wrong clock.
-    _model.LEADERS: Question(_control_plane.leaders, lambda one: (one.subject, one.since)),
-    _model.AGGREGATED_APIS: Question(_control_plane.aggregated_apis, _subject),
-    _model.WEBHOOKS: Question(_webhooks.webhooks, _subject),
-    _model.POD_CREATION: Question(_pod_creation.pod_creation, _subject),
-    _model.CONTROLLERS: Question(_workloads.controllers),
-    _model.SCHEDULING: Question(_workloads.scheduling),
-    _model.SANDBOXES: Question(_workloads.sandboxes),
-    _model.TERMINATING: Question(_terminating.terminating),
-    _model.DNS: Question(_cluster_dns.dns, _subject),
-    _model.ADDONS: Question(_addons.addons, _subject),
+    _model.LEADERS: Probe(_control_plane.probe_leaders, lambda symptom: (symptom.subject, symptom.since)),
+    _model.AGGREGATED_APIS: Probe(_control_plane.probe_aggregated_apis, _get_subject),
+    _model.WEBHOOKS: Probe(_webhooks.probe_webhooks, _get_subject),
+    _model.POD_CREATION: Probe(_pod_creation.probe_pod_creation, _get_subject),
+    _model.CONTROLLERS: Probe(_workloads.probe_controllers),
+    _model.SCHEDULING: Probe(_workloads.probe_scheduling),
+    _model.SANDBOXES: Probe(_workloads.probe_sandboxes),
+    _model.TERMINATING: Probe(_terminating.probe_terminating),
+    _model.DNS: Probe(_cluster_dns.probe_dns, _get_subject),
+    _model.ADDONS: Probe(_addons.probe_addons, _get_subject),
 }
 
 
-def answers(source: Source, *, domain: str, nodes: Sequence[Thing], dns_address: str = "") -> dict[str, Answer]:
-    """The answer to each question."""
-    with ThreadPoolExecutor(len(QUESTIONS)) as pool:
-        return dict(
-            zip(
-                QUESTIONS,
-                pool.map(
-                    lambda one: answer(one, Look(source, time.time(), domain, nodes, dns_address=dns_address)),
-                    QUESTIONS.values(),
-                ),
-            )
-        )
+def run_probes(
+    reader: ApiReader, *, domain: str, nodes: Sequence[KubernetesObject], dns_address: str = ""
+) -> dict[str, ProbeResult]:
+    """Return the result of each probe, by its name."""
+
+    def run(probe: Probe) -> ProbeResult:
+        context = ProbeContext(reader, time.time(), domain, nodes, dns_address=dns_address)
+        return run_probe(probe, context)
+
+    with ThreadPoolExecutor(len(PROBES)) as pool:
+        results = pool.map(run, PROBES.values())
+        return dict(zip(PROBES, results))
 
 
-def answer(question: Question, look: Look) -> Answer:
-    """The symptoms that last."""
-    began = time.monotonic()
-    first = _once(question, look)
-    if not (first.failure or (first.symptoms and question.identity)) or time.monotonic() - began > LONGEST_FIRST_LOOK:
+def run_probe(probe: Probe, context: ProbeContext) -> ProbeResult:
+    """Run a probe. Repeat it once if it has failed, or if its symptoms may be transient."""
+    started = time.monotonic()
+    first = _run_once(probe, context)
+    may_be_transient = bool(first.symptoms) and probe.identify is not None
+    if not first.failure and not may_be_transient:
         return first
+    if time.monotonic() - started > MAX_FIRST_ATTEMPT_SECONDS:
+        return first
+
     time.sleep(PAUSE_SECONDS)
-    second = _once(question, dataclasses.replace(look, now=look.now + time.monotonic() - began, fresh=True, limits=[]))
-    if first.failure or not question.identity:
+    elapsed = time.monotonic() - started
+    second = _run_once(probe, dataclasses.replace(context, now=context.now + elapsed, fresh=True, limits=[]))
+    if first.failure or probe.identify is None:
         return second
-    seen = set(map(question.identity, first.symptoms))
-    return dataclasses.replace(second, symptoms=tuple(one for one in second.symptoms if question.identity(one) in seen))
+    first_keys = {probe.identify(symptom) for symptom in first.symptoms}
+    persistent = tuple(symptom for symptom in second.symptoms if probe.identify(symptom) in first_keys)
+    return dataclasses.replace(second, symptoms=persistent)
 
 
-def _once(question: Question, look: Look) -> Answer:
-    found: list[Symptom] = []
+def _run_once(probe: Probe, context: ProbeContext) -> ProbeResult:
+    symptoms = []
     failure = ""
     try:
         # What is found before a failure stays in the list.
-        found.extend(dataclasses.replace(one, cause=one.cause[:LONGEST_CAUSE]) for one in question.ask(look))
+        for symptom in probe.run(context):
+            cause = symptom.cause[:MAX_CAUSE_LENGTH]
+            symptoms.append(dataclasses.replace(symptom, cause=cause))
     # The API accepts some values that no client can use, such as a URL with the port 99999.
     except (_client.KubernetesError, ValueError) as error:
         failure = str(error)
-    found = look.first(MOST_SYMPTOMS, sorted(found, key=lambda one: not one.is_serious), noun="problems")
-    return Answer(tuple(found), failure, tuple(dict.fromkeys(look.limits)))
+    symptoms.sort(key=lambda symptom: not symptom.is_serious)
+    symptoms = context.take_first(MAX_SYMPTOMS, symptoms, noun="problems")
+    return ProbeResult(tuple(symptoms), failure, limits=tuple(dict.fromkeys(context.limits)))

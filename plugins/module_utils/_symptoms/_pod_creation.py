@@ -12,12 +12,16 @@ from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model, _reader, _webhooks
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom, Thing, field
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Look
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    KubernetesObject,
+    Symptom,
+    get_field,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
 
 ADMISSION_SECONDS = 40.0
 """An API server gives up after 34 s, and then names the webhook that it has waited for."""
-MOST_SAMPLES = 5
+MAX_SAMPLES = 5
 
 RESOURCES = {"cpu": "100m", "memory": "64Mi"}
 POD = {
@@ -49,75 +53,100 @@ POLICY = re.compile(r"(Validating|Mutating)AdmissionPolicy '([^']+)'")
 PATH_OF_URL = re.compile(r'(https://[^/"\s]+)/[^"\s]*')
 
 
-def pod_creation(look: Look) -> Iterator[Symptom]:
-    """The API servers that refuse pods. The subject is their master."""
-    servers = list(look.source.servers)
+def probe_pod_creation(context: ProbeContext) -> Iterator[Symptom]:
+    """Find the API servers that refuse pods. The subject of a symptom is their master."""
+    servers = list(context.reader.servers)
     with ThreadPoolExecutor(len(servers)) as pool:
-        refusals = dict(
-            zip(servers, pool.map(lambda server: _refusal(look, server, POD, namespace="default"), servers))
-        )
-    denying = [server for server, refusal in refusals.items() if DENIAL.search(refusal)]
-    denies_all = _denies_applications(look, denying[0]) if denying else None
+        results = pool.map(lambda server: _try_create_pod(context, server, POD, namespace="default"), servers)
+        refusals = {server: refusal for server, refusal in zip(servers, results) if refusal}
+    denied_by_policy = [server for server, refusal in refusals.items() if DENIAL.search(refusal)]
+    denies_applications = _denies_applications(context, denied_by_policy[0]) if denied_by_policy else None
     for server, refusal in refusals.items():
-        if refusal and (server not in denying or denies_all is not False):
-            kind, name = _refuser(look, refusal)
-            yield Symptom(server, refusal, is_serious=server not in denying or bool(denies_all), kind=kind, name=name)
+        is_serious = True
+        if server in denied_by_policy:
+            if denies_applications is False:
+                continue
+            is_serious = denies_applications is True
+        kind, name = _find_refusing_object(context, refusal)
+        yield Symptom(server, refusal, is_serious=is_serious, kind=kind, name=name)
 
 
-def _refusal(look: Look, server: str, template: Thing, *, namespace: str) -> str:
-    """Why an API server would not create a pod; empty if it would, or if only a quota or LimitRange of the namespace forbids it."""
-    metadata = {key: field(template, "metadata", key) for key in ("labels", "annotations")}
-    pod = {
-        "apiVersion": "v1",
-        "kind": "Pod",
-        "metadata": {**metadata, "generateName": f"{_model.DRY_RUN_NAME}-"},
-        "spec": template["spec"],
+def _try_create_pod(context: ProbeContext, server: str, template: KubernetesObject, *, namespace: str) -> str:
+    """Create a pod in a dry run, and return why it is refused.
+
+    The result is empty if the pod is admitted, or if only a quota or LimitRange of the namespace forbids it.
+    """
+    metadata = {
+        "labels": get_field(template, "metadata", "labels"),
+        "annotations": get_field(template, "metadata", "annotations"),
+        "generateName": f"{_model.DRY_RUN_NAME}-",
     }
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": template["spec"]}
+    headers = {"Impersonate-User": _model.DRY_RUN_USER}
     try:
-        with look.source.connect(
-            server, headers={"Impersonate-User": _model.DRY_RUN_USER}, timeout=ADMISSION_SECONDS
-        ) as client:
+        with context.reader.connect(server, headers=headers, timeout=ADMISSION_SECONDS) as client:
             client.request("POST", _client.PODS.path(namespace=namespace), query={"dryRun": "All"}, body=pod)
     except _client.KubernetesError as error:
         # Admission has not seen these requests.
         if error.status in (0, 401, 429) or "cannot impersonate" in str(error):
             raise
-        refusal = re.sub(rf'pods "{_model.DRY_RUN_NAME}-\w*"', "the pod", str(error).partition(" failed: ")[2])
-        refusal = re.sub(r"^Internal error occurred: |^the pod is forbidden: | \(HTTP \d+\)$", "", refusal)
-        return "" if LIMIT_OF_NAMESPACE.search(str(error)) else PATH_OF_URL.sub(r"\1", refusal)
+        if not LIMIT_OF_NAMESPACE.search(str(error)):
+            return _shorten_refusal(str(error))
     return ""
 
 
-def _denies_applications(look: Look, server: str) -> Optional[bool]:
+def _shorten_refusal(message: str) -> str:
+    """Remove boilerplate, the random name of the pod, and the paths of URLs, which may be secret."""
+    refusal = message.partition(" failed: ")[2]
+    refusal = re.sub(rf'pods "{_model.DRY_RUN_NAME}-\w*"', "the pod", refusal)
+    refusal = re.sub(r"^Internal error occurred: |^the pod is forbidden: | \(HTTP \d+\)$", "", refusal)
+    return PATH_OF_URL.sub(r"\1", refusal)
+
+
+def _denies_applications(context: ProbeContext, server: str) -> Optional[bool]:
     """Whether policies deny the pods of the cluster's own Deployments too. None if that is uncertain.
 
     A policy may be meant to deny the pod of the dry run, for its image, its labels or its namespace.
     """
-    deployments = [
-        one
-        for one in look.objects(_reader.DEPLOYMENTS)
-        if field(one, "spec", "replicas") and not one["metadata"].get("deletionTimestamp")
-    ]
-    # The newest are the most likely to meet today's policies.
-    deployments.sort(key=lambda one: str(one["metadata"]["creationTimestamp"]))
-    samples = {one["metadata"]["namespace"]: one["spec"]["template"] for one in deployments}
+    templates = _sample_pod_templates(context)
     # Most policies exempt these namespaces, so it says nothing if their pods are admitted.
-    exempt = {"kube-system", *(backend.namespace for backend, _symptom in _webhooks.configured(look))}
-    ordinary = [name for name in samples if name not in exempt]
-    namespaces = (ordinary or list(samples))[-MOST_SAMPLES:]
-    denied = sum(bool(DENIAL.search(_refusal(look, server, samples[name], namespace=name))) for name in namespaces)
-    if namespaces and denied == len(namespaces):
+    exempt = {backend.namespace for backend, _symptom in _webhooks.list_webhooks(context)}
+    exempt.add("kube-system")
+    ordinary = [namespace for namespace in templates if namespace not in exempt]
+    candidates = ordinary or list(templates)
+    namespaces = candidates[-MAX_SAMPLES:]
+    denials = 0
+    for namespace in namespaces:
+        refusal = _try_create_pod(context, server, templates[namespace], namespace=namespace)
+        if DENIAL.search(refusal):
+            denials += 1
+    if namespaces and denials == len(namespaces):
         return True
-    return False if ordinary and 2 * denied <= len(namespaces) else None
+    if ordinary and denials <= len(namespaces) / 2:
+        return False
+    return None
 
 
-def _refuser(look: Look, refusal: str) -> tuple[str, str]:
-    """Kind and name of the object that a refusal comes from; empty if it names none."""
-    if policy := POLICY.search(refusal):
-        return f"{policy[1].lower()}admissionpolicy", policy[2]
-    if webhook := WEBHOOK.search(refusal):
+def _sample_pod_templates(context: ProbeContext) -> dict[str, KubernetesObject]:
+    """Return the pod template of each namespace's newest Deployment, which most likely meets today's policies."""
+    deployments = [
+        deployment
+        for deployment in context.list_objects(_reader.DEPLOYMENTS)
+        if get_field(deployment, "spec", "replicas") and not _model.is_terminating(deployment)
+    ]
+    deployments.sort(key=lambda deployment: str(deployment["metadata"]["creationTimestamp"]))
+    return {deployment["metadata"]["namespace"]: deployment["spec"]["template"] for deployment in deployments}
+
+
+def _find_refusing_object(context: ProbeContext, refusal: str) -> tuple[str, str]:
+    """Return the kind and name of the policy or webhook configuration behind a refusal. Empty if it names none."""
+    policy_match = POLICY.search(refusal)
+    if policy_match:
+        return f"{policy_match[1].lower()}admissionpolicy", policy_match[2]
+    webhook_match = WEBHOOK.search(refusal)
+    if webhook_match:
         for kind, listing in _webhooks.CONFIGURATIONS.items():
-            for configuration in look.objects(listing):
-                if any(one["name"] == webhook[1] for one in configuration.get("webhooks") or []):
+            for configuration in context.list_objects(listing):
+                if any(webhook["name"] == webhook_match[1] for webhook in configuration.get("webhooks") or []):
                     return kind, configuration["metadata"]["name"]
     return "", ""

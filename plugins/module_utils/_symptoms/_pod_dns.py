@@ -23,54 +23,59 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Dns, Lookup
 
-MOST_SERVERS = 3
+MAX_SERVERS = 3
 """A resolver ignores further ones."""
-MOST_PODS = 3
+MAX_PODS = 3
 RETRY_SECONDS = 1.0
 
 
 def observe(*, expected: str) -> Dns | None:
-    """The section C(dns) of an observation; None if kubelet does not run. C(expected) is the address of the Service kubernetes."""
+    """Return the section C(dns) of an observation, or None if kubelet does not run.
+
+    C(expected) is the address of the Service kubernetes.
+    """
     # Not at the top, because a run without changes does not get here.
     import concurrent.futures
 
     pid = _units.unit_states(["kubelet.service"])["kubelet.service"].pid
-    command_line = _read(f"/proc/{pid}/cmdline")
+    command_line = _read_text(f"/proc/{pid}/cmdline")
     if "--config" not in command_line:
         return None
     servers, domain = read_settings(command_line.split("\0"))
     name = f"kubernetes.default.svc.{domain}".rstrip(".")
-    ask = functools.partial(look_up, servers, name=name, expected=expected)
-    namespaces = itertools.islice(filter(_is_of_pod, _pods.namespace_paths()), MOST_PODS)
-    with concurrent.futures.ThreadPoolExecutor(MOST_PODS) as threads:
-        lookups = [threads.submit(_network.inside, namespace, ask) for namespace in namespaces]
-        of_host = ask()
+    resolve = functools.partial(look_up, servers, name=name, expected=expected)
+    namespaces = itertools.islice(filter(_is_pod_namespace, _pods.namespace_paths()), MAX_PODS)
+    with concurrent.futures.ThreadPoolExecutor(MAX_PODS) as threads:
+        futures = [threads.submit(_network.inside, namespace, resolve) for namespace in namespaces]
+        host_lookup = resolve()
     # A pod may end at any time.
-    of_pods = [lookup.result() for lookup in lookups if not isinstance(lookup.exception(), OSError)]
+    pod_lookups = [future.result() for future in futures if not isinstance(future.exception(), OSError)]
+    best_pod_lookup = min(pod_lookups, key=lambda lookup: (bool(lookup["udp"]), bool(lookup["tcp"])), default=None)
+    host_has_route = host_lookup["udp"] != os.strerror(errno.ENETUNREACH)
     return {
         "servers": servers,
         "name": name,
-        "host": None if of_host["udp"] == os.strerror(errno.ENETUNREACH) else of_host,
-        "pods": min(of_pods, key=lambda lookup: (bool(lookup["udp"]), bool(lookup["tcp"]))) if of_pods else None,
+        "host": host_lookup if host_has_route else None,
+        "pods": best_pod_lookup,
     }
 
 
 def read_settings(arguments: Sequence[str]) -> tuple[list[str], str]:
-    """The DNS servers and the domain that a kubelet with these arguments gives its pods."""
+    """Return the DNS servers and the domain that a kubelet with these arguments gives its pods."""
     flags = dict(re.findall(r"(?m)^--([\w-]+)[=\n](?!--)(.*)", "\n".join(arguments)))
     paths = [flags.get("config", "")]
     if flags.get("config-dir"):
         paths += sorted(glob.glob(f"{glob.escape(flags['config-dir'])}/**/*.conf", recursive=True))
     settings: dict[str, str] = {}
     for path in paths:
-        settings.update(_settings_file.of_yaml(_read(path)))
+        settings.update(_settings_file.of_yaml(_read_text(path)))
     servers = flags.get("cluster-dns", settings.get("clusterDNS", ""))
     domain = flags.get("cluster-domain", settings.get("clusterDomain", ""))
-    return [server for server in servers.split(",") if server][:MOST_SERVERS], domain
+    return [server for server in servers.split(",") if server][:MAX_SERVERS], domain
 
 
 def look_up(servers: Sequence[str], *, name: str, expected: str) -> Lookup:
-    """Like a resolver, take the first server that answers, and try twice."""
+    """Resolve a name, and return the problem for UDP and TCP. Like a resolver, take the first server that answers."""
     result: Lookup = {"udp": "no server", "tcp": ""}
     for server in servers:
         query = functools.partial(_dns.Query, server, _dns.PORT, name, expected=expected, record=_dns.A)
@@ -83,21 +88,26 @@ def look_up(servers: Sequence[str], *, name: str, expected: str) -> Lookup:
 
 
 def _ask_twice(query: _dns.Query) -> str:
+    """Return the problem of a query that fails twice. Empty if it succeeds."""
     if not _dns.problem(query):
         return ""
     time.sleep(RETRY_SECONDS)
     return _dns.problem(query)
 
 
-def _is_of_pod(namespace: str) -> bool:
-    """Runtimes name the namespace of a pod by a random ID. Users and other software have theirs in the same directory."""
+def _is_pod_namespace(namespace: str) -> bool:
+    """Runtimes name the namespace of a pod by a random ID.
+
+    Users and other software have theirs in the same directory.
+    """
     if not re.fullmatch(r"(cni-)?[0-9a-f-]{12,}", os.path.basename(namespace)):
         return False
     try:
-        return any(not address.ip.is_loopback for _interface, address in _network.inside(namespace, _network.addresses))
+        addresses = _network.inside(namespace, _network.addresses)
+        return any(not address.ip.is_loopback for _interface, address in addresses)
     except (OSError, ImportError):
         return False
 
 
-def _read(path: str) -> str:
+def _read_text(path: str) -> str:
     return (_files.read_file(path) or b"").decode("utf-8", "replace")

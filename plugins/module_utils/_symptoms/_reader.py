@@ -15,12 +15,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional, TypeVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Thing, field
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import KubernetesObject, get_field
 
 ANSWER_SECONDS = 15.0
 TOTAL_SECONDS = 90.0
 """After this time no further list is read."""
-MOST_PAGES = 5
+MAX_PAGES = 5
 METADATA_ONLY = {"Accept": "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}
 
 Entry = TypeVar("Entry")
@@ -28,7 +28,7 @@ Entry = TypeVar("Entry")
 
 @dataclasses.dataclass(frozen=True)
 class Listing:
-    """A list of objects of all namespaces.
+    """A request for the objects of one resource in all namespaces.
 
     Attributes:
         prefix: path of the group and version.
@@ -54,11 +54,11 @@ SERVICES = Listing("/api/v1", "services")
 DEPLOYMENTS = Listing("/apis/apps/v1", "deployments", page=500)
 STATEFUL_SETS = Listing("/apis/apps/v1", "statefulsets", page=500)
 DAEMON_SETS = Listing("/apis/apps/v1", "daemonsets", page=500)
-DEFINITIONS = Listing("/apis/apiextensions.k8s.io/v1", "customresourcedefinitions", page=100)
+CRDS = Listing("/apis/apiextensions.k8s.io/v1", "customresourcedefinitions", page=100)
 
 
-def endpoint_slices(services: Iterable[str]) -> Listing:
-    """The EndpointSlices of the Services with these names."""
+def select_endpoint_slices(services: Iterable[str]) -> Listing:
+    """Select the EndpointSlices of the Services with these names."""
     return Listing(
         "/apis/discovery.k8s.io/v1",
         "endpointslices",
@@ -66,71 +66,73 @@ def endpoint_slices(services: Iterable[str]) -> Listing:
     )
 
 
-def events(reason: str) -> Listing:
-    """The API server reads all Events to find these. So ask only if something else looks wrong."""
+def select_events(reason: str) -> Listing:
+    """Select Events by reason. The API server reads all Events for it, so use it only if something else looks wrong."""
     return Listing("/api/v1", "events", fields=f"reason={reason}")
 
 
-class Source:
-    """The ready API servers of a cluster. All questions share it, also from several threads, so each list is read once."""
+class ApiReader:
+    """Reads from the ready API servers. The threads of all probes share it, so each list is read once."""
 
     def __init__(self, servers: Mapping[str, str], *, context: ssl.SSLContext) -> None:
         self.servers = servers
         self._context = context
-        self._end = time.monotonic() + TOTAL_SECONDS
-        self._lists: dict[Listing, tuple[list[Thing], bool]] = {}
+        self._deadline = time.monotonic() + TOTAL_SECONDS
+        self._lists: dict[Listing, tuple[list[KubernetesObject], bool]] = {}
         self._locks: dict[Listing, threading.Lock] = {}
 
     def connect(
         self, server: str = "", *, headers: Optional[Mapping[str, str]] = None, timeout: float = ANSWER_SECONDS
     ) -> contextlib.closing[_client.Client]:
-        """A client for the API server of a master, or for the first one."""
+        """Return a client for the API server of a master, or for the first one."""
         url = self.servers[server or next(iter(self.servers))]
         return contextlib.closing(
             _client.Client(url, context=self._context, timeout=timeout, patience=2, headers=headers)
         )
 
-    def objects(self, listing: Listing, *, fresh: bool) -> tuple[list[Thing], bool]:
-        """The first objects of a list, and whether these are all."""
+    def list_objects(self, listing: Listing, *, fresh: bool) -> tuple[list[KubernetesObject], bool]:
+        """Return the first objects of a list, and whether these are all."""
         with self._locks.setdefault(listing, threading.Lock()):
             if fresh or listing not in self._lists:
                 self._lists[listing] = self._read(listing)
             return self._lists[listing]
 
-    def _read(self, listing: Listing) -> tuple[list[Thing], bool]:
-        query = {
-            key: value for key, value in (("fieldSelector", listing.fields), ("labelSelector", listing.labels)) if value
-        }
-        found: list[Thing] = []
+    def _read(self, listing: Listing) -> tuple[list[KubernetesObject], bool]:
+        query = {}
+        if listing.fields:
+            query["fieldSelector"] = listing.fields
+        if listing.labels:
+            query["labelSelector"] = listing.labels
+        objects: list[KubernetesObject] = []
         with self.connect(headers=METADATA_ONLY if listing.metadata_only else None) as client:
             pages = _client.pages(client, listing.path(), size=listing.page, query=query)
-            for _number in range(MOST_PAGES):
-                if time.monotonic() > self._end:
+            for _number in range(MAX_PAGES):
+                if time.monotonic() > self._deadline:
                     raise _client.KubernetesError(
                         f"the API server is so slow that {TOTAL_SECONDS:g} s were over before the {listing.plural}"
                     )
                 page = next(pages)
-                found += map(_trimmed, page.get("items") or [])
-                if not field(page, "metadata", "continue"):
-                    return found, True
-        return found, False
+                objects.extend(_trim(item) for item in page.get("items") or [])
+                if not get_field(page, "metadata", "continue"):
+                    return objects, True
+        return objects, False
 
 
-def _trimmed(thing: dict[str, Any]) -> Thing:
-    """An object without its largest parts, which no question needs."""
+def _trim(obj: dict[str, Any]) -> KubernetesObject:
+    """Remove the largest parts of an object, which no probe needs."""
     for key in ("managedFields", "annotations"):
-        thing["metadata"].pop(key, None)
-    for version in field(thing, "spec", "versions") or []:
+        obj["metadata"].pop(key, None)
+    for version in get_field(obj, "spec", "versions") or []:
         version.pop("schema", None)
-    return thing
+    return obj
 
 
 @dataclasses.dataclass
-class Look:
-    """One look at the cluster for one question.
+class ProbeContext:
+    """What one run of a probe can read, and what it has left out.
 
     Attributes:
-        source: the API servers.
+        reader: the access to the API servers.
         now: the time, in seconds since the epoch.
         domain: the domain of the cluster; empty if DNS is not asked.
         nodes: all Nodes.
@@ -139,27 +141,27 @@ class Look:
         dns_address: the address that the Service for DNS should have; empty if any will do.
     """
 
-    source: Source
+    reader: ApiReader
     now: float
     domain: str
-    nodes: Sequence[Thing]
+    nodes: Sequence[KubernetesObject]
     fresh: bool = False
     limits: list[str] = dataclasses.field(default_factory=list)
     dns_address: str = ""
 
-    def objects(self, listing: Listing) -> list[Thing]:
-        found, is_complete = self.source.objects(listing, fresh=self.fresh)
+    def list_objects(self, listing: Listing) -> list[KubernetesObject]:
+        objects, is_complete = self.reader.list_objects(listing, fresh=self.fresh)
         if not is_complete:
-            self.limits.append(f"the {listing.plural} after the first {len(found)}")
-        return found
+            self.limits.append(f"the {listing.plural} after the first {len(objects)}")
+        return objects
 
-    def get(self, listing: Listing, *, name: str, namespace: str) -> Optional[Thing]:
-        with self.source.connect() as client:
+    def get(self, listing: Listing, *, name: str, namespace: str) -> Optional[KubernetesObject]:
+        with self.reader.connect() as client:
             return client.get(listing.path(name=name, namespace=namespace))
 
-    def first(self, most: int, entries: Iterable[Entry], *, noun: str) -> list[Entry]:
-        """The first entries, for work that needs a request for each one."""
-        taken = list(itertools.islice(entries, most + 1))
-        if len(taken) > most:
-            self.limits.append(f"the {noun} after the first {most}")
-        return taken[:most]
+    def take_first(self, limit: int, entries: Iterable[Entry], *, noun: str) -> list[Entry]:
+        """Return the first entries, and note if there are more. Use it for work that needs a request for each entry."""
+        taken = list(itertools.islice(entries, limit + 1))
+        if len(taken) > limit:
+            self.limits.append(f"the {noun} after the first {limit}")
+        return taken[:limit]

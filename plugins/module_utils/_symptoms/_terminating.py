@@ -9,14 +9,14 @@ from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    KubernetesObject,
     Symptom,
-    Thing,
-    about,
-    called,
-    field,
-    seconds_of,
+    attach_object,
+    format_name,
+    get_field,
+    parse_timestamp,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, Look
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
 
 NAMESPACES = Listing("/api/v1", "namespaces", fields="status.phase=Terminating")
 PODS = Listing("/api/v1", "pods", metadata_only=True)
@@ -30,67 +30,90 @@ WITH_FINALIZERS = {
     "Deployment": _reader.DEPLOYMENTS,
     "StatefulSet": _reader.STATEFUL_SETS,
     "DaemonSet": _reader.DAEMON_SETS,
-    "CustomResourceDefinition": _reader.DEFINITIONS,
+    "CustomResourceDefinition": _reader.CRDS,
 }
-"""No selector finds deleted objects, so each kind costs a list. Other kinds show in the conditions of their namespace when that is deleted."""
+"""No selector finds deleted objects, so each kind costs a list.
+
+Other kinds show in the conditions of their namespace when that is deleted.
+"""
 
 HANG_SECONDS = 120
 """Counted from the end of the grace period."""
 CONTENT_SECONDS = 3600
 """For an object that only waits for pods, which may have a long grace period."""
-MOST_PODS = 10
+MAX_PODS = 10
 
 
-def _deleted(thing: Thing) -> float:
-    return seconds_of(thing["metadata"].get("deletionTimestamp"))
-
-
-def _overdue(look: Look, things: Iterable[Thing]) -> list[Thing]:
-    return sorted((one for one in things if _deleted(one) and look.now - _deleted(one) > HANG_SECONDS), key=_deleted)
-
-
-def _symptom(kind: str, thing: Thing, cause: str, *, node: str = "") -> Symptom:
-    return about(Symptom(f"{kind} {called(thing)}", cause, node=node, since=_deleted(thing)), kind.lower(), thing)
-
-
-def _waits_for(finalizers: Iterable[str]) -> str:
-    return f"nothing removes the finalizer {', '.join(sorted(finalizers))}"
-
-
-def terminating(look: Look) -> Iterator[Symptom]:
-    """Objects that hang in Terminating, with what they wait for."""
-    for namespace in _overdue(look, look.objects(NAMESPACES)):
-        if cause := _cause_of_namespace(namespace, seconds=look.now - _deleted(namespace)):
-            yield _symptom("Namespace", namespace, cause)
-    yield from _held(look, "Node", look.nodes)
+def probe_terminating(context: ProbeContext) -> Iterator[Symptom]:
+    """Find objects that hang in Terminating, and what they wait for."""
+    for namespace in _select_overdue(context, context.list_objects(NAMESPACES)):
+        cause = _explain_namespace(namespace, seconds=context.now - _get_deletion_time(namespace))
+        if cause:
+            yield _build_symptom("Namespace", namespace, cause)
+    yield from _check_finalizers(context, "Node", context.nodes)
     for kind, listing in WITH_FINALIZERS.items():
-        yield from _held(look, kind, look.objects(listing))
+        yield from _check_finalizers(context, kind, context.list_objects(listing))
+    yield from _check_pods(context)
+
+
+def _check_pods(context: ProbeContext) -> Iterator[Symptom]:
+    pods = _select_overdue(context, context.list_objects(PODS))
     # A kubelet confirms the end of a pod by taking its grace period away.
-    pods = _overdue(look, look.objects(PODS))
-    yield from _held(look, "Pod", (one for one in pods if not one["metadata"].get("deletionGracePeriodSeconds")))
-    unconfirmed = (one for one in pods if one["metadata"].get("deletionGracePeriodSeconds"))
-    for one in look.first(MOST_PODS, unconfirmed, noun="pods that hang in Terminating"):
-        if pod := look.get(PODS, name=one["metadata"]["name"], namespace=one["metadata"]["namespace"]):
+    confirmed = [pod for pod in pods if not pod["metadata"].get("deletionGracePeriodSeconds")]
+    unconfirmed = [pod["metadata"] for pod in pods if pod["metadata"].get("deletionGracePeriodSeconds")]
+    yield from _check_finalizers(context, "Pod", confirmed)
+    for metadata in context.take_first(MAX_PODS, unconfirmed, noun="pods that hang in Terminating"):
+        pod = context.get(PODS, name=metadata["name"], namespace=metadata["namespace"])
+        if pod:
             node = pod["spec"].get("nodeName", "")
-            yield _symptom("Pod", pod, f"the kubelet of {node} has not confirmed the end of its containers", node=node)
+            cause = f"the kubelet of {node} has not confirmed the end of its containers"
+            yield _build_symptom("Pod", pod, cause, node=node)
 
 
-def _held(look: Look, kind: str, things: Iterable[Thing]) -> Iterator[Symptom]:
-    for one in _overdue(look, things):
-        finalizers = one["metadata"].get("finalizers")
-        if finalizers and (finalizers != ["foregroundDeletion"] or look.now - _deleted(one) > CONTENT_SECONDS):
-            yield _symptom(kind, one, _waits_for(finalizers))
+def _check_finalizers(context: ProbeContext, kind: str, objects: Iterable[KubernetesObject]) -> Iterator[Symptom]:
+    for obj in _select_overdue(context, objects):
+        finalizers = obj["metadata"].get("finalizers")
+        if finalizers == ["foregroundDeletion"] and context.now - _get_deletion_time(obj) <= CONTENT_SECONDS:
+            continue
+        if finalizers:
+            yield _build_symptom(kind, obj, _describe_finalizers(finalizers))
 
 
-def _cause_of_namespace(namespace: Thing, *, seconds: float) -> str:
-    """Empty if the namespace only waits for its content, and not for long."""
-    conditions = field(namespace, "status", "conditions") or []
-    problems = {one["type"]: one.get("message", "") for one in conditions if one.get("status") == "True"}
-    content = problems.pop("NamespaceContentRemaining", "")
+def _explain_namespace(namespace: KubernetesObject, *, seconds: float) -> str:
+    """Return why a deleted namespace still exists. Empty if it only waits for its content, and not for long."""
+    problems = {}
+    for condition in get_field(namespace, "status", "conditions") or []:
+        if condition.get("status") == "True":
+            problems[condition["type"]] = condition.get("message", "")
+    remaining_content = problems.pop("NamespaceContentRemaining", "")
     if problems:
-        return "; ".join(filter(None, [*problems.values(), content]))
-    if content:
-        return content if seconds > CONTENT_SECONDS else ""
-    return _waits_for(
-        [*(namespace["metadata"].get("finalizers") or []), *(field(namespace, "spec", "finalizers") or [])]
-    )
+        messages = [*problems.values(), remaining_content]
+        return "; ".join(message for message in messages if message)
+    if remaining_content:
+        return remaining_content if seconds > CONTENT_SECONDS else ""
+    metadata_finalizers = namespace["metadata"].get("finalizers") or []
+    spec_finalizers = get_field(namespace, "spec", "finalizers") or []
+    return _describe_finalizers(metadata_finalizers + spec_finalizers)
+
+
+def _get_deletion_time(obj: KubernetesObject) -> float:
+    return parse_timestamp(obj["metadata"].get("deletionTimestamp"))
+
+
+def _select_overdue(context: ProbeContext, objects: Iterable[KubernetesObject]) -> list[KubernetesObject]:
+    """Return the objects that should be gone by now, in the order of their deletion."""
+    overdue = []
+    for obj in objects:
+        deleted_at = _get_deletion_time(obj)
+        if deleted_at and context.now - deleted_at > HANG_SECONDS:
+            overdue.append(obj)
+    return sorted(overdue, key=_get_deletion_time)
+
+
+def _build_symptom(kind: str, obj: KubernetesObject, cause: str, *, node: str = "") -> Symptom:
+    symptom = Symptom(f"{kind} {format_name(obj)}", cause, node=node, since=_get_deletion_time(obj))
+    return attach_object(symptom, kind.lower(), obj)
+
+
+def _describe_finalizers(finalizers: Iterable[str]) -> str:
+    return f"nothing removes the finalizer {', '.join(sorted(finalizers))}"

@@ -15,27 +15,37 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom, Thing, field
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, Look
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    KubernetesObject,
+    Symptom,
+    get_field,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
 
 CONFIGURATIONS = {
     kind: Listing("/apis/admissionregistration.k8s.io/v1", f"{kind}s", page=100)
     for kind in ("mutatingwebhookconfiguration", "validatingwebhookconfiguration")
 }
-DEFINITION = "customresourcedefinition"
+CRD_KIND = "customresourcedefinition"
 
-MOST_BACKENDS = 40
+MAX_BACKENDS = 40
 CONNECT_SECONDS = 3.0
 
 REJECTED_BY_GO_TOO = (7, 9, 10, 19, 20, 21, 62, 64)
-"""Codes of OpenSSL for a wrong signature, time, issuer or name. It has further rules that an API server does not have."""
+"""Codes of OpenSSL for a wrong signature, time, issuer or name.
+
+It has further rules that an API server does not have.
+"""
 SELF_SIGNED = 18
 """OpenSSL also reports this for a certificate with the same subject as its CA, which an API server accepts."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Backend:
-    """The server of webhooks: a Service, or the host of a URL if there is no namespace. C(bundle) has its CAs in Base64."""
+class WebhookBackend:
+    """The server of webhooks: a Service, or the host of a URL if there is no namespace.
+
+    C(bundle) has its CAs in Base64.
+    """
 
     namespace: str
     name: str
@@ -43,12 +53,13 @@ class Backend:
     bundle: str
 
     @classmethod
-    def of(cls, client: Thing) -> Backend:
-        bundle = client.get("caBundle") or ""
-        if service := client.get("service"):
+    def from_client_config(cls, client_config: KubernetesObject) -> WebhookBackend:
+        bundle = client_config.get("caBundle") or ""
+        service = client_config.get("service")
+        if service:
             return cls(service["namespace"], service["name"], service.get("port", 443), bundle)
         # The path of a URL may be a secret.
-        url = urllib.parse.urlsplit(client["url"])
+        url = urllib.parse.urlsplit(client_config["url"])
         return cls("", url.hostname or "", url.port or 443, bundle)
 
     def __str__(self) -> str:
@@ -56,122 +67,139 @@ class Backend:
 
 
 @dataclasses.dataclass(frozen=True)
-class Trouble:
-    """Why a backend cannot be called, whether that is certain, and whether its Service shows more."""
+class BackendProblem:
+    """Why a backend cannot be called. C(in_service) says that the user should inspect the Service, not the webhook."""
 
     cause: str
     is_certain: bool = True
     in_service: bool = False
 
 
-def configured(look: Look) -> Iterator[tuple[Backend, Symptom]]:
-    """Each webhook that requests can reach, with its symptom if it is down."""
+def list_webhooks(context: ProbeContext) -> Iterator[tuple[WebhookBackend, Symptom]]:
+    """Yield the backend of each webhook in use, with the symptom to report if it is down. Its cause is still empty."""
     for kind, listing in CONFIGURATIONS.items():
-        for configuration in look.objects(listing):
-            for one in configuration.get("webhooks") or []:
-                if one.get("rules"):
-                    symptom = Symptom(
-                        one["name"],
-                        "",
-                        one.get("failurePolicy") != "Ignore",
-                        kind,
-                        name=configuration["metadata"]["name"],
-                    )
-                    yield Backend.of(one["clientConfig"]), symptom
-    for definition in look.objects(_reader.DEFINITIONS):
-        client, name = (
-            field(definition, "spec", "conversion", "webhook", "clientConfig"),
-            definition["metadata"]["name"],
-        )
-        versions = {one["name"] for one in definition["spec"]["versions"] if one.get("served") or one.get("storage")}
-        if client and len(versions.union(field(definition, "status", "storedVersions") or [])) > 1:
-            yield Backend.of(client), Symptom(f"{name} (conversion)", "", True, DEFINITION, name=name)
+        for configuration in context.list_objects(listing):
+            for webhook in configuration.get("webhooks") or []:
+                if not webhook.get("rules"):
+                    continue
+                fails_closed = webhook.get("failurePolicy") != "Ignore"
+                name = configuration["metadata"]["name"]
+                symptom = Symptom(webhook["name"], cause="", is_serious=fails_closed, kind=kind, name=name)
+                yield WebhookBackend.from_client_config(webhook["clientConfig"]), symptom
+    for crd in context.list_objects(_reader.CRDS):
+        client_config = get_field(crd, "spec", "conversion", "webhook", "clientConfig")
+        if client_config and _needs_conversion(crd):
+            name = crd["metadata"]["name"]
+            symptom = Symptom(f"{name} (conversion)", cause="", is_serious=True, kind=CRD_KIND, name=name)
+            yield WebhookBackend.from_client_config(client_config), symptom
 
 
-def webhooks(look: Look) -> Iterator[Symptom]:
-    """Webhooks whose backend is down. It is serious if their requests fail then."""
-    found = sorted(configured(look), key=lambda one: not one[1].is_serious)
-    backends = look.first(
-        MOST_BACKENDS, dict.fromkeys(backend for backend, _symptom in found), noun="servers of webhooks"
-    )
-    served = _served(look, backends)
+def _needs_conversion(crd: KubernetesObject) -> bool:
+    in_use = {version["name"] for version in crd["spec"]["versions"] if version.get("served") or version.get("storage")}
+    in_use.update(get_field(crd, "status", "storedVersions") or [])
+    return len(in_use) > 1
+
+
+def probe_webhooks(context: ProbeContext) -> Iterator[Symptom]:
+    """Find webhooks whose backend is down. It is serious if their requests fail then."""
+    webhooks = sorted(list_webhooks(context), key=lambda webhook: not webhook[1].is_serious)
+    all_backends = dict.fromkeys(backend for backend, _symptom in webhooks)
+    backends = context.take_first(MAX_BACKENDS, all_backends, noun="servers of webhooks")
+    ready_services = _find_ready_services(context, backends)
     with ThreadPoolExecutor(8) as pool:
-        troubles = dict(zip(backends, pool.map(lambda backend: _trouble(look, backend, served=served), backends)))
-    for backend, symptom in found:
-        if trouble := troubles.get(backend):
-            place = (
-                ("service", backend.namespace, backend.name) if trouble.in_service else (symptom.kind, "", symptom.name)
-            )
-            yield Symptom(
-                symptom.subject, f"{backend} {trouble.cause}", symptom.is_serious and trouble.is_certain, *place
-            )
+        results = pool.map(lambda backend: _check_backend(context, backend, ready_services=ready_services), backends)
+        problems = dict(zip(backends, results))
+    for backend, template in webhooks:
+        problem = problems.get(backend)
+        if problem is None:
+            continue
+        is_serious = template.is_serious and problem.is_certain
+        symptom = dataclasses.replace(template, cause=f"{backend} {problem.cause}", is_serious=is_serious)
+        if problem.in_service:
+            symptom = dataclasses.replace(symptom, kind="service", namespace=backend.namespace, name=backend.name)
+        yield symptom
 
 
-def _served(look: Look, backends: Collection[Backend]) -> Optional[set[tuple[str, str]]]:
-    """Namespace and name of the Services with an endpoint that takes connections; None if that is not known of all."""
+def _find_ready_services(context: ProbeContext, backends: Collection[WebhookBackend]) -> Optional[set[tuple[str, str]]]:
+    """Return namespace and name of the Services with an endpoint that takes connections. None if not all were read."""
     # The API accepts any text as the name of a webhook's Service, also one that would spoil the selector.
-    names = {one.name for one in backends if one.namespace and len(one.name) < 64 and one.name.strip("-") == one.name}
-    names = {name for name in names if name.isascii() and name.replace("-", "").isalnum()}
-    slices, is_complete = look.source.objects(_reader.endpoint_slices(names), fresh=look.fresh) if names else ([], True)
-    served = {
-        (one["metadata"]["namespace"], one["metadata"]["labels"]["kubernetes.io/service-name"])
-        for one in slices
-        for endpoint in one.get("endpoints") or []
-        if field(endpoint, "conditions", "ready") is not False or field(endpoint, "conditions", "serving")
-    }
-    return served if is_complete else None
+    names = {backend.name for backend in backends if backend.namespace and _is_service_name(backend.name)}
+    if not names:
+        return set()
+    slices, is_complete = context.reader.list_objects(_reader.select_endpoint_slices(names), fresh=context.fresh)
+    if not is_complete:
+        return None
+    services = set()
+    for endpoint_slice in slices:
+        if any(_takes_connections(endpoint) for endpoint in endpoint_slice.get("endpoints") or []):
+            metadata = endpoint_slice["metadata"]
+            services.add((metadata["namespace"], metadata["labels"]["kubernetes.io/service-name"]))
+    return services
 
 
-def _trouble(look: Look, backend: Backend, *, served: Optional[Collection[tuple[str, str]]]) -> Optional[Trouble]:
-    """Finds the backend as an API server does, which connects to the cluster IP of a Service."""
+def _is_service_name(name: str) -> bool:
+    if len(name) > 63 or name.startswith("-") or name.endswith("-"):
+        return False
+    return name.isascii() and name.replace("-", "").isalnum()
+
+
+def _takes_connections(endpoint: KubernetesObject) -> bool:
+    conditions = endpoint.get("conditions") or {}
+    return conditions.get("ready") is not False or bool(conditions.get("serving"))
+
+
+def _check_backend(
+    context: ProbeContext, backend: WebhookBackend, *, ready_services: Optional[Collection[tuple[str, str]]]
+) -> Optional[BackendProblem]:
+    """Try to reach a backend as an API server does, which connects to the cluster IP of a Service."""
     if not backend.namespace:
-        return handshake(backend, address=backend.name, name=backend.name)
-    service = look.get(_reader.SERVICES, name=backend.name, namespace=backend.namespace)
+        return check_connection(backend, address=backend.name, name=backend.name)
+    service = context.get(_reader.SERVICES, name=backend.name, namespace=backend.namespace)
     if service is None:
-        return Trouble("does not exist")
-    spec, name = service["spec"], f"{backend.name}.{backend.namespace}.svc"
+        return BackendProblem("does not exist")
+    spec = service["spec"]
+    name = f"{backend.name}.{backend.namespace}.svc"
     if spec.get("type") == "ExternalName":
-        return handshake(backend, address=spec["externalName"], name=name)
+        return check_connection(backend, address=spec["externalName"], name=name)
     if spec.get("clusterIP") == "None":
-        return Trouble("has no cluster IP", in_service=True)
+        return BackendProblem("has no cluster IP", in_service=True)
     if all(port["port"] != backend.port for port in spec.get("ports") or []):
-        return Trouble(f"has no port {backend.port}", in_service=True)
-    if served is not None and (backend.namespace, backend.name) not in served:
-        return Trouble("has no ready endpoint", in_service=True)
-    return handshake(backend, address=spec["clusterIP"], name=name)
+        return BackendProblem(f"has no port {backend.port}", in_service=True)
+    if ready_services is not None and (backend.namespace, backend.name) not in ready_services:
+        return BackendProblem("has no ready endpoint", in_service=True)
+    return check_connection(backend, address=spec["clusterIP"], name=name)
 
 
-def handshake(backend: Backend, *, address: str, name: str) -> Optional[Trouble]:
+def check_connection(backend: WebhookBackend, *, address: str, name: str) -> Optional[BackendProblem]:
     """Connect with TLS, and send no request."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.verify_flags |= getattr(ssl, "VERIFY_X509_PARTIAL_CHAIN", 0x80000)
+    tls_context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    tls_context.verify_flags |= getattr(ssl, "VERIFY_X509_PARTIAL_CHAIN", 0x80000)
     try:
         if backend.bundle:
-            context.load_verify_locations(cadata=base64.b64decode(backend.bundle).decode("ascii", "ignore"))
+            tls_context.load_verify_locations(cadata=base64.b64decode(backend.bundle).decode("ascii", "ignore"))
         else:
-            context.load_default_certs()
+            tls_context.load_default_certs()
     except (ssl.SSLError, ValueError):
-        return Trouble("cannot be verified, because the caBundle has no certificate")
+        return BackendProblem("cannot be verified, because the caBundle has no certificate")
     try:
         with socket.create_connection((address, backend.port), timeout=CONNECT_SECONDS) as connection:
-            return _verified(context, connection, name=name)
+            return _check_handshake(tls_context, connection, name=name)
     except (OSError, ValueError) as error:
-        return Trouble(
-            f"does not answer ({getattr(error, 'strerror', '') or error})", in_service=bool(backend.namespace)
-        )
+        reason = getattr(error, "strerror", "") or error
+        return BackendProblem(f"does not answer ({reason})", in_service=bool(backend.namespace))
 
 
-def _verified(context: ssl.SSLContext, connection: socket.socket, *, name: str) -> Optional[Trouble]:
+def _check_handshake(tls_context: ssl.SSLContext, connection: socket.socket, *, name: str) -> Optional[BackendProblem]:
     try:
-        context.wrap_socket(connection, server_hostname=name).close()
+        tls_context.wrap_socket(connection, server_hostname=name).close()
     except ssl.SSLCertVerificationError as error:
         if error.verify_code in (*REJECTED_BY_GO_TOO, SELF_SIGNED):
-            return Trouble(
+            return BackendProblem(
                 f"has a certificate that is not trusted ({error.verify_message})",
                 is_certain=error.verify_code != SELF_SIGNED,
             )
     except ssl.SSLError as error:
         # An alert is an answer. The server may want the client certificate of the API server.
         if "ALERT" not in str(error.reason):
-            return Trouble(f"does not speak TLS ({error.reason or 'it closes the connection'})")
+            return BackendProblem(f"does not speak TLS ({error.reason or 'it closes the connection'})")
     return None

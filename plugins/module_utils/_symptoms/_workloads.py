@@ -9,19 +9,22 @@ What an application gets wrong by itself, such as its image, its volumes or a cr
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
+from typing import NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    KubernetesObject,
     Symptom,
-    Thing,
-    about,
-    called,
-    field,
-    seconds_of,
+    attach_object,
+    format_name,
+    get_creation_time,
+    get_field,
+    is_terminating,
+    parse_timestamp,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, Look
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
 
 UNSCHEDULED = Listing("/api/v1", "pods", fields="spec.nodeName=,status.phase=Pending", page=200)
 WITHOUT_ADDRESS = Listing(
@@ -46,100 +49,136 @@ NOISE = re.compile(
 )
 
 
-def _created(thing: Thing) -> float:
-    return seconds_of(thing["metadata"].get("creationTimestamp"))
+class _EventSummary(NamedTuple):
+    """The Events of one object that have the same reason. C(message) is that of the last one."""
+
+    first_time: float
+    last_time: float
+    message: str
 
 
-def _living(things: Iterable[Thing]) -> Iterator[Thing]:
-    return (one for one in things if not one["metadata"].get("deletionTimestamp"))
+_NO_EVENTS = _EventSummary(first_time=0.0, last_time=0.0, message="")
 
 
-def _events(look: Look, reason: str) -> dict[str, tuple[float, float, str]]:
-    """For the UID of each object with such Events: the first time, the last time and the last message."""
-    found: dict[str, tuple[float, float, str]] = {}
-    for event in sorted(look.objects(_reader.events(reason)), key=lambda one: seconds_of(one.get("lastTimestamp"))):
-        uid, last = field(event, "involvedObject", "uid"), seconds_of(event.get("lastTimestamp"))
-        first = seconds_of(event.get("firstTimestamp")) or last
-        found[uid] = min(first, found.get(uid, (first,))[0]), last, event.get("message", "")
-    return found
+def _list_active(context: ProbeContext, listing: Listing) -> list[KubernetesObject]:
+    return [obj for obj in context.list_objects(listing) if not is_terminating(obj)]
 
 
-def controllers(look: Look) -> Iterator[Symptom]:
-    """Workloads whose pods are refused. It is serious if the controller manager does not even look at one."""
-    for one in _living(look.objects(_reader.DEPLOYMENTS)):
-        failure = _readiness.condition(one, "ReplicaFailure")
-        since = seconds_of(failure.get("lastTransitionTime"))
-        if (
-            failure.get("status") == "True"
-            and failure.get("reason") == "FailedCreate"
-            and look.now - since > CREATION_SECONDS
-        ):
-            yield about(
-                Symptom(f"Deployment {called(one)}", failure.get("message", ""), since=since), "deployment", one
-            )
-        elif not field(one, "status", "observedGeneration") and look.now - _created(one) > QUEUE_SECONDS:
-            cause = "the controller manager has not processed it"
-            yield about(
-                Symptom(f"Deployment {called(one)}", cause, is_serious=True, since=_created(one)), "deployment", one
-            )
-    # These have no condition for it.
-    lacking = [
-        (kind, one)
-        for kind, listing, wanted, existing in (
-            ("StatefulSet", _reader.STATEFUL_SETS, ("spec", "replicas"), "replicas"),
-            ("DaemonSet", _reader.DAEMON_SETS, ("status", "desiredNumberScheduled"), "currentNumberScheduled"),
-        )
-        for one in _living(look.objects(listing))
-        if (field(one, "status", existing) or 0) < (field(one, *wanted) or 0)
-        or not field(one, "status", "observedGeneration")
-    ]
-    failures, successes = (_events(look, "FailedCreate"), _events(look, "SuccessfulCreate")) if lacking else ({}, {})
-    for kind, one in lacking:
-        first, last, message = failures.get(one["metadata"]["uid"], (look.now, 0.0, ""))
-        if look.now - first > CREATION_SECONDS and last >= successes.get(one["metadata"]["uid"], (0.0, 0.0))[1]:
-            yield about(Symptom(f"{kind} {called(one)}", message, since=first), kind.lower(), one)
+def _summarize_events(context: ProbeContext, reason: str) -> dict[str, _EventSummary]:
+    """Return the Events with a reason, by the UID of their object."""
+    summaries: dict[str, _EventSummary] = {}
+    events = context.list_objects(_reader.select_events(reason))
+    for event in sorted(events, key=lambda event: parse_timestamp(event.get("lastTimestamp"))):
+        uid = get_field(event, "involvedObject", "uid")
+        last_time = parse_timestamp(event.get("lastTimestamp"))
+        first_time = parse_timestamp(event.get("firstTimestamp")) or last_time
+        if uid in summaries:
+            first_time = min(first_time, summaries[uid].first_time)
+        summaries[uid] = _EventSummary(first_time, last_time, event.get("message", ""))
+    return summaries
 
 
-def scheduling(look: Look) -> Iterator[Symptom]:
-    """Pods for which no node has room. It is serious if the scheduler does not even look at one."""
-    for pod in _living(look.objects(UNSCHEDULED)):
+def probe_controllers(context: ProbeContext) -> Iterator[Symptom]:
+    """Find workloads whose pods are refused. It is serious if the controller manager has not even processed one."""
+    yield from _check_deployments(context)
+    yield from _check_stateful_and_daemon_sets(context)
+
+
+def _check_deployments(context: ProbeContext) -> Iterator[Symptom]:
+    for deployment in _list_active(context, _reader.DEPLOYMENTS):
+        subject = f"Deployment {format_name(deployment)}"
+        failure = _readiness.condition(deployment, "ReplicaFailure")
+        is_refused = failure.get("status") == "True" and failure.get("reason") == "FailedCreate"
+        failed_at = parse_timestamp(failure.get("lastTransitionTime"))
+        created_at = get_creation_time(deployment)
+        if is_refused and context.now - failed_at > CREATION_SECONDS:
+            symptom = Symptom(subject, failure.get("message", ""), since=failed_at)
+            yield attach_object(symptom, "deployment", deployment)
+        elif not _is_processed(deployment) and context.now - created_at > QUEUE_SECONDS:
+            symptom = Symptom(subject, "the controller manager has not processed it", is_serious=True, since=created_at)
+            yield attach_object(symptom, "deployment", deployment)
+
+
+def _check_stateful_and_daemon_sets(context: ProbeContext) -> Iterator[Symptom]:
+    """Search the Events, because these kinds have no condition for refused pods."""
+    incomplete = list(_find_incomplete_sets(context))
+    if not incomplete:
+        return
+    failures = _summarize_events(context, "FailedCreate")
+    successes = _summarize_events(context, "SuccessfulCreate")
+    for kind, workload in incomplete:
+        uid = workload["metadata"]["uid"]
+        failure = failures.get(uid)
+        if failure is None:
+            continue
+        has_recovered = successes.get(uid, _NO_EVENTS).last_time > failure.last_time
+        if context.now - failure.first_time > CREATION_SECONDS and not has_recovered:
+            symptom = Symptom(f"{kind} {format_name(workload)}", failure.message, since=failure.first_time)
+            yield attach_object(symptom, kind.lower(), workload)
+
+
+def _find_incomplete_sets(context: ProbeContext) -> Iterator[tuple[str, KubernetesObject]]:
+    """Yield each StatefulSet and DaemonSet that may lack pods, with its kind."""
+    for stateful_set in _list_active(context, _reader.STATEFUL_SETS):
+        existing = get_field(stateful_set, "status", "replicas") or 0
+        wanted = get_field(stateful_set, "spec", "replicas") or 0
+        if existing < wanted or not _is_processed(stateful_set):
+            yield "StatefulSet", stateful_set
+    for daemon_set in _list_active(context, _reader.DAEMON_SETS):
+        existing = get_field(daemon_set, "status", "currentNumberScheduled") or 0
+        wanted = get_field(daemon_set, "status", "desiredNumberScheduled") or 0
+        if existing < wanted or not _is_processed(daemon_set):
+            yield "DaemonSet", daemon_set
+
+
+def _is_processed(workload: KubernetesObject) -> bool:
+    return bool(get_field(workload, "status", "observedGeneration"))
+
+
+def probe_scheduling(context: ProbeContext) -> Iterator[Symptom]:
+    """Find pods for which no node has room. It is serious if the scheduler has not even processed one."""
+    for pod in _list_active(context, UNSCHEDULED):
         scheduled = _readiness.condition(pod, "PodScheduled")
-        since = seconds_of(scheduled.get("lastTransitionTime")) or _created(pod)
-        if look.now - since <= QUEUE_SECONDS:
+        since = parse_timestamp(scheduled.get("lastTransitionTime")) or get_creation_time(pod)
+        if context.now - since <= QUEUE_SECONDS:
             continue
         if not scheduled and pod["spec"].get("schedulerName") == "default-scheduler":
-            yield about(
-                Symptom(called(pod), "the scheduler has not processed it", is_serious=True, since=since), "pod", pod
-            )
+            symptom = Symptom(format_name(pod), "the scheduler has not processed it", is_serious=True, since=since)
+            yield attach_object(symptom, "pod", pod)
         elif NO_ROOM.search(scheduled.get("message", "")):
-            yield about(
-                Symptom(called(pod), scheduled["message"].partition(" preemption: ")[0], since=since), "pod", pod
-            )
+            cause = scheduled["message"].partition(" preemption: ")[0]
+            yield attach_object(Symptom(format_name(pod), cause, since=since), "pod", pod)
 
 
-def sandboxes(look: Look) -> Iterator[Symptom]:
-    """Pods whose sandbox fails again and again. It is serious unless the pod itself asks for something impossible."""
-    pods = [
-        pod
-        for pod in _living(look.objects(WITHOUT_ADDRESS))
-        if _readiness.condition(pod, "PodReadyToStartContainers").get("status") != "True"
-        and look.now - _created(pod) >= SANDBOX_SECONDS
-    ]
-    failures = _events(look, "FailedCreatePodSandBox") if pods else {}
-    failing = [(pod, *failures[pod["metadata"]["uid"]]) for pod in pods if pod["metadata"]["uid"] in failures]
+def probe_sandboxes(context: ProbeContext) -> Iterator[Symptom]:
+    """Find pods whose sandbox fails again and again. It is serious unless the pod asks for something impossible."""
+    waiting_pods = [pod for pod in _list_active(context, WITHOUT_ADDRESS) if _is_sandbox_overdue(context, pod)]
+    if not waiting_pods:
+        return
+    failures = _summarize_events(context, "FailedCreatePodSandBox")
+    failing_pods = [pod for pod in waiting_pods if pod["metadata"]["uid"] in failures]
+    if not failing_pods:
+        return
     # While it pulls an image, kubelet may not report the sandbox that it has got in the end.
-    pulls = _events(look, "Pulling") if failing else {}
-    for pod, first, last, message in failing:
-        if (
-            last - first >= SANDBOX_SECONDS
-            and look.now - last < EVENT_SECONDS
-            and last > pulls.get(pod["metadata"]["uid"], (0.0, 0.0))[1]
-        ):
+    pulls = _summarize_events(context, "Pulling")
+    for pod in failing_pods:
+        uid = pod["metadata"]["uid"]
+        failure = failures[uid]
+        is_repeated = failure.last_time - failure.first_time >= SANDBOX_SECONDS
+        is_recent = context.now - failure.last_time < EVENT_SECONDS
+        has_recovered = pulls.get(uid, _NO_EVENTS).last_time >= failure.last_time
+        if is_repeated and is_recent and not has_recovered:
             symptom = Symptom(
-                called(pod),
-                NOISE.sub("", message),
-                not FAULT_OF_POD.search(message),
+                subject=format_name(pod),
+                cause=NOISE.sub("", failure.message),
+                is_serious=not FAULT_OF_POD.search(failure.message),
                 node=pod["spec"]["nodeName"],
-                since=first,
+                since=failure.first_time,
             )
-            yield about(symptom, "pod", pod)
+            yield attach_object(symptom, "pod", pod)
+
+
+def _is_sandbox_overdue(context: ProbeContext, pod: KubernetesObject) -> bool:
+    if _readiness.condition(pod, "PodReadyToStartContainers").get("status") == "True":
+        return False
+    return context.now - get_creation_time(pod) >= SANDBOX_SECONDS

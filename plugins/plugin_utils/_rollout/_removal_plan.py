@@ -9,7 +9,7 @@ The plan starts from the nodes and members that the cluster lists. So hosts that
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import b
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _volume_report
 
-ABANDON = "add -e remove_abandon_volumes=true"
+ABANDON_HINT = "add -e remove_abandon_volumes=true"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -65,7 +65,7 @@ class ClusterState:
 
 
 @dataclasses.dataclass(frozen=True)
-class Removal:
+class RemovalPlan:
     """The plan, and the reasons to refuse it.
 
     Attributes:
@@ -83,112 +83,136 @@ class Removal:
     sentences: tuple[str, ...]
 
 
-def plan(request: Request, known: ClusterState, *, force: bool = False) -> Removal:
-    """Plan the removal, and check it."""
-    hosts = by_node_name((*known.inventory, *request.names))
-    known = dataclasses.replace(
-        known, nodes=[{**node, "name": hosts.get(node["name"], node["name"])} for node in known.nodes]
-    )
-    members = _members(request, known)
-    nodes = {str(node["name"]): bool(node["ready"]) for node in known.nodes}
-    deleted = tuple(name for name in request.hosts if name in nodes)
-    drained = tuple(name for name in deleted if nodes[name] and name not in known.dead and not request.compromised)
-    volumes, question = _volumes(request, known)
-    asks = volumes and not (request.abandon_volumes or request.compromised)
-    return Removal(
-        problems=(*_problems(request, known, members=members, force=force), *([*volumes, question] if asks else ())),
+def plan(request: Request, state: ClusterState, *, force: bool = False) -> RemovalPlan:
+    """Plan the removal, and check it. C(force) skips the check of the quorum."""
+    state = _with_inventory_names(request, state)
+    members = _order_members(request, state)
+    is_ready = {str(node["name"]): bool(node["ready"]) for node in state.nodes}
+    deleted = tuple(name for name in request.hosts if name in is_ready)
+    drained: tuple[str, ...] = ()
+    if not request.compromised:
+        drained = tuple(name for name in deleted if is_ready[name] and name not in state.dead)
+
+    problems = list(_check_names(request, state, members=members))
+    if members and not force:
+        problems.extend(_check_quorum(state, members))
+    volume_lines, confirmation_hint = _describe_volumes(request, state)
+    if volume_lines and not request.abandon_volumes and not request.compromised:
+        problems.extend(volume_lines)
+        problems.append(confirmation_hint)
+
+    sentences = []
+    for name in request.names:
+        steps = _describe_steps(name, request, state, is_member=name in members, is_drained=name in drained)
+        sentences.append(f"{name}: {'; '.join(steps)}.")
+    return RemovalPlan(
+        problems=tuple(problems),
         members=members,
         drained=drained,
         deleted=deleted,
-        sentences=(*_sentences(request, known, members=members, drained=drained), *volumes),
+        sentences=tuple(sentences + volume_lines),
     )
 
 
-def _volumes(request: Request, known: ClusterState) -> tuple[list[str], str]:
-    """What the user has to know about volumes on the hosts, and the request to confirm it."""
-    if known.volumes_problem and request.hosts:
-        unknown = f"The hosts may have volumes, but the API did not list them: {one_line(known.volumes_problem)}"
-        return [unknown], f"Run again. To remove the hosts anyway, {ABANDON}"
-    if lines := _volume_report.lines(known.volumes, request.hosts):
-        loss = "The data of these volumes stays on the hosts, and no backup has it. Their pods cannot move to another node:"
-        return [loss, *lines], f"Copy the data that you need. To confirm, {ABANDON}"
-    return [], ""
+def _with_inventory_names(request: Request, state: ClusterState) -> ClusterState:
+    """Return the state with each node named as in the inventory or the request."""
+    host_names = by_node_name((*state.inventory, *request.names))
+    nodes = [{**node, "name": host_names.get(node["name"], node["name"])} for node in state.nodes]
+    return dataclasses.replace(state, nodes=nodes)
 
 
-def _members(request: Request, known: ClusterState) -> tuple[str, ...]:
-    """Members to remove, unhealthy ones first: their removal never costs quorum."""
-    listed = [str(member["name"]) for member in sorted(known.etcd, key=lambda member: bool(member["healthy"]))]
+def _order_members(request: Request, state: ClusterState) -> tuple[str, ...]:
+    """Return the members to remove, unhealthy ones first: their removal never costs quorum."""
+    unhealthy_first = sorted(state.etcd, key=lambda member: bool(member["healthy"]))
+    listed = [str(member["name"]) for member in unhealthy_first]
+    requested = [name for name in listed if name in request.names]
     # etcd lists a member without a name until its first start. The inventory still knows such a host.
-    unlisted = [name for name in request.names if "etcd" in known.leaving.get(name, ()) and name not in listed]
-    return (*(name for name in listed if name in request.names), *unlisted)
+    unlisted = [name for name in request.names if "etcd" in state.leaving.get(name, ()) and name not in listed]
+    return tuple(requested + unlisted)
 
 
-def _problems(request: Request, known: ClusterState, *, members: Sequence[str], force: bool) -> Iterable[str]:
-    hosts = by_node_name(known.inventory)
+def _check_names(request: Request, state: ClusterState, *, members: Sequence[str]) -> Iterator[str]:
+    """Yield a problem for the requested names that this run cannot remove."""
+    host_names = by_node_name(state.inventory)
     for name in request.names:
-        if name not in known.inventory and node_name(name) in hosts:
-            yield f"{name} is {hosts[node_name(name)]} in the inventory. Use that name."
-    excluded = [
-        name for name in request.names if name in known.inventory and name not in known.leaving and name not in members
-    ]
-    not_etcd = [name for name in excluded if name in request.members]
+        if name not in state.inventory and node_name(name) in host_names:
+            yield f"{name} is {host_names[node_name(name)]} in the inventory. Use that name."
+
+    non_members = [name for name in request.names if name not in members]
+    not_leaving = [name for name in non_members if name in state.inventory and name not in state.leaving]
+    not_etcd = [name for name in not_leaving if name in request.members]
     if not_etcd:
-        yield f"{', '.join(not_etcd)} {_is(not_etcd)} no etcd host, so there is no member to remove. Use remove_hosts to remove a whole host."
-    outside_limit = [name for name in excluded if name not in not_etcd]
-    if outside_limit:
-        yield f"{', '.join(outside_limit)} {_is(outside_limit)} not part of this run. Leave out --limit: remove_hosts already selects the hosts."
-    nodes = {str(node["name"]) for node in known.nodes}
-    unknown = [
-        name for name in request.names if name not in known.inventory and name not in members and name not in nodes
-    ]
-    if unknown:
         yield (
-            f"{', '.join(unknown)} {_is(unknown)} neither in the inventory, nor an etcd member "
-            f"({', '.join(str(member['name']) for member in known.etcd)}), nor a node ({show_hosts(nodes)}). Correct the name."
+            f"{_format_subject(not_etcd)} no etcd host, so there is no member to remove. "
+            "Use remove_hosts to remove a whole host."
         )
-    peers = [
-        _quorum.Peer(
-            member["name"] or member["id"], learner=member["learner"], healthy=member["healthy"], cause=member["cause"]
+    outside_limit = [name for name in not_leaving if name not in not_etcd]
+    if outside_limit:
+        yield (
+            f"{_format_subject(outside_limit)} not part of this run. "
+            "Leave out --limit: remove_hosts already selects the hosts."
         )
-        for member in known.etcd
-    ]
-    decision = _quorum.may_remove_all(peers, members) if members and not force else None
-    if decision and not decision.allowed:
+
+    nodes = {str(node["name"]) for node in state.nodes}
+    unknown = [name for name in non_members if name not in state.inventory and name not in nodes]
+    if unknown:
+        all_members = ", ".join(str(member["name"]) for member in state.etcd)
+        yield (
+            f"{_format_subject(unknown)} neither in the inventory, nor an etcd member "
+            f"({all_members}), nor a node ({show_hosts(nodes)}). Correct the name."
+        )
+
+
+def _format_subject(names: Sequence[str]) -> str:
+    """Begin a sentence, such as "m1 is" or "m1, m2 are"."""
+    verb = "is" if len(names) == 1 else "are"
+    return f"{', '.join(names)} {verb}"
+
+
+def _check_quorum(state: ClusterState, members: Sequence[str]) -> Iterator[str]:
+    peers = []
+    for member in state.etcd:
+        name = member["name"] or member["id"]
+        peers.append(_quorum.Peer(name, learner=member["learner"], healthy=member["healthy"], cause=member["cause"]))
+    decision = _quorum.may_remove_all(peers, members)
+    if not decision.allowed:
         yield decision.explanation
 
 
-def _sentences(
-    request: Request, known: ClusterState, *, members: Sequence[str], drained: Collection[str]
-) -> Iterable[str]:
-    for name in request.names:
-        words = []
-        if name in request.hosts:
-            words += (
-                ["the API servers refuse its certificates", "its pods are deleted at once"]
-                if request.compromised
-                else []
-            )
-            words += ["the node is drained"] if name in drained else []
-            words += (
-                ["the other API servers and load balancers no longer use it"]
-                if "master" in known.leaving.get(name, ())
-                else []
-            )
-        words += ["its member is removed from etcd"] if name in members else []
-        if name in request.hosts:
-            reachable = name in known.leaving and name not in known.dead
-            words += (
-                ["everything of the collection is removed from the host, and its data is backed up"]
-                if reachable
-                else [
-                    f"the host itself is not {'contacted: switch it off' if request.compromised else 'reachable, and is not changed'}"
-                ]
-            )
-            words += ["its Node object is deleted"] if name in {str(node["name"]) for node in known.nodes} else []
-        else:
-            words.append("etcd is removed from the host, and its data is backed up")
-        yield f"{name}: {'; '.join(words)}."
+def _describe_steps(
+    name: str, request: Request, state: ClusterState, *, is_member: bool, is_drained: bool
+) -> Iterator[str]:
+    """Yield a phrase for each thing that happens to one host."""
+    is_whole_host = name in request.hosts
+    if is_whole_host and request.compromised:
+        yield "the API servers refuse its certificates"
+        yield "its pods are deleted at once"
+    if is_drained:
+        yield "the node is drained"
+    if is_whole_host and "master" in state.leaving.get(name, ()):
+        yield "the other API servers and load balancers no longer use it"
+    if is_member:
+        yield "its member is removed from etcd"
+    if not is_whole_host:
+        yield "etcd is removed from the host, and its data is backed up"
+        return
+    if name in state.leaving and name not in state.dead:
+        yield "everything of the collection is removed from the host, and its data is backed up"
+    elif request.compromised:
+        yield "the host itself is not contacted: switch it off"
+    else:
+        yield "the host itself is not reachable, and is not changed"
+    if any(str(node["name"]) == name for node in state.nodes):
+        yield "its Node object is deleted"
 
 
-def _is(names: Sequence[str]) -> str:
-    return "is" if len(names) == 1 else "are"
+def _describe_volumes(request: Request, state: ClusterState) -> tuple[list[str], str]:
+    """Return lines about the volumes on the hosts, and a sentence that says how to confirm their loss."""
+    if state.volumes_problem and request.hosts:
+        unknown = f"The hosts may have volumes, but the API did not list them: {one_line(state.volumes_problem)}"
+        return [unknown], f"Run again. To remove the hosts anyway, {ABANDON_HINT}"
+    lines = _volume_report.lines(state.volumes, request.hosts)
+    if lines:
+        loss = "The data of these volumes stays on the hosts, and no backup has it. Their pods cannot move to another node:"
+        return [loss, *lines], f"Copy the data that you need. To confirm, {ABANDON_HINT}"
+    return [], ""

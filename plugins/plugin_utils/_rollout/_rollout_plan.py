@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the order in which a run changes hosts of a running cluster. All playbooks that import the stage plan print and follow it."""
+"""Private to quorate.kubernetes: decides the order in which a run changes the hosts of a running cluster.
+
+All playbooks that import the stage plan print this order and follow it.
+"""
 
 from __future__ import annotations
 
@@ -35,20 +38,21 @@ EVENTS = "etcd-events"
 SERVING = ("etcd-load-balancer", API_SERVER)
 """The API of a master is down without either, so they change in one step."""
 
-_JOINS = "before, all members are healthy; after, it has caught up and votes"
-_RESTARTS = "before, the other members have a quorum and one of them leads; after, all members agree"
+_JOIN_CONDITION = "before, all members are healthy; after, it has caught up and votes"
+_RESTART_CONDITION = "before, the other members have a quorum and one of them leads; after, all members agree"
 
 CONDITIONS: Mapping[str, str] = {
-    JOIN_ETCD: _JOINS,
-    RESTART_ETCD: _RESTARTS,
-    JOIN_EVENTS: _JOINS,
-    RESTART_EVENTS: _RESTARTS,
+    JOIN_ETCD: _JOIN_CONDITION,
+    RESTART_ETCD: _RESTART_CONDITION,
+    JOIN_EVENTS: _JOIN_CONDITION,
+    RESTART_EVENTS: _RESTART_CONDITION,
     RESTART_API_SERVERS: "before, all other API servers are ready; after, this one is",
     RESTART_CONTROLLERS: "after, each is healthy",
     RESTART_LEADING_CONTROLLERS: "after, each is healthy; leadership moves once, because the leaders come last",
     RESTART_NODES: "after, kubelet reports the wanted version and the node is ready",
     REBOOT_HOSTS: "etcd and the API have to work without it; after, all its components are ready",
 }
+"""What the run waits for around a step of each stage, in words for the printed plan."""
 DRAINED = "before, its pods have moved; "
 
 
@@ -84,16 +88,32 @@ class RolloutStep:
 
 
 def text(step: RolloutStep) -> str:
-    """Describe a step for people."""
+    """Describe a step for the printed plan."""
     by_action: dict[str, list[str]] = {}
     for component, action in step.actions.items():
         by_action.setdefault(action, []).append(component)
-    words = " and ".join(f"{action} {', '.join(components)}" for action, components in by_action.items())
-    cause = step.renumbers or (f"pods still {' and '.join(step.outdated_pods)}" if step.outdated_pods else "")
+    change = " and ".join(f"{action} {', '.join(components)}" for action, components in by_action.items())
+    reason = _explain_step(step)
+    if reason:
+        change += f" ({reason})"
+    conditions = CONDITIONS[step.stage]
+    if step.drained:
+        conditions = DRAINED + conditions
+    return f"{step.host}: {change}; {conditions}"
+
+
+def _explain_step(step: RolloutStep) -> str:
+    if step.reason:
+        return step.reason
     if step.rebuilds_runtime:
         cause = "its container runtime is rebuilt"
-    why = f" ({step.reason})" if step.reason else f" ({cause}, so all its pods start again)" if cause else ""
-    return f"{step.host}: {words}{why}; {DRAINED if step.drained else ''}{CONDITIONS[step.stage]}"
+    elif step.renumbers:
+        cause = step.renumbers
+    elif step.outdated_pods:
+        cause = f"pods still {' and '.join(step.outdated_pods)}"
+    else:
+        return ""
+    return f"{cause}, so all its pods start again"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -114,7 +134,7 @@ class HostPlan:
         boot: ID of the boot that a planned reboot ends.
         rebooted: whether the host has rebooted in a run that has not finished it.
         events: like C(etcd), for the etcd for Events; or C(remove).
-        programs: whether it lacks programs.
+        programs: whether it lacks binaries.
         certificates: whether its certificates or CA bundles change.
         outdated_pods: why the run replaces the pods of the node.
         rebuilds_runtime: whether the container runtime starts again without its data.
@@ -140,15 +160,13 @@ class HostPlan:
 
     @property
     def needs_order(self) -> bool:
-        return (
-            bool({self.etcd, self.events} & {JOIN, _plan.RESTART})
-            or self.interrupts_control_plane
-            or self.interrupts_node
-        )
+        """Whether the plan may interrupt the cluster, so that the host has to wait for its turn."""
+        changes_member = any(action in (JOIN, _plan.RESTART) for action in (self.etcd, self.events))
+        return changes_member or self.interrupts_control_plane or self.interrupts_node
 
     @property
     def interrupts_control_plane(self) -> bool:
-        return bool(self.reboot) or _restarts(self.control_plane)
+        return bool(self.reboot) or _has_restart(self.control_plane)
 
     @property
     def drained_for_restart(self) -> bool:
@@ -163,7 +181,7 @@ class HostPlan:
 
     @property
     def interrupts_node(self) -> bool:
-        return bool(self.reboot) or _restarts(self.node)
+        return bool(self.reboot) or _has_restart(self.node)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -190,75 +208,110 @@ class Cluster:
 
 
 def steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
-    """All steps that need a fixed order, because they may interrupt the cluster."""
+    """Return all steps that need a fixed order, because they may interrupt the cluster."""
+    masters = {host: plans[host].control_plane for host in sorted(plans) if _has_restart(plans[host].control_plane)}
     return [
-        *_member_steps({host: plan.etcd for host, plan in plans.items()}, cluster, component="etcd"),
-        *_member_steps({host: plan.events for host, plan in plans.items()}, _for_events(cluster), component=EVENTS),
-        *_control_plane_steps(plans, cluster),
-        *_node_steps(plans, cluster),
-        *_reboot_steps(plans, cluster),
+        *_plan_etcd(plans, cluster),
+        *_plan_events_etcd(plans, cluster),
+        *_plan_api_servers(masters, cluster),
+        *_plan_controllers(masters, cluster),
+        *_plan_nodes(plans, cluster),
+        *_plan_reboots(plans, cluster),
     ]
 
 
-def _one_by_one(stage: str, hosts: Iterable[tuple[str, Mapping[str, str]]]) -> list[RolloutStep]:
-    return [RolloutStep(stage, number, host, actions) for number, (host, actions) in enumerate(hosts)]
+def _plan_serially(stage: str, actions: Mapping[str, Mapping[str, str]]) -> list[RolloutStep]:
+    """Return a step in a batch of its own for each host in C(actions), in their order."""
+    return [RolloutStep(stage, number, host, actions[host]) for number, host in enumerate(actions)]
 
 
-def _for_events(cluster: Cluster) -> Cluster:
-    """The leader of the etcd for Events is not asked for. It transfers its leadership like any other."""
-    return dataclasses.replace(cluster, leader=None, returning=[host for host, name in cluster.down if name == EVENTS])
+def _plan_etcd(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
+    actions = {host: plan.etcd for host, plan in plans.items()}
+    return _plan_members(actions, cluster, component="etcd", join_stage=JOIN_ETCD, restart_stage=RESTART_ETCD)
 
 
-def _member_steps(actions: Mapping[str, str], cluster: Cluster, *, component: str) -> list[RolloutStep]:
-    join, restart = (JOIN_EVENTS, RESTART_EVENTS) if component == EVENTS else (JOIN_ETCD, RESTART_ETCD)
-    hosts = {action: sorted(host for host in actions if actions[host] == action) for action in (JOIN, _plan.RESTART)}
-    joining = sorted(hosts[JOIN], key=lambda host: host not in cluster.returning)
-    restarted = sorted(
-        hosts[_plan.RESTART], key=lambda host: ((host, component) not in cluster.down, host == cluster.leader)
-    )
+def _plan_events_etcd(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
+    actions = {host: plan.events for host, plan in plans.items()}
+    returning = [host for host, component in cluster.down if component == EVENTS]
+    # The run does not ask for the leader of this etcd. It transfers its leadership like any other.
+    cluster = dataclasses.replace(cluster, leader=None, returning=returning)
+    return _plan_members(actions, cluster, component=EVENTS, join_stage=JOIN_EVENTS, restart_stage=RESTART_EVENTS)
+
+
+def _plan_members(
+    actions: Mapping[str, str], cluster: Cluster, *, component: str, join_stage: str, restart_stage: str
+) -> list[RolloutStep]:
+    """Join returning members before new ones. Then restart: members that are down first, and the leader last."""
+    joining = [host for host, action in actions.items() if action == JOIN]
+    joining.sort(key=lambda host: (host not in cluster.returning, host))
+    restarting = [host for host, action in actions.items() if action == _plan.RESTART]
+    restarting.sort(key=lambda host: (not _is_down(cluster, host, [component]), host == cluster.leader, host))
+    joins = _plan_serially(join_stage, {host: {component: JOIN} for host in joining})
+    restarts = _plan_serially(restart_stage, {host: {component: _plan.RESTART} for host in restarting})
+    return joins + restarts
+
+
+def _plan_api_servers(masters: Mapping[str, Mapping[str, str]], cluster: Cluster) -> list[RolloutStep]:
+    """Restart the API servers that are down first. C(masters) has the actions on the control plane of each master."""
+    servers = {}
+    for host in sorted(masters, key=lambda host: not _is_down(cluster, host, SERVING)):
+        actions = {name: masters[host][name] for name in SERVING if name in masters[host]}
+        if actions:
+            servers[host] = actions
+    return _plan_serially(RESTART_API_SERVERS, servers)
+
+
+def _plan_controllers(masters: Mapping[str, Mapping[str, str]], cluster: Cluster) -> list[RolloutStep]:
+    """Restart the leaders last, so that the leadership moves only once."""
+    followers: dict[str, dict[str, str]] = {}
+    leaders: dict[str, dict[str, str]] = {}
+    for host, actions in masters.items():
+        for name in (*_cluster_state.CONTROLLERS, _pools_model.APPROVER):
+            if name in actions:
+                group = leaders if cluster.leaders.get(name) == host else followers
+                group.setdefault(host, {})[name] = actions[name]
+    return _plan_serially(RESTART_CONTROLLERS, followers) + _plan_serially(RESTART_LEADING_CONTROLLERS, leaders)
+
+
+def _plan_nodes(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
+    """Restart the nodes of the masters one at a time, and then the workers in batches."""
+    hosts = [host for host in sorted(plans) if _has_restart(plans[host].node)]
+    masters = [host for host in hosts if host in cluster.masters]
+    workers = [host for host in hosts if host not in cluster.masters]
+    batch_numbers = _assign_batches(masters, workers, size=cluster.batch)
+    return [_build_node_step(number, host, plans[host]) for host, number in batch_numbers.items()]
+
+
+def _plan_reboots(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
+    """Reboot masters and etcd hosts one at a time, and then the workers in batches."""
+
+    def rank(host: str) -> tuple[bool, bool, bool]:
+        is_down = _is_down(cluster, host, ("etcd", EVENTS, *SERVING))
+        return not is_down, host == cluster.leader, host in cluster.leaders.values()
+
+    hosts = [host for host in sorted(plans) if plans[host].reboot]
+    control_plane = [host for host in hosts if host in cluster.masters or host in cluster.members]
+    workers = [host for host in hosts if host not in control_plane]
+    batch_numbers = _assign_batches(sorted(control_plane, key=rank), workers, size=cluster.batch)
     return [
-        *_one_by_one(join, ((host, {component: JOIN}) for host in joining)),
-        *_one_by_one(restart, ((host, {component: _plan.RESTART}) for host in restarted)),
+        RolloutStep(REBOOT_HOSTS, number, host, {"host": "reboot"}, plans[host].reboot, drained=plans[host].drain)
+        for host, number in batch_numbers.items()
     ]
 
 
-def _control_plane_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
-    changed = {host: plans[host].control_plane for host in sorted(plans) if _restarts(plans[host].control_plane)}
-    servers = [
-        (host, own)
-        for host, actions in changed.items()
-        if (own := {name: actions[name] for name in SERVING if name in actions})
-    ]
-    controllers: dict[bool, list[tuple[str, Mapping[str, str]]]] = {False: [], True: []}
-    for leading, found in controllers.items():
-        for host, actions in changed.items():
-            chosen = {
-                name: actions[name]
-                for name in (*_cluster_state.CONTROLLERS, _pools_model.APPROVER)
-                if name in actions and (cluster.leaders.get(name) == host) is leading
-            }
-            if chosen:
-                found.append((host, chosen))
-    return [
-        *_one_by_one(
-            RESTART_API_SERVERS,
-            sorted(servers, key=lambda server: all((server[0], name) not in cluster.down for name in SERVING)),
-        ),
-        *_one_by_one(RESTART_CONTROLLERS, controllers[False]),
-        *_one_by_one(RESTART_LEADING_CONTROLLERS, controllers[True]),
-    ]
+def _assign_batches(serial_hosts: Sequence[str], workers: Sequence[str], *, size: str) -> dict[str, int]:
+    """Return the batch number of each host. The serial hosts come first, each in a batch of its own."""
+    numbers = {host: number for number, host in enumerate(serial_hosts)}
+    for number, batch in enumerate(batches(workers, size), start=len(serial_hosts)):
+        numbers.update(dict.fromkeys(batch, number))
+    return numbers
 
 
-def _node_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
-    hosts = [host for host in sorted(plans) if _restarts(plans[host].node)]
-    masters = [[host] for host in hosts if host in cluster.masters]
-    workers = batches([host for host in hosts if host not in cluster.masters], cluster.batch)
-    return [
-        _node_step(number, host, plans[host]) for number, batch in enumerate([*masters, *workers]) for host in batch
-    ]
+def _is_down(cluster: Cluster, host: str, components: Iterable[str]) -> bool:
+    return any((host, component) in cluster.down for component in components)
 
 
-def _node_step(number: int, host: str, plan: HostPlan) -> RolloutStep:
+def _build_node_step(number: int, host: str, plan: HostPlan) -> RolloutStep:
     return RolloutStep(
         RESTART_NODES,
         number,
@@ -273,46 +326,37 @@ def _node_step(number: int, host: str, plan: HostPlan) -> RolloutStep:
     )
 
 
-def _reboot_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
-    """Masters and hosts of etcd reboot one at a time, before the workers."""
-    hosts = [host for host in sorted(plans) if plans[host].reboot]
-    alone = [host for host in hosts if host in cluster.masters or host in cluster.members]
-
-    def order(host: str) -> tuple[bool, bool, bool]:
-        is_down = any((host, name) in cluster.down for name in ("etcd", EVENTS, *SERVING))
-        return not is_down, host == cluster.leader, host in cluster.leaders.values()
-
-    workers = batches([host for host in hosts if host not in alone], cluster.batch)
-    ordered = [*([host] for host in sorted(alone, key=order)), *workers]
-    return [
-        RolloutStep(REBOOT_HOSTS, number, host, {"host": "reboot"}, plans[host].reboot, drained=plans[host].drain)
-        for number, batch in enumerate(ordered)
-        for host in batch
-    ]
-
-
-def _restarts(actions: Mapping[str, str]) -> bool:
+def _has_restart(actions: Mapping[str, str]) -> bool:
     return _plan.host_action(actions) == _plan.RESTART
 
 
-def batch_sizes(found: Sequence[RolloutStep], stage: str) -> list[int]:
-    """Number of hosts in each batch of a stage, in the form of C(serial) of a play."""
-    batch_numbers = [step.batch for step in found if step.stage == stage]
+def batch_sizes(rollout: Sequence[RolloutStep], stage: str) -> list[int]:
+    """Return the number of hosts in each batch of a stage, for C(serial) of a play."""
+    batch_numbers = [step.batch for step in rollout if step.stage == stage]
     return [batch_numbers.count(number) for number in dict.fromkeys(batch_numbers)]
 
 
 def batch_setting(variables: Sequence[Mapping[str, Any]]) -> str:
-    """Number or percentage of workers per batch, from the variables of the workers. C(upgrade_batch) wins, then the first host that sets it."""
-    values = (host_variables.get(name) for name in ("upgrade_batch", "workers_batch") for host_variables in variables)
-    return str(next((value for value in values if value is not None), 1))
+    """Return the number or percentage of workers per batch, from the variables of the first worker that sets it."""
+    for name in ("upgrade_batch", "workers_batch"):
+        for host_variables in variables:
+            value = host_variables.get(name)
+            if value is not None:
+                return str(value)
+    return "1"
 
 
 def batches(hosts: Sequence[str], size: str) -> list[list[str]]:
-    """Split workers into batches: first a single one, then batches of `size`, which has the format of Ansible's C(serial)."""
+    """Split workers into a first batch of one, and batches of C(size), which has the format of Ansible's C(serial)."""
     if not hosts:
         return []
-    text = str(size).strip()
-    # Ansible rounds a percentage of all hosts down, to at least one. Use its formula exactly: another order of operations rounds differently.
-    batch = max(1, int((int(text[:-1]) / 100.0) * len(hosts)) if text.endswith("%") else int(text))
-    rest = list(hosts[1:])
-    return [[hosts[0]], *(rest[start : start + batch] for start in range(0, len(rest), batch))]
+    setting = str(size).strip()
+    if setting.endswith("%"):
+        # Use the formula of Ansible exactly: another order of operations rounds differently.
+        fraction = int(setting[:-1]) / 100.0
+        count = int(fraction * len(hosts))
+    else:
+        count = int(setting)
+    count = max(1, count)
+    later_batches = [list(hosts[start : start + count]) for start in range(1, len(hosts), count)]
+    return [[hosts[0]], *later_batches]

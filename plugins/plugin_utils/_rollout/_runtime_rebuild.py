@@ -18,19 +18,19 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollo
 
 VARIABLE = "container_runtime_rebuild"
 
-AFFECTED = (*_component_table.of_role("container_runtime"), "container-images", "kubelet")
+AFFECTED_COMPONENTS = (*_component_table.of_role("container_runtime"), "container-images", "kubelet")
 """The components that fail with damaged data."""
 
 
 def format_options(hosts: Collection[str]) -> str:
-    """The options of the playbook site."""
+    """Return the options with which the playbook site rebuilds the runtime of these hosts."""
     names = ",".join(sorted(hosts))
     return f"--limit {names} -e {VARIABLE}={names}"
 
 
 def advise(component: str, *, host: str, journal: str, inventory: str) -> str:
-    """What to do about a component that has not started; empty unless the data of the container runtime is damaged."""
-    if component not in AFFECTED or not _runtime_damage.find_in(journal):
+    """Return advice for a component that has not started. Empty unless the data of the runtime is damaged."""
+    if component not in AFFECTED_COMPONENTS or not _runtime_damage.find_in(journal):
         return ""
     return (
         f"The data of the container runtime on {host} is damaged. This command rebuilds it, and keeps all volumes: "
@@ -39,7 +39,7 @@ def advise(component: str, *, host: str, journal: str, inventory: str) -> str:
 
 
 def read_names(variables: Mapping[str, Any]) -> list[str]:
-    """The check of the variables reports a value that is no list."""
+    """Return the hosts to rebuild. A value that is no list is ignored, because the variable check reports it."""
     names = _text_values.as_list(variables.get(VARIABLE))
     return [str(name) for name in names] if isinstance(names, list) else []
 
@@ -47,18 +47,29 @@ def read_names(variables: Mapping[str, Any]) -> list[str]:
 def check(
     variables: Iterable[Mapping[str, Any]], *, nodes: Collection[str], extra: Collection[str]
 ) -> Iterator[Problem]:
-    """C(variables) are those of each host, and C(extra) the names of the extra variables."""
-    named = {name for of_host in variables for name in read_names(of_host)}
-    if not named:
+    """Check that the variable is an extra variable, and names only nodes.
+
+    C(variables) are those of each host, and C(extra) has the names of the extra variables.
+    """
+    requested: set[str] = set()
+    for host_variables in variables:
+        requested.update(read_names(host_variables))
+    if not requested:
         return
+    unknown = requested.difference(nodes)
     if VARIABLE not in extra:
         what = f"{VARIABLE} is in the inventory, so every run would end the pods of these nodes"
-        yield Problem(place="all hosts", what=what, remedy=f"Remove it, and run site once with {format_options(named)}")
-    elif unknown := named.difference(nodes):
+        yield Problem(
+            place="all hosts", what=what, remedy=f"Remove it, and run site once with {format_options(requested)}"
+        )
+    elif unknown:
         what = f"{VARIABLE} has {show_hosts(unknown)}, but the inventory has no such master or worker"
         yield Problem(place="all hosts", what=what, remedy=f"Name one of {show_hosts(nodes)}")
 
 
 def add_to(plan: HostPlan) -> HostPlan:
-    """Only the play that restarts nodes ends pods, so kubelet counts as restarted even if it is down."""
+    """Return the plan of a host with the rebuild added.
+
+    Only the play that restarts nodes ends pods, so kubelet counts as restarted even if it is down.
+    """
     return dataclasses.replace(plan, node={**plan.node, "kubelet": RESTART}, rebuilds_runtime=True)

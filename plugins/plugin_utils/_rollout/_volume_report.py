@@ -11,26 +11,38 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 
-SHOWN_PER_HOST = 50
+MAX_SHOWN_PER_HOST = 50
 
 
 def lines(volumes: Mapping[str, Any], hosts: Iterable[str]) -> list[str]:
-    """A line for each volume of these hosts. C(volumes) has a list for each node. It comes from a host, so it may have any form."""
-    found = []
+    """Return a line for each volume of these hosts.
+
+    C(volumes) has a list for each node. It comes from a host, so it may have any form.
+    """
+    report = []
     for host in sorted(hosts):
-        own = volumes.get(node_name(host)) or []
-        own = own if isinstance(own, list) else [own]
-        found += [f"  {host}: {_describe(one)}" for one in own[:SHOWN_PER_HOST]]
-        if len(own) > SHOWN_PER_HOST:
-            found.append(f"  {host}: and {len(own) - SHOWN_PER_HOST} more")
-    return found
+        host_volumes = volumes.get(node_name(host)) or []
+        if not isinstance(host_volumes, list):
+            host_volumes = [host_volumes]
+        report += [f"  {host}: {_describe(volume)}" for volume in host_volumes[:MAX_SHOWN_PER_HOST]]
+        if len(host_volumes) > MAX_SHOWN_PER_HOST:
+            report.append(f"  {host}: and {len(host_volumes) - MAX_SHOWN_PER_HOST} more")
+    return report
 
 
 def _describe(volume: Any) -> str:
-    given = volume if isinstance(volume, Mapping) else {}
-    name, claim, path = (one_line(str(given.get(key) or "")) for key in ("name", "claim", "path"))
-    return (
-        f"volume {name or 'without a name'}"
-        + (f" of the claim {claim}" if claim else "")
-        + (f", in {path}" if path else "")
-    )
+    name = _read_field(volume, "name") or "without a name"
+    claim = _read_field(volume, "claim")
+    path = _read_field(volume, "path")
+    text = f"volume {name}"
+    if claim:
+        text += f" of the claim {claim}"
+    if path:
+        text += f", in {path}"
+    return text
+
+
+def _read_field(volume: Any, key: str) -> str:
+    if not isinstance(volume, Mapping):
+        return ""
+    return one_line(str(volume.get(key) or ""))

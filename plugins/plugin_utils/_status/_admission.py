@@ -5,20 +5,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     ADMISSION,
     BROKEN,
     WARNING,
-    Finding,
+    StatusFinding,
 )
 
-DRY_RUN = (
+DRY_RUN_COMMAND = (
     f"kubectl --namespace=default run {_symptoms_model.DRY_RUN_NAME} --image={_symptoms_model.DRY_RUN_IMAGE} --dry-run=server"
     f" --as={_symptoms_model.DRY_RUN_USER}"
 )
@@ -28,41 +28,43 @@ def _explains(webhook: Symptom, refusal: Symptom) -> bool:
     return webhook.is_serious and f'failed calling webhook "{webhook.subject}"' in refusal.cause
 
 
-def webhooks(facts: Facts) -> Iterator[Finding]:
-    """One finding for the webhooks of each server."""
-    refusals = _symptoms.of(facts, _symptoms_model.POD_CREATION)
-    for group in _symptoms.groups(_symptoms.of(facts, _symptoms_model.WEBHOOKS), lambda one: one.cause):
-        first, names = group[0], _symptoms.subjects(group)
-        what = f"the {'webhook' if names == first.subject else 'webhooks'} {names} cannot be called: {first.cause}"
-        if any(_explains(one, refusal) for one in group for refusal in refusals):
+def _is_caused_by(refusal: Symptom, webhooks: Iterable[Symptom]) -> bool:
+    """Whether a pod was refused because one of these webhooks is down."""
+    return any(_explains(webhook, refusal) for webhook in webhooks)
+
+
+def check_webhooks(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report webhooks that cannot be called, with one finding for each backend."""
+    refusals = _symptoms.get_symptoms(facts, _symptoms_model.POD_CREATION)
+    webhooks = _symptoms.get_symptoms(facts, _symptoms_model.WEBHOOKS)
+    for group in _symptoms.group_symptoms(webhooks, key=lambda webhook: webhook.cause):
+        first = group[0]
+        names = _symptoms.format_subjects(group)
+        noun = "webhook" if names == first.subject else "webhooks"
+        what = f"the {noun} {names} cannot be called: {first.cause}"
+        if any(_is_caused_by(refusal, group) for refusal in refusals):
             what += ". So no pod can be created"
         elif first.is_serious:
             what += ". So the requests that need it fail"
-        yield Finding(_symptoms.state_of(first), ADMISSION, what, _symptoms.kubectl(first))
+        yield StatusFinding(_symptoms.get_state(first), ADMISSION, what, _symptoms.format_kubectl(first))
 
 
-def pod_creation(facts: Facts) -> Iterator[Finding]:
-    """Refusals of the dry run, unless a webhook that is down explains them."""
-    down = _symptoms.of(facts, _symptoms_model.WEBHOOKS)
-    refusals = [
-        one
-        for one in _symptoms.of(facts, _symptoms_model.POD_CREATION)
-        if not any(_explains(webhook, one) for webhook in down)
-    ]
-    ready = {name for name, server in facts.api.servers.items() if not server.cause}
-    for group in _symptoms.groups(refusals):
-        first, masters = group[0], tuple(one.subject for one in group if one.subject in ready)
-        command = _symptoms.kubectl(first) if first.kind else DRY_RUN
+def check_pod_creation(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report API servers that have refused a pod in a dry run, unless a webhook that is down explains it."""
+    webhooks = _symptoms.get_symptoms(facts, _symptoms_model.WEBHOOKS)
+    all_refusals = _symptoms.get_symptoms(facts, _symptoms_model.POD_CREATION)
+    refusals = [refusal for refusal in all_refusals if not _is_caused_by(refusal, webhooks)]
+    ready_servers = {name for name, server in facts.api.servers.items() if not server.cause}
+    refusing_servers = {refusal.subject for refusal in refusals}
+    for group in _symptoms.group_symptoms(refusals):
+        first = group[0]
+        command = _symptoms.format_kubectl(first) if first.kind else DRY_RUN_COMMAND
         if not first.is_serious:
             what = f"a plain pod is denied in the namespace default, and others may be too: {first.cause}"
-            yield Finding(WARNING, ADMISSION, what, command)
-        elif ready <= {one.subject for one in refusals}:
-            yield Finding(BROKEN, ADMISSION, f"no pod can be created: {first.cause}", command)
+            yield StatusFinding(WARNING, ADMISSION, what, command)
+        elif ready_servers <= refusing_servers:
+            yield StatusFinding(BROKEN, ADMISSION, f"no pod can be created: {first.cause}", command)
         else:
-            yield Finding(
-                BROKEN,
-                ADMISSION,
-                f"no pod can be created through {_symptoms.subjects(group)}: {first.cause}",
-                command,
-                masters,
-            )
+            what = f"no pod can be created through {_symptoms.format_subjects(group)}: {first.cause}"
+            masters = tuple(refusal.subject for refusal in group if refusal.subject in ready_servers)
+            yield StatusFinding(BROKEN, ADMISSION, what, command, masters)

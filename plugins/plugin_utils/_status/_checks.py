@@ -10,20 +10,23 @@ from collections.abc import Callable, Iterable
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _admission,
+    _backups,
+    _certificates,
     _control_plane,
     _dns_path,
     _etcd_data,
     _hosts,
+    _inventory_drift,
     _nodes,
     _pod_network,
     _processes,
     _symptoms,
-    _upkeep,
+    _versions,
     _workers,
     _workloads,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import StatusFinding
 
 
 @dataclasses.dataclass(frozen=True)
@@ -33,241 +36,261 @@ class Check:
     Attributes:
         name: its name in C(status.json). Programs of users rely on it.
         question: what it asks. A healthy cluster answers yes.
-        verdict: a pure function that yields a finding for each problem, with the cause and a command.
+        run: a pure function that yields a finding for each problem, with the cause and a command.
         remedy: what helps, for the list of checks in the documentation.
     """
 
     name: str
     question: str
-    verdict: Callable[[Facts], Iterable[Finding]]
+    run: Callable[[ClusterFacts], Iterable[StatusFinding]]
     remedy: str
 
 
 CHECKS = (
-    Check("hosts", "Can each host be observed?", _hosts.unobserved, "Start the host, or repair SSH and Python on it."),
+    Check(
+        "hosts", "Can each host be observed?", _hosts.check_observed, "Start the host, or repair SSH and Python on it."
+    ),
     Check(
         "etcd_data",
         "Is the data of each etcd member intact?",
-        _etcd_data.damaged,
+        _etcd_data.check_etcd_data,
         "Run `maintain_etcd` with `etcd_corrupt_member`, or `restore` without a quorum.",
     ),
     Check(
         "runtime_data",
         "Is the data of each container runtime intact?",
-        _hosts.damaged_runtimes,
+        _hosts.check_runtime_data,
         "Run `site` with `container_runtime_rebuild`.",
     ),
-    Check("components", "Does each component run?", _hosts.stopped, "Read the state of its unit. `site` starts it."),
-    Check("trust", "Do all processes trust the current CAs?", _hosts.cut_off, "Run `rotate_ca`."),
-    Check("drift", "Do the hosts still have what `site` has set up?", _hosts.drift, "Run `site`."),
+    Check(
+        "components",
+        "Does each component run?",
+        _hosts.check_components,
+        "Read the state of its unit. `site` starts it.",
+    ),
+    Check("trust", "Do all processes trust the current CAs?", _hosts.check_trust, "Run `rotate_ca`."),
+    Check("drift", "Do the hosts still have what `site` has set up?", _hosts.check_drift, "Run `site`."),
     Check(
         "etcd",
         "Does etcd have a leader, healthy members, free space and no alarm?",
-        _control_plane.etcd,
+        _control_plane.check_etcd,
         "Read the journal of the member, or run `maintain_etcd`.",
     ),
-    Check("etcd_events", "Is the etcd for Events healthy?", _control_plane.events, "Run `site` or `maintain_etcd`."),
-    Check("api_servers", "Is each API server ready?", _control_plane.api_servers, "Read the state of its unit."),
+    Check(
+        "etcd_events",
+        "Is the etcd for Events healthy?",
+        _control_plane.check_events_etcd,
+        "Run `site` or `maintain_etcd`.",
+    ),
+    Check("api_servers", "Is each API server ready?", _control_plane.check_api_servers, "Read the state of its unit."),
     Check(
         "virtual_address",
         "Does exactly one master hold the virtual address?",
-        _control_plane.virtual_address,
+        _control_plane.check_virtual_address,
         "Read the journal of `api-virtual-address`.",
     ),
     Check(
         "webhooks",
         "Can the API servers call each webhook for admission and conversion?",
-        _admission.webhooks,
+        _admission.check_webhooks,
         "Start its pods, renew its certificate, or delete a configuration that was left behind.",
     ),
     Check(
         "leaders",
         "Do the leaders of the controller managers and the scheduler renew their Leases?",
-        _control_plane.leaders,
+        _control_plane.check_leaders,
         "Read the journal of the component, and restart it.",
     ),
     Check(
         "pod_creation",
         "Would each API server create a pod?",
-        _admission.pod_creation,
+        _admission.check_pod_creation,
         "Correct the webhook or the policy that refuses it.",
     ),
     Check(
         "nodes_ready",
         "Is each node registered and Ready?",
-        _nodes.ready,
+        _nodes.check_ready,
         "Describe the node, or read the state of kubelet.",
     ),
     Check(
         "pools",
         "Can machines join the pools, and do their agents work?",
-        _nodes.pools,
+        _nodes.check_pools,
         "Describe the node, or raise the maximum of the pool.",
     ),
-    Check("workers", "Does the cluster have a worker?", _workers.exist, "Boot a machine with the user data of a pool."),
+    Check(
+        "workers",
+        "Does the cluster have a worker?",
+        _workers.check_workers,
+        "Boot a machine with the user data of a pool.",
+    ),
     Check(
         "pod_interfaces",
         "Do running pods have their bridge, MTU and hostPorts, and new ones free addresses?",
-        _pod_network.repairs,
+        _pod_network.check_pod_interfaces,
         "Run `site`.",
     ),
     Check(
         "duplicates",
         "Does each node have a unique subnet and MAC address?",
-        _pod_network.duplicates,
+        _pod_network.check_duplicates,
         "Give one of the nodes a new subnet or MAC address.",
     ),
     Check(
         "pod_network",
         "Do the pods of all nodes reach each other?",
-        _pod_network.reach,
+        _pod_network.check_connectivity,
         "Restart flanneld or open the firewall, then run `smoke_test`.",
     ),
     Check(
         "network_policies",
         "Are the NetworkPolicies enforced?",
-        _pod_network.policies,
+        _pod_network.check_policies,
         "Set `cluster_network_policy: enforce`.",
     ),
     Check(
         "node_conditions",
         "Are the nodes free of pressure and of other bad conditions?",
-        _nodes.conditions,
+        _nodes.check_conditions,
         "Free disk space or memory, or repair what the condition names.",
     ),
     Check(
         "nodes_schedulable",
         "Do the nodes take new pods?",
-        _nodes.schedulable,
+        _nodes.check_schedulable,
         "Uncordon the node, or remove the taint. Add an intended taint to `node_taints`.",
     ),
     Check(
         "sandboxes",
         "Do pods get their sandbox and address?",
-        _workloads.sandboxes,
+        _workloads.check_sandboxes,
         "Repair the CNI or the container runtime, as the Events of the pod say.",
     ),
     Check(
         "scheduling",
         "Does the scheduler work, and find room for pods?",
-        _workloads.scheduling,
+        _workloads.check_scheduling,
         "Add nodes, or restart the scheduler.",
     ),
     Check(
         "addons",
         "Are the add-ons, the Helm releases of the inventory and the workloads of `kube-system` ready?",
-        _workloads.addons,
+        _workloads.check_addons,
         "Describe the workload, or run `site`.",
     ),
     Check(
         "dns",
         "Does the Service `kube-dns` lead to the CoreDNS pods, and does each know the newest Service?",
-        _workloads.dns,
+        _workloads.check_dns,
         "Run `site`, or read the log of the pod.",
     ),
     Check(
         "dns_path",
         "Does the address that kubelet gives pods resolve a name on each node?",
-        _dns_path.check,
+        _dns_path.check_dns_path,
         "Correct `clusterDNS`, or the firewall of the node.",
     ),
     Check(
         "aggregated_apis",
         "Does each aggregated API answer?",
-        _control_plane.aggregated_apis,
+        _control_plane.check_aggregated_apis,
         "Start its pods, or delete an APIService that was left behind.",
     ),
     Check(
         "controllers",
         "Can Deployments, StatefulSets and DaemonSets create their pods?",
-        _workloads.controllers,
+        _workloads.check_controllers,
         "Raise the quota, or correct what is refused.",
     ),
     Check(
         "terminating",
         "Do deleted objects go away?",
-        _workloads.terminating,
+        _workloads.check_terminating,
         "Repair the controller of the finalizer, or the kubelet.",
     ),
     Check(
         "answers",
         "Has the API answered all of these questions?",
-        _symptoms.failures,
+        _symptoms.check_probe_failures,
         "Look at the health of the API servers.",
     ),
     Check(
         "certificates",
         "Are the certificates of the hosts valid, and renewed in time?",
-        _upkeep.certificates_of_hosts,
+        _certificates.check_host_certificates,
         "Run `renew_certificates`, or `site` if one has expired.",
     ),
     Check(
         "authorities",
         "Are the CAs valid for 90 more days, and has their rotation ended?",
-        _upkeep.authorities,
+        _certificates.check_cas,
         "Run `rotate_ca`.",
     ),
     Check(
         "keys",
         "Do all masters have the same keys, and has their rotation ended?",
-        _upkeep.keys,
+        _certificates.check_keys,
         "Run `site` or `rotate_keys`.",
     ),
-    Check("backups", "Is there a recent backup, with the keys?", _upkeep.backups, "Run `backup`."),
-    Check("drill", "Has the last drill passed, and is it recent?", _upkeep.drill, "Run `drill`."),
+    Check("backups", "Is there a recent backup, with the keys?", _backups.check_backups, "Run `backup`."),
+    Check("drill", "Has the last drill passed, and is it recent?", _backups.check_drill, "Run `drill`."),
     Check(
         "versions",
         "Does the cluster run the versions in the inventory or in its record, which are supported and within the version skew policy?",
-        _upkeep.versions,
+        _versions.check_versions,
         "Run `upgrade`.",
     ),
     Check(
         "overrides",
         "Is each component free of drop-ins, included files and processes that override its definition?",
-        _processes.overrides,
+        _processes.check_overrides,
         "Move the setting into the inventory, and remove the file.",
     ),
     Check(
         "processes",
         "Does each process have the binary, flags and environment of its unit?",
-        _processes.deviations,
+        _processes.check_processes,
         "Run `site`.",
     ),
     Check(
         "outdated_pods",
         "Do all pods use the current container runtime and network settings?",
-        _processes.outdated_pods,
+        _processes.check_outdated_pods,
         "Run `site` with `workers_drain=true`, or `upgrade`.",
     ),
     Check(
         "apparmor",
         "Does AppArmor let the processes of a container signal each other?",
-        _processes.find_denied_signals,
+        _processes.check_apparmor,
         "Run `site`, then `reboot` with `reboot_all=true`.",
     ),
     Check(
         "host_fitness",
         "Do the hosts have free disk space, the right time, and no pending reboot?",
-        _upkeep.fitness,
+        _hosts.check_fitness,
         "Free space, set the clock, or run `reboot`.",
     ),
     Check(
         "room_for_nodes",
         "Does the pod network have room for more nodes?",
-        _upkeep.room,
+        _pod_network.check_capacity,
         "Remove nodes, or move to a cluster with a larger pod network.",
     ),
     Check(
         "checkout",
         "Are the inventory and `pki` of this control node current?",
-        _upkeep.checkout,
+        _inventory_drift.check_checkout,
         "Update the checkout.",
     ),
     Check(
         "inventory",
         "Does the cluster have the hosts and components of the inventory, and no others?",
-        _upkeep.inventory,
+        _inventory_drift.check_inventory,
         "Run `site`, `remove` or `heal`.",
     ),
 )
-"""Causes come before their effects, because a check leaves out what earlier ones have reported: see Facts.reported."""
+"""Causes come before their effects, because a check leaves out what earlier ones have reported.
+
+See ClusterFacts.get_broken_hosts().
+"""

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the check of the way from the pods of each node to their DNS server."""
+"""Private to quorate.kubernetes: checks whether the pods of each node reach the DNS server that kubelet gives them."""
 
 from __future__ import annotations
 
@@ -13,41 +13,53 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _cluster_dns
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts, text
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._parse import sanitize_text
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     BROKEN,
     DNS,
     NETWORK,
     NODES,
     WARNING,
-    Finding,
-    grouped,
-    playbook,
+    StatusFinding,
+    format_playbook,
+    group_hosts,
 )
 
 
-def is_usual_address_used(facts: Facts) -> bool:
-    """False if the inventory gives the Service and all kubelets another address."""
-    servers = {server for host in facts.hosts.values() if host.dns for server in host.dns["servers"]}
+def is_usual_address_used(facts: ClusterFacts) -> bool:
+    """Whether pods use the default DNS address. The inventory may give the Service and all kubelets another one."""
+    servers: set[str] = set()
+    for host in facts.hosts.values():
+        if host.dns:
+            servers.update(host.dns["servers"])
     return not servers or facts.topology["services"]["dns"] in servers
 
 
-def check(facts: Facts) -> Iterator[Finding]:
-    if not facts.settings.coredns or not facts.api.complete or DNS in facts.broken:
+def check_dns_path(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    if not facts.settings.coredns or not facts.api.is_complete or DNS in facts.broken:
         return
-    reported = facts.reported(NODES, NETWORK)
-    policies = {policy for host in facts.hosts.values() for policy in host.policies}
-    verdicts = []
+    reported = facts.get_broken_hosts(NODES, NETWORK)
+    policies: set[str] = set()
+    for host in facts.hosts.values():
+        policies.update(host.policies)
+    problems = []
     for name, host in facts.hosts.items():
-        if host.dns and name not in reported and (verdict := _judge(facts, name, host.dns, policies=policies)):
-            verdicts.append((verdict, name))
-    for (state, what), names in grouped(verdicts).items():
-        command = playbook(facts, "smoke_test", f"--limit {min(names)}")
-        yield Finding(state, DNS, f"pods on {show_hosts(names)} {text(what)}", command, names)
+        if not host.dns or name in reported:
+            continue
+        problem = _find_problem(facts, name, host.dns, policies=policies)
+        if problem:
+            problems.append((problem, name))
+    for (state, what), names in group_hosts(problems).items():
+        command = format_playbook(facts, "smoke_test", f"--limit {min(names)}")
+        yield StatusFinding(state, DNS, f"pods on {show_hosts(names)} {sanitize_text(what)}", command, names)
 
 
-def _judge(facts: Facts, node: str, dns: Dns, *, policies: set[str]) -> tuple[str, str] | None:
-    """The state and the words of a node's problem; None if it has none, or if the silence may be intended."""
+def _find_problem(facts: ClusterFacts, node: str, dns: Dns, *, policies: set[str]) -> tuple[str, str] | None:
+    """Return the state and text of a node's problem.
+
+    None if it has none, or if its queries may be blocked on purpose.
+    """
     if not dns["servers"]:
         return BROKEN, "get no DNS server of the cluster, because kubelet has no clusterDNS"
     lookup = dns["pods"] or dns["host"]
@@ -61,20 +73,23 @@ def _judge(facts: Facts, node: str, dns: Dns, *, policies: set[str]) -> tuple[st
         return state, what
     if _is_silence_explained(facts, node, dns, policies=policies):
         return None
-    if dns["host"] and (dns["host"]["udp"] if lookup["udp"] else dns["host"]["tcp"]):
-        return state, what
+    if dns["host"]:
+        host_problem = dns["host"]["udp"] if protocol == "UDP" else dns["host"]["tcp"]
+        if host_problem:
+            return state, what
     # Only pods have failed. A sandbox such as Kata takes over the network of its pod, so that proves less.
     return None if policies else (WARNING, what)
 
 
-def _is_silence_explained(facts: Facts, node: str, dns: Dns, *, policies: set[str]) -> bool:
+def _is_silence_explained(facts: ClusterFacts, node: str, dns: Dns, *, policies: set[str]) -> bool:
+    """Whether queries may go unanswered for a reason that is no fault of this node."""
     # A CNI of the user has policies of its own kinds.
-    if facts.topology["network"]["is_own"] or any(
-        policy.startswith(f"{_cluster_dns.NAMESPACE}/") for policy in policies
-    ):
+    if facts.topology["network"]["is_own"]:
+        return True
+    if any(policy.startswith(f"{_cluster_dns.NAMESPACE}/") for policy in policies):
         return True
     if facts.topology["services"]["dns"] in dns["servers"]:
         # While one of the servers is silent, queries fail on random nodes.
-        return bool(_symptoms.of(facts, _symptoms_model.DNS))
+        return bool(_symptoms.get_symptoms(facts, _symptoms_model.DNS))
     # The DaemonSet of a node-local cache may leave out a node that takes no pods.
     return dns["pods"] is None and node in facts.api.nodes and bool(facts.api.nodes[node].taints)

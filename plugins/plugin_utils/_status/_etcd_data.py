@@ -9,32 +9,39 @@ from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._damage_plan import EVENTS, OBJECTS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._control_plane import margin
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, ETCD, Finding, playbook
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._control_plane import describe_fault_tolerance
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
+    BROKEN,
+    ETCD,
+    StatusFinding,
+    format_playbook,
+)
 
 
-def damaged(facts: Facts) -> Iterator[Finding]:
+def check_etcd_data(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report damaged members of the main etcd and of the etcd for Events, with the playbook that repairs them."""
     members = {name: facts.hosts[name] for name in facts.topology["etcd"] if name in facts.hosts}
-    quorum = {OBJECTS: not facts.etcd.problem, EVENTS: any(one.events_quorum for one in members.values())}
+    quorums = {OBJECTS: not facts.etcd.problem, EVENTS: any(host.events_quorum for host in members.values())}
     for component in (OBJECTS, EVENTS):
-        found = {name: one.etcd_damage[component] for name, one in members.items() if component in one.etcd_damage}
+        damaged = {name: host.etcd_damage[component] for name, host in members.items() if component in host.etcd_damage}
         # An API server is ready only if both have quorum.
-        remedy = _damage_plan.remedy(
-            found, members=len(facts.topology["etcd"]), has_quorum=quorum[component] or facts.api.answers
-        )
-        give_up = (
-            ("restore", "-e restore_snapshot=latest")
-            if component == OBJECTS
-            else ("site", "-e cluster_events_store=shared")
-        )
-        commands = {
-            _damage_plan.REJOIN: playbook(facts, "maintain_etcd", _damage_plan.option(found)),
-            _damage_plan.START_OTHERS: playbook(facts, "site"),
-            _damage_plan.RESTORE: playbook(facts, *give_up),
-        }
-        rest = margin(facts) if component == OBJECTS else ""
+        has_quorum = quorums[component] or facts.api.is_ready
+        remedy = _damage_plan.remedy(damaged, members=len(facts.topology["etcd"]), has_quorum=has_quorum)
+        if component == OBJECTS:
+            last_resort = format_playbook(facts, "restore", "-e restore_snapshot=latest")
+            suffix = describe_fault_tolerance(facts)
+        else:
+            last_resort = format_playbook(facts, "site", "-e cluster_events_store=shared")
+            suffix = ""
         if remedy != _damage_plan.REJOIN:
-            rest = f". {_damage_plan.advice(remedy, found, component=component).removesuffix('.')}"
-        for name, damage in found.items():
-            yield Finding(BROKEN, ETCD, _damage_plan.finding(component, name, damage) + rest, commands[remedy], (name,))
+            advice = _damage_plan.advice(remedy, damaged, component=component)
+            suffix = f". {advice.removesuffix('.')}"
+        commands = {
+            _damage_plan.REJOIN: format_playbook(facts, "maintain_etcd", _damage_plan.option(damaged)),
+            _damage_plan.START_OTHERS: format_playbook(facts, "site"),
+            _damage_plan.RESTORE: last_resort,
+        }
+        for name, damage in damaged.items():
+            what = _damage_plan.finding(component, name, damage) + suffix
+            yield StatusFinding(BROKEN, ETCD, what, commands[remedy], (name,))

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._checks import CHECKS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     ADDONS,
     ADMISSION,
@@ -25,57 +25,56 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     UNKNOWN,
     WARNING,
     WORKLOADS,
-    Finding,
-    playbook,
+    StatusFinding,
+    format_playbook,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._workloads import category_of
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._workloads import get_category
 
 
-def findings(facts: Facts) -> list[Finding]:
-    """All problems of the cluster: what is broken first, then in the order of the categories."""
+def run_checks(facts: ClusterFacts) -> list[StatusFinding]:
+    """Return all problems of the cluster: what is broken first, then in the order of the categories."""
     if facts.hosts and not any(host.problem or host.units for host in facts.hosts.values()):
-        return [
-            Finding(
-                BROKEN,
-                INVENTORY,
-                "the cluster is not built yet",
-                playbook(facts, "site"),
-                tuple(facts.hosts),
-                check="inventory",
-            )
-        ]
-    found: list[Finding] = []
+        what = "the cluster is not built yet"
+        command = format_playbook(facts, "site")
+        return [StatusFinding(BROKEN, INVENTORY, what, command, tuple(facts.hosts), check="inventory")]
+    findings: list[StatusFinding] = []
+    # Each check sees what the earlier ones have found broken.
     broken: dict[str, set[str]] = {}
     facts = dataclasses.replace(facts, broken=broken)
     for check in CHECKS:
-        new = [dataclasses.replace(one, check=check.name) for one in check.verdict(facts)]
-        for one in new:
-            for category in (one.category, *one.also) if one.state == BROKEN else ():
-                broken.setdefault(category, set()).update(one.hosts)
-        found += new
-    return sorted(found, key=lambda one: (one.state != BROKEN, CATEGORIES.index(one.category)))
+        new_findings = [dataclasses.replace(finding, check=check.name) for finding in check.run(facts)]
+        for finding in new_findings:
+            if finding.state == BROKEN:
+                for category in (finding.category, *finding.also):
+                    broken.setdefault(category, set()).update(finding.hosts)
+        findings.extend(new_findings)
+    return sorted(findings, key=lambda finding: (finding.state != BROKEN, CATEGORIES.index(finding.category)))
 
 
-def categories(facts: Facts, found: Iterable[Finding]) -> dict[str, str]:
-    """The state of each category. It is UNKNOWN if it could not be checked."""
+def compute_category_states(facts: ClusterFacts, findings: Iterable[StatusFinding]) -> dict[str, str]:
+    """Return the state of each category that the cluster has. It is UNKNOWN if it could not be checked."""
     states = dict.fromkeys(CATEGORIES, HEALTHY)
     if facts.is_locked_out:
         states[API] = UNKNOWN
-    if not facts.api.complete:
+    if not facts.api.is_complete:
         states.update(dict.fromkeys((NODES, DNS, ADDONS, ADMISSION, WORKLOADS), UNKNOWN))
-    elif not facts.topology.get("addons") and all(category_of(addon.name) == DNS for addon in facts.api.addons):
+    elif not facts.topology.get("addons") and all(get_category(addon.name) == DNS for addon in facts.api.addons):
         del states[ADDONS]
-    states.update({category: UNKNOWN for category, _what in _symptoms.unchecked(facts)})
+    states.update({category: UNKNOWN for category, _what in _symptoms.list_unchecked(facts)})
     if not facts.topology["api"]["balanced"]:
         del states[LOAD_BALANCERS]
     if not facts.settings.coredns:
         del states[DNS]
-    for one in sorted(found, key=lambda one: one.state == BROKEN):
-        states.update(dict.fromkeys((one.category, *one.also), one.state))
+    # Warnings come first, so that BROKEN overwrites them.
+    for finding in sorted(findings, key=lambda finding: finding.state == BROKEN):
+        states.update(dict.fromkeys((finding.category, *finding.also), finding.state))
     return states
 
 
-def verdict(found: Iterable[Finding]) -> str:
-    """The state of the whole cluster."""
-    states = {one.state for one in found}
-    return BROKEN if BROKEN in states else WARNING if WARNING in states else HEALTHY
+def compute_cluster_state(findings: Iterable[StatusFinding]) -> str:
+    states = {finding.state for finding in findings}
+    if BROKEN in states:
+        return BROKEN
+    if WARNING in states:
+        return WARNING
+    return HEALTHY

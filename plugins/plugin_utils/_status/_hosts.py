@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: checks of the hosts and their components. One such cause can break several categories."""
+"""Private to quorate.kubernetes: checks of the hosts and their components.
+
+One such cause can break several categories.
+"""
 
 from __future__ import annotations
 
@@ -11,10 +14,11 @@ from collections.abc import Iterator
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _pod_network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._control_plane import margin
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._control_plane import describe_fault_tolerance
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts, HostState
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     API,
     BACKUPS,
@@ -26,12 +30,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     NETWORK,
     NODES,
     WARNING,
-    Finding,
-    are,
+    StatusFinding,
+    conjugate_be,
     count,
-    grouped,
-    playbook,
-    ssh,
+    format_playbook,
+    format_ssh,
+    group_hosts,
+    group_hosts_by,
 )
 
 COMPONENT_CATEGORIES = {
@@ -54,97 +59,136 @@ UNIT_STATES = {"inactive": "is stopped", "failed": "has failed", CRASH_LOOP: "is
 NEEDED_BY_PODS = re.compile(r"^net\.ipv4\.ip_forward |^net\.bridge\.bridge-nf-call-iptables |module br_netfilter ")
 
 
-def _lost_parts(facts: Facts, name: str) -> tuple[str, ...]:
-    """The categories in which a host is missing, because nothing shows that its part works."""
-    kinds = facts.topology["hosts"][name]["kinds"]
-    server, node = facts.api.servers.get(name), facts.api.nodes.get(name)
-    works = {
-        ETCD: "etcd" not in kinds or any(member.name == name and member.healthy for member in facts.etcd.members),
-        API: "master" not in kinds or (server is not None and not server.cause),
-        NODES: "node" not in kinds or (node is not None and node.ready),
-    }
-    return tuple(category for category, fine in works.items() if not fine)
-
-
-def unobserved(facts: Facts) -> Iterator[Finding]:
-    """Hosts that were not observed. It is only a warning if all parts of a host work."""
-    problems = {name: "" if host.unreachable else host.problem for name, host in facts.hosts.items() if host.problem}
-    for (lost, problem), names in grouped(
-        ((_lost_parts(facts, name), problem), name) for name, problem in problems.items()
-    ).items():
-        command = ssh(facts, names, "systemctl --failed")
-        what = (
-            f"{show_hosts(names)} cannot be observed: {problem}"
-            if problem
-            else f"{show_hosts(names)} {are(names)} unreachable"
-        )
-        if not lost:
-            yield Finding(WARNING, HOSTS, f"{what}, but all components there work", command, names)
+def check_observed(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report hosts that could not be observed. It is only a warning if the cluster shows that their components work."""
+    unobserved = []
+    for name, host in facts.hosts.items():
+        if host.problem:
+            error = "" if host.unreachable else host.problem
+            key = (_find_affected_categories(facts, name), error)
+            unobserved.append((key, name))
+    for (categories, error), names in group_hosts(unobserved).items():
+        command = format_ssh(facts, names, "systemctl --failed")
+        problem = f"cannot be observed: {error}" if error else f"{conjugate_be(names)} unreachable"
+        what = f"{show_hosts(names)} {problem}"
+        if not categories:
+            yield StatusFinding(WARNING, HOSTS, f"{what}, but all components there work", command, names)
             continue
-        since = min(
-            (facts.api.nodes[name].since for name in names if NODES in lost and name in facts.api.nodes), default=0.0
-        )
-        yield Finding(
-            BROKEN, lost[0], what + (margin(facts) if ETCD in lost else ""), command, names, since=since, also=lost[1:]
-        )
+        if ETCD in categories:
+            what += describe_fault_tolerance(facts)
+        since = 0.0
+        if NODES in categories:
+            since = min((facts.api.nodes[name].since for name in names if name in facts.api.nodes), default=0.0)
+        yield StatusFinding(BROKEN, categories[0], what, command, names, since=since, also=categories[1:])
 
 
-def damaged_runtimes(facts: Facts) -> Iterator[Finding]:
+def _find_affected_categories(facts: ClusterFacts, name: str) -> tuple[str, ...]:
+    """Return a category for the etcd member, API server and node of a host, unless the cluster shows that it works."""
+    kinds = facts.topology["hosts"][name]["kinds"]
+    server = facts.api.servers.get(name)
+    node = facts.api.nodes.get(name)
+    categories = []
+    if "etcd" in kinds and not any(member.name == name and member.healthy for member in facts.etcd.members):
+        categories.append(ETCD)
+    if "master" in kinds and (server is None or server.cause):
+        categories.append(API)
+    if "node" in kinds and (node is None or not node.ready):
+        categories.append(NODES)
+    return tuple(categories)
+
+
+def check_runtime_data(facts: ClusterFacts) -> Iterator[StatusFinding]:
     for name, host in facts.hosts.items():
         for component, line in host.runtime_damage.items():
-            command = playbook(facts, "site", _runtime_rebuild.format_options([name]))
-            yield Finding(BROKEN, NODES, f"the data of {component} on {name} is damaged: {line}", command, (name,))
-
-
-def stopped(facts: Facts) -> Iterator[Finding]:
-    """Components that do not run on observed hosts."""
-    unready = {name for name, node in facts.api.nodes.items() if not node.ready}
-    down = [(unit, name) for name, host in facts.hosts.items() for unit in host.units.items() if unit[1] not in RUNNING]
-    down = [(unit, name) for unit, name in down if unit[0] not in facts.hosts[name].etcd_damage]
-    down = [
-        (unit, name)
-        for unit, name in down
-        if not (facts.hosts[name].runtime_damage and unit[0] in _runtime_rebuild.AFFECTED)
-    ]
-    for (component, state), names in grouped(down).items():
-        category = COMPONENT_CATEGORIES.get(component, NODES)
-        words = UNIT_STATES.get(state, f"does not run ({state})")
-        what = f"{component} {words} on {show_hosts(names)}{margin(facts) if component == 'etcd' else ''}"
-        # A node does not stay ready without its network or its load balancer.
-        also = (NODES,) if category in (NETWORK, LOAD_BALANCERS) and unready.intersection(names) else ()
-        yield Finding(BROKEN, category, what, ssh(facts, names, f"systemctl status {component}"), names, also=also)
-
-
-def cut_off(facts: Facts) -> Iterator[Finding]:
-    """Processes that reject the certificates of a new CA. Members that cannot be queried for this reason may still have a quorum."""
-    for one in facts.cut_off:
-        hosts = tuple(sorted({name for names in one.hosts.values() for name in names}))
-        first, *others = (COMPONENT_CATEGORIES[component] for component in one.hosts)
-        yield Finding(BROKEN, first, str(one), playbook(facts, "rotate_ca"), hosts, also=(*others, CERTIFICATES))
-
-
-def drift(facts: Facts) -> Iterator[Finding]:
-    """What something else has taken away from a host. The playbook site restores it."""
-    # kubelet has the same cause as the pod network.
-    lost = [(one, name) for name, host in facts.hosts.items() for one in host.drift if one[0] != "kubelet"]
-    for (component, what), names in grouped(lost).items():
-        if component == _component_table.POLICY_ENGINE:
-            yield Finding(
-                BROKEN,
-                NETWORK,
-                f"no NetworkPolicy is enforced on {show_hosts(names)}: {what}",
-                playbook(facts, "site"),
-                names,
+            command = format_playbook(facts, "site", _runtime_rebuild.format_options([name]))
+            yield StatusFinding(
+                BROKEN, NODES, f"the data of {component} on {name} is damaged: {line}", command, (name,)
             )
-        elif (
-            component in _component_table.of_pod_network()
-            or NEEDED_BY_PODS.search(what)
-            or _pod_network.OF_PROXY.search(what)
-        ):
-            yield _pod_network.difference(facts, what, names)
+
+
+def check_components(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report components that do not run on observed hosts."""
+    not_ready = {name for name, node in facts.api.nodes.items() if not node.ready}
+    for (component, state), names in group_hosts_by(facts, _list_stopped_units).items():
+        category = COMPONENT_CATEGORIES.get(component, NODES)
+        state_text = UNIT_STATES.get(state, f"does not run ({state})")
+        what = f"{component} {state_text} on {show_hosts(names)}"
+        if component == "etcd":
+            what += describe_fault_tolerance(facts)
+        # A node does not stay ready without its network or its load balancer.
+        also = (NODES,) if category in (NETWORK, LOAD_BALANCERS) and not_ready.intersection(names) else ()
+        command = format_ssh(facts, names, f"systemctl status {component}")
+        yield StatusFinding(BROKEN, category, what, command, names, also=also)
+
+
+def _list_stopped_units(host: HostState) -> Iterator[tuple[str, str]]:
+    """Yield name and state of each component that does not run, unless damaged data explains it."""
+    for component, state in host.units.items():
+        if state in RUNNING or component in host.etcd_damage:
+            continue
+        if host.runtime_damage and component in _runtime_rebuild.AFFECTED_COMPONENTS:
+            continue
+        yield component, state
+
+
+def check_trust(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report processes that reject the certificates of a new CA.
+
+    etcd members that cannot be queried for this reason may still have a quorum.
+    """
+    for problem in facts.cut_off:
+        hosts: set[str] = set()
+        categories = []
+        for component, names in problem.hosts.items():
+            hosts.update(names)
+            categories.append(COMPONENT_CATEGORIES[component])
+        command = format_playbook(facts, "rotate_ca")
+        also = (*categories[1:], CERTIFICATES)
+        yield StatusFinding(BROKEN, categories[0], str(problem), command, tuple(sorted(hosts)), also=also)
+
+
+def check_drift(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report what something else has removed or changed on a host. The playbook site restores it."""
+    site = format_playbook(facts, "site")
+    for (component, drift), names in group_hosts_by(facts, lambda host: host.drift).items():
+        if component == "kubelet":
+            continue  # Its drift has the same cause as that of the pod network.
+        if component == _component_table.POLICY_ENGINE:
+            what = f"no NetworkPolicy is enforced on {show_hosts(names)}: {drift}"
+            yield StatusFinding(BROKEN, NETWORK, what, site, names)
+        elif _affects_pod_network(component, drift):
+            yield _pod_network.build_drift_finding(facts, drift, names)
         else:
-            yield Finding(WARNING, HOSTS, f"{what} on {show_hosts(names)}", playbook(facts, "site"), names)
-    damaged = grouped((host.damage, name) for name, host in facts.hosts.items() if host.damage)
-    for (first, *others), names in damaged.items():
-        what = f"{show_hosts(names)}: {first}" + (f", and {count(len(others), 'more difference')}" if others else "")
-        yield Finding(WARNING, HOSTS, what, playbook(facts, "site", "--check", "--diff"), names)
+            yield StatusFinding(WARNING, HOSTS, f"{drift} on {show_hosts(names)}", site, names)
+    damaged = group_hosts((host.damage, name) for name, host in facts.hosts.items() if host.damage)
+    for differences, names in damaged.items():
+        what = f"{show_hosts(names)}: {differences[0]}"
+        if len(differences) > 1:
+            what += f", and {count(len(differences) - 1, 'more difference')}"
+        yield StatusFinding(WARNING, HOSTS, what, format_playbook(facts, "site", "--check", "--diff"), names)
+
+
+def _affects_pod_network(component: str, drift: str) -> bool:
+    if component in _component_table.of_pod_network():
+        return True
+    return bool(NEEDED_BY_PODS.search(drift) or _pod_network.KUBE_PROXY_DRIFT.search(drift))
+
+
+def check_fitness(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report full disks, wrong clocks and pending reboots."""
+    observed = {name: host for name, host in facts.hosts.items() if not host.problem}
+    nearly_full = tuple(name for name, host in observed.items() if host.free < _fitness.NEARLY_FULL)
+    if nearly_full:
+        what = f"less than 1 GiB is free on a disk of {show_hosts(nearly_full)}"
+        yield StatusFinding(WARNING, HOSTS, what, format_ssh(facts, nearly_full, "df -h"), nearly_full)
+
+    max_skew = {name: facts.topology["hosts"][name]["requirements"]["clock_skew"] for name in observed}
+    skewed = tuple(name for name, host in observed.items() if abs(host.clock_skew) > max_skew[name])
+    if skewed:
+        what = f"the clock is wrong on {show_hosts(skewed)}"
+        yield StatusFinding(WARNING, HOSTS, what, format_ssh(facts, skewed, "timedatectl"), skewed)
+
+    pending_reboots = group_hosts((host.reboot, name) for name, host in observed.items() if host.reboot)
+    for reasons, names in pending_reboots.items():
+        what = f"a reboot is pending on {show_hosts(names)}: {'; '.join(reasons)}"
+        yield StatusFinding(WARNING, HOSTS, what, format_playbook(facts, "reboot"), names)

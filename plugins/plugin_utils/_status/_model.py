@@ -1,10 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the facts from which the state of a cluster is decided.
+"""Private to quorate.kubernetes: the facts from which the checks of the playbook status decide the state of a cluster.
 
-A compromised host may return anything. So every value from a host is converted to the expected type here. Texts lose their control characters. Names lose
-all characters that have a meaning in a shell, because findings contain commands.
+Values from hosts get here through _parse.py, which makes them safe to print and to use in commands.
 """
 
 from __future__ import annotations
@@ -12,56 +11,32 @@ from __future__ import annotations
 import dataclasses
 import datetime
 import math
-import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
-from typing import Any, cast
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation, _problem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import deviations
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Unit
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _outdated_pods
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import (
-    _network_findings,
-    _system_checks,
-    _upgrade,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
 
-KEYS = {
-    "/etc/kubernetes/kube-apiserver/encryption.yaml": "encryption",
-    "/etc/kubernetes/kube-apiserver/service-account.key": "service_account",
-}
-"""Files with keys that have to be the same on all masters."""
-
-LARGEST_NUMBER = 2.0**63
-LATEST_TIME = 2.0**33
-
-WORKLOADS = ("Deployment", "DaemonSet")
-
-_OWNER = re.compile(r"/etc/(?:kubernetes/)?(?P<component>[a-z][a-z-]*)/")
-_UNUSUAL = re.compile(r"^[^A-Za-z0-9]+|[^A-Za-z0-9._-]")
-_UNUSUAL_IN_KEY = re.compile(r"^[^A-Za-z0-9]+|[^A-Za-z0-9./_-]")
+WORKLOAD_KINDS = ("Deployment", "DaemonSet")
 
 
 @dataclasses.dataclass(frozen=True)
-class Certificate:
-    """A certificate on a host: the component that uses it, and its expiry in seconds since the epoch. The expiry is 0 if it cannot be read."""
+class CertificateExpiry:
+    """A certificate on a host: the component that uses it, and its expiry in seconds since the epoch.
+
+    The expiry is 0 if it cannot be read.
+    """
 
     component: str
     not_after: float
 
 
 @dataclasses.dataclass(frozen=True)
-class Tunnel:
-    """The interface of vxlan of a node.
+class VxlanTunnel:
+    """The VXLAN interface of a node.
 
     Attributes:
         local: the address of the host that it uses.
@@ -78,7 +53,7 @@ class Tunnel:
 
 
 @dataclasses.dataclass(frozen=True)
-class Host:
+class HostState:
     """What was observed on a host.
 
     Attributes:
@@ -88,7 +63,7 @@ class Host:
         units: ActiveState of each installed component, and of services that a timer has started without success.
         versions: version of each running component.
         certificates: the certificates of the collection on this host.
-        keys: digest of each file in KEYS, on masters.
+        keys: digest of the encryption keys and of the service account signing key, on masters.
         reboot: why the host has to be rebooted; empty if it does not.
         denies_signals: whether AppArmor denies signals between the processes of a container.
         clock_skew: seconds that its clock is ahead.
@@ -121,7 +96,7 @@ class Host:
     unreachable: bool = False
     units: Mapping[str, str] = dataclasses.field(default_factory=dict)
     versions: Mapping[str, str] = dataclasses.field(default_factory=dict)
-    certificates: tuple[Certificate, ...] = ()
+    certificates: tuple[CertificateExpiry, ...] = ()
     keys: Mapping[str, str] = dataclasses.field(default_factory=dict)
     reboot: tuple[str, ...] = ()
     denies_signals: bool = False
@@ -133,7 +108,7 @@ class Host:
     damage: tuple[str, ...] = ()
     subnet: str = ""
     subnet_ipv6: str = ""
-    tunnel: Tunnel | None = None
+    tunnel: VxlanTunnel | None = None
     silent: tuple[str, ...] = ()
     confined: bool = False
     obstacles: tuple[str, ...] = ()
@@ -151,7 +126,7 @@ class Host:
 
 
 @dataclasses.dataclass(frozen=True)
-class Member:
+class MemberState:
     """A member of etcd, as etcd reports it. Sizes are in bytes, and 0 if they are unknown."""
 
     name: str
@@ -165,7 +140,7 @@ class Member:
 
 
 @dataclasses.dataclass(frozen=True)
-class Etcd:
+class EtcdState:
     """The state of etcd.
 
     Attributes:
@@ -176,7 +151,7 @@ class Etcd:
     """
 
     problem: str = ""
-    members: tuple[Member, ...] = ()
+    members: tuple[MemberState, ...] = ()
     alarms: tuple[str, ...] = ()
     spare: int = 0
 
@@ -186,7 +161,7 @@ class Etcd:
 
 
 @dataclasses.dataclass(frozen=True)
-class Server:
+class ApiServerState:
     """An API server: its version, and why it is not ready. The cause is empty if it is ready."""
 
     version: str = ""
@@ -194,8 +169,11 @@ class Server:
 
 
 @dataclasses.dataclass(frozen=True)
-class Node:
-    """A node, as the API reports it. `since` is when it became ready or not ready, in seconds since the epoch; 0 if unknown."""
+class NodeState:
+    """A node, as the API reports it.
+
+    `since` is when it became ready or not ready, in seconds since the epoch; 0 if unknown.
+    """
 
     ready: bool = True
     reason: str = ""
@@ -210,8 +188,8 @@ class Node:
 
 
 @dataclasses.dataclass(frozen=True)
-class Addon:
-    """A workload of the namespace kube-system, and why it is not ready. The kind is one of WORKLOADS. The reason is empty if it is ready."""
+class SystemWorkload:
+    """A Deployment or DaemonSet in kube-system, and why it is not ready. The reason is empty if it is ready."""
 
     kind: str
     name: str
@@ -219,7 +197,7 @@ class Addon:
 
 
 @dataclasses.dataclass(frozen=True)
-class Api:
+class ApiState:
     """What the API servers returned.
 
     Attributes:
@@ -229,31 +207,35 @@ class Api:
         addons: the workloads of the namespace kube-system.
         addon_records: the add-ons that have a record.
         unread: what could not be read, and why.
-        symptoms: the answer to each question to the cluster. Nodes have their names of the inventory.
+        symptoms: the result of each probe. Nodes have their names of the inventory.
     """
 
     problem: str = ""
-    servers: Mapping[str, Server] = dataclasses.field(default_factory=dict)
-    nodes: Mapping[str, Node] = dataclasses.field(default_factory=dict)
-    addons: tuple[Addon, ...] = ()
+    servers: Mapping[str, ApiServerState] = dataclasses.field(default_factory=dict)
+    nodes: Mapping[str, NodeState] = dataclasses.field(default_factory=dict)
+    addons: tuple[SystemWorkload, ...] = ()
     addon_records: tuple[str, ...] = ()
     unread: tuple[str, ...] = ()
-    symptoms: Mapping[str, _symptoms_model.Answer] = dataclasses.field(default_factory=dict)
+    symptoms: Mapping[str, _symptoms_model.ProbeResult] = dataclasses.field(default_factory=dict)
 
     @property
-    def answers(self) -> bool:
+    def is_ready(self) -> bool:
         """Whether an API server is ready."""
         return any(not server.cause for server in self.servers.values())
 
     @property
-    def complete(self) -> bool:
+    def is_complete(self) -> bool:
         """Whether nodes and add-ons could be read."""
-        return self.answers and not self.unread
+        return self.is_ready and not self.unread
 
 
 @dataclasses.dataclass(frozen=True)
-class Drill:
-    """What the cluster has recorded of drills: the time and snapshot of the last one that has passed, and when the last one has begun. Times are 0 for none."""
+class DrillState:
+    """What the cluster has recorded of restore drills.
+
+    C(time) and C(snapshot) are of the last drill that has passed. C(begun) is the start of the last one. Times are 0 if
+    there is none.
+    """
 
     time: float = 0.0
     snapshot: str = ""
@@ -261,8 +243,8 @@ class Drill:
 
 
 @dataclasses.dataclass(frozen=True)
-class Settings:
-    """Settings of the inventory for the decision.
+class StatusSettings:
+    """The settings of the inventory that the checks depend on.
 
     Attributes:
         inventory: arguments of ansible-playbook that name the inventory, quoted for a shell.
@@ -282,8 +264,11 @@ class Settings:
 
 
 @dataclasses.dataclass(frozen=True)
-class Machine:
-    """A host or a pool, with the variables of the notes that the inventory sets for it. The C(unknown) ones cannot be computed."""
+class MachineSettings:
+    """The variables of a host or pool that the notes of the report depend on.
+
+    C(values) has those that the inventory sets, and C(unknown) those that cannot be evaluated.
+    """
 
     kinds: Collection[str]
     values: Mapping[str, Any] = dataclasses.field(repr=False)
@@ -291,7 +276,7 @@ class Machine:
 
 
 @dataclasses.dataclass(frozen=True)
-class Facts:
+class ClusterFacts:
     """Everything that is known about a cluster at one time.
 
     Attributes:
@@ -307,7 +292,7 @@ class Facts:
         backup: time of the last good run of the playbook backup, as the cluster has recorded it; 0 if there is none.
         backup_has_keys: whether that run has saved the CAs and keys.
         drill: the drills of the latest backup.
-        outdated: what masters have said against the inventory and pki of this control node.
+        outdated: why the masters consider the inventory or pki of this control node outdated.
         pinned: package and version of each entry in the checksum file.
         settings: settings of the inventory.
         machines: the hosts of this run and the pools, by name.
@@ -316,62 +301,47 @@ class Facts:
 
     now: float
     topology: Topology
-    hosts: Mapping[str, Host]
-    api: Api
-    etcd: Etcd
+    hosts: Mapping[str, HostState]
+    api: ApiState
+    etcd: EtcdState
     authorities: Mapping[str, float] = dataclasses.field(default_factory=dict)
     rotations: tuple[str, ...] = ()
     cut_off: tuple[_rotation_repair.CutOff, ...] = ()
     snapshot: float = 0.0
     backup: float = 0.0
     backup_has_keys: bool = False
-    drill: Drill = Drill()
+    drill: DrillState = DrillState()
     outdated: tuple[_finding.Finding, ...] = ()
     pinned: Collection[tuple[str, str]] = ()
-    settings: Settings = dataclasses.field(default_factory=Settings)
-    machines: Mapping[str, Machine] = dataclasses.field(default_factory=dict)
+    settings: StatusSettings = dataclasses.field(default_factory=StatusSettings)
+    machines: Mapping[str, MachineSettings] = dataclasses.field(default_factory=dict)
     broken: Mapping[str, Collection[str]] = dataclasses.field(default_factory=dict)
 
-    def reported(self, *categories: str) -> set[str]:
-        """The hosts that earlier checks have found broken in these categories. A problem is reported once, with its cause."""
-        return {name for category in categories for name in self.broken.get(category, ())}
+    def get_broken_hosts(self, *categories: str) -> set[str]:
+        """Return the hosts that earlier checks have found broken in these categories.
+
+        Later checks skip them, so that a problem is reported once, with its cause.
+        """
+        hosts: set[str] = set()
+        for category in categories:
+            hosts.update(self.broken.get(category, ()))
+        return hosts
 
     def is_outdated(self, kinds: Collection[_finding.Kind]) -> bool:
-        return any(one.kind in kinds for one in self.outdated)
+        """Whether the checkout of this control node is outdated in one of these ways."""
+        return any(finding.kind in kinds for finding in self.outdated)
 
     @property
     def is_locked_out(self) -> bool:
-        """Whether API servers refuse this control node, because it has other CAs. That says nothing about their health."""
-        return not self.api.answers and self.is_outdated([_finding.Kind.OTHER_AUTHORITIES])
+        """Whether API servers refuse this control node, because it has other CAs.
+
+        That says nothing about their health.
+        """
+        return not self.api.is_ready and self.is_outdated([_finding.Kind.OTHER_AUTHORITIES])
 
 
-# --- values from hosts -------------------------------------------------------------------------------------------------
-
-
-def text(value: Any) -> str:
-    """A text on one line, without control characters, and truncated. Other values give an empty text."""
-    return _problem.one_line(value) if isinstance(value, str) else ""
-
-
-def name_of(value: Any) -> str:
-    """A name that is safe in a command: letters, digits and ._- only, and no option."""
-    return _UNUSUAL.sub("", text(value)) or "unnamed"
-
-
-def _number(value: Any) -> float:
-    return float(value) if isinstance(value, (int, float)) and 0 < value < LARGEST_NUMBER else 0.0
-
-
-def _entries(value: Any) -> list[Mapping[str, Any]]:
-    return [entry for entry in value if isinstance(entry, Mapping)] if isinstance(value, (list, tuple)) else []
-
-
-def _mapping(value: Any) -> Mapping[str, Any]:
-    return value if isinstance(value, Mapping) else {}
-
-
-def time_of(value: Any, pattern: str = "%Y-%m-%dT%H:%M:%SZ") -> float:
-    """A time in UTC in seconds since the epoch; 0 if the text has another format."""
+def parse_time(value: Any, pattern: str = "%Y-%m-%dT%H:%M:%SZ") -> float:
+    """Convert a time in UTC to seconds since the epoch. Return 0 if the text has another format."""
     try:
         return datetime.datetime.strptime(str(value), pattern).replace(tzinfo=datetime.timezone.utc).timestamp()
     except ValueError:
@@ -379,226 +349,5 @@ def time_of(value: Any, pattern: str = "%Y-%m-%dT%H:%M:%SZ") -> float:
 
 
 def newest_snapshot(names: Iterable[Any]) -> float:
-    """Time of the newest snapshot, by the names of the files; 0 if there is none."""
-    return max((time_of(name, "%Y%m%dT%H%M%SZ.db") for name in names), default=0.0)
-
-
-def observation_of(result: Any) -> Observation:
-    """The observation in the registered result of host_facts. Empty if the task has failed."""
-    return cast(Observation, _mapping(_mapping(_mapping(result).get("ansible_facts")).get("host_observation")))
-
-
-def host(
-    result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str, programs: Collection[str] = ()
-) -> Host:
-    """Convert the registered result of host_facts, whose observation HostAction has validated.
-
-    C(wanted) is the host in the topology, C(plugin) its pod network, and C(programs) are the folders of the wanted versions.
-    Users may delete those of former versions.
-    """
-    result = _mapping(result)
-    observation = observation_of(result)
-    if not observation:
-        return Host(
-            login, problem=text(result.get("msg")) or "it returned nothing", unreachable=bool(result.get("unreachable"))
-        )
-    etcd, files = observation.get("etcd"), observation["files"]
-    network, events = observation["pod_network"], observation.get("etcd_events")
-    obstacles = _system_checks.obstacles(wanted, observation, plugin=_network.PLUGINS[plugin]) if network else ()
-    return Host(
-        login,
-        units={
-            name_of(name): text(one["unit"]["active"])
-            for name, one in observation["components"].items()
-            if _should_run(one["unit"])
-        },
-        versions={
-            name: version
-            for name, version in _upgrade.running_versions(observation).items()
-            if name in _upgrade.PACKAGES
-        },
-        certificates=tuple(
-            _certificate(path, entry["pem"]) for path, entry in sorted(observation["certificates"].items())
-        ),
-        keys={key: file["digest"] for path, key in KEYS.items() if (file := files.get(path))},
-        reboot=tuple(map(text, observation["reboot"]["reasons"])) if observation["reboot"] else (),
-        denies_signals=bool(observation.get("apparmor_denies_signals")),
-        clock_skew=observation.get("clock_skew", 0.0),
-        free=min([*observation["space"].values(), *(one["free"] for one in (etcd, events) if one)], default=math.inf),
-        snapshot=newest_snapshot([etcd.get("snapshot")] if etcd else []),
-        drift=tuple(
-            (name_of(name), text(lost))
-            for name, one in observation["components"].items()
-            for lost in one.get("drift", ())
-        ),
-        repairs=tuple(text(what) for one in observation["components"].values() for what in one.get("repairs", ())),
-        damage=tuple(map(text, _damage(observation, folders={*programs, CNI_FOLDER}))),
-        subnet=text(network["subnet"]) if network else "",
-        subnet_ipv6=text(network.get("subnet_ipv6")) if network else "",
-        tunnel=_tunnel(network["tunnel"]) if network and "tunnel" in network else None,
-        silent=tuple(map(text, network["silent"])) if network else (),
-        confined=bool(network and network["confined"]),
-        obstacles=tuple(_problem.printable(one.text) for one in obstacles),
-        events_trouble=text(events["trouble"]) if events else "",
-        events_quorum=bool(events and events["quorum"]),
-        events_percent=_number(events["percent"]) if events else 0.0,
-        etcd_damage={
-            name: text(one["damage"])
-            for name, one in (("etcd", etcd), ("etcd-events", events))
-            if one and one.get("damage")
-        },
-        policies=tuple(_network_findings.policies(observation)),
-        addresses=tuple(observation["system"]["addresses"]),
-        overrides=tuple((name_of(name), text(what)) for name, what in _overrides(observation)),
-        deviations=tuple(
-            (name_of(name), text(what))
-            for name, one in observation["components"].items()
-            for what in deviations(one, observation)
-        ),
-        outdated_pods=_outdated_pods.of(observation),
-        runtime_damage={name_of(name): text(line) for name, line in observation.get("runtime_damage", {}).items()},
-        dns=observation.get("dns"),
-    )
-
-
-def _tunnel(found: _host_observation.Tunnel) -> Tunnel:
-    sends_to = {text(subnet): (text(end["mac"]), text(end["host"])) for subnet, end in found["sends_to"].items()}
-    return Tunnel(
-        int(found["vni"]), int(found["port"]), text(found["mac"]), text(found["local"]), int(found["routes"]), sends_to
-    )
-
-
-def _overrides(observation: Observation) -> Iterator[tuple[str, str]]:
-    for name, found in observation.get("overrides", {}).items():
-        yield from ((name, what) for what in found["blocking"])
-        differing = [one for one in found["settings"].values() if one["written"] not in ("", one["value"])]
-        for path in dict.fromkeys(one["path"] for one in differing):
-            yield (
-                name,
-                f"{path} overrides {', '.join(one['name'] for one in differing if one['path'] == path)} of {name}",
-            )
-
-
-def _damage(observation: Observation, *, folders: Collection[str]) -> Iterator[str]:
-    for name, one in observation["components"].items():
-        yield from (
-            f"{path} {'was changed' if observation['files'].get(path) else 'is missing'}"
-            for path in one.get("altered", ())
-        )
-        if one["unit"]["active"] == "active" and not one["unit"]["static"] and not one["unit"]["enabled"]:
-            yield f"{name} is disabled, so it would not start at the next boot"
-    yield from (f"{path} is missing" for path in observation["missing_artifacts"] if path.rpartition("/")[0] in folders)
-
-
-def _should_run(unit: Unit) -> bool:
-    """Whether a unit should run all the time. A static one is started by a timer, so only its failure matters."""
-    return not unit["static"] or unit["active"] == "failed"
-
-
-def _certificate(path: str, pem: Any) -> Certificate:
-    found, content = _OWNER.match(path), _x509.read_content(pem or "", ())
-    return Certificate(found["component"] if found else text(path), content.not_after if content else 0.0)
-
-
-def api(result: Any, *, hosts: Mapping[str, str]) -> Api:
-    """Convert the registered result of cluster_info. C(hosts) has the name in the inventory of each Node."""
-    result = _mapping(result)
-    if not isinstance(result.get("servers"), Mapping):
-        return Api(problem=text(result.get("msg")) or "no master is reachable")
-    servers = {name_of(name): _server(_mapping(one)) for name, one in result["servers"].items()}
-    asked = _symptoms_model.QUESTIONS if any(not server.cause for server in servers.values()) else ()
-    return Api(
-        servers=servers,
-        symptoms={question: _answer(_mapping(result.get("symptoms")).get(question), hosts=hosts) for question in asked},
-        nodes={
-            hosts.get(name, name): _node(one)
-            for one in _entries(result.get("nodes"))
-            if (name := name_of(one.get("name")))
-        },
-        addons=tuple(_addon(one) for one in _entries(result.get("addons"))),
-        addon_records=tuple(map(text, result["addon_records"]))
-        if isinstance(result.get("addon_records"), list)
-        else (),
-        unread=tuple(map(text, result["unread"])) if isinstance(result.get("unread"), list) else (),
-    )
-
-
-def _answer(entry: Any, *, hosts: Mapping[str, str]) -> _symptoms_model.Answer:
-    if not isinstance(entry, Mapping):
-        return _symptoms_model.Answer(failure="the master returned no answer")
-    return _symptoms_model.Answer(
-        symptoms=tuple(_symptom(one, hosts=hosts) for one in _entries(entry.get("symptoms"))),
-        failure=text(entry.get("failure")),
-        limits=tuple(map(text, entry["limits"])) if isinstance(entry.get("limits"), (list, tuple)) else (),
-    )
-
-
-def _symptom(entry: Mapping[str, Any], *, hosts: Mapping[str, str]) -> _symptoms_model.Symptom:
-    kind, namespace, name, node = (
-        name_of(entry[key]) if entry.get(key) else "" for key in ("kind", "namespace", "name", "node")
-    )
-    return _symptoms_model.Symptom(
-        subject=text(entry.get("subject")),
-        cause=text(entry.get("cause")),
-        is_serious=entry.get("is_serious") is True,
-        kind=kind,
-        namespace=namespace,
-        name=name,
-        node=hosts.get(node, node),
-        since=since if (since := _number(entry.get("since"))) < LATEST_TIME else 0.0,
-    )
-
-
-def _addon(entry: Mapping[str, Any]) -> Addon:
-    kind = entry.get("kind")
-    return Addon(kind if kind in WORKLOADS else WORKLOADS[0], name_of(entry.get("name")), text(entry.get("reason")))
-
-
-def _server(entry: Mapping[str, Any]) -> Server:
-    version, cause = text(entry.get("version")), text(entry.get("cause"))
-    return Server(version, cause or ("" if version else "it returned no version"))
-
-
-def _node(entry: Mapping[str, Any]) -> Node:
-    return Node(
-        ready=entry.get("ready") is True,
-        reason=text(entry.get("reason")),
-        since=time_of(entry.get("since")),
-        version=text(entry.get("version")).lstrip("v"),
-        cordoned=bool(entry.get("cordoned")),
-        waits_for_cloud=_cloud_plan.is_tainted(_entries(entry.get("taints"))),
-        pool=text(_mapping(entry.get("labels")).get(_pools_model.POOL)),
-        problem=text(_mapping(entry.get("annotations")).get(_pools_model.PROBLEM)),
-        taints=tuple(
-            _UNUSUAL_IN_KEY.sub("", text(one.get("key")))
-            for one in _entries(entry.get("taints"))
-            if one.get("effect") != "PreferNoSchedule"
-        ),
-        outdated_pods=text(_mapping(entry.get("annotations")).get(_pools_model.OUTDATED_PODS)),
-    )
-
-
-def etcd(result: Any) -> Etcd:
-    """Convert the registered result of etcd_info, or the part of cluster_info with the same structure."""
-    result = _mapping(result)
-    if not result.get("reachable"):
-        return Etcd(problem=text(result.get("cause")) or text(result.get("msg")) or "no etcd node is reachable")
-    spare = _mapping(result.get("quorum")).get("spare")
-    return Etcd(
-        members=tuple(_member(entry) for entry in _entries(result.get("members"))),
-        alarms=tuple(sorted({name_of(entry.get("alarm")) for entry in _entries(result.get("alarms"))})),
-        spare=int(_number(spare)),
-    )
-
-
-def _member(entry: Mapping[str, Any]) -> Member:
-    return Member(
-        name=name_of(entry.get("name") or entry.get("id")),
-        healthy=entry.get("healthy") is True,
-        leader=entry.get("leader") is True,
-        learner=entry.get("learner") is True,
-        cause=text(entry.get("cause")),
-        version=text(entry.get("version")),
-        size=_number(entry.get("database_size")),
-        quota=_number(entry.get("database_quota")),
-    )
+    """Return the time of the newest snapshot, by the names of the files; 0 if there is none."""
+    return max((parse_time(name, "%Y%m%dT%H%M%SZ.db") for name in names), default=0.0)

@@ -14,19 +14,18 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model i
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     BROKEN,
-    NETWORK,
     NODES,
     WARNING,
-    Finding,
-    are,
-    grouped,
-    ssh,
+    StatusFinding,
+    conjugate_be,
+    format_ssh,
+    group_hosts,
 )
 
-CONTROL_PLANE = "node-role.kubernetes.io/control-plane"
+CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane"
 EFFECTS = {
     "DiskPressure": ", so kubelet evicts pods and takes no new ones",
     "MemoryPressure": ", so kubelet evicts pods",
@@ -35,36 +34,43 @@ EFFECTS = {
 }
 
 
-def ready(facts: Facts) -> Iterator[Finding]:
-    reported = facts.reported(NODES)
+def check_ready(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report nodes that are NotReady or have not registered."""
     nodes = facts.api.nodes
-    unready = ((node.reason, name) for name, node in nodes.items() if not node.ready and name not in reported)
-    for reason, names in grouped(unready).items():
-        what, since = f"{show_hosts(names)} {are(names)} not ready: {reason}", min(nodes[name].since for name in names)
-        yield Finding(BROKEN, NODES, what, _describe(min(names)), names, since=since)
-    # Without any node, the list could not be read.
-    built = [name for name in facts.topology["nodes"] if nodes and name in facts.hosts and facts.hosts[name].units]
-    if missing := [name for name in built if name not in nodes and name not in reported]:
-        what = f"{show_hosts(missing)} {are(missing)} not registered as a node"
-        yield Finding(BROKEN, NODES, what, ssh(facts, missing, "systemctl status kubelet"), tuple(missing))
+    if not nodes:
+        return  # The list could not be read.
+    reported = facts.get_broken_hosts(NODES)
+    not_ready = [(node.reason, name) for name, node in nodes.items() if not node.ready and name not in reported]
+    for reason, names in group_hosts(not_ready).items():
+        what = f"{show_hosts(names)} {conjugate_be(names)} not ready: {reason}"
+        since = min(nodes[name].since for name in names)
+        yield StatusFinding(BROKEN, NODES, what, _format_describe_command(min(names)), names, since=since)
+    installed = [name for name in facts.topology["nodes"] if name in facts.hosts and facts.hosts[name].units]
+    missing = tuple(name for name in installed if name not in nodes and name not in reported)
+    if missing:
+        what = f"{show_hosts(missing)} {conjugate_be(missing)} not registered as a node"
+        yield StatusFinding(BROKEN, NODES, what, format_ssh(facts, missing, "systemctl status kubelet"), missing)
 
 
-def conditions(facts: Facts) -> Iterator[Finding]:
-    reported = facts.reported(NODES, NETWORK)
-    symptoms = [one for one in _symptoms.of(facts, _symptoms_model.CONDITIONS) if one.node not in reported]
-    for group in _symptoms.groups(symptoms, lambda one: one.subject):
-        first, names = group[0], _symptoms.nodes_of(group)
-        what = f"{show_hosts(names)} {'has' if len(names) == 1 else 'have'} {_symptoms.subjects(group)} ({first.cause})"
+def check_conditions(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report bad node conditions, such as DiskPressure."""
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.CONDITIONS)
+    for group in _symptoms.group_symptoms(symptoms, key=lambda symptom: symptom.subject):
+        first = group[0]
+        names = _symptoms.list_nodes(group)
+        verb = "has" if len(names) == 1 else "have"
         effect = EFFECTS.get(first.subject, "")
-        yield Finding(_symptoms.state_of(first), NODES, what + effect, _describe(first.node), names, since=first.since)
+        what = f"{show_hosts(names)} {verb} {_symptoms.format_subjects(group)} ({first.cause}){effect}"
+        command = _format_describe_command(first.node)
+        yield StatusFinding(_symptoms.get_state(first), NODES, what, command, names, since=first.since)
 
 
-def _describe(name: str) -> str:
+def _format_describe_command(name: str) -> str:
     return f"kubectl describe node {node_name(name)}"
 
 
-def _unplanned_taints(facts: Facts, name: str) -> list[str]:
-    """The taints of a node that the inventory has not given to it."""
+def _list_unplanned_taints(facts: ClusterFacts, name: str) -> list[str]:
+    """Return the keys of the taints that the inventory has not given to a node."""
     node = facts.api.nodes[name]
     if not node.taints:
         return []
@@ -73,64 +79,72 @@ def _unplanned_taints(facts: Facts, name: str) -> list[str]:
     return [key for key in node.taints if key not in keys]
 
 
-def schedulable(facts: Facts) -> Iterator[Finding]:
-    """A closed node is a warning, unless no other one takes the pods of applications."""
-    nodes, reported = facts.api.nodes, facts.reported(NODES)
-    candidates = [
-        name for name, node in nodes.items() if CONTROL_PLANE not in node.taints or name in facts.topology["workers"]
+def check_schedulable(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report nodes that take no new pods. That is a warning, unless no other node takes the pods of applications."""
+    workers = [
+        name
+        for name, node in facts.api.nodes.items()
+        if CONTROL_PLANE_TAINT not in node.taints or name in facts.topology["workers"]
     ]
-    is_full_stop = not any(
-        nodes[name].ready and not nodes[name].cordoned and not _unplanned_taints(facts, name) for name in candidates
-    )
-    blocking = set(candidates) - reported if is_full_stop else set()
-    for found in _closed(facts, blocking):
-        if blocking.intersection(found.hosts):
-            yield dataclasses.replace(found, state=BROKEN, what=f"{found.what}, and no other node takes new pods")
+    blocking: set[str] = set()
+    if not any(_takes_pods(facts, name) for name in workers):
+        blocking = set(workers) - facts.get_broken_hosts(NODES)
+    findings = [*_check_cordons(facts, blocking), *_check_cloud_taints(facts), *_check_other_taints(facts, blocking)]
+    for finding in findings:
+        if blocking.intersection(finding.hosts):
+            yield dataclasses.replace(finding, state=BROKEN, what=f"{finding.what}, and no other node takes new pods")
         else:
-            yield found
+            yield finding
 
 
-def _closed(facts: Facts, blocking: Collection[str]) -> Iterator[Finding]:
-    """Nodes that take no pods. Taints of users and of other software count only on the nodes in C(blocking)."""
-    nodes = facts.api.nodes
-    if cordoned := [name for name, node in nodes.items() if node.cordoned]:
-        first = min(cordoned, key=lambda name: (name not in blocking, name))
-        yield Finding(
-            WARNING,
-            NODES,
-            f"{show_hosts(cordoned)} {are(cordoned)} cordoned",
-            f"kubectl uncordon {node_name(first)}",
-            tuple(cordoned),
-        )
-    if waiting := [name for name, node in nodes.items() if node.waits_for_cloud]:
+def _takes_pods(facts: ClusterFacts, name: str) -> bool:
+    node = facts.api.nodes[name]
+    return node.ready and not node.cordoned and not _list_unplanned_taints(facts, name)
+
+
+def _check_cordons(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[StatusFinding]:
+    cordoned = tuple(name for name, node in facts.api.nodes.items() if node.cordoned)
+    if cordoned:
+        most_urgent = min(cordoned, key=lambda name: (name not in blocking, name))
+        what = f"{show_hosts(cordoned)} {conjugate_be(cordoned)} cordoned"
+        yield StatusFinding(WARNING, NODES, what, f"kubectl uncordon {node_name(most_urgent)}", cordoned)
+
+
+def _check_cloud_taints(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    waiting = tuple(name for name, node in facts.api.nodes.items() if node.waits_for_cloud)
+    if waiting:
         what = f"the cloud controller manager has not initialized {show_hosts(waiting)}, so no pods start there"
-        yield Finding(WARNING, NODES, what, "kubectl --namespace=kube-system get pods", tuple(waiting))
-    stale = {(one.node, one.subject): one.cause for one in _symptoms.of(facts, _symptoms_model.TAINTS)}
-    tainted = (
-        ((key, stale.get((name, key), "")), name)
-        for name, node in nodes.items()
-        if node.ready and not node.cordoned and not node.waits_for_cloud
-        for key in _unplanned_taints(facts, name)
-        if name in blocking or (name, key) in stale
-    )
-    for (key, state), names in grouped(tainted).items():
-        what = f"the taint {key} keeps pods off {show_hosts(names)}" + (f", although {state}" if state else "")
-        yield Finding(WARNING, NODES, what, f"kubectl taint node {node_name(min(names))} {key}-", names)
+        yield StatusFinding(WARNING, NODES, what, "kubectl --namespace=kube-system get pods", waiting)
 
 
-def pools(facts: Facts) -> Iterator[Finding]:
+def _check_other_taints(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[StatusFinding]:
+    """Report stale taints of Kubernetes. Those of users and other software count only on the nodes in C(blocking)."""
+    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.TAINTS)
+    stale = {(symptom.node, symptom.subject): symptom.cause for symptom in symptoms}
+    tainted = []
+    for name, node in facts.api.nodes.items():
+        if not node.ready or node.cordoned or node.waits_for_cloud:
+            continue
+        for key in _list_unplanned_taints(facts, name):
+            if name in blocking or (name, key) in stale:
+                why_stale = stale.get((name, key), "")
+                tainted.append(((key, why_stale), name))
+    for (key, why_stale), names in group_hosts(tainted).items():
+        what = f"the taint {key} keeps pods off {show_hosts(names)}"
+        if why_stale:
+            what += f", although {why_stale}"
+        yield StatusFinding(WARNING, NODES, what, f"kubectl taint node {node_name(min(names))} {key}-", names)
+
+
+def check_pools(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report the problems of pool agents, and pools that are full."""
     nodes = facts.api.nodes
-    for problem, names in grouped(
-        (node.problem, name) for name, node in nodes.items() if node.pool and node.problem
-    ).items():
-        yield Finding(
-            WARNING,
-            NODES,
-            f"the agent of {show_hosts(names)} reports: {problem}",
-            f"kubectl describe node {min(names)}",
-            names,
-        )
-    for pool, wanted in facts.topology["pools"].items():
-        if 0 < wanted["maximum"] <= sum(node.pool == pool for node in nodes.values()):
-            what = f"the pool {pool} has its maximum of {wanted['maximum']} nodes, so no machine can join"
-            yield Finding(WARNING, NODES, what, f"kubectl get nodes --selector={POOL}={pool}")
+    problems = group_hosts((node.problem, name) for name, node in nodes.items() if node.pool and node.problem)
+    for problem, names in problems.items():
+        what = f"the agent of {show_hosts(names)} reports: {problem}"
+        yield StatusFinding(WARNING, NODES, what, f"kubectl describe node {min(names)}", names)
+    for pool, settings in facts.topology["pools"].items():
+        size = sum(node.pool == pool for node in nodes.values())
+        if 0 < settings["maximum"] <= size:
+            what = f"the pool {pool} has its maximum of {settings['maximum']} nodes, so no machine can join"
+            yield StatusFinding(WARNING, NODES, what, f"kubectl get nodes --selector={POOL}={pool}")

@@ -1,18 +1,26 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the state of a cluster as one page of HTML. It needs no other file, and runs no script."""
+"""Private to quorate.kubernetes: the state of a cluster as one page of HTML.
+
+It needs no other file, and runs no script.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
-from typing import Any
+from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _picture, _report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _picture, _text
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._html import Html, tag
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._report_types import (
+    FindingEntry,
+    MemberEntry,
+    StatusReport,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import HEALTHY
 
-PHONE, SCREEN = 340, 980
+PHONE_WIDTH = 340
+SCREEN_WIDTH = 980
 """Widths of the two pictures. The style sheet shows one of them."""
 
 MEBIBYTE = 1 << 20
@@ -59,71 +67,91 @@ HEAD = (
 )
 
 
-def page(report: Mapping[str, Any]) -> str:
-    """The page for the data of C(status.json)."""
+def render_page(report: StatusReport) -> str:
+    """Return the content of C(status.html)."""
     title = tag("title", f"{report['state'].upper()} {report['cluster']}")
-    body = tag("body", tag("header", *_header(report)), tag("main", *_main(report)))
+    header = tag("header", *_render_header(report))
+    main = tag("main", *_render_summary(report), *_render_details(report))
+    body = tag("body", header, main)
     return f'<!DOCTYPE html>\n<html lang="en"><head>{HEAD}{title}</head>\n{body}</html>\n'
 
 
-def _header(report: Mapping[str, Any]) -> Iterator[Html]:
-    yield tag("h1", tag("span", report["state"].upper(), class_=report["state"]), f" {report['cluster']}")
-    versions = ", ".join(report["versions"])
-    yield tag("p", f"Kubernetes {versions or 'of unknown version'}, {_report.size(report)}")
-    yield tag("p", f"As of {_report.moment(report['time'])}", class_="muted")
+def _render_header(report: StatusReport) -> Iterator[Html]:
+    state = tag("span", report["state"].upper(), class_=report["state"])
+    versions = ", ".join(report["versions"]) or "of unknown version"
+    yield tag("h1", state, f" {report['cluster']}")
+    yield tag("p", f"Kubernetes {versions}, {_text.format_size(report)}")
+    yield tag("p", f"As of {_text.format_time(report['time'])}", class_="muted")
 
 
-def _main(report: Mapping[str, Any]) -> Iterator[Html]:
-    if report["findings"]:
-        yield tag("ul", *(_finding(report, one) for one in report["findings"]))
-    if healthy := _report.healthy_categories(report):
-        yield tag("p", tag("span", _report.SYMBOLS[HEALTHY], class_=HEALTHY), f" {healthy}")
-    if unknown := _report.not_checked(report):
-        yield tag("p", f"? {unknown}", class_="unknown")
-    yield from (tag("p", f"Note: {one['what']}.") for one in report["notes"])
+def _render_summary(report: StatusReport) -> Iterator[Html]:
+    items = [_render_finding(report, finding) for finding in report["findings"]]
+    if items:
+        yield tag("ul", *items)
+    healthy = _text.format_healthy_categories(report)
+    if healthy:
+        yield tag("p", tag("span", _text.SYMBOLS[HEALTHY], class_=HEALTHY), f" {healthy}")
+    unchecked = _text.format_unchecked(report)
+    if unchecked:
+        yield tag("p", f"? {unchecked}", class_="unknown")
+    for note in report["notes"]:
+        yield tag("p", f"Note: {note['what']}.")
+
+
+def _render_details(report: StatusReport) -> Iterator[Html]:
     yield tag("h2", "Hosts")
-    yield tag("div", _picture.picture(report, width=PHONE), class_="phone")
-    yield tag("div", _picture.picture(report, width=SCREEN), class_="screen")
-    if report["etcd"]:
+    yield tag("div", _picture.draw_cluster(report, width=PHONE_WIDTH), class_="phone")
+    yield tag("div", _picture.draw_cluster(report, width=SCREEN_WIDTH), class_="screen")
+    etcd = report["etcd"]
+    if etcd:
         yield tag("h2", "etcd")
-        yield tag(
-            "p", f"{report['etcd']['may_fail'] or 'None'} of the healthy members may fail without a loss of quorum."
-        )
-        yield _table(("Member", "State", "Version", "Database"), map(_member, report["etcd"]["members"]))
+        yield tag("p", f"{etcd['may_fail'] or 'None'} of the healthy members may fail without a loss of quorum.")
+        rows = [_build_member_row(member) for member in etcd["members"]]
+        yield _render_table(("Member", "State", "Version", "Database"), rows)
     yield tag("h2", "Dates")
-    yield _table(("What", "When"), _dates(report))
+    yield _render_table(("What", "When"), _build_date_rows(report))
 
 
-def _finding(report: Mapping[str, Any], one: Mapping[str, Any]) -> Html:
-    lasting = _report.duration(report, one["since"])
+def _render_finding(report: StatusReport, finding: FindingEntry) -> Html:
+    symbol = _text.SYMBOLS[finding["state"]]
     return tag(
         "li",
-        tag("strong", f"{_report.SYMBOLS[one['state']]} {_report.label(one['category'])}"),
-        tag("span", f" {one['what']}{f' ({lasting})' if lasting else ''}"),
-        tag("code", one["command"]),
-        class_=one["state"],
+        tag("strong", f"{symbol} {_text.get_label(finding['category'])}"),
+        tag("span", f" {_text.format_problem(report, finding)}"),
+        tag("code", finding["command"]),
+        class_=finding["state"],
     )
 
 
-def _member(member: Mapping[str, Any]) -> tuple[str, ...]:
-    state = "not healthy" if not member["healthy"] else "learner" if member["learner"] else "healthy"
-    used, limit = member["database_bytes"], member["database_limit_bytes"]
+def _build_member_row(member: MemberEntry) -> tuple[str, ...]:
+    if not member["healthy"]:
+        state = "not healthy"
+    elif member["learner"]:
+        state = "learner"
+    else:
+        state = "healthy"
+    used = member["database_bytes"]
+    limit = member["database_limit_bytes"]
     database = f"{used / MEBIBYTE:.0f} of {limit / MEBIBYTE:.0f} MiB" if used and limit else "unknown"
     return member["name"], state, member["version"] or "unknown", database
 
 
-def _dates(report: Mapping[str, Any]) -> Iterator[tuple[str, ...]]:
-    yield "Last etcd snapshot", _report.moment(report["last_snapshot"])
-    yield "Last passed drill", _report.last_drill(report)
-    if first := report["next_certificate"]:
-        yield f"First certificate to expire: {first['component']} on {first['host']}", _report.moment(first["expires"])
+def _build_date_rows(report: StatusReport) -> Iterator[tuple[str, ...]]:
+    yield "Last etcd snapshot", _text.format_time(report["last_snapshot"])
+    yield "Last passed drill", _text.format_last_drill(report)
+    certificate = report["next_certificate"]
+    if certificate:
+        label = f"First certificate to expire: {certificate['component']} on {certificate['host']}"
+        yield label, _text.format_time(certificate["expires"])
     for name, expires in report["authorities"].items():
-        yield f"CA {name} expires", _report.moment(expires)
+        yield f"CA {name} expires", _text.format_time(expires)
 
 
-def _table(heading: Iterable[str], rows: Iterable[Iterable[str]]) -> Html:
-    return tag(
-        "table",
-        tag("tr", *(tag("th", cell) for cell in heading)),
-        *(tag("tr", *(tag("td", cell) for cell in row)) for row in rows),
-    )
+def _render_table(headings: Iterable[str], rows: Iterable[Iterable[str]]) -> Html:
+    body = [_render_row("td", row) for row in rows]
+    return tag("table", _render_row("th", headings), *body)
+
+
+def _render_row(cell_tag: str, texts: Iterable[str]) -> Html:
+    cells = [tag(cell_tag, text) for text in texts]
+    return tag("tr", *cells)

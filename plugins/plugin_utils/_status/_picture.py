@@ -1,88 +1,135 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: draws the hosts of a cluster by zone, as SVG. The page that contains it defines the colours."""
+"""Private to quorate.kubernetes: draws the hosts of a cluster by zone, as SVG.
+
+The page that contains it defines the colours.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import Any
+import math
+from collections.abc import Sequence
+from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _text
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._html import Html, join, tag
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._report_types import HostEntry, StatusReport
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import HEALTHY
 
-GAP, PADDING, HEADING = 8, 12, 26
-TILE_WIDTH, TILE_HEIGHT = 140, 60  # the width is a minimum: tiles fill their zone
-DOT, DOT_GAP = 10, 3
-LONGEST_NAME = 15
-MOST_TILES = 30
-"""If a zone has more workers, only those with a problem are drawn with their names, and at most this number of them. The others are dots."""
+GAP = 8
+PADDING = 12
+HEADING_HEIGHT = 26
+TILE_WIDTH = 140  # a minimum: tiles fill their zone
+TILE_HEIGHT = 60
+DOT_SIZE = 10
+DOT_GAP = 3
+MAX_NAME_LENGTH = 15
+MAX_TILES = 30
+"""If a zone has more workers, only those with a problem are drawn with their names, and at most this number of them.
 
-Host = Mapping[str, Any]
+The others are dots.
+"""
 
 
-def picture(report: Mapping[str, Any], *, width: int) -> Html:
-    """The picture of a cluster. Zones are side by side if there is room, otherwise one below the other."""
-    zones: dict[str, list[Host]] = {}
-    for host in sorted(
-        report["hosts"], key=lambda host: (host["zone"], "etcd" not in host["roles"], "master" not in host["roles"])
-    ):
-        zones.setdefault(host["zone"], []).append(host)
-    columns = max(1, min(len(zones), width // (2 * TILE_WIDTH + GAP + 2 * PADDING)))
+class _Drawing(NamedTuple):
+    """Elements of SVG and their height, which includes the gap below them."""
+
+    content: Html
+    height: int
+
+
+def draw_cluster(report: StatusReport, *, width: int) -> Html:
+    """Draw a box for each zone. The boxes are side by side if there is room, otherwise one below the other."""
+    hosts_by_zone: dict[str, list[HostEntry]] = {}
+    for host in sorted(report["hosts"], key=_rank_host):
+        hosts_by_zone.setdefault(host["zone"], []).append(host)
+    zones = list(hosts_by_zone)
+    min_zone_width = 2 * TILE_WIDTH + GAP + 2 * PADDING
+    columns = max(1, min(len(zones), width // min_zone_width))
     zone_width = (width - (columns - 1) * GAP) // columns
-    boxes = [(name, *_zone(hosts, width=zone_width - 2 * PADDING)) for name, hosts in zones.items()]
-    drawn, top = [], 0
-    for start in range(0, len(boxes), columns):
-        row = boxes[start : start + columns]
-        height = HEADING + max(end for _name, _content, end in row) + PADDING - GAP
-        for column, (name, content, _end) in enumerate(row):
-            box = tag("rect", class_="zone", width=zone_width, height=height, rx=8)
-            heading = tag("text", f"zone {name}" if name else "no zone", class_="muted", x=PADDING, y=18)
-            drawn.append(_at(column * (zone_width + GAP), top, box, heading, _at(PADDING, HEADING, content)))
+    drawings = {zone: _draw_hosts(hosts, width=zone_width - 2 * PADDING) for zone, hosts in hosts_by_zone.items()}
+
+    boxes = []
+    top = 0
+    for start in range(0, len(zones), columns):
+        row = zones[start : start + columns]
+        height = HEADING_HEIGHT + max(drawings[zone].height for zone in row) + PADDING - GAP
+        for column, zone in enumerate(row):
+            frame = tag("rect", class_="zone", width=zone_width, height=height, rx=8)
+            heading = tag("text", f"zone {zone}" if zone else "no zone", class_="muted", x=PADDING, y=18)
+            content = _translate(PADDING, HEADING_HEIGHT, drawings[zone].content)
+            boxes.append(_translate(column * (zone_width + GAP), top, frame, heading, content))
         top += height + GAP
     label = f"Hosts of the cluster {report['cluster']}"
     return tag(
-        "svg", *drawn, xmlns="http://www.w3.org/2000/svg", viewBox=f"0 0 {width} {top}", role="img", aria_label=label
+        "svg", *boxes, xmlns="http://www.w3.org/2000/svg", viewBox=f"0 0 {width} {top}", role="img", aria_label=label
     )
 
 
-def _at(x: int, y: int, *children: Html) -> Html:
+def _rank_host(host: HostEntry) -> tuple[str, bool, bool]:
+    """Sort by zone, with etcd members and masters first."""
+    return host["zone"], "etcd" not in host["roles"], "master" not in host["roles"]
+
+
+def _translate(x: int, y: int, *children: Html) -> Html:
     return tag("g", *children, transform=f"translate({x} {y})")
 
 
-def _zone(hosts: Sequence[Host], *, width: int) -> tuple[Html, int]:
-    """The hosts of a zone, and where the next row would begin."""
+def _draw_hosts(hosts: Sequence[HostEntry], *, width: int) -> _Drawing:
+    """Draw the hosts of one zone as tiles, and surplus workers as dots below them."""
+    control_plane = [host for host in hosts if host["roles"] != ["worker"]]
     workers = [host for host in hosts if host["roles"] == ["worker"]]
-    named = (
-        workers if len(workers) <= MOST_TILES else [host for host in workers if host["state"] != HEALTHY][:MOST_TILES]
-    )
-    names = {host["name"] for host in named}
-    large = [*(host for host in hosts if host["roles"] != ["worker"]), *named]
-    small = [host for host in workers if host["name"] not in names]
+    tile_workers = workers
+    if len(workers) > MAX_TILES:
+        unhealthy = [host for host in workers if host["state"] != HEALTHY]
+        tile_workers = unhealthy[:MAX_TILES]
+    tile_names = {host["name"] for host in tile_workers}
+    dot_workers = [host for host in workers if host["name"] not in tile_names]
+    tiles = _draw_tiles(control_plane + tile_workers, width=width)
+    if not dot_workers:
+        return tiles
+    dots = _draw_dots(dot_workers, width=width, top=tiles.height)
+    return _Drawing(join(tiles.content, dots.content), tiles.height + dots.height)
+
+
+def _draw_tiles(hosts: Sequence[HostEntry], *, width: int) -> _Drawing:
     columns = (width + GAP) // (TILE_WIDTH + GAP)
-    tile_width, row_height = (width + GAP) // columns - GAP, TILE_HEIGHT + GAP
-    tiles = [
-        _at(number % columns * (tile_width + GAP), number // columns * row_height, *_tile(host, width=tile_width))
-        for number, host in enumerate(large)
-    ]
-    top, step = -(-len(large) // columns) * row_height, DOT + DOT_GAP
-    columns = (width + DOT_GAP) // step
-    dots = [
-        _dot(host, x=number % columns * step, y=top + number // columns * step) for number, host in enumerate(small)
-    ]
-    return join(*tiles, *dots), top + -(-len(small) // columns) * step + (GAP if small else 0)
+    column_width = (width + GAP) // columns
+    row_height = TILE_HEIGHT + GAP
+    tiles = []
+    for index, host in enumerate(hosts):
+        row, column = divmod(index, columns)
+        elements = _draw_tile(host, width=column_width - GAP)
+        tiles.append(_translate(column * column_width, row * row_height, *elements))
+    rows = math.ceil(len(hosts) / columns)
+    return _Drawing(join(*tiles), rows * row_height)
 
 
-def _dot(host: Host, *, x: int, y: int) -> Html:
-    return tag("rect", tag("title", host["name"]), class_=host["state"], x=x, y=y, width=DOT, height=DOT, rx=2)
+def _draw_dots(hosts: Sequence[HostEntry], *, width: int, top: int) -> _Drawing:
+    spacing = DOT_SIZE + DOT_GAP
+    columns = (width + DOT_GAP) // spacing
+    dots = []
+    for index, host in enumerate(hosts):
+        row, column = divmod(index, columns)
+        dots.append(_draw_dot(host, x=column * spacing, y=top + row * spacing))
+    rows = math.ceil(len(hosts) / columns)
+    return _Drawing(join(*dots), rows * spacing + GAP)
 
 
-def _tile(host: Host, *, width: int) -> Sequence[Html]:
+def _draw_dot(host: HostEntry, *, x: int, y: int) -> Html:
+    return tag(
+        "rect", tag("title", host["name"]), class_=host["state"], x=x, y=y, width=DOT_SIZE, height=DOT_SIZE, rx=2
+    )
+
+
+def _draw_tile(host: HostEntry, *, width: int) -> Sequence[Html]:
     name = host["name"]
-    shown = name if len(name) <= LONGEST_NAME else f"{name[: LONGEST_NAME - 1]}…"
-    mark = "" if host["state"] == HEALTHY else _report.SYMBOLS[host["state"]]
-    version = f"{host['version'] or 'unknown version'}{' ★ leads etcd' if host['leads_etcd'] else ''}"
+    shown = name if len(name) <= MAX_NAME_LENGTH else f"{name[: MAX_NAME_LENGTH - 1]}…"
+    mark = "" if host["state"] == HEALTHY else _text.SYMBOLS[host["state"]]
+    version = host["version"] or "unknown version"
+    if host["leads_etcd"]:
+        version += " ★ leads etcd"
     return (
         tag("title", f"{name}: {host['state']}"),
         tag("rect", class_=f"host {host['state']}", width=width, height=TILE_HEIGHT, rx=6),

@@ -8,28 +8,30 @@ from __future__ import annotations
 import ipaddress
 import re
 import shlex
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._client import ETCD_ARGUMENTS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import SUBNET_FILE, key_of_subnets
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts, VxlanTunnel
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     BROKEN,
     NETWORK,
     NODES,
     WARNING,
-    Finding,
-    grouped,
-    playbook,
-    ssh,
+    StatusFinding,
+    format_playbook,
+    format_ssh,
+    group_hosts,
+    group_hosts_by,
 )
 
-MOST_PARTITIONS = 10
+MAX_PARTITIONS = 10
+NEARLY_FULL_SHARE = 0.8
 
-OF_PROXY = re.compile(r"rules of kube-proxy |table ip6? kube-proxy ")
+KUBE_PROXY_DRIFT = re.compile(r"rules of kube-proxy |table ip6? kube-proxy ")
 
 EFFECTS = (
     (re.compile(r"no address is free"), BROKEN, "no pod can start on {}"),
@@ -42,7 +44,7 @@ EFFECTS = (
     ),
     (re.compile(r"from the loopback addresses"), WARNING, "pods on {} may reach local ports of their node"),
     (re.compile(r"hostPorts"), BROKEN, "hostPorts do not work on {}"),
-    (OF_PROXY, BROKEN, "Services do not work on {}"),
+    (KUBE_PROXY_DRIFT, BROKEN, "Services do not work on {}"),
     (re.compile(r"rules of flannel |table ip6? flannel-"), BROKEN, "pods on {} may not reach other networks"),
     (re.compile(r"has the address .* should have only"), BROKEN, "new pods cannot start on {}"),
     (re.compile(""), BROKEN, "pods on {} are cut off"),
@@ -50,135 +52,182 @@ EFFECTS = (
 """What a difference that a node reports means for its pods. The first match counts."""
 
 
-def difference(facts: Facts, what: str, names: tuple[str, ...]) -> Finding:
-    """The finding for what some nodes report of their pod network."""
-    state, effect = next((state, effect) for pattern, state, effect in EFFECTS if pattern.search(what))
-    also = (NODES,) if state == BROKEN and facts.api.nodes and not facts.api.nodes.keys() >= set(names) else ()
-    return Finding(
-        state, NETWORK, f"{effect.format(show_hosts(names))}: {what}", playbook(facts, "site"), names, also=also
-    )
+def build_drift_finding(facts: ClusterFacts, drift: str, names: tuple[str, ...]) -> StatusFinding:
+    """Return the finding for a difference that some nodes report in their pod network."""
+    state, effect = next((state, effect) for pattern, state, effect in EFFECTS if pattern.search(drift))
+    has_unregistered_node = bool(facts.api.nodes) and any(name not in facts.api.nodes for name in names)
+    also = (NODES,) if state == BROKEN and has_unregistered_node else ()
+    what = f"{effect.format(show_hosts(names))}: {drift}"
+    return StatusFinding(state, NETWORK, what, format_playbook(facts, "site"), names, also=also)
 
 
-def repairs(facts: Facts) -> Iterator[Finding]:
-    for what, names in grouped((what, name) for name, host in facts.hosts.items() for what in host.repairs).items():
-        yield difference(facts, what, names)
+def check_pod_interfaces(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report the differences that the playbook site repairs without a restart."""
+    for drift, names in group_hosts_by(facts, lambda host: host.repairs).items():
+        yield build_drift_finding(facts, drift, names)
 
 
-def duplicates(facts: Facts) -> Iterator[Finding]:
-    """What two nodes must not share. A node whose subnet is stale has been reported, and may have lost it to another one."""
-    reported = facts.reported(NETWORK)
-    hosts = {name: host for name, host in facts.hosts.items() if name not in reported}
-    subnets = grouped(
-        (subnet, name) for name, host in hosts.items() for subnet in (host.subnet, host.subnet_ipv6) if subnet
-    )
-    for subnet, names in subnets.items():
+def check_duplicates(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report nodes that share a subnet or the MAC address of their tunnel."""
+    reported = facts.get_broken_hosts(NETWORK)
+    subnets: list[tuple[str, str]] = []
+    macs = []
+    for name, host in facts.hosts.items():
+        # A node whose subnet is stale has been reported, and may have lost it to another one.
+        if name in reported:
+            continue
+        subnets.extend((subnet, name) for subnet in (host.subnet, host.subnet_ipv6) if subnet)
+        if host.tunnel:
+            macs.append((host.tunnel.mac, name))
+    for subnet, names in group_hosts(subnets).items():
         if len(names) > 1:
             what = f"{show_hosts(names)} have the same subnet {subnet}, so other nodes reach the pods of only one"
-            yield Finding(BROKEN, NETWORK, what, _new_subnet(facts, max(names)), names)
-    for mac, names in grouped((host.tunnel.mac, name) for name, host in hosts.items() if host.tunnel).items():
+            yield StatusFinding(BROKEN, NETWORK, what, _format_new_subnet_command(facts, max(names)), names)
+    for mac, names in group_hosts(macs).items():
         if len(names) > 1:
             what = f"the tunnels of {show_hosts(names)} have the same MAC address {mac}, as cloned machines may get from udev"
-            yield Finding(BROKEN, NETWORK, what, _new_mac(facts, min(names)), names)
+            yield StatusFinding(BROKEN, NETWORK, what, _format_new_mac_command(facts, min(names)), names)
 
 
-def _new_subnet(facts: Facts, name: str) -> str:
-    """Without its lease flanneld starts again, and without its file it chooses other subnets. The playbook site then replaces the pods."""
-    prefix, host = facts.topology["fixed_settings"].get("flannel_etcd_prefix"), facts.hosts[name]
+def _format_new_subnet_command(facts: ClusterFacts, name: str) -> str:
+    prefix = facts.topology["fixed_settings"].get("flannel_etcd_prefix")
     if not prefix:
         return "kubectl get nodes --output=custom-columns=NAME:.metadata.name,SUBNETS:.spec.podCIDRs"
+    host = facts.hosts[name]
+    site = format_playbook(facts, "site")
     try:
-        key = key_of_subnets(
-            str(prefix), [str(ipaddress.ip_network(one)) for one in (host.subnet, host.subnet_ipv6) if one]
-        )
+        subnets = [str(ipaddress.ip_network(subnet)) for subnet in (host.subnet, host.subnet_ipv6) if subnet]
     except ValueError:
-        return playbook(facts, "site")
-    flags = [
-        f"--{flag}={ETCD_ARGUMENTS[option]['default']}"
-        for flag, option in (("cacert", "ca"), ("cert", "certificate"), ("key", "key"))
+        return site
+    etcdctl = [
+        "sudo",
+        "etcdctl",
+        f"--cacert={ETCD_ARGUMENTS['ca']['default']}",
+        f"--cert={ETCD_ARGUMENTS['certificate']['default']}",
+        f"--key={ETCD_ARGUMENTS['key']['default']}",
+        "del",
+        key_of_subnets(str(prefix), subnets),
     ]
-    delete = shlex.join(["sudo", "etcdctl", *flags, "del", key])
-    steps = (
-        ssh(facts, [name], f"sudo rm {SUBNET_FILE}"),
-        ssh(facts, facts.topology["etcd"], shlex.quote(delete)),
-        playbook(facts, "site"),
-    )
-    return " && ".join(steps)
+    # Without its lease flanneld starts again, and without its file it chooses other subnets. site replaces the pods.
+    delete_file = format_ssh(facts, [name], f"sudo rm {SUBNET_FILE}")
+    delete_lease = format_ssh(facts, facts.topology["etcd"], shlex.quote(shlex.join(etcdctl)))
+    return f"{delete_file} && {delete_lease} && {site}"
 
 
-def _new_mac(facts: Facts, name: str) -> str:
-    """flanneld announces the address that its tunnel has at its start. That of the host makes it unique."""
-    tunnel, address = facts.hosts[name].tunnel, ipaddress.IPv4Address(facts.topology["hosts"][name]["address"])
-    script = f"sudo ip link set flannel.{tunnel.vni if tunnel else 1} address 02:00:{address.packed.hex(':')} && sudo systemctl restart flanneld"
-    return " && ".join([ssh(facts, [name], shlex.quote(script)), playbook(facts, "site")])
+def _format_new_mac_command(facts: ClusterFacts, name: str) -> str:
+    tunnel = facts.hosts[name].tunnel
+    vni = tunnel.vni if tunnel else 1
+    address = ipaddress.IPv4Address(facts.topology["hosts"][name]["address"])
+    unique_mac = f"02:00:{address.packed.hex(':')}"
+    # flanneld announces the MAC address that its tunnel has at its start.
+    script = f"sudo ip link set flannel.{vni} address {unique_mac} && sudo systemctl restart flanneld"
+    set_mac = format_ssh(facts, [name], shlex.quote(script))
+    return f"{set_mac} && {format_playbook(facts, 'site')}"
 
 
-def reach(facts: Facts) -> Iterator[Finding]:
-    """Nodes that do not reach each other through the tunnel. The one with the most failed connections is named as the cause."""
-    reported = facts.reported(NETWORK)
-    owners = {host.subnet: name for name, host in facts.hosts.items() if host.subnet and name not in reported}
-    pairs = {
-        frozenset((name, owners[subnet]))
-        for name in owners.values()
-        for subnet in facts.hosts[name].silent
-        if subnet in owners
-    }
-    others: dict[str, set[str]] = {}
-    for pair in pairs:
-        for name in pair:
-            others.setdefault(name, set()).update(pair - {name})
-    causes: set[str] = set()
-    for name in sorted(others, key=lambda name: (-len(others[name]), name))[:MOST_PARTITIONS]:
-        if unreached := others[name] - causes:
-            for (cause, command), names in grouped(
-                (_cause(facts, name, one, owners.values()), one) for one in sorted(unreached)
-            ).items():
-                yield Finding(
-                    BROKEN,
-                    NETWORK,
-                    f"pods on {name} do not reach those on {show_hosts(names)}: {cause}",
-                    command,
-                    (name,),
-                )
-        causes.add(name)
-    # Only a warning, because a network policy may be meant to do this.
-    if confined := tuple(name for name in owners.values() if facts.hosts[name].confined):
-        what = f"pods on {show_hosts(confined)} do not reach other nodes: a firewall may drop forwarded packets, or a network policy"
-        yield Finding(WARNING, NETWORK, what + " forbids it", playbook(facts, "smoke_test"), confined)
-    for what, names in grouped((what, name) for name, host in facts.hosts.items() for what in host.obstacles).items():
-        yield Finding(WARNING, NETWORK, f"{show_hosts(names)}: {what}", playbook(facts, "smoke_test"), names)
+def check_connectivity(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report nodes whose pods do not reach those of other nodes."""
+    reported = facts.get_broken_hosts(NETWORK)
+    node_by_subnet = {host.subnet: name for name, host in facts.hosts.items() if host.subnet and name not in reported}
+    yield from _check_partitions(facts, node_by_subnet)
+
+    smoke_test = format_playbook(facts, "smoke_test")
+    confined = tuple(name for name in node_by_subnet.values() if facts.hosts[name].confined)
+    if confined:
+        what = (
+            f"pods on {show_hosts(confined)} do not reach other nodes: "
+            "a firewall may drop forwarded packets, or a network policy forbids it"
+        )
+        # Only a warning, because a network policy may be meant to do this.
+        yield StatusFinding(WARNING, NETWORK, what, smoke_test, confined)
+    for obstacle, names in group_hosts_by(facts, lambda host: host.obstacles).items():
+        yield StatusFinding(WARNING, NETWORK, f"{show_hosts(names)}: {obstacle}", smoke_test, names)
 
 
-def _cause(facts: Facts, name: str, other: str, nodes: Collection[str]) -> tuple[str, str]:
-    """Why two nodes do not reach each other, and a command. In a large cluster a node does not compare its entries with the store."""
-    here, there = facts.hosts[name].tunnel, facts.hosts[other].tunnel
-    if here and there:
-        if (here.vni, here.port) != (there.vni, there.port):
-            return (
-                f"its tunnel has VNI {here.vni} and UDP port {here.port}, and theirs {there.vni} and {there.port}",
-                playbook(facts, "site"),
-            )
-        for sender, sending, receiver, receiving in ((name, here, other, there), (other, there, name, here)):
-            restart = ssh(facts, [sender], "sudo systemctl restart flanneld")
-            mac, host = sending.sends_to.get(facts.hosts[receiver].subnet, (receiving.mac, receiving.local))
-            if mac != receiving.mac:
-                return (
-                    f"{sender} sends to the MAC address {mac}, but the tunnel of {receiver} has {receiving.mac}",
-                    restart,
-                )
-            # An annotation of the Node may announce an address that no node has.
-            if host != receiving.local and any(
-                (one := facts.hosts[node].tunnel) and one.local == host for node in nodes
-            ):
-                return f"{sender} sends the packets for {receiver} to {host}, which is another node", restart
-            if sending.routes < len(nodes) - 1:
-                return f"{sender} has routes to only {sending.routes} of {len(nodes) - 1} other nodes", restart
-    port = here.port if here else _ports.VXLAN
-    return f"a firewall may block UDP port {port} between them", playbook(facts, "smoke_test")
+def _check_partitions(facts: ClusterFacts, node_by_subnet: Mapping[str, str]) -> Iterator[StatusFinding]:
+    """Report each failed connection once, at the node that has more of them."""
+    unreachable = _find_unreachable_peers(facts, node_by_subnet)
+    worst_first = sorted(unreachable, key=lambda name: (-len(unreachable[name]), name))
+    blamed: set[str] = set()
+    for name in worst_first[:MAX_PARTITIONS]:
+        peers = sorted(unreachable[name] - blamed)
+        explanations = [(_explain_partition(facts, name, peer, node_by_subnet.values()), peer) for peer in peers]
+        for (cause, command), names in group_hosts(explanations).items():
+            what = f"pods on {name} do not reach those on {show_hosts(names)}: {cause}"
+            yield StatusFinding(BROKEN, NETWORK, what, command, (name,))
+        blamed.add(name)
 
 
-def policies(facts: Facts) -> Iterator[Finding]:
-    names = sorted(
-        {policy for name in facts.topology["masters"] if name in facts.hosts for policy in facts.hosts[name].policies}
-    )
-    if what := _network_findings.unenforced(facts.topology, names):
-        yield Finding(WARNING, NETWORK, what, playbook(facts, "site", "--check", "-e cluster_network_policy=enforce"))
+def _find_unreachable_peers(facts: ClusterFacts, node_by_subnet: Mapping[str, str]) -> dict[str, set[str]]:
+    """Return the peers of each node to which the tunnel fails, whichever of the two has noticed it."""
+    unreachable: dict[str, set[str]] = {}
+    for name in node_by_subnet.values():
+        for subnet in facts.hosts[name].silent:
+            peer = node_by_subnet.get(subnet)
+            if peer is not None and peer != name:
+                unreachable.setdefault(name, set()).add(peer)
+                unreachable.setdefault(peer, set()).add(name)
+    return unreachable
+
+
+def _explain_partition(facts: ClusterFacts, name: str, peer: str, nodes: Collection[str]) -> tuple[str, str]:
+    """Return why two nodes do not reach each other, and a command that helps."""
+    ours = facts.hosts[name].tunnel
+    theirs = facts.hosts[peer].tunnel
+    if ours and theirs:
+        if ours.vni != theirs.vni or ours.port != theirs.port:
+            cause = f"its tunnel has VNI {ours.vni} and UDP port {ours.port}, and theirs {theirs.vni} and {theirs.port}"
+            return cause, format_playbook(facts, "site")
+        tunnels = {name: ours, peer: theirs}
+        for sender, receiver in ((name, peer), (peer, name)):
+            cause = _find_stale_entry(facts, tunnels, sender=sender, receiver=receiver, nodes=nodes)
+            if cause:
+                return cause, format_ssh(facts, [sender], "sudo systemctl restart flanneld")
+    port = ours.port if ours else _ports.VXLAN
+    return f"a firewall may block UDP port {port} between them", format_playbook(facts, "smoke_test")
+
+
+def _find_stale_entry(
+    facts: ClusterFacts, tunnels: Mapping[str, VxlanTunnel], *, sender: str, receiver: str, nodes: Collection[str]
+) -> str:
+    """Describe a wrong or missing entry in the tunnel of the sender. Empty if none is known.
+
+    In a large cluster, a node does not compare its entries with the store of flannel itself.
+    """
+    source = tunnels[sender]
+    target = tunnels[receiver]
+    entry = source.sends_to.get(facts.hosts[receiver].subnet)
+    if entry:
+        mac, address = entry
+        if mac != target.mac:
+            return f"{sender} sends to the MAC address {mac}, but the tunnel of {receiver} has {target.mac}"
+        # An annotation of the Node may announce an address that no node has.
+        all_tunnels = (facts.hosts[node].tunnel for node in nodes)
+        if address != target.local and any(tunnel.local == address for tunnel in all_tunnels if tunnel):
+            return f"{sender} sends the packets for {receiver} to {address}, which is another node"
+    if source.routes < len(nodes) - 1:
+        return f"{sender} has routes to only {source.routes} of {len(nodes) - 1} other nodes"
+    return ""
+
+
+def check_policies(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report NetworkPolicies that nothing enforces."""
+    policy_names: set[str] = set()
+    for name in facts.topology["masters"]:
+        if name in facts.hosts:
+            policy_names.update(facts.hosts[name].policies)
+    what = _network_findings.unenforced(facts.topology, sorted(policy_names))
+    if what:
+        command = format_playbook(facts, "site", "--check", "-e cluster_network_policy=enforce")
+        yield StatusFinding(WARNING, NETWORK, what, command)
+
+
+def check_capacity(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Warn before the pod network runs out of subnets for new nodes."""
+    capacity = facts.topology.get("room_for_nodes")
+    node_count = len(facts.api.nodes)
+    if capacity and node_count >= capacity * NEARLY_FULL_SHARE:
+        network = facts.topology["networks"]["pods"]
+        what = f"{node_count} nodes use the pod network {network}, which has room for {capacity} and cannot grow"
+        command = "kubectl get nodes --output=custom-columns=NAME:.metadata.name,SUBNET:.spec.podCIDR"
+        yield StatusFinding(WARNING, NETWORK, what, command)

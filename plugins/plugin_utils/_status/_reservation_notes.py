@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: names the nodes that give all their memory to pods. It does not change the state of the cluster."""
+"""Private to quorate.kubernetes: names the nodes that give all their memory to pods.
+
+It does not change the state of the cluster.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ from collections.abc import Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _node_protection
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Machine
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import MachineSettings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import NODES
 
 SETTING = "workers_reserve_resources"
@@ -18,7 +21,8 @@ FLAGS = "workers_kubelet_flags"
 VARIABLES = (SETTING, CONFIG, FLAGS)
 
 
-def build_notes(machines: Mapping[str, Machine], *, reserves_by_default: bool) -> Iterator[dict[str, str]]:
+def build_notes(machines: Mapping[str, MachineSettings], *, reserves_by_default: bool) -> Iterator[dict[str, str]]:
+    """Yield one note for all nodes and pools on which kubelet reserves no memory for the system."""
     names = [
         name for name, machine in machines.items() if _is_unprotected(machine, reserves_by_default=reserves_by_default)
     ]
@@ -27,7 +31,7 @@ def build_notes(machines: Mapping[str, Machine], *, reserves_by_default: bool) -
         yield {"category": NODES, "what": what, "setting": SETTING}
 
 
-def _is_unprotected(machine: Machine, *, reserves_by_default: bool) -> bool:
+def _is_unprotected(machine: MachineSettings, *, reserves_by_default: bool) -> bool:
     if "node" not in machine.kinds or any(name in machine.unknown for name in VARIABLES):
         return False
     if machine.values.get(SETTING, reserves_by_default):

@@ -10,20 +10,21 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     ADDONS,
     ADMISSION,
     API,
     BROKEN,
     DNS,
+    NETWORK,
     NODES,
     WARNING,
     WORKLOADS,
-    Finding,
+    StatusFinding,
 )
 
-QUESTIONS = {
+PROBE_TOPICS = {
     _symptoms_model.CONDITIONS: (NODES, "conditions of nodes"),
     _symptoms_model.TAINTS: (NODES, "taints of nodes"),
     _symptoms_model.LEADERS: (API, "leaders"),
@@ -37,64 +38,79 @@ QUESTIONS = {
     _symptoms_model.DNS: (DNS, "DNS"),
     _symptoms_model.ADDONS: (ADDONS, "add-ons and charts"),
 }
-"""The category of each question to the cluster, and what it is about."""
+"""The category of each probe, and what it is about."""
 
-MOST_GROUPS = 10
-SHOWN = 3
-
-
-def of(facts: Facts, question: str) -> Sequence[Symptom]:
-    answer = facts.api.symptoms.get(question)
-    return answer.symptoms if answer else ()
+MAX_GROUPS = 10
+MAX_SHOWN_SUBJECTS = 3
 
 
-def state_of(symptom: Symptom) -> str:
+def get_symptoms(facts: ClusterFacts, probe: str) -> Sequence[Symptom]:
+    result = facts.api.symptoms.get(probe)
+    return result.symptoms if result else ()
+
+
+def get_unexplained_symptoms(facts: ClusterFacts, probe: str) -> list[Symptom]:
+    """Return the symptoms of a probe, without those on nodes that earlier checks have found broken."""
+    broken_nodes = facts.get_broken_hosts(NODES, NETWORK)
+    return [symptom for symptom in get_symptoms(facts, probe) if symptom.node not in broken_nodes]
+
+
+def get_state(symptom: Symptom) -> str:
     return BROKEN if symptom.is_serious else WARNING
 
 
-def like_cause(symptom: Symptom) -> Hashable:
-    """The same for causes that differ only in names and numbers."""
+def generalize_cause(symptom: Symptom) -> Hashable:
+    """Return a key that is the same for causes that differ only in names and numbers."""
     return _problem.PARTICULAR.sub("", symptom.cause)
 
 
-def groups(symptoms: Iterable[Symptom], key: Callable[[Symptom], Hashable] = like_cause) -> list[list[Symptom]]:
-    """The symptoms for one finding each, the oldest first. If there are too many groups, the last one has all others."""
-    found: dict[Hashable, list[Symptom]] = {}
-    for one in sorted(symptoms, key=lambda one: (not one.is_serious, one.since, one.subject, one.node)):
-        group = (one.is_serious, key(one))
-        found.setdefault(group if group in found or len(found) < MOST_GROUPS else None, []).append(one)
-    return list(found.values())
-
-
-def subjects(group: Iterable[Symptom]) -> str:
-    names = list(dict.fromkeys(one.subject for one in group))
-    return ", ".join(names[:SHOWN]) + (f" and {len(names) - SHOWN} more" if len(names) > SHOWN else "")
-
-
-def nodes_of(group: Iterable[Symptom]) -> tuple[str, ...]:
-    return tuple(sorted({one.node for one in group if one.node}))
-
-
-def kubectl(symptom: Symptom, verb: str = "describe") -> str:
-    """A command for the object of a symptom."""
-    return " ".join(
-        filter(
-            None,
-            ["kubectl", symptom.namespace and f"--namespace={symptom.namespace}", verb, symptom.kind, symptom.name],
-        )
+def group_symptoms(
+    symptoms: Iterable[Symptom], key: Callable[[Symptom], Hashable] = generalize_cause
+) -> list[list[Symptom]]:
+    """Return a group for each finding, with serious and old symptoms first. One last group takes any surplus."""
+    ordered = sorted(
+        symptoms, key=lambda symptom: (not symptom.is_serious, symptom.since, symptom.subject, symptom.node)
     )
+    groups: dict[Hashable, list[Symptom]] = {}
+    for symptom in ordered:
+        group_key: Hashable = (symptom.is_serious, key(symptom))
+        if group_key not in groups and len(groups) >= MAX_GROUPS:
+            group_key = "surplus"
+        groups.setdefault(group_key, []).append(symptom)
+    return list(groups.values())
 
 
-def failures(facts: Facts) -> Iterator[Finding]:
-    """Questions whose requests have failed."""
-    if failed := [answer.failure for answer in facts.api.symptoms.values() if answer.failure]:
-        what = f"not readable: {failed[0]}"
-        yield Finding(WARNING, API, what, "kubectl get --raw='/readyz?verbose'")
+def format_subjects(group: Iterable[Symptom]) -> str:
+    names = list(dict.fromkeys(symptom.subject for symptom in group))
+    text = ", ".join(names[:MAX_SHOWN_SUBJECTS])
+    if len(names) > MAX_SHOWN_SUBJECTS:
+        text += f" and {len(names) - MAX_SHOWN_SUBJECTS} more"
+    return text
 
 
-def unchecked(facts: Facts) -> Iterator[tuple[str, str]]:
-    """What was not read, each with its category. A large cluster is no problem, so this alone is no finding."""
-    for question, answer in facts.api.symptoms.items():
-        category, topic = QUESTIONS[question]
-        if answer.failure or answer.limits:
-            yield category, topic if answer.failure else f"{topic} ({', '.join(answer.limits)})"
+def list_nodes(group: Iterable[Symptom]) -> tuple[str, ...]:
+    return tuple(sorted({symptom.node for symptom in group if symptom.node}))
+
+
+def format_kubectl(symptom: Symptom, verb: str = "describe") -> str:
+    """Return the command that shows the object of a symptom."""
+    namespace_option = f"--namespace={symptom.namespace}" if symptom.namespace else ""
+    words = ["kubectl", namespace_option, verb, symptom.kind, symptom.name]
+    return " ".join(word for word in words if word)
+
+
+def check_probe_failures(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report the first probe whose request to the API has failed."""
+    failures = [result.failure for result in facts.api.symptoms.values() if result.failure]
+    if failures:
+        yield StatusFinding(WARNING, API, f"not readable: {failures[0]}", "kubectl get --raw='/readyz?verbose'")
+
+
+def list_unchecked(facts: ClusterFacts) -> Iterator[tuple[str, str]]:
+    """Yield the category and topic of each incomplete probe. A large cluster is no problem, so this is no finding."""
+    for probe, result in facts.api.symptoms.items():
+        category, topic = PROBE_TOPICS[probe]
+        if result.failure:
+            yield category, topic
+        elif result.limits:
+            yield category, f"{topic} ({', '.join(result.limits)})"

@@ -1,23 +1,39 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: a finding of the playbook status, its states and categories, and the words to write one."""
+"""Private to quorate.kubernetes: a finding of the playbook status, its states and categories, and helpers to write one."""
 
 from __future__ import annotations
 
 import dataclasses
 import shlex
-from collections.abc import Collection, Iterable
+from collections.abc import Callable, Collection, Iterable
 from typing import TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts, HostState
 
-HEALTHY, WARNING, BROKEN, UNKNOWN = "healthy", "warning", "broken", "unknown"
+# States
+HEALTHY = "healthy"
+WARNING = "warning"
+BROKEN = "broken"
+UNKNOWN = "unknown"
 
-API, ETCD, NODES, NETWORK, DNS, ADDONS = "api", "etcd", "nodes", "network", "dns", "addons"
-ADMISSION, WORKLOADS = "admission", "workloads"
-LOAD_BALANCERS, CERTIFICATES, KEYS, BACKUPS = "load_balancers", "certificates", "keys", "backups"
-VERSIONS, HOSTS, INVENTORY = "versions", "hosts", "inventory"
+# Categories
+API = "api"
+ETCD = "etcd"
+NODES = "nodes"
+NETWORK = "network"
+DNS = "dns"
+ADDONS = "addons"
+ADMISSION = "admission"
+WORKLOADS = "workloads"
+LOAD_BALANCERS = "load_balancers"
+CERTIFICATES = "certificates"
+KEYS = "keys"
+BACKUPS = "backups"
+VERSIONS = "versions"
+HOSTS = "hosts"
+INVENTORY = "inventory"
 CATEGORIES = (
     API,
     ETCD,
@@ -42,7 +58,7 @@ Key = TypeVar("Key")
 
 
 @dataclasses.dataclass(frozen=True)
-class Finding:
+class StatusFinding:
     """A problem, with what to do next.
 
     Attributes:
@@ -67,27 +83,43 @@ class Finding:
 
 
 def count(number: int, word: str) -> str:
-    """A number with its noun."""
+    """Return a number with its noun, such as "1 day" or "2 days"."""
     return f"{number} {word}" if number == 1 else f"{number} {word}s"
 
 
-def are(hosts: Collection[str]) -> str:
+def format_days(seconds: float) -> str:
+    return count(int(seconds // DAY), "day")
+
+
+def conjugate_be(hosts: Collection[str]) -> str:
     return "is" if len(hosts) == 1 else "are"
 
 
-def grouped(entries: Iterable[tuple[Key, str]]) -> dict[Key, tuple[str, ...]]:
-    """The names for each key, without duplicates. So thousands of hosts with the same problem are one finding."""
-    groups: dict[Key, dict[str, None]] = {}
+def group_hosts(entries: Iterable[tuple[Key, str]]) -> dict[Key, tuple[str, ...]]:
+    """Group pairs of a problem and a host name by the problem, so that thousands of hosts can share one finding."""
+    groups: dict[Key, list[str]] = {}
     for key, name in entries:
-        groups.setdefault(key, {})[name] = None
-    return {key: tuple(names) for key, names in groups.items()}
+        groups.setdefault(key, []).append(name)
+    return {key: tuple(dict.fromkeys(names)) for key, names in groups.items()}
 
 
-def playbook(facts: Facts, name: str, *options: str) -> str:
+def group_hosts_by(
+    facts: ClusterFacts, list_problems: Callable[[HostState], Iterable[Key]]
+) -> dict[Key, tuple[str, ...]]:
+    """List the problems of all hosts with a function, and return the names of the hosts for each problem."""
+    entries: list[tuple[Key, str]] = []
+    for name, host in facts.hosts.items():
+        entries.extend((problem, name) for problem in list_problems(host))
+    return group_hosts(entries)
+
+
+def format_playbook(facts: ClusterFacts, name: str, *options: str) -> str:
+    """Return the command line that runs a playbook of the collection with the inventory of this run."""
     return " ".join(["ansible-playbook", facts.settings.inventory, f"quorate.kubernetes.{name}", *options])
 
 
-def ssh(facts: Facts, hosts: Iterable[str], command: str) -> str:
-    """A command on the first of some hosts."""
-    first = min(hosts)
-    return f"ssh {shlex.quote(facts.hosts[first].login if first in facts.hosts else first)} {command}"
+def format_ssh(facts: ClusterFacts, hosts: Iterable[str], command: str) -> str:
+    """Return the command line that runs a command on the first of the hosts, in alphabetical order."""
+    name = min(hosts)
+    destination = facts.hosts[name].login if name in facts.hosts else name
+    return f"ssh {shlex.quote(destination)} {command}"

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what is known about the versions of a cluster. It is no problem of the cluster, and does not change its state."""
+"""Private to quorate.kubernetes: notes about vulnerable, outdated and newer versions.
+
+They do not change the state of the cluster.
+"""
 
 from __future__ import annotations
 
@@ -10,45 +13,63 @@ from collections.abc import Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import is_valid, minor, order
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 
 
-def notes(facts: Facts) -> list[str]:
-    """The most urgent first."""
-    topology = facts.topology
-    in_force = {**topology["versions"], **topology["recorded_versions"]}
-    running = {
-        package: in_force[package] for package in topology["packages"] if package != "coredns" or facts.settings.coredns
-    }
+def build_notes(facts: ClusterFacts) -> list[str]:
+    """Return the notes, the most urgent first."""
+    versions = {**facts.topology["versions"], **facts.topology["recorded_versions"]}
+    packages = [package for package in facts.topology["packages"] if package != "coredns" or facts.settings.coredns]
+    running = {package: versions[package] for package in packages}
     today = datetime.datetime.fromtimestamp(facts.now, tz=datetime.timezone.utc).date().isoformat()
-    return [*_vulnerable(running), *_ended(running, today=today), *_newer(facts, running)]
+    return [
+        *_note_vulnerabilities(running),
+        *_note_end_of_life(running, today=today),
+        *_note_upgrades(facts, running),
+        *_note_newer_patches(facts, running),
+    ]
 
 
-def _vulnerable(running: Mapping[str, str]) -> Iterator[str]:
+def _note_vulnerabilities(running: Mapping[str, str]) -> Iterator[str]:
     for package, version in running.items():
-        if advisory := _component_table.VULNERABLE.get(package, {}).get(version):
+        advisory = _component_table.VULNERABLE.get(package, {}).get(version)
+        if advisory:
             yield f"{package} {version} has the vulnerability {advisory}"
 
 
-def _ended(running: Mapping[str, str], *, today: str) -> Iterator[str]:
+def _note_end_of_life(running: Mapping[str, str], *, today: str) -> Iterator[str]:
     for package, version in running.items():
-        line = ".".join(map(str, minor(version)))
-        if (end := _component_table.END_OF_LIFE.get(package, {}).get(line)) and end < today:
-            yield f"{package} {line} has reached its end of life on {end}, and gets no more fixes. Upgrade to the next minor version"
+        release = ".".join(str(number) for number in minor(version))
+        end_date = _component_table.END_OF_LIFE.get(package, {}).get(release)
+        if end_date and end_date < today:
+            yield (
+                f"{package} {release} has reached its end of life on {end_date}, and gets no more fixes. "
+                "Upgrade to the next minor version"
+            )
 
 
-def _newer(facts: Facts, running: Mapping[str, str]) -> Iterator[str]:
-    offered = facts.topology["upgrade_versions"]
-    if found := [
-        f"{one} {version} -> {offered[one]}" for one, version in running.items() if order(offered[one]) > order(version)
-    ]:
-        yield f"the playbook upgrade would install {', '.join(found)}"
-    known = {*(one for release in _version.RELEASES.values() for one in release.packages.items()), *facts.pinned}
+def _note_upgrades(facts: ClusterFacts, running: Mapping[str, str]) -> Iterator[str]:
+    upgrades = []
+    for package, version in running.items():
+        target = facts.topology["upgrade_versions"][package]
+        if order(target) > order(version):
+            upgrades.append(f"{package} {version} -> {target}")
+    if upgrades:
+        yield f"the playbook upgrade would install {', '.join(upgrades)}"
+
+
+def _note_newer_patches(facts: ClusterFacts, running: Mapping[str, str]) -> Iterator[str]:
+    """Name the patch releases that the collection or the checksum file knows, but that upgrade would not install."""
+    known = set(facts.pinned)
+    for release in _version.RELEASES.values():
+        known.update(release.packages.items())
     patches = []
     for package, version in running.items():
-        same = [one for name, one in known if name == package and is_valid(name, one) and minor(one) == minor(version)]
-        newest = max([version, *same], key=order)
-        if order(newest) > max(order(version), order(offered[package])):
+        candidates = [candidate for name, candidate in known if name == package and is_valid(name, candidate)]
+        same_minor = [candidate for candidate in candidates if minor(candidate) == minor(version)]
+        newest = max(same_minor, key=order, default=version)
+        target = facts.topology["upgrade_versions"][package]
+        if order(newest) > max(order(version), order(target)):
             patches.append(f"{package} {version} -> {newest}")
     if patches:
         yield f"newer patches are known: {', '.join(patches)}. Set them in the inventory, and run the playbook upgrade"

@@ -7,13 +7,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import NODES, WARNING, Finding, playbook
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
+    NODES,
+    WARNING,
+    StatusFinding,
+    format_playbook,
+)
 
 
-def exist(facts: Facts) -> Iterator[Finding]:
-    """Only a warning, because an autoscaler may have scaled the pools to zero."""
-    topology, nodes = facts.topology, facts.api.nodes
-    if topology["pools"] and not topology["workers"] and nodes and not any(node.pool for node in nodes.values()):
+def check_workers(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report a cluster without workers. It is only a warning, because an autoscaler may have emptied the pools."""
+    if facts.topology["workers"] or not facts.topology["pools"]:
+        return
+    nodes = facts.api.nodes
+    if nodes and not any(node.pool for node in nodes.values()):
         what = "the inventory has no worker and no machine has joined a pool, so pods stay Pending"
-        yield Finding(WARNING, NODES, what, playbook(facts, "user_data"))
+        yield StatusFinding(WARNING, NODES, what, format_playbook(facts, "user_data"))

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _runtime_damage
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _dns_path, _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     ADDONS,
     ADMISSION,
@@ -25,125 +25,133 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     NODES,
     WARNING,
     WORKLOADS,
-    Finding,
-    playbook,
+    StatusFinding,
+    format_playbook,
 )
 
 
-def addons(facts: Facts) -> Iterator[Finding]:
-    for addon in facts.api.addons:
-        if addon.reason:
-            command = f"kubectl --namespace=kube-system describe {addon.kind.lower()} {addon.name}"
-            yield Finding(BROKEN, category_of(addon.name), f"{addon.name} is not ready: {addon.reason}", command)
-    if (
-        facts.settings.coredns
-        and facts.api.complete
-        and not any(category_of(addon.name) == DNS for addon in facts.api.addons)
-    ):
-        yield Finding(BROKEN, DNS, "there is no Deployment coredns", playbook(facts, "site"))
+def check_addons(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report add-ons and workloads of kube-system that are missing or not ready."""
+    reported = set()
+    for workload in facts.api.addons:
+        if workload.reason:
+            kind = workload.kind.lower()
+            what = f"{workload.name} is not ready: {workload.reason}"
+            command = f"kubectl --namespace=kube-system describe {kind} {workload.name}"
+            yield StatusFinding(BROKEN, get_category(workload.name), what, command)
+            reported.add((kind, "kube-system", workload.name))
+    if facts.api.is_complete:
+        yield from _check_addons_installed(facts)
+    for symptom in _symptoms.get_symptoms(facts, _symptoms_model.ADDONS):
+        if (symptom.kind, symptom.namespace, symptom.name) not in reported:
+            what = f"{symptom.subject} is not ready: {symptom.cause}"
+            yield StatusFinding(_symptoms.get_state(symptom), ADDONS, what, _suggest_command(facts, symptom))
+
+
+def _check_addons_installed(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    site = format_playbook(facts, "site")
+    workloads = {workload.name for workload in facts.api.addons}
+    if facts.settings.coredns and "coredns" not in workloads:
+        yield StatusFinding(BROKEN, DNS, "there is no Deployment coredns", site)
     # Until the next site, an add-on of an earlier version has only its Deployment.
-    installed = {*facts.api.addon_records, *(addon.name for addon in facts.api.addons)}
-    if facts.api.complete and (missing := set(facts.topology.get("addons", ())) - installed):
-        yield Finding(
-            WARNING, ADDONS, f"in the inventory, but not installed: {show_hosts(missing)}", playbook(facts, "site")
-        )
-    reported = {(addon.kind.lower(), "kube-system", addon.name) for addon in facts.api.addons if addon.reason}
-    for one in _symptoms.of(facts, _symptoms_model.ADDONS):
-        if (one.kind, one.namespace, one.name) not in reported:
-            command = _symptoms.kubectl(one) if one.kind else playbook(facts, "site")
-            yield Finding(_symptoms.state_of(one), ADDONS, f"{one.subject} is not ready: {one.cause}", command)
+    installed = workloads.union(facts.api.addon_records)
+    missing = set(facts.topology.get("addons", ())) - installed
+    if missing:
+        yield StatusFinding(WARNING, ADDONS, f"in the inventory, but not installed: {show_hosts(missing)}", site)
 
 
-def category_of(addon: str) -> str:
+def _suggest_command(facts: ClusterFacts, symptom: Symptom) -> str:
+    return _symptoms.format_kubectl(symptom) if symptom.kind else format_playbook(facts, "site")
+
+
+def get_category(addon: str) -> str:
     return DNS if addon == "coredns" else ADDONS
 
 
-def _on_sound_nodes(facts: Facts, question: str) -> list[Symptom]:
-    """The symptoms that no broken node explains."""
-    reported = facts.reported(NODES, NETWORK)
-    return [one for one in _symptoms.of(facts, question) if one.node not in reported]
-
-
-def dns(facts: Facts) -> Iterator[Finding]:
+def check_dns(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report problems of the Service kube-dns and of the CoreDNS pods."""
     if not facts.settings.coredns:
         return
-    # The queries come from a master. They say nothing if its network is broken, and little if a CNI of the user may forbid them.
-    is_cut_off = bool(facts.reported(NETWORK).intersection(facts.topology["masters"]))
-    is_guarded = facts.topology["network"]["is_own"]
-    for group in _symptoms.groups(_on_sound_nodes(facts, _symptoms_model.DNS)):
-        first, nodes = group[0], _symptoms.nodes_of(group)
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.DNS)
+    for group in _symptoms.group_symptoms(symptoms):
+        first = group[0]
         if first.cause.startswith(_symptoms_model.OTHER_ADDRESS) and not _dns_path.is_usual_address_used(facts):
             continue
-        if first.kind != "pod":
-            if DNS not in facts.broken:
-                yield Finding(
-                    _symptoms.state_of(first),
-                    DNS,
-                    f"{first.subject} {first.cause}",
-                    _symptoms.kubectl(first) if first.kind else playbook(facts, "site"),
-                )
-            continue
-        what = f"CoreDNS on {show_hosts(nodes)} {first.cause}"
-        if not first.cause.startswith(_symptoms_model.SILENT):
-            yield Finding(
-                BROKEN, DNS, what, f"kubectl --namespace=kube-system logs --tail=20 {first.name}", since=first.since
-            )
-        elif not is_cut_off:
-            yield Finding(
-                WARNING if is_guarded else _symptoms.state_of(first),
-                DNS,
-                f"{what}, asked from a master",
-                playbook(facts, "smoke_test"),
-            )
+        if first.kind == "pod":
+            yield from _report_dns_pods(facts, group)
+        elif DNS not in facts.broken:
+            what = f"{first.subject} {first.cause}"
+            yield StatusFinding(_symptoms.get_state(first), DNS, what, _suggest_command(facts, first))
 
 
-def _findings(symptoms: Iterable[Symptom], words: str) -> Iterator[Finding]:
-    for group in _symptoms.groups(symptoms):
-        first, nodes = group[0], _symptoms.nodes_of(group)
-        what = f"{words.format(subjects=_symptoms.subjects(group), nodes=show_hosts(nodes))}: {first.cause}"
-        yield Finding(_symptoms.state_of(first), WORKLOADS, what, _symptoms.kubectl(first), nodes, since=first.since)
+def _report_dns_pods(facts: ClusterFacts, group: Sequence[Symptom]) -> Iterator[StatusFinding]:
+    first = group[0]
+    what = f"CoreDNS on {show_hosts(_symptoms.list_nodes(group))} {first.cause}"
+    if not first.cause.startswith(_symptoms_model.SILENT):
+        command = f"kubectl --namespace=kube-system logs --tail=20 {first.name}"
+        yield StatusFinding(BROKEN, DNS, what, command, since=first.since)
+        return
+    # The queries come from a master, so they prove nothing if its network is broken.
+    if facts.get_broken_hosts(NETWORK).intersection(facts.topology["masters"]):
+        return
+    # A CNI of the user may forbid them.
+    state = WARNING if facts.topology["network"]["is_own"] else _symptoms.get_state(first)
+    yield StatusFinding(state, DNS, f"{what}, asked from a master", format_playbook(facts, "smoke_test"))
 
 
-def controllers(facts: Facts) -> Iterator[Finding]:
-    symptoms = _symptoms.of(facts, _symptoms_model.CONTROLLERS)
+def _build_findings(symptoms: Iterable[Symptom], template: str) -> Iterator[StatusFinding]:
+    """Yield a finding for each group of symptoms. The template may use {subjects} and {nodes}."""
+    for group in _symptoms.group_symptoms(symptoms):
+        first = group[0]
+        nodes = _symptoms.list_nodes(group)
+        effect = template.format(subjects=_symptoms.format_subjects(group), nodes=show_hosts(nodes))
+        what = f"{effect}: {first.cause}"
+        command = _symptoms.format_kubectl(first)
+        yield StatusFinding(_symptoms.get_state(first), WORKLOADS, what, command, nodes, since=first.since)
+
+
+def check_controllers(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report workloads that get no pods, unless a broken control plane or broken admission explains it."""
+    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.CONTROLLERS)
     if API in facts.broken:
-        symptoms = [one for one in symptoms if not one.is_serious]
+        symptoms = [symptom for symptom in symptoms if not symptom.is_serious]
     if ADMISSION in facts.broken:
-        symptoms = [one for one in symptoms if "webhook" not in one.cause and "AdmissionPolicy" not in one.cause]
-    return _findings(symptoms, "no pods are created for {subjects}")
+        symptoms = [
+            symptom for symptom in symptoms if "webhook" not in symptom.cause and "AdmissionPolicy" not in symptom.cause
+        ]
+    return _build_findings(symptoms, "no pods are created for {subjects}")
 
 
-def scheduling(facts: Facts) -> Iterator[Finding]:
-    symptoms = [
-        one
-        for one in _symptoms.of(facts, _symptoms_model.SCHEDULING)
-        if (API if one.is_serious else NODES) not in facts.broken
-    ]
-    return _findings(symptoms, "no node is found for the pod {subjects}")
+def check_scheduling(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report unscheduled pods, unless a broken control plane or broken nodes explain them."""
+    symptoms = []
+    for symptom in _symptoms.get_symptoms(facts, _symptoms_model.SCHEDULING):
+        explaining_category = API if symptom.is_serious else NODES
+        if explaining_category not in facts.broken:
+            symptoms.append(symptom)
+    return _build_findings(symptoms, "no node is found for the pod {subjects}")
 
 
-def sandboxes(facts: Facts) -> Iterator[Finding]:
-    for finding in _findings(
-        _on_sound_nodes(facts, _symptoms_model.SANDBOXES), "pods get no sandbox on {nodes}, such as {subjects}"
-    ):
+def check_sandboxes(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report pods that get no sandbox. Suggest a rebuild if the error shows that the runtime's data is damaged."""
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.SANDBOXES)
+    for finding in _build_findings(symptoms, "pods get no sandbox on {nodes}, such as {subjects}"):
         hosts = [name for name in finding.hosts if name in facts.hosts]
         if hosts and _runtime_damage.find_in(finding.what):
-            yield dataclasses.replace(
-                finding, command=playbook(facts, "site", _runtime_rebuild.format_options(hosts[:1]))
-            )
+            rebuild = format_playbook(facts, "site", _runtime_rebuild.format_options(hosts[:1]))
+            yield dataclasses.replace(finding, command=rebuild)
         else:
             yield finding
 
 
-def terminating(facts: Facts) -> Iterator[Finding]:
+def check_terminating(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.TERMINATING)
     # Each finalizer is a cause of its own, also if its name has a digit.
-    for group in _symptoms.groups(
-        _on_sound_nodes(facts, _symptoms_model.TERMINATING), lambda one: (one.kind, one.cause)
-    ):
+    for group in _symptoms.group_symptoms(symptoms, key=lambda symptom: (symptom.kind, symptom.cause)):
         first = group[0]
-        what = f"{_symptoms.subjects(group)} {'hangs' if len(group) == 1 else 'hang'} in Terminating: {first.cause}"
+        verb = "hangs" if len(group) == 1 else "hang"
+        what = f"{_symptoms.format_subjects(group)} {verb} in Terminating: {first.cause}"
         # describe hides the finalizers of most kinds, and shows who uses a claim.
-        command = _symptoms.kubectl(
-            first, "describe" if first.node or first.kind == "persistentvolumeclaim" else "get --output=yaml"
-        )
-        yield Finding(WARNING, WORKLOADS, what, command, _symptoms.nodes_of(group), since=first.since)
+        subcommand = "describe" if first.node or first.kind == "persistentvolumeclaim" else "get --output=yaml"
+        command = _symptoms.format_kubectl(first, subcommand)
+        yield StatusFinding(WARNING, WORKLOADS, what, command, _symptoms.list_nodes(group), since=first.since)

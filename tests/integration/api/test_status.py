@@ -22,7 +22,12 @@ from cryptography import x509
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe, _reader, _terminating
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings, _model, _report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
+    _findings,
+    _parse,
+    _report,
+    _text,
+)
 from tests import certificates
 from tests.unit.plugins.plugin_utils._status import examples
 
@@ -92,13 +97,13 @@ class Status:
     def facts(self, *questions, later=0, access=None):
         """The example cluster with the answers of the API server, some seconds from now."""
         nodes = self.cluster.api.get("/api/v1/nodes")["items"]
-        source = _reader.Source(
+        source = _reader.ApiReader(
             {"m1": self.cluster.server}, context=_client.context_of(access or self.cluster.access())
         )
         answers = {question: {} for question in _symptoms_model.QUESTIONS}
         for question in questions:
-            look = _reader.Look(source, time.time() + later, "cluster.local", nodes)
-            answers[question] = dataclasses.asdict(_observe.answer(_observe.QUESTIONS[question], look))
+            context = _reader.ProbeContext(source, time.time() + later, "cluster.local", nodes)
+            answers[question] = dataclasses.asdict(_observe.run_probe(_observe.PROBES[question], context))
         result = {
             "servers": {"m1": {"version": "1.37.1"}},
             "addons": [{"name": "coredns"}],
@@ -109,12 +114,12 @@ class Status:
             name: {**one, "taints": ["node-role.kubernetes.io/control-plane:NoSchedule"]}
             for name, one in facts.topology["hosts"].items()
         }
-        api = _model.api(json.loads(json.dumps({**result, "symptoms": answers})), hosts={})
+        api = _parse.parse_api(json.loads(json.dumps({**result, "symptoms": answers})), hosts={})
         return dataclasses.replace(facts, api=api, topology={**facts.topology, "hosts": hosts})
 
     def __call__(self, *questions, later=0):
         """Each finding as its state and its text. The output of its command is in `outputs`."""
-        found = _findings.findings(self.facts(*questions, later=later))
+        found = _findings.run_checks(self.facts(*questions, later=later))
         self.commands = [one.command for one in found]
         self.outputs = [
             self.cluster.kubectl(*shlex.split(command)[1:])
@@ -126,7 +131,7 @@ class Status:
     def until(self, check, *questions, later=0):
         """API servers and controllers take a moment to notice an object."""
         harness.wait_for(
-            lambda: check(_findings.findings(self.facts(*questions, later=later))), description="the findings"
+            lambda: check(_findings.run_checks(self.facts(*questions, later=later))), description="the findings"
         )
         return self(*questions, later=later)
 
@@ -184,19 +189,21 @@ def test_module_asks_everything_and_changes_nothing(cluster, status):
 
 
 def test_what_is_not_read_is_not_healthy(cluster, status, monkeypatch):
-    refused = _report.data(
+    refused = _report.build_report(
         status.facts("webhooks", "pod_creation", access=cluster.access(user="nobody", group="nobody"))
     )
     assert (refused["state"], refused["categories"]["admission"]) == ("warning", "unknown")
     assert "forbidden" in refused["findings"][0]["what"]
     cluster.kubectl(*shlex.split(refused["findings"][0]["command"])[1:])
 
-    for number in range(_reader.MOST_PAGES + 1):
+    for number in range(_reader.MAX_PAGES + 1):
         status.create(PODS, {"metadata": {"name": f"many-{number}"}, "spec": SPEC})
     monkeypatch.setattr(_terminating, "PODS", dataclasses.replace(_terminating.PODS, page=1))
-    large = _report.data(status.facts("terminating"))
+    large = _report.build_report(status.facts("terminating"))
     assert (large["findings"], large["categories"]["workloads"]) == ([], "unknown")
-    assert ("unknown", "? not checked: objects in Terminating (the pods after the first 5)") in _report.lines(large)
+    assert ("unknown", "? not checked: objects in Terminating (the pods after the first 5)") in _text.format_lines(
+        large
+    )
 
 
 # --- nodes -------------------------------------------------------------------------------------------------------------
@@ -450,8 +457,8 @@ def test_controller_without_its_rights(cluster, status):
     status.stack.callback(status.admits_again)
     status.stack.callback(cluster.patch, path, {"subjects": cluster.api.get(path)["subjects"]})
     cluster.patch(path, {"subjects": []})
-    harness.wait_for(lambda: _findings.findings(status.facts("pod_creation")), description="the refusal")
-    [found] = _findings.findings(status.facts("pod_creation"))
+    harness.wait_for(lambda: _findings.run_checks(status.facts("pod_creation")), description="the refusal")
+    [found] = _findings.run_checks(status.facts("pod_creation"))
     assert (found.state, "cannot create resource" in found.what) == ("broken", True)
     with pytest.raises(AssertionError, match="cannot create resource"):
         cluster.kubectl(*shlex.split(found.command)[1:])

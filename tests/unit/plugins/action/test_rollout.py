@@ -30,7 +30,7 @@ def steps(
 ) -> list[_rollout_plan.RolloutStep]:
     nodes = [name for name in hosts if name != "e1"]
     kinds = {name: {"kinds": ["node", runtime] if name in nodes else ["etcd"]} for name in hosts}
-    return rollout.steps({**TOPOLOGY, "nodes": nodes, "hosts": kinds}, hosts, returning=(), drain=drain)
+    return rollout.plan_steps({**TOPOLOGY, "nodes": nodes, "hosts": kinds}, hosts, returning=(), drain=drain)
 
 
 @pytest.mark.parametrize("variable", ["upgrade_cluster", "masters_cluster"])

@@ -132,7 +132,7 @@ def test_authorities_rotations_and_snapshots_of_the_control_node(run: Run) -> No
     ],
 )
 def test_login(variables: dict[str, str], destination: str) -> None:
-    assert status.login("w1", variables) == destination
+    assert status.build_ssh_destination("w1", variables) == destination
 
 
 def test_inventory_options(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

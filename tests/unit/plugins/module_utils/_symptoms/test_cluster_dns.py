@@ -11,7 +11,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _cluster_dns, _pod_dns, _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import seconds_of
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import parse_timestamp
 
 SERVICES = [
     {
@@ -78,9 +78,13 @@ def test_each_server_is_asked_for_the_newest_service(servers, expected, policies
                 }
             )
         lists = {_reader.SERVICES: SERVICES, _cluster_dns.POLICIES: policies}
-        source = mock.MagicMock(objects=lambda listing, **_options: (lists.get(listing, slices), True))
+        source = mock.MagicMock(list_objects=lambda listing, **_options: (lists.get(listing, slices), True))
         source.connect().__enter__().get.return_value = {"spec": SPEC}
-        found = list(_cluster_dns.dns(_reader.Look(source, seconds_of("2027-01-15T08:00:00Z"), "cluster.local", [])))
+        found = list(
+            _cluster_dns.probe_dns(
+                _reader.ProbeContext(source, parse_timestamp("2027-01-15T08:00:00Z"), "cluster.local", [])
+            )
+        )
     assert [(one.subject, one.is_serious) for one in found] == [
         (pod, is_serious and not (policies and None in servers)) for pod, is_serious, _cause in expected
     ]

@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._removal_plan import (
     ClusterState,
-    Removal,
+    RemovalPlan,
     Request,
     plan,
 )
@@ -36,7 +36,7 @@ def cluster_state(
     )
 
 
-def summary(removal: Removal) -> str:
+def summary(removal: RemovalPlan) -> str:
     return f"{' '.join(removal.drained)} | {' '.join(removal.members)} | {' '.join(removal.deleted)}".strip()
 
 

@@ -8,15 +8,15 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import (
-    Addon,
-    Api,
-    Certificate,
-    Etcd,
-    Facts,
-    Host,
-    Member,
-    Node,
-    Server,
+    ApiServerState,
+    ApiState,
+    CertificateExpiry,
+    ClusterFacts,
+    EtcdState,
+    HostState,
+    MemberState,
+    NodeState,
+    SystemWorkload,
 )
 from tests.observations import NETWORK
 
@@ -69,15 +69,15 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
     }
 
 
-def host(name: str, kinds: list[str], **changes: Any) -> Host:
+def host(name: str, kinds: list[str], **changes: Any) -> HostState:
     """A host on which all components run."""
     units = dict.fromkeys(_component_table.on_host(kinds), "active")
-    return Host(
+    return HostState(
         login=f"root@{name}",
         **{
             "units": units,
             "versions": {unit: VERSIONS[PACKAGES[unit]] for unit in units if unit in PACKAGES},
-            "certificates": (Certificate("kubelet" if "node" in kinds else "etcd", NOW + 200 * DAY),),
+            "certificates": (CertificateExpiry("kubelet" if "node" in kinds else "etcd", NOW + 200 * DAY),),
             "keys": {"encryption": "1", "service_account": "2"} if "master" in kinds else {},
             "free": 5e9,
             **changes,
@@ -97,7 +97,7 @@ def facts(
     etcd: Mapping[str, Any] | None = None,
     api: Mapping[str, Any] | None = None,
     **changes: Any,
-) -> Facts:
+) -> ClusterFacts:
     """Facts of a healthy cluster, with changes.
 
     Args:
@@ -114,32 +114,32 @@ def facts(
     """
     wants = topology(workers, external=external, **(wanted or {}))
     entries = {
-        name: Member(name, leader=name == wants["etcd"][0], version="3.7.3", size=50 << 20, quota=2 << 30)
+        name: MemberState(name, leader=name == wants["etcd"][0], version="3.7.3", size=50 << 20, quota=2 << 30)
         for name in wants["etcd"]
     }
     entries = {name: dataclasses.replace(one, **(members or {}).get(name, {})) for name, one in entries.items()}
     spare = sum(one.healthy for one in entries.values()) - 2
     found = {
         "servers": {
-            name: Server("" if (servers or {}).get(name) else "1.37.1", (servers or {}).get(name, ""))
+            name: ApiServerState("" if (servers or {}).get(name) else "1.37.1", (servers or {}).get(name, ""))
             for name in wants["masters"]
         },
         "nodes": {
-            name: Node(**{"version": "1.37.1", "since": NOW - 9 * DAY, **(nodes or {}).get(name, {})})
+            name: NodeState(**{"version": "1.37.1", "since": NOW - 9 * DAY, **(nodes or {}).get(name, {})})
             for name in wants["nodes"]
         },
-        "addons": (Addon("Deployment", "coredns"),),
+        "addons": (SystemWorkload("Deployment", "coredns"),),
         **(api or {}),
     }
-    return Facts(
+    return ClusterFacts(
         **{
             "now": NOW,
             "topology": wants,
             "hosts": {
                 name: host(name, one["kinds"], **(hosts or {}).get(name, {})) for name, one in wants["hosts"].items()
             },
-            "api": Api(**found),
-            "etcd": Etcd(**{"members": tuple(entries.values()), "spare": spare, **(etcd or {})}),
+            "api": ApiState(**found),
+            "etcd": EtcdState(**{"members": tuple(entries.values()), "spare": spare, **(etcd or {})}),
             "authorities": dict.fromkeys(("kubernetes", "etcd", "front_proxy"), NOW + 3000 * DAY),
             "snapshot": NOW - 3600,
             **changes,

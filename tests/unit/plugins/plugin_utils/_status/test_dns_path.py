@@ -8,11 +8,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._mode
     DNS,
     OTHER_ADDRESS,
     SILENT,
-    Answer,
+    ProbeResult,
     Symptom,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import StatusSettings
 
 from .examples import NETWORK, facts
 
@@ -21,13 +21,13 @@ LOST = {"udp": "no answer", "tcp": ""}
 NO_TCP = {"udp": "", "tcp": "no answer"}
 DOWN = {"host": LOST, "pods": LOST}
 CACHE = {"servers": ["169.254.20.10"]}
-MOVED = {"symptoms": {DNS: Answer((Symptom("the Service", OTHER_ADDRESS, is_serious=True),))}}
-ONE_SILENT = {"symptoms": {DNS: Answer((Symptom("dns-1", SILENT, kind="pod", node="w2"),))}}
+MOVED = {"symptoms": {DNS: ProbeResult((Symptom("the Service", OTHER_ADDRESS, is_serious=True),))}}
+ONE_SILENT = {"symptoms": {DNS: ProbeResult((Symptom("dns-1", SILENT, kind="pod", node="w2"),))}}
 
 
 def judge(dns, *, policies=(), **changes):
     dns = {"servers": ["10.96.0.10"], "name": "kubernetes.default.svc.cluster.local", "host": GOOD, "pods": GOOD, **dns}
-    found = _findings.findings(facts(hosts={"w1": {"dns": dns}, "m1": {"policies": policies}}, **changes))
+    found = _findings.run_checks(facts(hosts={"w1": {"dns": dns}, "m1": {"policies": policies}}, **changes))
     return [f"{finding.check} {finding.state}" for finding in found if finding.category == "dns"]
 
 
@@ -40,7 +40,7 @@ def judge(dns, *, policies=(), **changes):
         pytest.param({"pods": LOST}, {"policies": ["shop/deny"]}, id="policy for the pods"),
         pytest.param(DOWN, {"policies": ["kube-system/dns"]}, id="policy for CoreDNS"),
         pytest.param(DOWN, {"wanted": {"network": {**NETWORK, "is_own": True}}}, id="own CNI"),
-        pytest.param(DOWN, {"settings": Settings(coredns=False)}, id="CoreDNS is off"),
+        pytest.param(DOWN, {"settings": StatusSettings(coredns=False)}, id="CoreDNS is off"),
         pytest.param(DOWN, {"nodes": {"w1": {"ready": False}}}, id="the node is the cause"),
         pytest.param(CACHE, {"api": MOVED}, id="nobody asks the usual address"),
         pytest.param(

@@ -12,7 +12,7 @@ DAMAGED = {"units": {"etcd": "failed"}, "etcd_damage": {"etcd": "panic: invalid 
 
 
 def test_damaged_member_is_one_finding() -> None:
-    found = _findings.findings(facts(hosts={"m3": DAMAGED}, members={"m3": {"healthy": False}}))
+    found = _findings.run_checks(facts(hosts={"m3": DAMAGED}, members={"m3": {"healthy": False}}))
     (finding,) = [one for one in found if one.category == "etcd"]
     assert finding.what == "the etcd data on m3 is damaged: panic: invalid database; no further member may fail"
     assert finding.command.endswith("maintain_etcd -e etcd_corrupt_member=m3")
@@ -23,6 +23,6 @@ def test_without_quorum_restore_is_named(names: list[str], playbook: str) -> Non
     down = facts(
         hosts=dict.fromkeys(names, DAMAGED), etcd={"problem": "no quorum"}, servers=dict.fromkeys(MASTERS, "no answer")
     )
-    finding = next(one for one in _findings.findings(down) if one.check == "etcd_data")
+    finding = next(one for one in _findings.run_checks(down) if one.check == "etcd_data")
     assert f"quorate.kubernetes.{playbook}" in finding.command
     assert "playbook restore" in finding.what

@@ -14,20 +14,20 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import (
-    Addon,
-    Certificate,
-    Etcd,
-    Member,
-    Node,
-    Server,
-    Tunnel,
+    ApiServerState,
+    CertificateExpiry,
+    EtcdState,
+    MemberState,
+    NodeState,
+    SystemWorkload,
+    VxlanTunnel,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
 
 from .examples import DAY, MASTERS, NOW, UNREACHABLE, facts, host
 
 NOT_READY = {"ready": False, "reason": "NodeStatusUnknown", "since": NOW - 600}
-NO_ANSWER = {name: Server("", "no answer") for name in MASTERS}
+NO_ANSWER = {name: ApiServerState("", "no answer") for name in MASTERS}
 
 
 def units(kinds: list[str], **changes: str) -> dict[str, Any]:
@@ -36,14 +36,14 @@ def units(kinds: list[str], **changes: str) -> dict[str, Any]:
 
 def shown(changes: dict[str, Any]) -> list[str]:
     """Each finding as its first letter, its category and what is wrong."""
-    return [f"{one.state[0]} {one.category}: {one.what}" for one in _findings.findings(facts(**changes))]
+    return [f"{one.state[0]} {one.category}: {one.what}" for one in _findings.run_checks(facts(**changes))]
 
 
 def test_healthy_cluster_has_no_findings() -> None:
     healthy = facts()
-    assert _findings.findings(healthy) == []
-    assert _findings.verdict([]) == "healthy"
-    assert set(_findings.categories(healthy, []).values()) == {"healthy"}
+    assert _findings.run_checks(healthy) == []
+    assert _findings.compute_cluster_state([]) == "healthy"
+    assert set(_findings.compute_category_states(healthy, []).values()) == {"healthy"}
 
 
 @pytest.mark.parametrize(
@@ -154,8 +154,8 @@ def test_healthy_cluster_has_no_findings() -> None:
             {
                 "api": {
                     "addons": (
-                        Addon("Deployment", "coredns", "0 of 2 replicas available"),
-                        Addon("DaemonSet", "agent", "ImagePullBackOff"),
+                        SystemWorkload("Deployment", "coredns", "0 of 2 replicas available"),
+                        SystemWorkload("DaemonSet", "agent", "ImagePullBackOff"),
                     )
                 }
             },
@@ -167,21 +167,26 @@ def test_healthy_cluster_has_no_findings() -> None:
         ),
         pytest.param({"api": {"addons": ()}}, ["b dns: there is no Deployment coredns"], id="deleted CoreDNS"),
         pytest.param(
-            {"hosts": {"w2": {"certificates": (Certificate("kubelet", NOW + 21.5 * DAY),)}}},
+            {"hosts": {"w2": {"certificates": (CertificateExpiry("kubelet", NOW + 21.5 * DAY),)}}},
             ["w certificates: w2: the certificate of kubelet expires in 21 days"],
             id="certificate that should have been renewed",
         ),
         pytest.param(
             {
                 "hosts": {
-                    "w2": {"certificates": (Certificate("kubelet", NOW - DAY), Certificate("flanneld", NOW - DAY + 1))}
+                    "w2": {
+                        "certificates": (
+                            CertificateExpiry("kubelet", NOW - DAY),
+                            CertificateExpiry("flanneld", NOW - DAY + 1),
+                        )
+                    }
                 }
             },
             ["b certificates: w2: the certificate of kubelet expired 1 day ago, and 1 other cannot be used either"],
             id="expired certificates",
         ),
         pytest.param(
-            {"hosts": {"w2": {"certificates": (Certificate("kubelet", 0),)}}},
+            {"hosts": {"w2": {"certificates": (CertificateExpiry("kubelet", 0),)}}},
             ["b certificates: w2: the certificate of kubelet cannot be read"],
             id="damaged certificate",
         ),
@@ -263,7 +268,7 @@ def test_healthy_cluster_has_no_findings() -> None:
             id="missing components",
         ),
         pytest.param(
-            {"etcd": {"members": (*(Member(name, leader=name == "m1") for name in MASTERS), Member("m9"))}},
+            {"etcd": {"members": (*(MemberState(name, leader=name == "m1") for name in MASTERS), MemberState("m9"))}},
             ["w inventory: m9 is in etcd, but not in the inventory"],
             id="unknown member",
         ),
@@ -289,7 +294,7 @@ def test_nodes_and_inventory_are_compared() -> None:
 
 def test_thousands_of_hosts_with_one_cause_are_one_finding() -> None:
     lost = [f"w{number}" for number in range(1, 2001)]
-    [one] = _findings.findings(
+    [one] = _findings.run_checks(
         facts(workers=3000, hosts=dict.fromkeys(lost, UNREACHABLE), nodes=dict.fromkeys(lost, NOT_READY))
     )
     assert one.what == "w1, w10, w100, w1000 and 1996 more are unreachable"
@@ -311,9 +316,9 @@ def test_run_with_a_limit_does_not_call_the_masters_broken() -> None:
         everything,
         hosts={"w1": everything.hosts["w1"]},
         api=dataclasses.replace(everything.api, problem="no master is reachable", servers={}, nodes={}, addons=()),
-        etcd=Etcd(problem="no etcd node is reachable"),
+        etcd=EtcdState(problem="no etcd node is reachable"),
     )
-    assert {one.state for one in _findings.findings(limited)} == {"warning"}
+    assert {one.state for one in _findings.run_checks(limited)} == {"warning"}
 
 
 @pytest.mark.parametrize(
@@ -330,22 +335,22 @@ def test_run_with_a_limit_does_not_call_the_masters_broken() -> None:
     ],
 )
 def test_each_finding_has_a_command(changes: dict[str, Any], command: str) -> None:
-    assert [one.command for one in _findings.findings(facts(**changes))] == [command]
+    assert [one.command for one in _findings.run_checks(facts(**changes))] == [command]
 
 
 def test_no_command_connects_to_a_host_that_is_not_in_the_inventory() -> None:
     members = tuple(
-        Member(name, healthy=name != "evil.example", leader=name == "m1") for name in (*MASTERS, "evil.example")
+        MemberState(name, healthy=name != "evil.example", leader=name == "m1") for name in (*MASTERS, "evil.example")
     )
-    servers = {**dict.fromkeys(MASTERS, Server("1.37.1")), "evil.example": Server("", "no answer")}
-    commands = [one.command for one in _findings.findings(facts(etcd={"members": members}, api={"servers": servers}))]
+    servers = {**dict.fromkeys(MASTERS, ApiServerState("1.37.1")), "evil.example": ApiServerState("", "no answer")}
+    commands = [one.command for one in _findings.run_checks(facts(etcd={"members": members}, api={"servers": servers}))]
     assert "ssh root@m1 journalctl --unit=etcd --lines=50" in commands
     assert not any(command.startswith("ssh evil") for command in commands)
 
 
 def test_what_could_not_be_checked_is_not_healthy() -> None:
     unreachable = facts(api={"servers": NO_ANSWER, "nodes": {}, "addons": ()})
-    states = _findings.categories(unreachable, _findings.findings(unreachable))
+    states = _findings.compute_category_states(unreachable, _findings.run_checks(unreachable))
     assert {name for name, state in states.items() if state == "unknown"} == {
         "nodes",
         "dns",
@@ -355,13 +360,13 @@ def test_what_could_not_be_checked_is_not_healthy() -> None:
     }
     assert states["api"] == "broken"
     lost = facts(hosts={"m3": UNREACHABLE}, members={"m3": {"healthy": False}}, nodes={"m3": NOT_READY})
-    states = _findings.categories(lost, _findings.findings(lost))
+    states = _findings.compute_category_states(lost, _findings.run_checks(lost))
     assert (states["etcd"], states["nodes"], states["api"]) == ("broken", "broken", "healthy")
 
 
 def test_members_with_a_dropped_ca_lead_to_rotate_ca_and_not_to_a_lost_quorum() -> None:
     cut_off = _rotation_repair.CutOff("etcd", mock.Mock(), {"etcd": list(MASTERS), "kube-apiserver": list(MASTERS)})
-    [finding] = _findings.findings(
+    [finding] = _findings.run_checks(
         facts(cut_off=(cut_off,), etcd={"problem": "unknown ca", "members": ()}, servers=dict.fromkeys(MASTERS, "500"))
     )
     assert (finding.state, finding.category, finding.hosts) == ("broken", "etcd", tuple(MASTERS))
@@ -370,7 +375,7 @@ def test_members_with_a_dropped_ca_lead_to_rotate_ca_and_not_to_a_lost_quorum() 
 
 def tunnels(**of_first: Any) -> dict[str, Any]:
     """w2 gets no answer from w1, whose tunnel has these changes."""
-    first, second = (Tunnel(1, 4789, f"mac{number}", f"host{number}", routes=1) for number in (1, 2))
+    first, second = (VxlanTunnel(1, 4789, f"mac{number}", f"host{number}", routes=1) for number in (1, 2))
     first = dataclasses.replace(first, **of_first)
     return {
         "hosts": {"w1": {"subnet": "1", "tunnel": first}, "w2": {"subnet": "2", "silent": ("1",), "tunnel": second}}
@@ -423,7 +428,7 @@ def subnets(**silent: str) -> dict[str, Any]:
         pytest.param(
             {
                 "hosts": {"w1": {"drift": (("flanneld", "its Node was deleted"), ("kubelet", "its Node was deleted"))}},
-                "api": {"nodes": {name: Node() for name in (*MASTERS, "w2", "w3")}},
+                "api": {"nodes": {name: NodeState() for name in (*MASTERS, "w2", "w3")}},
             },
             ["b network: pods on w1 are cut off: its Node was deleted"],
             id="deleted Node",
@@ -539,7 +544,7 @@ def test_etcd_for_events(others, m3, servers, expected):
         name: {**one, "kinds": [*one["kinds"], "etcd_events"]} if name in MASTERS else one
         for name, one in found.topology["hosts"].items()
     }
-    found = _findings.findings(dataclasses.replace(found, topology={**found.topology, "hosts": hosts}))
+    found = _findings.run_checks(dataclasses.replace(found, topology={**found.topology, "hosts": hosts}))
     assert [f"{one.state[0]} {one.category}: {one.what}".partition(". ")[0] for one in found] == expected
 
 
@@ -553,7 +558,7 @@ def test_backup_on_the_remote_counts_also_beside_a_newer_local_one(days, expecte
     found = dataclasses.replace(
         found, topology={**found.topology, "remote": {"path": "b/c", "snapshot": name, "problem": ""}}
     )
-    assert [one.what for one in _findings.findings(found)] == expected
+    assert [one.what for one in _findings.run_checks(found)] == expected
 
 
 @pytest.mark.parametrize(
@@ -571,7 +576,7 @@ def test_snapshots_on_members_are_no_backup(days, keys, expected):
     found = dataclasses.replace(
         found, hosts=hosts, snapshot=0, backup=NOW - days * DAY if days else 0, backup_has_keys=keys
     )
-    assert [one.what.replace(",", ";").partition(";")[0] for one in _findings.findings(found)] == expected
+    assert [one.what.replace(",", ";").partition(";")[0] for one in _findings.run_checks(found)] == expected
 
 
 @pytest.mark.parametrize(("holders", "where"), [(["m2"], ""), ([], "no master"), (["m1", "m3"], "m1, m3")])
@@ -594,7 +599,7 @@ def test_policies_without_an_engine():
         pytest.param(Kind.OLDER_TOKEN, {}, "inventory", id="token"),
         pytest.param(
             Kind.RUNNING_HOST,
-            {"etcd": {"members": (Member("m1", leader=True), *map(Member, ("m2", "m3", "m4")))}},
+            {"etcd": {"members": (MemberState("m1", leader=True), *map(MemberState, ("m2", "m3", "m4")))}},
             "inventory",
             id="member",
         ),
@@ -614,14 +619,14 @@ def test_policies_without_an_engine():
 )
 def test_outdated_checkout_is_one_warning(kind, changes, category):
     outdated = facts(**changes, outdated=(Finding(kind, "It is old", "Update it"),))
-    [found] = _findings.findings(outdated)
+    [found] = _findings.run_checks(outdated)
     assert (found.state, found.category, found.what.endswith("It is old"), found.command) == (
         "warning",
         category,
         True,
         "Update it",
     )
-    assert _findings.categories(outdated, [found])["api"] == ("unknown" if "api" in changes else "healthy")
+    assert _findings.compute_category_states(outdated, [found])["api"] == ("unknown" if "api" in changes else "healthy")
 
 
 def test_outdated_checkout_hides_nothing_that_is_broken():
@@ -638,7 +643,7 @@ def test_outdated_checkout_hides_nothing_that_is_broken():
 
 def test_command_for_a_shared_subnet_deletes_one_lease() -> None:
     hosts = {name: {"subnet": "10.244.1.0/24", "subnet_ipv6": f"fd00:{name[1]}::/64"} for name in ("w1", "w2")}
-    [found] = _findings.findings(facts(hosts=hosts, wanted={"fixed_settings": {"flannel_etcd_prefix": "/net"}}))
+    [found] = _findings.run_checks(facts(hosts=hosts, wanted={"fixed_settings": {"flannel_etcd_prefix": "/net"}}))
     forget, delete, _site = (shlex.split(one) for one in found.command.split(" && "))
     assert forget == ["ssh", "root@w2", "sudo", "rm", "/run/flannel/subnet.env"]
     assert shlex.split(delete[2])[-2:] == ["del", "/net/subnets/10.244.1.0-24&fd00:2::-64"]
@@ -650,5 +655,5 @@ def test_unsupported_version_is_a_warning() -> None:
     tried = dataclasses.replace(
         tried, topology={**tried.topology, "versions": {**tried.topology["versions"], "etcd": version}}
     )
-    found = [(one.state, one.what) for one in _findings.findings(tried)]
+    found = [(one.state, one.what) for one in _findings.run_checks(tried)]
     assert found == [("warning", f"etcd {version} is not supported by this collection (on m1, m2, m3)")]

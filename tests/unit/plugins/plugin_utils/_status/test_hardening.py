@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _hardening, _page, _report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Machine
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _hardening, _page, _report, _text
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import MachineSettings
 
 from .examples import facts
 
@@ -49,7 +49,7 @@ OFF = [
 
 
 def notes(values):
-    return [one["what"] for one in _hardening.notes({"m1": Machine(("etcd", "master", "node"), values)})]
+    return [one["what"] for one in _hardening.build_notes({"m1": MachineSettings(("etcd", "master", "node"), values)})]
 
 
 @pytest.mark.parametrize(("values", "words"), OFF)
@@ -83,9 +83,11 @@ def test_defaults_of_the_roles_are_on():
 
 def test_note_names_its_hosts_and_leaves_the_cluster_healthy():
     lax = {KUBELET: {"seccompDefault": False}, "masters_encryption": False}
-    report = _report.data(facts(machines={"m1": Machine(("master", "node"), {}), "w1": Machine(("node",), lax)}))
+    report = _report.build_report(
+        facts(machines={"m1": MachineSettings(("master", "node"), {}), "w1": MachineSettings(("node",), lax)})
+    )
     what = f"hardening is off on w1: containers get no default seccomp profile, because of {KUBELET}.seccompDefault"
     assert (report["state"], report["findings"]) == ("healthy", [])
     assert report["notes"] == [{"category": "hardening", "what": what, "setting": f"{KUBELET}.seccompDefault"}]
-    assert what in _page.page(report)
-    assert ("", f"  Note: {what}.") in _report.lines(report)
+    assert what in _page.render_page(report)
+    assert ("", f"  Note: {what}.") in _text.format_lines(report)

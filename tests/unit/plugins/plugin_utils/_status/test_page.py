@@ -42,7 +42,7 @@ class Parser(html.parser.HTMLParser):
 
 
 def page(**changes: Any) -> str:
-    return _page.page(_report.data(facts(**changes)))
+    return _page.render_page(_report.build_report(facts(**changes)))
 
 
 def test_page_shows_the_cluster() -> None:
@@ -89,7 +89,7 @@ def test_page_needs_no_other_file() -> None:
 SVG = "{http://www.w3.org/2000/svg}"
 
 
-@pytest.mark.parametrize("width", [_page.PHONE, _page.SCREEN])
+@pytest.mark.parametrize("width", [_page.PHONE_WIDTH, _page.SCREEN_WIDTH])
 @pytest.mark.parametrize(
     ("changes", "names"),
     [
@@ -108,8 +108,8 @@ SVG = "{http://www.w3.org/2000/svg}"
     ],
 )
 def test_picture_has_every_host_inside_its_frame(changes: dict[str, Any], names: int, width: int) -> None:
-    report = _report.data(facts(**changes))
-    picture = ElementTree.fromstring(_picture.picture(report, width=width))  # noqa: S314 - the test has made it
+    report = _report.build_report(facts(**changes))
+    picture = ElementTree.fromstring(_picture.draw_cluster(report, width=width))  # noqa: S314 - the test has made it
     assert len([one for one in picture.iter(f"{SVG}text") if one.get("class") == "name"]) == names
     assert len(list(picture.iter(f"{SVG}title"))) == len(report["hosts"])
     _left, _top, right, bottom = map(int, str(picture.get("viewBox")).split())

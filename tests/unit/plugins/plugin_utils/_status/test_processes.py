@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings, _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings, _parse
 from tests import observations
 
 from .examples import facts
@@ -58,14 +58,14 @@ def test_hosts_with_one_cause_share_a_warning(sections, what, command):
         "space": {},
         **sections,
     }
-    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="w1", plugin="flannel", wanted={})
+    host = _parse.parse_host({"ansible_facts": {"host_observation": observed}}, login="w1", plugin="flannel", wanted={})
     changes = {name: getattr(host, name) for name in ("outdated_pods", "overrides", "deviations", "denies_signals")}
-    [finding] = _findings.findings(facts(hosts={"w1": changes, "w2": changes}))
+    [finding] = _findings.run_checks(facts(hosts={"w1": changes, "w2": changes}))
     assert (finding.state, finding.what, finding.command.endswith(command)) == ("warning", what, True)
 
 
 def test_machine_of_a_pool_with_outdated_pods():
-    found = _findings.findings(facts(nodes={"w1": {"pool": "web", "outdated_pods": RUNC}}))
+    found = _findings.run_checks(facts(nodes={"w1": {"pool": "web", "outdated_pods": RUNC}}))
     assert [one.command.split()[:3] for one in found if f"pods on w1 still {RUNC}" in one.what] == [
         ["kubectl", "drain", "w1"]
     ]
@@ -74,5 +74,5 @@ def test_machine_of_a_pool_with_outdated_pods():
 def test_damaged_runtime_is_one_finding_with_the_command_that_rebuilds_it():
     units = {**facts().hosts["w1"].units, "containerd": "activating", "kubelet": "activating"}
     host = {"units": units, "runtime_damage": {"containerd": "invalid database"}}
-    [finding] = _findings.findings(facts(hosts={"w1": host}, nodes={"w1": {"ready": False}}))
+    [finding] = _findings.run_checks(facts(hosts={"w1": host}, nodes={"w1": {"ready": False}}))
     assert finding.command.endswith("site --limit w1 -e container_runtime_rebuild=w1")

@@ -7,19 +7,19 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _report, _text
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import (
-    Addon,
-    Certificate,
-    Drill,
-    Settings,
+    CertificateExpiry,
+    DrillState,
+    StatusSettings,
+    SystemWorkload,
 )
 
 from .examples import DAY, NOW, UNREACHABLE, facts
 
 BROKEN: dict[str, Any] = {
     "workers": 12,
-    "hosts": {"m3": UNREACHABLE, "w4": {"certificates": (Certificate("kubelet", NOW + 21.5 * DAY),)}},
+    "hosts": {"m3": UNREACHABLE, "w4": {"certificates": (CertificateExpiry("kubelet", NOW + 21.5 * DAY),)}},
     "members": {"m3": {"healthy": False}},
     "servers": {"m3": "no answer"},
     "nodes": {"m3": {"ready": False, "since": NOW - 7500}},
@@ -27,11 +27,11 @@ BROKEN: dict[str, Any] = {
 
 
 def text(**changes: Any) -> list[str]:
-    return [line for _state, line in _report.lines(_report.data(facts(**changes)))]
+    return [line for _state, line in _text.format_lines(_report.build_report(facts(**changes)))]
 
 
 def test_healthy_cluster_needs_three_lines() -> None:
-    assert text(drill=Drill(NOW - DAY, "20270114T000000Z.db", NOW - DAY)) == [
+    assert text(drill=DrillState(NOW - DAY, "20270114T000000Z.db", NOW - DAY)) == [
         "HEALTHY  production  1.37.1  3 masters, 3 workers",
         "√ API, etcd, nodes, network, DNS, admission, workloads, load balancers, certificates, keys, backups, versions, hosts, inventory",
         "  Last passed drill: 2027-01-14 08:00 UTC, with 20270114T000000Z.db",
@@ -41,23 +41,25 @@ def test_healthy_cluster_needs_three_lines() -> None:
 @pytest.mark.parametrize(
     ("drill", "days", "expected"),
     [
-        pytest.param(Drill(), 30, [], id="none"),
-        pytest.param(Drill(NOW - 29 * DAY, "a.db", NOW - 29 * DAY), 30, [], id="passed"),
-        pytest.param(Drill(NOW - 31 * DAY, "a.db", NOW - 31 * DAY), 30, ["no drill has passed for 31 days"], id="old"),
-        pytest.param(Drill(NOW - 31 * DAY, "a.db", NOW - 31 * DAY), 0, [], id="old, without a limit"),
+        pytest.param(DrillState(), 30, [], id="none"),
+        pytest.param(DrillState(NOW - 29 * DAY, "a.db", NOW - 29 * DAY), 30, [], id="passed"),
         pytest.param(
-            Drill(NOW - DAY, "a.db", NOW - 60),
+            DrillState(NOW - 31 * DAY, "a.db", NOW - 31 * DAY), 30, ["no drill has passed for 31 days"], id="old"
+        ),
+        pytest.param(DrillState(NOW - 31 * DAY, "a.db", NOW - 31 * DAY), 0, [], id="old, without a limit"),
+        pytest.param(
+            DrillState(NOW - DAY, "a.db", NOW - 60),
             0,
             ["the last drill has failed, or has not ended"],
             id="failed after a pass",
         ),
         pytest.param(
-            Drill(begun=NOW - 60), 30, ["the last drill has failed, or has not ended"], id="the first has failed"
+            DrillState(begun=NOW - 60), 30, ["the last drill has failed, or has not ended"], id="the first has failed"
         ),
     ],
 )
-def test_drill_warns_only_if_it_has_failed_or_is_old(drill: Drill, days: int, expected: list[str]) -> None:
-    report = _report.data(facts(drill=drill, settings=Settings(drill_days=days)))
+def test_drill_warns_only_if_it_has_failed_or_is_old(drill: DrillState, days: int, expected: list[str]) -> None:
+    report = _report.build_report(facts(drill=drill, settings=StatusSettings(drill_days=days)))
     assert [one["what"] for one in report["findings"]] == expected
     assert report["state"] == report["categories"]["backups"] == ("warning" if expected else "healthy")
     assert (report["last_passed_drill"] or {}).get("snapshot", "") == drill.snapshot
@@ -65,7 +67,7 @@ def test_drill_warns_only_if_it_has_failed_or_is_old(drill: Drill, days: int, ex
 
 def test_problems_come_with_commands() -> None:
     assert text(**BROKEN)[1:] == [
-        f"{_report.SYMBOLS['broken']} etcd          m3 is unreachable; no further member may fail (for 2 h)",
+        f"{_text.SYMBOLS['broken']} etcd          m3 is unreachable; no further member may fail (for 2 h)",
         "                try: ssh root@m3 systemctl --failed",
         "‼ certificates  w4: the certificate of kubelet expires in 21 days",
         "                try: ansible-playbook -i inventory quorate.kubernetes.renew_certificates",
@@ -76,7 +78,7 @@ def test_problems_come_with_commands() -> None:
 
 def test_data_is_stable() -> None:
     """Programs of users read status.json. roles/status/README.md#the-format-of-statusjson lists its keys."""
-    report = json.loads(json.dumps(_report.data(facts(**BROKEN)), allow_nan=False))
+    report = json.loads(json.dumps(_report.build_report(facts(**BROKEN)), allow_nan=False))
     assert report["state"] == "broken"
     assert report["findings"][0] == {
         "check": "hosts",
@@ -114,20 +116,25 @@ def test_data_is_stable() -> None:
     ],
 )
 def test_duration(seconds: float, words: str) -> None:
-    report = {"time": _report._time(NOW)}
-    assert _report.duration(report, _report._time(NOW - seconds)) == words
-    assert _report.duration(report, None) == ""
+    report = {"time": _report._format_timestamp(NOW)}
+    assert _text.format_duration(report, _report._format_timestamp(NOW - seconds)) == words
+    assert _text.format_duration(report, None) == ""
 
 
 def test_add_on_of_the_inventory_that_is_not_installed():
     """Headlamp of an earlier release has a Deployment, but no record."""
     wanted = {"addons": ["headlamp", "storage", "shop"]}
-    api = {"addon_records": ("storage",), "addons": (Addon("Deployment", "coredns"), Addon("Deployment", "headlamp"))}
-    [found] = _report.data(facts(wanted=wanted, api=api))["findings"]
+    api = {
+        "addon_records": ("storage",),
+        "addons": (SystemWorkload("Deployment", "coredns"), SystemWorkload("Deployment", "headlamp")),
+    }
+    [found] = _report.build_report(facts(wanted=wanted, api=api))["findings"]
     assert (found["state"], found["category"], found["what"]) == (
         "warning",
         "addons",
         "in the inventory, but not installed: shop",
     )
     assert found["command"].endswith("quorate.kubernetes.site")
-    assert "not installed" not in str(_report.data(facts(wanted=wanted, api={**api, "unread": ("the records",)})))
+    assert "not installed" not in str(
+        _report.build_report(facts(wanted=wanted, api={**api, "unread": ("the records",)}))
+    )

@@ -3,19 +3,19 @@
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _reservation_notes
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Machine
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import MachineSettings
 
 
 @pytest.mark.parametrize(
     ("machine", "is_new", "has_note"),
     [
-        (Machine(["node"], {}), False, True),
-        (Machine(["node"], {}), True, False),
-        (Machine(["etcd"], {}), False, False),
-        (Machine(["node"], {"workers_reserve_resources": True}), False, False),
-        (Machine(["node"], {"workers_reserve_resources": False}), True, True),
-        (Machine(["node"], {"workers_kubelet_config": {"systemReserved": {"memory": "1Gi"}}}), False, False),
-        (Machine(["node"], {}, unknown=["workers_kubelet_config"]), False, False),
+        (MachineSettings(["node"], {}), False, True),
+        (MachineSettings(["node"], {}), True, False),
+        (MachineSettings(["etcd"], {}), False, False),
+        (MachineSettings(["node"], {"workers_reserve_resources": True}), False, False),
+        (MachineSettings(["node"], {"workers_reserve_resources": False}), True, True),
+        (MachineSettings(["node"], {"workers_kubelet_config": {"systemReserved": {"memory": "1Gi"}}}), False, False),
+        (MachineSettings(["node"], {}, unknown=["workers_kubelet_config"]), False, False),
     ],
 )
 def test_note(machine, is_new, has_note):

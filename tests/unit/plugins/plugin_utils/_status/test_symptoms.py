@@ -9,14 +9,16 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import status
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import QUESTIONS, Answer, Symptom
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import QUESTIONS, ProbeResult, Symptom
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _checks,
     _findings,
     _model,
     _page,
+    _parse,
     _report,
     _symptoms,
+    _text,
 )
 from tests.observations import NETWORK
 
@@ -33,14 +35,14 @@ WITHOUT_SCHEDULER = {
 
 
 def checks(symptoms, **changes):
-    found = _findings.findings(
-        facts(api={"symptoms": {key: Answer(tuple(value)) for key, value in symptoms.items()}}, **changes)
+    found = _findings.run_checks(
+        facts(api={"symptoms": {key: ProbeResult(tuple(value)) for key, value in symptoms.items()}}, **changes)
     )
     return [f"{one.state[0]} {one.check}" for one in found]
 
 
 def test_each_question_is_asked_and_has_a_category():
-    assert set(QUESTIONS) == set(_observe.QUESTIONS) == set(_symptoms.QUESTIONS)
+    assert set(QUESTIONS) == set(_observe.PROBES) == set(_symptoms.PROBE_TOPICS)
     assert len({one.name for one in _checks.CHECKS}) == len(_checks.CHECKS)
 
 
@@ -69,7 +71,7 @@ def test_each_question_is_asked_and_has_a_category():
         ),
         pytest.param(
             {"leaders": [SCHEDULER]},
-            {"settings": _model.Settings(without_election=("kube-scheduler",))},
+            {"settings": _model.StatusSettings(without_election=("kube-scheduler",))},
             [],
             id="no election",
         ),
@@ -77,7 +79,7 @@ def test_each_question_is_asked_and_has_a_category():
             {"leaders": [Symptom("cloud-controller-manager", "", True)]}, {}, [], id="Lease of a former cloud"
         ),
         pytest.param({"dns": [SILENT]}, {}, ["b dns"], id="silent DNS"),
-        pytest.param({"dns": [SILENT]}, {"settings": _model.Settings(coredns=False)}, [], id="DNS of the user"),
+        pytest.param({"dns": [SILENT]}, {"settings": _model.StatusSettings(coredns=False)}, [], id="DNS of the user"),
         pytest.param(
             {"dns": [SILENT]}, {"wanted": {"network": {**NETWORK, "is_own": True}}}, ["w dns"], id="CNI of the user"
         ),
@@ -112,7 +114,7 @@ def test_problem_is_reported_once_and_only_where_it_is_one(symptoms, changes, ex
 
 
 def test_api_server_that_alone_refuses_pods_is_named():
-    [found] = _findings.findings(facts(api={"symptoms": {"pod_creation": Answer((REFUSAL,))}}))
+    [found] = _findings.run_checks(facts(api={"symptoms": {"pod_creation": ProbeResult((REFUSAL,))}}))
     assert (found.what, found.hosts) == ("no pod can be created through m2: timeout", ("m2",))
 
 
@@ -123,7 +125,7 @@ def test_thousands_of_symptoms_are_few_findings():
     ]
     assert checks({"sandboxes": alike}) == ["b sandboxes"]
     different = [dataclasses.replace(SANDBOX, cause="x" * number) for number in range(200)]
-    assert len(checks({"sandboxes": different})) == _symptoms.MOST_GROUPS + 1
+    assert len(checks({"sandboxes": different})) == _symptoms.MAX_GROUPS + 1
 
 
 @pytest.mark.parametrize("value", ["--token=$(id); <script>\x1b[2J\n{0}", 1e18, ["x"], None])
@@ -134,18 +136,18 @@ def test_symptoms_are_not_trusted(value):
         for question in QUESTIONS
     }
     nodes = [{"name": "w1", "ready": True, "taints": [{"key": value}]}]
-    api = _model.api({"servers": {"m1": {"version": "1.37.1"}}, "nodes": nodes, "symptoms": answers}, hosts={})
-    report = _report.data(dataclasses.replace(facts(), api=api))
+    api = _parse.parse_api({"servers": {"m1": {"version": "1.37.1"}}, "nodes": nodes, "symptoms": answers}, hosts={})
+    report = _report.build_report(dataclasses.replace(facts(), api=api))
     assert all(
         re.fullmatch(r"[\w ./:=@-]+", one["command"]) and " --token" not in one["command"] for one in report["findings"]
     )
-    assert all(line.isprintable() for _state, line in _report.lines(report))
-    assert "<script>" not in _page.page(report)
+    assert all(line.isprintable() for _state, line in _text.format_lines(report))
+    assert "<script>" not in _page.render_page(report)
 
 
 def test_missing_answer_is_not_healthy():
-    api = _model.api({"servers": {"m1": {"version": "1.37.1"}}, "addons": [{"name": "coredns"}]}, hosts={})
-    report = _report.data(dataclasses.replace(facts(), api=api))
+    api = _parse.parse_api({"servers": {"m1": {"version": "1.37.1"}}, "addons": [{"name": "coredns"}]}, hosts={})
+    report = _report.build_report(dataclasses.replace(facts(), api=api))
     assert (report["state"], report["categories"]["workloads"]) == ("warning", "unknown")
 
 
@@ -154,7 +156,7 @@ def test_election_that_is_turned_off():
         "masters_controller_manager_flags": {"leader-elect": "false"},
         "masters_scheduler_config": "{{ other }}",
     }
-    assert status.without_election(variables) == ("kube-controller-manager",)
-    assert status.without_election({"masters_scheduler_config": {"leaderElection": {"leaderElect": False}}}) == (
+    assert status.find_disabled_elections(variables) == ("kube-controller-manager",)
+    assert status.find_disabled_elections({"masters_scheduler_config": {"leaderElection": {"leaderElect": False}}}) == (
         "kube-scheduler",
     )

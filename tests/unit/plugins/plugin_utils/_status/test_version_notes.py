@@ -8,7 +8,7 @@ import datetime
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _page, _report, _version_notes
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _page, _report, _text, _version_notes
 
 from .examples import facts
 
@@ -51,7 +51,7 @@ def cluster(recorded, *, named=(), **changes):
     ],
 )
 def test_notes(found, expected):
-    notes = _version_notes.notes(found)
+    notes = _version_notes.build_notes(found)
     assert len(notes) == len(expected), notes
     assert all(part in note for part, note in zip(expected, notes, strict=True)), notes
 
@@ -61,7 +61,7 @@ def test_end_of_life_is_noted_after_its_last_day(hours, count):
     base = cluster({})
     day = _component_table.END_OF_LIFE["kubernetes"][_component_table.KUBERNETES[-1]]
     now = datetime.datetime.fromisoformat(f"{day}T00:00:00+00:00").timestamp() + hours * 3600
-    assert sum(day in note for note in _version_notes.notes(dataclasses.replace(base, now=now))) == count
+    assert sum(day in note for note in _version_notes.build_notes(dataclasses.replace(base, now=now))) == count
 
 
 def test_each_supported_version_has_its_end_of_life():
@@ -69,7 +69,7 @@ def test_each_supported_version_has_its_end_of_life():
 
 
 def test_note_is_shown_and_leaves_the_cluster_healthy():
-    report = _report.data(cluster({"coredns": "1.13.1"}))
+    report = _report.build_report(cluster({"coredns": "1.13.1"}))
     assert (report["state"], report["findings"]) == ("healthy", [])
-    assert "CVE-2026-26018" in _page.page(report)
-    assert any("CVE-2026-26018" in line for _state, line in _report.lines(report))
+    assert "CVE-2026-26018" in _page.render_page(report)
+    assert any("CVE-2026-26018" in line for _state, line in _text.format_lines(report))

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model, _parse
 from tests import observations
 
 from .examples import facts
@@ -25,7 +25,7 @@ NASTY = "a\x1b[2J\u202eb\n\t'; rm -rf / #"
     ],
 )
 def test_text(value: Any, expected: str) -> None:
-    assert _model.text(value) == expected
+    assert _parse.sanitize_text(value) == expected
 
 
 @pytest.mark.parametrize(
@@ -40,7 +40,7 @@ def test_text(value: Any, expected: str) -> None:
     ],
 )
 def test_names_are_safe_in_commands(value: Any, expected: str) -> None:
-    assert _model.name_of(value) == expected
+    assert _parse.sanitize_name(value) == expected
 
 
 ANYTHING: list[Any] = [None, 1, "x", [], {}, [1], {"a": 1}, NASTY, 10**400, float("nan")]
@@ -51,9 +51,9 @@ def test_any_result_is_accepted(value: Any) -> None:
     """No result of a host makes the report fail."""
     keys = ("servers", "nodes", "addons", "unread", "members", "alarms", "quorum", "msg", "cause")
     for result in (value, {**dict.fromkeys(keys, value), "reachable": True}):
-        assert isinstance(_model.api(result, hosts={}), _model.Api)
-        assert isinstance(_model.etcd(result), _model.Etcd)
-        assert _model.host(result, login="w1", plugin="flannel", wanted={}).problem
+        assert isinstance(_parse.parse_api(result, hosts={}), _model.ApiState)
+        assert isinstance(_parse.parse_etcd(result), _model.EtcdState)
+        assert _parse.parse_host(result, login="w1", plugin="flannel", wanted={}).problem
     entry = dict.fromkeys(
         ("name", "ready", "reason", "since", "version", "kind", "healthy", "database_size", "database_quota", "alarm"),
         value,
@@ -67,12 +67,13 @@ def test_any_result_is_accepted(value: Any) -> None:
         "alarms": [entry],
     }
     json.dumps(
-        [_model.api(result, hosts={}).servers["m1"].version, _model.etcd(result).members[0].size], allow_nan=False
+        [_parse.parse_api(result, hosts={}).servers["m1"].version, _parse.parse_etcd(result).members[0].size],
+        allow_nan=False,
     )
 
 
 def test_results_of_modules() -> None:
-    api = _model.api(
+    api = _parse.parse_api(
         {
             "servers": {"m1": {"version": "1.37.1", "cause": ""}, "m2": {"version": "", "cause": "no answer"}},
             "nodes": [
@@ -90,12 +91,12 @@ def test_results_of_modules() -> None:
         },
         hosts={},
     )
-    assert api.answers
-    assert api.servers["m2"] == _model.Server("", "no answer")
+    assert api.is_ready
+    assert api.servers["m2"] == _model.ApiServerState("", "no answer")
     assert api.nodes == {
-        "w1": _model.Node(ready=False, reason="x", since=1_800_000_000.0, version="1.37.1", cordoned=True)
+        "w1": _model.NodeState(ready=False, reason="x", since=1_800_000_000.0, version="1.37.1", cordoned=True)
     }
-    assert (api.addons, api.unread) == ((_model.Addon("DaemonSet", "agent"),), ("pods: forbidden",))
+    assert (api.addons, api.unread) == ((_model.SystemWorkload("DaemonSet", "agent"),), ("pods: forbidden",))
     member = {
         "name": "m1",
         "healthy": True,
@@ -104,10 +105,10 @@ def test_results_of_modules() -> None:
         "database_size": 5,
         "database_quota": 10,
     }
-    etcd = _model.etcd(
+    etcd = _parse.parse_etcd(
         {"reachable": True, "members": [member], "alarms": [{"alarm": "NOSPACE"}], "quorum": {"spare": 1}}
     )
-    assert etcd.members == (_model.Member("m1", leader=True, version="3.7.3", size=5.0, quota=10.0),)
+    assert etcd.members == (_model.MemberState("m1", leader=True, version="3.7.3", size=5.0, quota=10.0),)
     assert (etcd.leader, etcd.alarms, etcd.spare) == ("m1", ("NOSPACE",), 1)
 
 
@@ -140,12 +141,14 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
         "clock_skew": 1.5,
         "etcd": {"free": 5.0, "snapshot": "20270115T080000Z.db"},
     }
-    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="root@w1", plugin="flannel", wanted={})
-    assert host == _model.Host(
+    host = _parse.parse_host(
+        {"ansible_facts": {"host_observation": observed}}, login="root@w1", plugin="flannel", wanted={}
+    )
+    assert host == _model.HostState(
         "root@w1",
         units=units,
         versions={"kubelet": "1.37.1"},
-        certificates=(_model.Certificate("etcd", 0.0), _model.Certificate("kubelet", 0.0)),
+        certificates=(_model.CertificateExpiry("etcd", 0.0), _model.CertificateExpiry("kubelet", 0.0)),
         keys={"encryption": "1"},
         reboot=("kernel",),
         clock_skew=1.5,
@@ -156,17 +159,17 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
 
 
 def test_unreachable_host() -> None:
-    host = _model.host({"unreachable": True, "msg": "No route\nto host"}, login="w1", plugin="flannel", wanted={})
-    assert host == _model.Host("w1", problem="No route to host", unreachable=True)
+    host = _parse.parse_host({"unreachable": True, "msg": "No route\nto host"}, login="w1", plugin="flannel", wanted={})
+    assert host == _model.HostState("w1", problem="No route to host", unreachable=True)
 
 
 def test_example_is_healthy() -> None:
-    assert facts().api.answers
+    assert facts().api.is_ready
 
 
 def test_nodes_have_their_name_of_the_inventory() -> None:
     result = {"servers": {}, "nodes": [{"name": "worker-1"}, {"name": "other"}]}
-    assert list(_model.api(result, hosts={"worker-1": "Worker_1"}).nodes) == ["Worker_1", "other"]
+    assert list(_parse.parse_api(result, hosts={"worker-1": "Worker_1"}).nodes) == ["Worker_1", "other"]
 
 
 def test_what_was_taken_from_a_host() -> None:
@@ -183,12 +186,12 @@ def test_what_was_taken_from_a_host() -> None:
         "reboot": None,
         "space": {},
     }
-    host = _model.host(
+    host = _parse.parse_host(
         {"ansible_facts": {"host_observation": observed}},
         login="w1",
         plugin="flannel",
         wanted={"address": "192.0.2.1", "kinds": ["node"]},
-        programs=["/opt"],
+        binary_directories=["/opt"],
     )
     assert (host.drift, host.subnet, host.silent) == (
         (("flanneld", "the interface is down"),),
