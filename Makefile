@@ -221,6 +221,10 @@ manual-output: ## run the scenario manual, and write the real output into the pa
 simulate: test-packages ## search for faults between the features, on simulated hosts: MINUTES=60 SEED=1
 	@PYTHONPATH=collections python -m tests.simulation --minutes="$(MINUTES)" $(if $(SEED),--seed="$(SEED)") $(ARGS)
 
+.PHONY: simulate-decisions
+simulate-decisions: venv ## search the decisions about keys, records and backups, without Ansible: SEED=1 ARGS=--steps=100000
+	@PYTHONPATH=collections python -m tests.simulation.machine $(if $(SEED),--seed="$(SEED)") $(ARGS)
+
 .PHONY: soak
 soak: test-packages binaries ## run such sequences on the lab, under the probe: MINUTES=60 SEED=1
 	@PYTHONPATH=collections python -m tests.simulation.soak --minutes="$(MINUTES)" $(if $(SEED),--seed="$(SEED)") $(ARGS)

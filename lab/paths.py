@@ -43,7 +43,7 @@ class Cache:
             self.artifacts
             / package
             / version
-            / ("any" if package in _component_table.on_control_node() else architecture)
+            / ("any" if package in _component_table.list_control_node_packages() else architecture)
         )
 
 

@@ -258,7 +258,7 @@ def _definitions(package: str, module: str, folders: Iterable[str], version: str
 
 def _default_recipe(package: str, version: str) -> Recipe:
     """Build instructions for all other packages. Their GitHub repository is a Go module with one program in its root directory."""
-    artifact = _component_table.artifacts()[package]
+    artifact = _component_table.build_artifact_table()[package]
     module = re.sub(r"^https://(github\.com/[^/]+/[^/]+)/.*", r"\1", artifact["url"])
     return Recipe(
         package=package,
@@ -374,8 +374,8 @@ def files(package: str, version: str) -> tuple[str, ...]:
     """Names of the files that a package consists of."""
     if package in IMAGES:
         return (f"{package}.tar",)
-    if package in _component_table.on_control_node():
-        return tuple(_component_table.artifacts()[package]["files"])
+    if package in _component_table.list_control_node_packages():
+        return tuple(_component_table.build_artifact_table()[package]["files"])
     return tuple(recipe(package, version).tools)
 
 

@@ -28,7 +28,7 @@ BUILD_INSTEAD = "To build it from Go modules instead, run 'python3 -m lab binari
 # Hosts get CoreDNS as an image. The lab makes this image from the official program, so it does not have to read from a registry.
 COREDNS = "https://github.com/coredns/coredns/releases/download/v{version}/coredns_{version}_linux_{architecture}.tgz"
 CATALOGUE: Mapping[str, Any] = {
-    **_component_table.artifacts(),
+    **_component_table.build_artifact_table(),
     "coredns": {"url": COREDNS, "member": "{file}", "checksum": f"{COREDNS}.sha256", "files": {"coredns": {}}},
 }
 
@@ -44,7 +44,7 @@ def downloads(
     pinned = {
         item: artifacts
         for item, artifacts in files.items()
-        if artifacts and all(_pins.official_name(one) in known for one in artifacts)
+        if artifacts and all(_pins.get_official_key(one) in known for one in artifacts)
     }
     if not pinned:
         return {}
@@ -81,7 +81,7 @@ def download_traefik(version: str, folder: Path, *, architecture: str) -> Path:
 
 def _files(package: str, version: str, architecture: str, *, catalogue: Mapping[str, Any]) -> tuple[Artifact, ...]:
     packages = {name: entry for name, entry in catalogue.items() if name == package}
-    target = _plan.Target(
+    target = _plan.ArtifactTarget(
         kinds=None,
         versions={package: version},
         architecture=architecture,
@@ -90,7 +90,7 @@ def _files(package: str, version: str, architecture: str, *, catalogue: Mapping[
         control_node=True,
     )
     try:
-        return tuple(one for one in _plan.expand(packages, target) if not one.build)
+        return tuple(one for one in _plan.expand_catalogue(packages, target) if not one.build)
     except ArtifactError as error:
         raise LabError(str(error)) from error
 
@@ -129,8 +129,8 @@ def _download(
         "digests": str(digests),
         "accept_unpinned": accepted,
     }
-    memory = _run_memory.RunMemory(str(folder / "run"), host="lab")
-    resolver = _sources.Resolver(settings, check=False, progress=print_status, memory=memory)
+    memory = _run_memory.RequestCache(str(folder / "run"), host="lab")
+    resolver = _sources.ArtifactResolver(settings, check=False, progress=print_status, memory=memory)
     try:
         return [Path(file.source) for file in resolver.resolve(artifacts, everything=artifacts, observed={})]
     except ArtifactError as error:

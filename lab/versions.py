@@ -53,7 +53,7 @@ PACKAGES = (*DEFAULT, *PER_MINOR_VERSION)
 # The lab has to build them, but its cluster does not need them. Official releases of metrics-server have no program.
 ONLY_FOR_TESTS = ("agnhost", "cloud_controller", "metrics_server", "otelcol_contrib")
 # The images and definitions of the add-ons for volumes, addresses and ingress.
-ADDONS = tuple(_component_table.of_addons())
+ADDONS = tuple(_component_table.get_addon_packages())
 # The scenarios that need them build them.
 ON_REQUEST = ("kwok", *ADDONS)
 

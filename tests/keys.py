@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _rotation,
 )
 
-SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
 
 
 def write(directory, files):
@@ -30,7 +30,7 @@ def made(cluster="first"):
     """The files of a new pki. They are the same for the same name."""
     with tempfile.TemporaryDirectory(prefix=cluster) as directory:
         _authority_apply.AuthorityMaker(_authority.AuthorityStore(directory), SETTINGS).carry_out()
-        return _archive.files_of(directory)
+        return _archive.read_directory(directory)
 
 
 def rotated(files, *names, stages=_rotation.STAGES):
@@ -40,7 +40,7 @@ def rotated(files, *names, stages=_rotation.STAGES):
         for stage in stages:
             rotation.carry_out(names, stage)
         rotation.end(names)
-        return _archive.files_of(directory)
+        return _archive.read_directory(directory)
 
 
 def without(files, *names):

@@ -65,7 +65,11 @@ def raw(*edits):
         address = f"192.168.77.{number}"
         hosts[name] = json.loads(own.replace("192.168.77.11", address).replace("m1", name)) | json.loads(shared)
         serving = certificate("api", address, "10.96.0.1", "192.168.77.10", issuer="ca")
-        hosts[name]["public"] = {**public, "apiserver.crt": serving, "sa.pub": _x509.public_pem(key("sa").public_key())}
+        hosts[name]["public"] = {
+            **public,
+            "apiserver.crt": serving,
+            "sa.pub": _x509.dump_public_key(key("sa").public_key()),
+        }
     hosts["w1"]["public"] = {"ca.crt": public["ca.crt"]}
     for edit in edits:
         edit(hosts)

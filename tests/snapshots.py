@@ -28,21 +28,21 @@ EMPTY_BUCKETS = (
 
 def encrypted(plain: bytes, key: Mapping[str, Any]) -> bytes:
     """A value as an API server stores it. The key is an entry of keys.json, or of the EncryptionConfiguration: it has a name and a secret."""
-    return _encryption.encrypt(plain, _encryption.Key.of(key))
+    return _encryption.encrypt(plain, _encryption.EncryptionKey.from_entry(key))
 
 
 def stored_object(data: Mapping[str, str], *, kind: str = "", immutable: bool = False) -> bytes:
     """A ConfigMap, or a Secret of a type, as an API server encodes it. It has no metadata."""
-    entries = [(2, _protobuf.message_of([(1, name.encode()), (2, value.encode())])) for name, value in data.items()]
-    return _objects.PREFIX + _protobuf.message_of(
-        [(1, b""), (2, _protobuf.message_of([*entries, (3, kind.encode()), (5, int(immutable))]))]
+    entries = [(2, _protobuf.encode_message([(1, name.encode()), (2, value.encode())])) for name, value in data.items()]
+    return _objects.PREFIX + _protobuf.encode_message(
+        [(1, b""), (2, _protobuf.encode_message([*entries, (3, kind.encode()), (5, int(immutable))]))]
     )
 
 
 def with_networks(field: int, *networks: str) -> bytes:
     """A Node or a ServiceCIDR that has only these networks in a field of its spec."""
-    spec = _protobuf.message_of((field, network.encode()) for network in networks)
-    return _objects.PREFIX + _protobuf.message_of([(2, _protobuf.message_of([(2, spec)]))])
+    spec = _protobuf.encode_message((field, network.encode()) for network in networks)
+    return _objects.PREFIX + _protobuf.encode_message([(2, _protobuf.encode_message([(2, spec)]))])
 
 
 def write(path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | None]]) -> Path:
@@ -51,10 +51,13 @@ def write(path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | 
     for revision, (name, content) in enumerate(writes.items() if isinstance(writes, Mapping) else writes, start=2):
         key = revision.to_bytes(8, "big") + b"_" + bytes(8)
         if content is None:
-            records.append((key + _snapshot.TOMBSTONE, _protobuf.message_of([(1, name.encode())])))
+            records.append((key + _snapshot.TOMBSTONE, _protobuf.encode_message([(1, name.encode())])))
         else:
             records.append(
-                (key, _protobuf.message_of([(1, name.encode()), (2, revision), (3, revision), (4, 1), (5, content)]))
+                (
+                    key,
+                    _protobuf.encode_message([(1, name.encode()), (2, revision), (3, revision), (4, 1), (5, content)]),
+                )
             )
-    _snapshot.write(path, [(_snapshot.RECORDS, records), *((name, []) for name in EMPTY_BUCKETS)])
+    _snapshot.write(path, [(_snapshot.RECORDS_BUCKET, records), *((name, []) for name in EMPTY_BUCKETS)])
     return path

@@ -28,6 +28,6 @@ class ActionModule(_api.ApiAction):
         reported = result.get("objects") or ()
         for entry in arguments.get("delete") or ():
             if {**entry, "action": "deleted"} in reported:
-                name = str(_model.identity_of(entry))
+                name = str(_model.parse_identity(entry))
                 self.notes.add(kind="object", name=name, action="delete", host=_journal.CLUSTER)
         return result

@@ -15,7 +15,10 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Addons
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity, identity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
+    ObjectIdentity,
+    identify,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _journal, _new_hosts
@@ -36,47 +39,47 @@ ARGUMENT_SPEC: dict[str, Any] = {
 class _Decision:
     """What a run does. C(addons) are those that this playbook applies, and C(applied) all objects of the inventory."""
 
-    plan: _plan.Plan
+    plan: _plan.AddonPlan
     addons: Sequence[Addon]
-    applied: Sequence[Identity]
+    applied: Sequence[ObjectIdentity]
 
 
 def _read_changed_addons(phase: str) -> set[str]:
     """Return the add-ons whose records change in a phase of this run."""
-    return {change.name for change in _journal.read_changes(phase=phase) if change.kind == _apply.KIND}
+    return {change.name for change in _journal.read_changes(phase=phase) if change.kind == _apply.JOURNAL_KIND}
 
 
-def _parse_records(texts: Mapping[str, str]) -> dict[str, _model.Record]:
+def _parse_records(texts: Mapping[str, str]) -> dict[str, _model.AddonRecord]:
     """Parse the records, and skip damaged ones.
 
     A damaged record is written anew, and the playbook status reports one that no add-on has.
     """
     records = {}
     for name, text in texts.items():
-        record = _model.parse(str(text))
+        record = _model.parse_record(str(text))
         if record:
             records[str(name)] = record
     return records
 
 
 def _find_observed_addons(task_vars: dict[str, Any]) -> Addons | None:
-    for observation in _observation.of_masters(task_vars):
+    for observation in _observation.get_for_masters(task_vars):
         if "addons" in observation:
             return observation["addons"]
     return None
 
 
 def _collect_records(
-    observed: Addons, *, applied: Sequence[Identity], variables: _wanted.Variables
-) -> dict[str, _model.Record]:
+    observed: Addons, *, applied: Sequence[ObjectIdentity], variables: _wanted.AddonVariables
+) -> dict[str, _model.AddonRecord]:
     """Return the records of the cluster. An unwanted add-on that was installed before records existed gets one too."""
     recorded = _parse_records(observed["records"])
     wanted_deployments = {key.name for key in applied if key.kind == "Deployment"}
     unknown = set(observed["deployments"]) - set(recorded) - wanted_deployments
     for addon in BUILT_IN.values():
         if addon.predates_records and addon.name in unknown:
-            objects = map(identity, variables.read_objects(addon))
-            recorded[addon.name] = _plan.record_of(addon, objects, origin="")
+            objects = map(identify, variables.read_objects(addon))
+            recorded[addon.name] = _plan.build_record(addon, objects, origin="")
     return recorded
 
 
@@ -88,9 +91,9 @@ class ActionModule(_base.Action):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
-        variables = _wanted.Variables(self, task_vars)
+        variables = _wanted.AddonVariables(self, task_vars)
         wanted = variables.read_addons()
-        installer = _apply.Cluster(self, task_vars, variables)
+        installer = _apply.AddonInstaller(self, task_vars, variables)
         reported = _find_observed_addons(task_vars)
         if arguments["state"] == "present" and self._needs_observation(reported, task_vars):
             reported = installer.observe()
@@ -100,7 +103,7 @@ class ActionModule(_base.Action):
             if arguments["state"] == "present":
                 self._apply(installer, wanted, decision, observed=observed, wait=arguments["wait"])
             # A cluster that is down must be repairable without its charts. It may serve them itself.
-            elif reported or _new_hosts.is_new_cluster(_cluster_topology.of(task_vars)["masters"]):
+            elif reported or _new_hosts.is_new_cluster(_cluster_topology.get_topology(task_vars)["masters"]):
                 installer.fetch(decision.addons, decision.plan.removals)
         except _base.Refused as error:
             return {**installer.result, "failed": True, "msg": str(error)}
@@ -108,7 +111,7 @@ class ActionModule(_base.Action):
 
     def _needs_observation(self, observed: Addons | None, task_vars: Mapping[str, Any]) -> bool:
         """Return whether the records are unknown, or this run may have changed them."""
-        topology = _cluster_topology.of(task_vars)
+        topology = _cluster_topology.get_topology(task_vars)
         if self.notes.task.phase == _journal.VERIFY:
             return bool(_read_changed_addons(_journal.APPLY) or (not observed and topology["addons"]))
         # Empty masters may get the data of a snapshot, or of an external etcd.
@@ -116,20 +119,25 @@ class ActionModule(_base.Action):
         return not observed and not topology["is_new"] and may_have_records
 
     def _decide(
-        self, wanted: _wanted.Wanted, observed: Addons, *, variables: _wanted.Variables, task_vars: Mapping[str, Any]
+        self,
+        wanted: _wanted.WantedAddons,
+        observed: Addons,
+        *,
+        variables: _wanted.AddonVariables,
+        task_vars: Mapping[str, Any],
     ) -> _Decision:
         origin = f"{socket.gethostname()}:{os.path.realpath(variables.directory)}"
         wanted_records = {
-            addon.name: _plan.record_of(addon, map(identity, wanted.objects[addon.name]), origin=origin)
+            addon.name: _plan.build_record(addon, map(identify, wanted.objects[addon.name]), origin=origin)
             for addon in wanted.addons
             if addon.is_recorded
         }
         manifests = itertools.chain(*wanted.objects.values(), wanted.others)
-        applied = [identity(manifest) for manifest in manifests]
+        applied = [identify(manifest) for manifest in manifests]
         recorded = _collect_records(observed, applied=applied, variables=variables)
         if recorded != wanted_records:
             applied += variables.list_network_and_cloud_objects()
-        topology = _cluster_topology.of(task_vars)
+        topology = _cluster_topology.get_topology(task_vars)
         # Another master may have turned it on.
         recorded = {
             name: record
@@ -137,23 +145,23 @@ class ActionModule(_base.Action):
             if name in wanted_records or name not in topology["addons"]
         }
         if not _run_plan.load_data()["cluster"]["playbook"]["manages_addons"]:
-            plan = _plan.of_built_in(wanted_records, recorded, applied=applied)
+            plan = _plan.plan_built_in_addons(wanted_records, recorded, applied=applied)
             built_in = [addon for addon in wanted.addons if addon.template]
             return _Decision(plan, built_in, applied)
 
-        allowed = _plan.own(recorded, origin=origin)
+        allowed = _plan.find_own_addons(recorded, origin=origin)
         allowed.update(_text_values.as_list(variables["addons_remove"]))
-        withheld = _plan.plan(wanted_records, recorded, applied=applied, allowed=allowed).withheld
+        withheld = _plan.plan_addons(wanted_records, recorded, applied=applied, allowed=allowed).withheld
         allowed |= self._confirm_removals(withheld, has_approved_plan=bool(topology["pipeline"]["approved"]))
-        plan = _plan.plan(wanted_records, recorded, applied=applied, allowed=allowed)
+        plan = _plan.plan_addons(wanted_records, recorded, applied=applied, allowed=allowed)
         return _Decision(plan, wanted.addons, applied)
 
-    def _confirm_removals(self, withheld: Sequence[_plan.Removal], *, has_approved_plan: bool) -> set[str]:
+    def _confirm_removals(self, withheld: Sequence[_plan.AddonRemoval], *, has_approved_plan: bool) -> set[str]:
         """Return the add-ons whose withheld removals may go ahead.
 
         A preview shows what needs a confirmation, and an approved plan gives it. Otherwise the run stops.
         """
-        names = {removal.name for removal in withheld if _plan.stops_run(removal)}
+        names = {removal.name for removal in withheld if _plan.is_blocking(removal)}
         if (
             names
             and has_approved_plan
@@ -161,13 +169,19 @@ class ActionModule(_base.Action):
         ):
             return names
         if names and not self._task.check_mode:
-            raise _base.Refused(f"No add-on was changed. {_plan.explanation(withheld)}")
+            raise _base.Refused(f"No add-on was changed. {_plan.explain_withheld(withheld)}")
         if withheld:
-            self._display.warning(" ".join(_plan.explanation(withheld).split()))
+            self._display.warning(" ".join(_plan.explain_withheld(withheld).split()))
         return names
 
     def _apply(
-        self, installer: _apply.Cluster, wanted: _wanted.Wanted, decision: _Decision, *, observed: Addons, wait: bool
+        self,
+        installer: _apply.AddonInstaller,
+        wanted: _wanted.WantedAddons,
+        decision: _Decision,
+        *,
+        observed: Addons,
+        wait: bool,
     ) -> None:
         plan = decision.plan
         if plan.left_alone:

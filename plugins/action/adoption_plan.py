@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _fitness, _plan
@@ -18,10 +18,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_shape
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    PreflightFacts,
+    PreflightFinding,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 
-OBSERVED_SHAPE = _observation_shape.of_type(_model.Observed)
+OBSERVED_SHAPE = _observation_shape.build_shape(_model.AdoptionObservation)
 PART_TITLES = {_model.CONTROL_PLANE: "the control plane", _model.ETCD: "etcd", _model.NODE: "the node"}
 
 
@@ -29,12 +33,12 @@ def _read_state(topology: Topology, task_vars: Mapping[str, Any], *, lost: Seque
     """Collect and validate what the hosts of the play have reported."""
     hosts = {}
     for name in task_vars["ansible_play_hosts"]:
-        variables = _ansible.raw_variables(task_vars["hostvars"], name)
+        variables = _ansible.get_raw_variables(task_vars["hostvars"], name)
         observed = variables["__adopt_observed"].get("observed")
         problem = next(OBSERVED_SHAPE("its answer", observed), "")
         if problem:
             raise _plan.AdoptionError(
-                f"{name} has returned invalid data: {one_line(problem)}. Check its {_model.RECORD}."
+                f"{name} has returned invalid data: {to_one_line(problem)}. Check its {_model.RECORD}."
             )
         hosts[name] = observed
     absent = [name for name in topology["in_use"] if name not in hosts]
@@ -53,8 +57,8 @@ def _check_fixed_settings(state: _plan.AdoptionState, topology: Topology, hostva
     findings = []
     for name, record in state.records.items():
         differences = _fixed.find_differences(record["fixed"], host=name, topology=topology, variables=hostvars[name])
-        findings += [Finding(difference, ERROR, (name,)) for difference in differences]
-    errors = _checks.lines(findings, ERROR)
+        findings += [PreflightFinding(difference, ERROR, (name,)) for difference in differences]
+    errors = _checks.format_findings(findings, ERROR)
     if errors:
         heading = "these settings have to stay as they were until adopt_finish has run:"
         raise _plan.AdoptionError("\n".join([heading, *errors]))
@@ -63,12 +67,12 @@ def _check_fixed_settings(state: _plan.AdoptionState, topology: Topology, hostva
 def _run_preflight(topology: Topology, hostvars: Mapping[str, Any]) -> None:
     """Refuse hosts that the collection could not manage. Warnings are left to the preflight at the end of the run."""
     observations = {}
-    for name, observation in _observation.of_cluster(topology, hostvars).items():
+    for name, observation in _observation.get_for_cluster(topology, hostvars).items():
         observations[name] = _fitness.without_kubeadm(observation, host=topology["hosts"][name], api=topology["api"])
     unobserved = [name for name in topology["in_use"] if name not in observations]
-    findings = [Finding("It was not observed.", ERROR, (name,)) for name in unobserved]
-    findings += _checks.of_hosts(Facts(topology, observations, applies_inventory=True))
-    errors = _checks.lines(findings, ERROR)
+    findings = [PreflightFinding("It was not observed.", ERROR, (name,)) for name in unobserved]
+    findings += _checks.run_host_checks(PreflightFacts(topology, observations, applies_inventory=True))
+    errors = _checks.format_findings(findings, ERROR)
     if errors:
         raise _base.Refused("\n".join(["No host was changed, because of these errors:", *errors]))
 
@@ -84,7 +88,7 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology = _cluster_topology.of(task_vars)
+        topology = _cluster_topology.get_topology(task_vars)
         goal = arguments["goal"]
         if goal == "preflight":
             _run_preflight(topology, task_vars["hostvars"])

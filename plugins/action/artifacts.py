@@ -16,7 +16,11 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError, Link, Pinned
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
+    ArtifactError,
+    PinnedArtifact,
+    Symlink,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File as ObservedFile
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
@@ -25,7 +29,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _host_action,
     _journal,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver, Unresolved
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import (
+    ArtifactResolver,
+    UnresolvedArtifactsError,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _binaries
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -39,7 +46,7 @@ class ActionModule(_host_action.HostAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {"changed": False, "executions": 0, "plan": []}
-        problems = _options.refusals(self._task.args, module="artifacts")
+        problems = _options.read_refusals(self._task.args, module="artifacts")
         settings = _arguments.validate(self, ARGUMENT_SPEC)
         if problems:
             # A refused task fetches nothing, and still reports its other problems.
@@ -56,31 +63,31 @@ class ActionModule(_host_action.HostAction):
 
     def _run(self, settings: dict[str, Any], task_vars: dict[str, Any], result: dict[str, Any]) -> None:
         """Plan, fetch and install as far as the state asks. It fills C(result), which a failed task returns too."""
-        observation = _observation.current(task_vars)
+        observation = _observation.get_current(task_vars)
         wanted, everything = _binaries.expand(settings, observation)
         check = self._task.check_mode or settings["state"] == "observed"
         resolver = _binaries.build_resolver(self, settings, host=task_vars.get("inventory_hostname", ""), check=check)
         observed = observation.get("artifacts")
         if observed is None:
-            observed = self._observe(settings, wanted, _plan.links(wanted, settings["links"]), task_vars, result)
+            observed = self._observe(settings, wanted, _plan.list_links(wanted, settings["links"]), task_vars, result)
         problems: list[str] = []
         try:
             pinned = resolver.resolve(wanted, everything=everything, observed=observed)
-        except Unresolved as error:
+        except UnresolvedArtifactsError as error:
             # Also report too little space for the other files.
             problems = [str(error)]
             pinned = error.found
-        links = _plan.links((entry.artifact for entry in pinned), settings["links"])
-        files = _plan.missing(pinned, observed)
-        new_links = _plan.missing_links(links, observed, settings["destination"])
-        result["plan"] = _plan.sentences(files, new_links, observed)
+        links = _plan.list_links((entry.artifact for entry in pinned), settings["links"])
+        files = _plan.find_missing_files(pinned, observed)
+        new_links = _plan.find_missing_links(links, observed, settings["destination"])
+        result["plan"] = _plan.describe_changes(files, new_links, observed)
         problems += _find_space_problems(settings["destination"], observation.get("space") or {}, files)
         if problems:
             raise ArtifactError("\n".join(problems))
         if settings["state"] == "fetched" and settings["delivery"] == "push" and not check:
             resolver.cache.pack({entry.digest: entry.source for entry in files})
         if settings["state"] == "present" and result["plan"]:
-            result["diff"] = _diff.of_plan(result["plan"])
+            result["diff"] = _diff.format_plan(result["plan"])
             result["changed"] = True
             if not check:
                 self._install(
@@ -93,7 +100,7 @@ class ActionModule(_host_action.HostAction):
         self,
         settings: Mapping[str, Any],
         wanted: Sequence[_plan.Artifact],
-        links: Sequence[Link],
+        links: Sequence[Symlink],
         task_vars: dict[str, Any],
         result: dict[str, Any],
     ) -> dict[str, Any]:
@@ -107,11 +114,11 @@ class ActionModule(_host_action.HostAction):
     def _install(
         self,
         settings: Mapping[str, Any],
-        resolver: Resolver,
+        resolver: ArtifactResolver,
         *,
-        pinned: Sequence[Pinned],
-        files: Sequence[Pinned],
-        links: Sequence[Link],
+        pinned: Sequence[PinnedArtifact],
+        files: Sequence[PinnedArtifact],
+        links: Sequence[Symlink],
         task_vars: dict[str, Any],
         result: dict[str, Any],
     ) -> None:
@@ -121,7 +128,7 @@ class ActionModule(_host_action.HostAction):
         result["sent"] = 0
         if settings["delivery"] == "pull":
             for entry in files:
-                files_by_path[entry.artifact.path]["url"] = resolver.url(entry.artifact)
+                files_by_path[entry.artifact.path]["url"] = resolver.get_mirror_url(entry.artifact)
         elif files:
             with resolver.cache.open_bundle({entry.digest: entry.source for entry in files}) as (path, parts):
                 by_digest = {part.digest: part for part in parts}
@@ -135,8 +142,8 @@ class ActionModule(_host_action.HostAction):
         result.update({key: module_result[key] for key in ("observation", "warnings") if key in module_result})
         if "observation" in result:
             # Components can watch some of these files. Update their digests in the fact, because later plans use it.
-            watched_files = _observation.current(task_vars).get("files") or {}
-            installed_digests = _observation.returned(result).get("artifacts") or {}
+            watched_files = _observation.get_current(task_vars).get("files") or {}
+            installed_digests = _observation.get_returned_sections(result).get("artifacts") or {}
             updated_files = _update_watched_files(watched_files, installed_digests)
             result["observation"] = dict(result["observation"])
             if updated_files:
@@ -144,7 +151,7 @@ class ActionModule(_host_action.HostAction):
         result.update(_observation.with_updated_facts(result, task_vars))
 
     def _send_bundle(self, path: str) -> str:
-        remote = self.remote_path(_observe.BUNDLE + os.path.basename(path))
+        remote = self.remote_path(_observe.BUNDLE_PREFIX + os.path.basename(path))
         try:
             self.send(path, to=remote)
         except AnsibleError as error:
@@ -165,7 +172,7 @@ class ActionModule(_host_action.HostAction):
         return module_result
 
 
-def _record_changes(notes: _journal.Notes, files: Sequence[Pinned], links: Sequence[Link]) -> None:
+def _record_changes(notes: _journal.Notes, files: Sequence[PinnedArtifact], links: Sequence[Symlink]) -> None:
     """Write the planned changes to the journal of the run: one entry for each package, and one for all links."""
     packages: dict[str, dict[str, str]] = {}
     for entry in files:
@@ -187,14 +194,14 @@ def _record_changes(notes: _journal.Notes, files: Sequence[Pinned], links: Seque
         )
 
 
-def _find_space_problems(destination: str, space: Mapping[str, Any], files: Sequence[Pinned]) -> list[str]:
+def _find_space_problems(destination: str, space: Mapping[str, Any], files: Sequence[PinnedArtifact]) -> list[str]:
     """Report too little disk space before anything is sent. The host checks again before it unpacks the files."""
     ancestors = [path for path in space if os.path.commonpath([path, destination]) == path]
     if not ancestors or not files:
         return []
     nearest = max(ancestors, key=len)
     needed = sum(entry.size for entry in files)
-    problem = _plan.shortage(path=destination, free=int(space[nearest]), needed=needed)
+    problem = _plan.describe_space_shortage(path=destination, free=int(space[nearest]), needed=needed)
     return [problem] if problem else []
 
 
@@ -210,9 +217,9 @@ def _update_watched_files(
     return updated
 
 
-def _serialize_file(entry: Pinned) -> dict[str, Any]:
+def _serialize_file(entry: PinnedArtifact) -> dict[str, Any]:
     return {"path": entry.artifact.path, "sha256": entry.digest, "mode": entry.artifact.mode, "size": entry.size}
 
 
-def _serialize_links(links: Sequence[Link]) -> list[dict[str, str]]:
+def _serialize_links(links: Sequence[Symlink]) -> list[dict[str, str]]:
     return [{"path": link.path, "target": link.target} for link in links]

@@ -54,17 +54,19 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
-        settings = _authority_apply.Settings(
+        settings = _authority_apply.AuthoritySettings(
             passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"]
         )
-        observed = _observation.of_hosts(arguments["hosts"], task_vars["hostvars"], run=_observation.run_of(task_vars))
-        topology = _cluster_topology.find(task_vars)
-        cluster_hosts = _cluster_topology.hosts_of(task_vars)
+        observed = _observation.get_for_hosts(
+            arguments["hosts"], task_vars["hostvars"], run=_observation.get_run_id(task_vars)
+        )
+        topology = _cluster_topology.find_topology(task_vars)
+        cluster_hosts = _cluster_topology.get_hosts(task_vars)
         pools = topology.get("pools", {}) if topology else {}
         maker = _authority_apply.AuthorityMaker(store, settings, pools=bool(pools))
         apply = not self._task.check_mode
 
-        address_problem = _moved_members.problem(topology, observed) if topology else ""
+        address_problem = _moved_members.find_problem(topology, observed) if topology else ""
         if address_problem:
             return {"failed": True, "msg": address_problem}
         certificates = {name: observation.get("certificates") for name, observation in observed.items()}
@@ -77,9 +79,9 @@ class ActionModule(_base.LocalAction):
             kubeconfig = arguments["kubeconfig"] or ""
             warnings += _folder_owners.check_authorities(store, task_vars, observed, kubeconfig=kubeconfig)
 
-        steps = maker.steps()
+        steps = maker.plan()
         if steps:
-            _authority_apply.refuse_lost(maker, store, certificates)
+            _authority_apply.refuse_lost_secrets(maker, store, certificates)
             _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
 
         changes: list[str] = []
@@ -105,7 +107,7 @@ class ActionModule(_base.LocalAction):
         result = {
             "changed": bool(plan),
             "plan": plan,
-            "diff": _diff.of_plan(plan),
+            "diff": _diff.format_plan(plan),
             "ansible_facts": {FACT: _build_facts(store, pools)},
         }
         if warnings:
@@ -115,12 +117,12 @@ class ActionModule(_base.LocalAction):
     def _repair_rotation(
         self,
         store: _authority.AuthorityStore,
-        settings: _authority_apply.Settings,
+        settings: _authority_apply.AuthoritySettings,
         topology: _cluster_topology.Topology | None,
         observations: Mapping[str, Observation],
-    ) -> _rotation_repair.Repair:
+    ) -> _rotation_repair.RepairPlan:
         """Cross-sign a CA again if etcd members or API servers have missed its rotation."""
-        cut_off = _rotation_repair.find(store, topology, observations) if topology else []
+        cut_off = _rotation_repair.find_cut_off_processes(store, topology, observations) if topology else []
         repair = _rotation_repair.plan(_rotation.Rotation(store, settings), cut_off)
         if not self._task.check_mode:
             for step in repair.steps.values():
@@ -128,7 +130,7 @@ class ActionModule(_base.LocalAction):
         return repair
 
     def _note_changes(
-        self, store: _authority.AuthorityStore, changes: list[str], repair: _rotation_repair.Repair
+        self, store: _authority.AuthorityStore, changes: list[str], repair: _rotation_repair.RepairPlan
     ) -> None:
         if changes:
             self.notes.add(
@@ -149,14 +151,14 @@ def _build_facts(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) ->
         facts[authority] = {
             "trusted": store.trusted(authority),
             "issuer_fingerprint": issuer.fingerprint if issuer else "",
-            "not_after": _plan.day(issuer.not_after) if issuer else "",
+            "not_after": _plan.format_date(issuer.not_after) if issuer else "",
             "chain_digest": hashlib.sha256(store.chain(authority).encode()).hexdigest(),
         }
-    facts["service_account"] = {"trusted": store.service_account_trusted()}
+    facts["service_account"] = {"trusted": store.read_service_account_public_keys()}
     if pools:
         facts[_model.POOLS] = {
-            "signer": _pool_secrets.signer(store),
-            "kubelet_bundle": _pool_secrets.kubelet_bundle(store),
-            "record": _pool_secrets.record(store, pools),
+            "signer": _pool_secrets.read_signing_certificate(store),
+            "kubelet_bundle": _pool_secrets.build_kubelet_bundle(store),
+            "record": _pool_secrets.render_record(store, pools),
         }
     return facts

@@ -76,7 +76,7 @@ class ActionModule(_base.LocalAction):
         if volumes:
             plural = "s" if volumes > 1 else ""
             self._display.display(NO_VOLUMES.format(number=volumes, s=plural))
-        return _check_backup(snapshot, arguments, _cluster_topology.of(task_vars))
+        return _check_backup(snapshot, arguments, _cluster_topology.get_topology(task_vars))
 
 
 def _explain_missing_archive(arguments: Mapping[str, Any]) -> str:
@@ -87,7 +87,7 @@ def _explain_missing_archive(arguments: Mapping[str, Any]) -> str:
     if not _memory.read().checked:
         return NOT_CONFIRMED.format(pki_directory=pki_directory)
     if not arguments["archive"]:
-        missing = _generations.missing(_archive.files_of(pki_directory))
+        missing = _generations.find_missing_files(_archive.read_directory(pki_directory))
         return INCOMPLETE.format(pki_directory=pki_directory, missing=", ".join(missing))
     return ""
 
@@ -98,13 +98,13 @@ def _check_backup(snapshot: Path, arguments: Mapping[str, Any], topology: Topolo
         warnings = _check_is_latest(snapshot, topology)
         if not arguments["archive"]:
             return {"backup": "snapshot", "problem": "", "warnings": warnings}
-        required_keys = _snapshot.needs(_snapshot.values(snapshot))
+        required_keys = _snapshot.list_required_keys(_snapshot.read_values(snapshot))
         files = _read_saved_archive(arguments, topology)
     except (_archive.ArchiveError, _client.StorageError, _local.LocalError, _snapshot.SnapshotError, OSError) as error:
         raise _base.Refused(f"The backup was not recorded, because it could not be checked. {error}") from error
 
-    archive = _keys.Place(arguments["archive"], lambda: files)
-    search = _keys.find(required_keys, [archive], passphrases=[arguments["pki_passphrase"]])
+    archive = _keys.KeySource(arguments["archive"], lambda: files)
+    search = _keys.find_keys(required_keys, [archive], passphrases=[arguments["pki_passphrase"]])
     lost_keys = [key for key in search.missing if key.provider == _encryption.SECRETBOX]
     if lost_keys and not arguments["own_encryption"]:
         message = MISSING_KEY.format(
@@ -121,7 +121,7 @@ def _check_backup(snapshot: Path, arguments: Mapping[str, Any], topology: Topolo
 
 def _count_volumes(snapshot: Path) -> int:
     try:
-        return sum(value.resource == "persistentvolumes" for value in _snapshot.values(snapshot))
+        return sum(value.resource == "persistentvolumes" for value in _snapshot.read_values(snapshot))
     except _snapshot.SnapshotError:
         # Whether the backup counts is decided by the check of its keys.
         return 0
@@ -142,7 +142,7 @@ def _read_saved_archive(arguments: Mapping[str, Any], topology: Topology) -> dic
 
 def _check_is_latest(snapshot: Path, topology: Topology) -> list[str]:
     """Return a warning if the name of another snapshot, here or in the backup storage, has a later time."""
-    names = [name for name in os.listdir(snapshot.parent) if _snapshot_plan.NAME.fullmatch(name)]
+    names = [name for name in os.listdir(snapshot.parent) if _snapshot_plan.SNAPSHOT_NAME.fullmatch(name)]
     storage = topology.get("remote")
     if storage:
         names.append(storage.get("snapshot", ""))

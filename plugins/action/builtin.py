@@ -39,7 +39,7 @@ class ActionModule(_package_action.PackageAction):
     def _run_builtin(self, given: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         module = f"ansible.builtin.{given['module']}"
         plugin = module if given["module"] in WITH_ACTION else "ansible.builtin.normal"
-        action = _ansible.other_action(self, plugin, module=module, arguments=given["arguments"])
+        action = _ansible.load_action(self, plugin, module=module, arguments=given["arguments"])
         for kind in (_executions.MODULE, _executions.COMMAND):
             _host_action.count_execution(self, kind=kind, name=module)
         variables = _host_action.with_silent_discovery(task_vars, delegate=self._task.delegate_to)

@@ -24,7 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import 
     _packages,
     _standalone,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import File
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import BundleFile
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
     _binaries,
     _bundle_charts,
@@ -40,7 +40,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
     "state": {"type": "str", "choices": ["prepared", "archive", "directory"], "default": "archive"},
 }
-UNKNOWN_FILE = File(b"", "")
+UNKNOWN_FILE = BundleFile(b"", "")
 """In check mode, a file whose digest only its download would show."""
 
 
@@ -75,22 +75,26 @@ class ActionModule(_base.LocalAction):
             replaced=replaced,
         )
         if any(need.archives or need.images for need in needs):
-            _skopeo.require()
+            _skopeo.require_installed()
         return needs
 
     def _write_archive(self, path: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        topology = _cluster_topology.of(task_vars)
+        topology = _cluster_topology.get_topology(task_vars)
         staging = _run_folder.path("bundle")
-        python = arguments["python"] or _standalone.python_version()
-        architecture = arguments["control_architecture"] or _standalone.architecture()
-        about = {"collection": _control.description()["version"], "python": python, "architecture": architecture}
+        python = arguments["python"] or _standalone.get_python_version()
+        architecture = arguments["control_architecture"] or _standalone.get_architecture()
+        about = {
+            "collection": _control.read_collection_metadata()["version"],
+            "python": python,
+            "architecture": architecture,
+        }
 
         # Everything that can fail without a download comes first.
-        _archive.check_place(path)
-        _control.pip()
-        files = _control.collection(private=[topology["directory"], topology["inventory_directory"]])
+        _archive.check_destination(path)
+        _control.find_pip()
+        files = _control.list_collection_files(private=[topology["directory"], topology["inventory_directory"]])
         charts = _bundle_charts.Charts(self._templar, task_vars, progress=self._report_progress)
-        files |= _control.programs(
+        files |= _control.collect_binaries(
             arguments["programs"],
             needs_rclone=_bundle_needs.needs_rclone(task_vars),
             architecture=architecture,
@@ -104,50 +108,50 @@ class ActionModule(_base.LocalAction):
         files |= {_standalone.ARTIFACTS + key: file for key, file in self._fetch_artifacts(needs).items()}
         images = _list_registry_images(needs)
         if self._task.check_mode:
-            files |= {name: File(b"", digest) for name, digest in charts.read_pins().items()}
+            files |= {name: BundleFile(b"", digest) for name, digest in charts.read_pins().items()}
             files |= {f"{directory}/manifest.json": UNKNOWN_FILE for directory in images}
-            files |= dict.fromkeys(_packages.announced(staging), UNKNOWN_FILE)
+            files |= dict.fromkeys(_packages.list_planned_descriptions(staging), UNKNOWN_FILE)
             return _predict_result(path, files, about)
 
         files |= charts.download()
         for directory, reference in images.items():
-            _skopeo.for_registry(reference, directory=str(staging / directory), progress=self._report_progress)
+            _skopeo.copy_for_registry(reference, directory=str(staging / directory), progress=self._report_progress)
         self._report_progress(f"download the Python packages for Python {python} on {architecture}")
-        files |= _control.wheels(
+        files |= _control.download_wheels(
             _run_folder.path("wheels"),
             ansible=metadata.version("ansible-core"),
             python=python,
             architecture=architecture,
         )
-        files |= _archive.below(staging)
+        files |= _archive.collect_files(staging)
 
         plan = self._write_if_changed(path, files, about)
         outcome = "was written" if plan else "is up to date"
         host_architectures = " and ".join(arguments["architectures"])
         report = [
             f"{path} {outcome}: {len(files)} files, {os.path.getsize(path) / 1e6:.0f} MB.",
-            f"SHA-256: {File.from_path(path).digest}",
+            f"SHA-256: {BundleFile.from_path(path).digest}",
             f"It is for hosts with {host_architectures}, and a control node with Python {python} on {architecture}.",
-            _packages.summary(files),
+            _packages.summarize(files),
             *charts.report(),
             "Take it along with the inventory, whose checksum file now has its binaries. "
             "Check both with the playbook check_bundle.",
         ]
         return _build_result(plan, report=report)
 
-    def _write_if_changed(self, path: str, files: Mapping[str, File], about: Mapping[str, str]) -> list[str]:
+    def _write_if_changed(self, path: str, files: Mapping[str, BundleFile], about: Mapping[str, str]) -> list[str]:
         """Write the archive unless it is up to date, and return the changes."""
-        old_manifest = _archive.existing(path)
-        new_manifest = _archive.manifest(files, about)
+        old_manifest = _archive.read_existing_manifest(path)
+        new_manifest = _archive.build_manifest(files, about)
         if old_manifest == new_manifest:
             return []
         self._report_progress(f"write {path}")
         _archive.write(path, files, about=about, progress=self._report_progress)
         return _describe_changes(path, old_manifest.get("files", {}), new_manifest["files"])
 
-    def _fetch_artifacts(self, needs: Sequence[Need], *, digests: str | None = None) -> dict[str, File]:
+    def _fetch_artifacts(self, needs: Sequence[Need], *, digests: str | None = None) -> dict[str, BundleFile]:
         """Fetch, verify and pin the binaries and the image archives. One error lists all that are wrong."""
-        files: dict[str, File] = {}
+        files: dict[str, BundleFile] = {}
         problems: list[str] = []
         for need in needs:
             settings = {**need.settings, "digests": digests or need.settings["digests"]}
@@ -158,7 +162,7 @@ class ActionModule(_base.LocalAction):
                 problems += str(error).splitlines()
                 continue
             for entry in pinned:
-                files[entry.artifact.key] = File(
+                files[entry.artifact.key] = BundleFile(
                     entry.source, entry.digest, is_executable=entry.artifact.mode == "0755"
                 )
         if problems:
@@ -167,15 +171,15 @@ class ActionModule(_base.LocalAction):
             files |= self._fetch_image_archives(need)
         return files
 
-    def _fetch_image_archives(self, need: Need) -> dict[str, File]:
-        cache = _cache.Cache(need.settings["cache"])
-        lock_file = _cache.LockFile(need.settings["lock_file"] or "", cache)
+    def _fetch_image_archives(self, need: Need) -> dict[str, BundleFile]:
+        cache = _cache.ArtifactCache(need.settings["cache"])
+        lock_file = _cache.ChecksumFile(need.settings["lock_file"] or "", cache)
         files = {}
         for artifact, image in need.archives.items():
             if self._task.check_mode:
-                files[artifact.key] = File(b"", lock_file.read().get(artifact.key, ""))
+                files[artifact.key] = BundleFile(b"", lock_file.read().get(artifact.key, ""))
                 continue
-            pinned = _skopeo.archive(
+            pinned = _skopeo.fetch_archive(
                 artifact,
                 pulled=image.pulled,
                 tagged=image.tagged,
@@ -183,18 +187,18 @@ class ActionModule(_base.LocalAction):
                 cache=cache,
                 progress=self._report_progress,
             )
-            files[artifact.key] = File(pinned.source, pinned.digest)
+            files[artifact.key] = BundleFile(pinned.source, pinned.digest)
         return files
 
     def _fill_directory(self, path: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Write the artifacts as plain files, for a mirror or C(artifacts_directory)."""
-        _warning.deprecated("docs/examples/download.yml", instead="Use the playbook quorate.kubernetes.bundle")
+        _warning.warn_deprecated("docs/examples/download.yml", instead="Use the playbook quorate.kubernetes.bundle")
         needs = self._collect_needs(arguments, task_vars, artifacts_source="official", artifacts_images="archives")
         files = self._fetch_artifacts(needs, digests=arguments["digests"])
         outdated = {}
         for key, file in files.items():
             target = Path(path, key)
-            if not target.is_file() or File.from_path(target).digest != file.digest:
+            if not target.is_file() or BundleFile.from_path(target).digest != file.digest:
                 outdated[target] = file
         if not self._task.check_mode:
             for target, file in outdated.items():
@@ -212,20 +216,20 @@ def _list_registry_images(needs: Sequence[Need]) -> dict[str, str]:
     return references
 
 
-def _copy_world_readable(file: File, target: Path) -> None:
+def _copy_world_readable(file: BundleFile, target: Path) -> None:
     """Copy a file so that other users, such as a web server, can read it whatever the umask is."""
     missing_directories = [directory for directory in target.parents if not directory.exists()]
     for directory in reversed(missing_directories):
         directory.mkdir()
         directory.chmod(0o755)
-    with _cache.temporary(str(target)) as copy, file.open() as content:
+    with _cache.open_atomically(str(target)) as copy, file.open() as content:
         shutil.copyfileobj(content, copy)
         os.fchmod(copy.fileno(), 0o755 if file.is_executable else 0o644)
 
 
-def _predict_result(path: str, files: Mapping[str, File], about: Mapping[str, str]) -> dict[str, Any]:
+def _predict_result(path: str, files: Mapping[str, BundleFile], about: Mapping[str, str]) -> dict[str, Any]:
     """Return the result of check mode. What pip, package managers and registries would give counts as unchanged."""
-    old_manifest = _archive.existing(path)
+    old_manifest = _archive.read_existing_manifest(path)
     old_digests: dict[str, str] = old_manifest.get("files", {})
     predictable_prefixes = (_standalone.ARTIFACTS, _standalone.COLLECTION, _standalone.PROGRAMS)
     new_digests = {
@@ -265,4 +269,4 @@ def _describe_change(sign: str, name: str) -> str:
 
 
 def _build_result(plan: list[str], *, report: list[str]) -> dict[str, Any]:
-    return {"changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan), "report": report}
+    return {"changed": bool(plan), "plan": plan, "diff": _diff.format_plan(plan), "report": report}

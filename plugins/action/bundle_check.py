@@ -44,8 +44,8 @@ class ActionModule(_base.LocalAction):
                 "or name another one with -e bundle_file=PATH."
             )
         self._display.display(f"bundle: read {path}")
-        manifest, contents = _standalone.verified(path)
-        repositories = _packages.repositories(manifest["files"], lambda name: contents.documents[name])
+        manifest, contents = _standalone.verify_bundle(path)
+        repositories = _packages.read_repositories(manifest["files"], lambda name: contents.documents[name])
         charts = _bundle_charts.Charts(self._templar, task_vars, progress=self._display.display)
         all_problems = [
             *self._find_problems(manifest, repositories, arguments, task_vars),
@@ -53,23 +53,23 @@ class ActionModule(_base.LocalAction):
         ]
         if problems := list(dict.fromkeys(all_problems)):
             raise _base.Refused(
-                f"The bundle {path} is intact, but does not fit this inventory:{_standalone.listed(problems)}"
+                f"The bundle {path} is intact, but does not fit this inventory:{_standalone.format_problems(problems)}"
                 "Write a new one with the playbook bundle, this inventory and this collection."
             )
         report = [
             f"{path} is intact, and has all that this inventory needs on {' and '.join(arguments['architectures'])}.",
             f"The control node needs Python {manifest['python']} on {manifest['architecture']}, and ssh.",
-            _packages.summary(manifest["files"]),
+            _packages.summarize(manifest["files"]),
             *charts.report(),
         ]
         if not os.path.isdir(path):
-            report.append(f"SHA-256: {_archive.File.from_path(path).digest}")
+            report.append(f"SHA-256: {_archive.BundleFile.from_path(path).digest}")
         return {"report": report}
 
     def _find_problems(
         self,
         manifest: Mapping[str, Any],
-        repositories: Sequence[_packages.Repository],
+        repositories: Sequence[_packages.PackageRepository],
         arguments: Mapping[str, Any],
         task_vars: Mapping[str, Any],
     ) -> Iterator[str]:
@@ -85,12 +85,12 @@ class ActionModule(_base.LocalAction):
         # Hosts use the repositories of a bundle whatever bundle_package_hosts says now.
         if repositories or arguments["packages"]:
             names = _bundle_needs.collect_system_packages(self._templar, task_vars)
-            yield from _packages.problems(repositories, names=names, architectures=arguments["architectures"])
+            yield from _packages.find_problems(repositories, names=names, architectures=arguments["architectures"])
 
 
 def _find_artifact_problems(files: Mapping[str, str], needs: Sequence[_bundle_needs.Need]) -> Iterator[str]:
     for need in needs:
-        lock_file = _cache.LockFile(need.settings["lock_file"] or "", _cache.Cache(need.settings["cache"]))
+        lock_file = _cache.ChecksumFile(need.settings["lock_file"] or "", _cache.ArtifactCache(need.settings["cache"]))
         pins = {_standalone.ARTIFACTS + key: digest for key, digest in lock_file.read().items()}
         for name in need.names():
             if name not in files:
@@ -125,7 +125,7 @@ def _find_control_node_problems(
         if _standalone.PROGRAMS + name not in files:
             yield f"it lacks {name} for the control node"
     # Another collection may need other files.
-    running_collection = _control.collection(private=[])
-    code_files = [name for name in running_collection if name.startswith(_control.CODE)]
+    running_collection = _control.list_collection_files(private=[])
+    code_files = [name for name in running_collection if name.startswith(_control.CODE_PREFIXES)]
     if any(files.get(name) != running_collection[name].digest for name in code_files):
         yield f"its collection ({manifest['collection']}) differs from the one that runs this check"

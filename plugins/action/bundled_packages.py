@@ -21,11 +21,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
 from ansible_collections.quorate.kubernetes.plugins.modules.bundled_packages import ARGUMENT_SPEC
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _package_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _packages
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpacked import Bundle
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpacked import UnpackedBundle
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
 MODULE = "quorate.kubernetes.bundled_packages"
@@ -35,21 +35,21 @@ ALTERNATIVES = (
 )
 
 
-def choose(
-    repositories: Sequence[_packages.Repository], observation: Observation, *, names: Sequence[str]
-) -> _packages.Repository:
+def choose_repository(
+    repositories: Sequence[_packages.PackageRepository], observation: Observation, *, names: Sequence[str]
+) -> _packages.PackageRepository:
     """Return the repository for the distribution and architecture of a host that lacks the packages C(names)."""
     platform = observation["platform"]
     is_red_hat = observation["probes"]["/etc/redhat-release"] == "filled"
     manager = _model.DNF if is_red_hat else _model.APT
-    distribution = _model.distribution(platform["system"], manager=manager)
+    distribution = _model.get_distribution_id(platform["system"], manager=manager)
     wanted = f"{distribution}/{platform['architecture']}"
     for repository in repositories:
         if str(repository) == wanted:
             return repository
     available = ", ".join(str(repository) for repository in repositories)
     raise _base.Refused(
-        f"This host lacks {', '.join(names)}, and the bundle has no packages for {printable(wanted)}, "
+        f"This host lacks {', '.join(names)}, and the bundle has no packages for {strip_unprintable(wanted)}, "
         f"only for {available}. Make a new bundle with a machine of this distribution in bundle_package_hosts. "
         f"{ALTERNATIVES}"
     )
@@ -62,16 +62,16 @@ class ActionModule(_package_action.PackageAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         settings = _arguments.validate(self, ARGUMENT_SPEC)
-        bundle = Bundle(settings["bundle"])
+        bundle = UnpackedBundle(settings["bundle"])
         names = settings["names"]
 
         def read(name: str) -> bytes:
-            return Path(bundle.verified(name)).read_bytes()
+            return Path(bundle.verify_file(name)).read_bytes()
 
-        repositories = _packages.repositories(bundle.list_names(f"{_packages.DIRECTORY}/"), read)
+        repositories = _packages.read_repositories(bundle.list_names(f"{_packages.DIRECTORY}/"), read)
         if not repositories:
             return {"changed": False, "has_repositories": False, "plan": [], "packages": []}
-        repository = choose(repositories, _observation.current(task_vars), names=names)
+        repository = choose_repository(repositories, _observation.get_current(task_vars), names=names)
         index = {name: base64.b64encode(read(repository.get_bundle_path(name))).decode() for name in repository.index}
         arguments = {"manager": repository.manager, "names": names, "index": index}
 
@@ -90,7 +90,7 @@ class ActionModule(_package_action.PackageAction):
         # The host chooses only among the files of its repository.
         requested = module_result.get("packages") or ()
         chosen = {name: file for name, file in repository.packages.items() if name in requested}
-        files = {file: str(bundle.verified(repository.get_bundle_path(file))) for file in chosen.values()}
+        files = {file: str(bundle.verify_file(repository.get_bundle_path(file))) for file in chosen.values()}
         changed = bool(files) and settings["state"] == "present"
         if changed and not self._task.check_mode:
             archive = self._send_archive(files)
@@ -99,10 +99,10 @@ class ActionModule(_package_action.PackageAction):
                 raise _base.Refused(
                     f"Installing {', '.join(names)} from the bundle failed. {_format_failure(module_result)}"
                 )
-        plan = [printable(str(line)) for line in module_result.get("plan") or ()]
+        plan = [strip_unprintable(str(line)) for line in module_result.get("plan") or ()]
         result = {"changed": changed, "has_repositories": True, "plan": plan, "packages": list(chosen)}
         if changed:
-            result["diff"] = _diff.of_plan(plan)
+            result["diff"] = _diff.format_plan(plan)
         return result
 
     def _send_archive(self, files: Mapping[str, str]) -> str:
@@ -123,4 +123,4 @@ class ActionModule(_package_action.PackageAction):
 
 def _format_failure(module_result: Mapping[str, Any]) -> str:
     message = str(module_result.get("msg") or module_result)
-    return printable(" ".join(message.split()))
+    return strip_unprintable(" ".join(message.split()))

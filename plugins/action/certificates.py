@@ -30,7 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _pr
 MODULE = "quorate.kubernetes.certificates"
 
 
-class RemoteError(Exception):
+class HostModuleError(Exception):
     """The module failed on the host. Holds its result."""
 
     def __init__(self, result: Mapping[str, Any]) -> None:
@@ -50,7 +50,7 @@ class ActionModule(_host_action.HostAction):
         self._executions = 0
         try:
             result.update(self._ensure_certificates(arguments, task_vars))
-        except RemoteError as error:
+        except HostModuleError as error:
             result.update(error.result)
         except (_model.CertificateError, _authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
             result.update(failed=True, msg=str(error))
@@ -74,7 +74,7 @@ class ActionModule(_host_action.HostAction):
             changes = _plan_renewals(planner, certificates)
         else:
             retired = _certificate_plan.select_retired(arguments["retired"], in_use=[*certificates, *trust])
-            changes = Wanted(certificates, trust, planner.plan_steps(certificates, trust), retired)
+            changes = CertificateChanges(certificates, trust, planner.plan_steps(certificates, trust), retired)
         newly_retired = [path for path in changes.retired if path in observation["certificates"]]
         plan = [str(step) for step in changes.steps]
         plan += [f"retire {path}: it is no longer in use" for path in newly_retired]
@@ -86,15 +86,17 @@ class ActionModule(_host_action.HostAction):
             return result
 
         self._check_signing(changes, store, task_vars)
-        result["diff"] = _diff.of_plan(plan)
+        result["diff"] = _diff.format_plan(plan)
         if not self._task.check_mode:
             result.update(self._apply(changes, store, task_vars))
         elif not self.notes.only_compares:
-            result["observation"] = _observation.merged(observation, {"files": _predict_bundle_files(changes, store)})
+            result["observation"] = _observation.merge(observation, {"files": _predict_bundle_files(changes, store)})
         _note_changes(self.notes, changes, store, retired=newly_retired)
         return result
 
-    def _check_signing(self, changes: Wanted, store: _authority.AuthorityStore, task_vars: dict[str, Any]) -> None:
+    def _check_signing(
+        self, changes: CertificateChanges, store: _authority.AuthorityStore, task_vars: dict[str, Any]
+    ) -> None:
         """Fail before the first change if the host may not get certificates, or if a CA cannot sign."""
         authorities = {certificate.authority for certificate, step in changes.certificates_with_steps() if step.signs}
         if authorities:
@@ -109,7 +111,7 @@ class ActionModule(_host_action.HostAction):
 
         The fact is used if it has all files.
         """
-        fact = _observation.current(task_vars)
+        fact = _observation.get_current(task_vars)
         certificates = fact.get("certificates")
         files = fact.get("files")
         if certificates is not None and files is not None:
@@ -121,7 +123,9 @@ class ActionModule(_host_action.HostAction):
                 return {"certificates": certificates, "files": files}, False
         return self._run_module({"state": "observed"}, task_vars)["observation"], True
 
-    def _apply(self, changes: Wanted, store: _authority.AuthorityStore, task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _apply(
+        self, changes: CertificateChanges, store: _authority.AuthorityStore, task_vars: dict[str, Any]
+    ) -> dict[str, Any]:
         signed = self._request_and_sign(changes, store, task_vars)
         certificates = [
             {**_to_module_argument(certificate), **signed.get(certificate.path, {})}
@@ -139,7 +143,7 @@ class ActionModule(_host_action.HostAction):
         }
 
     def _request_and_sign(
-        self, changes: Wanted, store: _authority.AuthorityStore, task_vars: dict[str, Any]
+        self, changes: CertificateChanges, store: _authority.AuthorityStore, task_vars: dict[str, Any]
     ) -> dict[str, dict[str, Any]]:
         """Fetch signing requests from the host. Return the signed certificates by path."""
         to_sign = [(certificate, step) for certificate, step in changes.certificates_with_steps() if step.signs]
@@ -155,16 +159,16 @@ class ActionModule(_host_action.HostAction):
         self._executions += 1
         result: dict[str, Any] = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
         if result.get("failed") or result.get("unreachable"):
-            raise RemoteError(result)
+            raise HostModuleError(result)
         return result
 
 
 @dataclasses.dataclass(frozen=True)
-class Wanted:
+class CertificateChanges:
     """The wanted certificates and bundles of a host, the planned steps, and the paths that it no longer uses."""
 
     certificates: Sequence[_model.Certificate]
-    trust: Sequence[_model.Trust]
+    trust: Sequence[_model.TrustBundle]
     steps: Sequence[_plan.CertificateStep]
     retired: Sequence[str]
 
@@ -174,7 +178,7 @@ class Wanted:
             (certificate, steps[certificate.path]) for certificate in self.certificates if certificate.path in steps
         ]
 
-    def trust_with_steps(self) -> list[_model.Trust]:
+    def trust_with_steps(self) -> list[_model.TrustBundle]:
         paths = {step.path for step in self.steps}
         return [bundle for bundle in self.trust if bundle.path in paths]
 
@@ -182,13 +186,15 @@ class Wanted:
 def _refuse_expelled(store: _authority.AuthorityStore, task_vars: Mapping[str, Any]) -> None:
     """Fail if the host is banned. The module authorities checks this too, but renew_certificates does not run it."""
     name = task_vars.get("inventory_hostname", "")
-    hosts = _cluster_topology.hosts_of(task_vars)
+    hosts = _cluster_topology.get_hosts(task_vars)
     if name in hosts:
         name = hosts[name].get("name", name)
     _bans.find(task_vars, store).refuse([name])
 
 
-def _plan_renewals(planner: _certificate_plan.Planner, certificates: Sequence[_model.Certificate]) -> Wanted:
+def _plan_renewals(
+    planner: _certificate_plan.Planner, certificates: Sequence[_model.Certificate]
+) -> CertificateChanges:
     """Plan only renewals. The certificates keep the names that they have on the host."""
     renewed = []
     steps = []
@@ -198,11 +204,11 @@ def _plan_renewals(planner: _certificate_plan.Planner, certificates: Sequence[_m
             installed, step = renewal
             renewed.append(installed)
             steps.append(step)
-    return Wanted(renewed, trust=(), steps=steps, retired=())
+    return CertificateChanges(renewed, trust=(), steps=steps, retired=())
 
 
 def _note_changes(
-    notes: _journal.Notes, changes: Wanted, store: _authority.AuthorityStore, *, retired: Sequence[str]
+    notes: _journal.Notes, changes: CertificateChanges, store: _authority.AuthorityStore, *, retired: Sequence[str]
 ) -> None:
     """Add the changes to the journal, and the new digests of bundles to the preview."""
     bundles = {
@@ -226,7 +232,7 @@ def _note_changes(
     _preview.predict(notes.task, {path: hashlib.sha256(text.encode()).hexdigest() for path, text in bundles.items()})
 
 
-def _predict_bundle_files(changes: Wanted, store: _authority.AuthorityStore) -> dict[str, File | None]:
+def _predict_bundle_files(changes: CertificateChanges, store: _authority.AuthorityStore) -> dict[str, File | None]:
     """Return the expected state of changed bundles in check mode, so that restarts are predicted.
 
     Skips CAs that do not exist yet.
@@ -257,9 +263,9 @@ def _sign(
         public_key = _x509.read_request(request["pem"]).public_key()
     except _x509.X509Error as error:
         raise _x509.X509Error(f"Signing {certificate.path} failed: {error}.") from None
-    if _x509.key_type_of(public_key) != certificate.key_type:
+    if _x509.get_key_type(public_key) != certificate.key_type:
         raise _x509.X509Error(
-            f"Signing {certificate.path} failed: its key is of the type {_x509.key_type_of(public_key)}, but "
+            f"Signing {certificate.path} failed: its key is of the type {_x509.get_key_type(public_key)}, but "
             f"{certificate.key_type} is wanted. Remove {certificate.key} on the host and run again."
         )
     subject = _x509.Subject(
@@ -272,13 +278,13 @@ def _sign(
     content = store.sign(
         certificate.authority, subject, public_key=public_key, life=datetime.timedelta(days=certificate.days)
     )
-    return {"content": content, "public_key": _x509.public_digest(public_key), "rekey": request["new_key"]}
+    return {"content": content, "public_key": _x509.hash_public_key(public_key), "rekey": request["new_key"]}
 
 
 def _summarize_certificate(pem: str) -> dict[str, str]:
     """Return the serial number and expiry of a signed certificate, for the result."""
     content = _x509.read_content(pem, ())
-    return {"serial": content.serial, "not_after": _plan.day(content.not_after)} if content else {}
+    return {"serial": content.serial, "not_after": _plan.format_date(content.not_after)} if content else {}
 
 
 def _to_module_argument(entry: Any) -> dict[str, Any]:

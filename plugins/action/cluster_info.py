@@ -20,4 +20,4 @@ class ActionModule(_api.InfoAction):
         if self._task.args.get("symptoms"):
             # The dry run of a pod needs the right to create one, which is as good as all rights. And RBAC may be what is broken.
             self.GROUP = _api.INSTALLER_GROUP
-        return _results.with_former_names("cluster_info", super().perform(task_vars))
+        return _results.add_deprecated_names("cluster_info", super().perform(task_vars))

@@ -14,9 +14,9 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp, try_lock
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp, try_lock
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import (
@@ -73,7 +73,7 @@ class ActionModule(_host_action.HostAction):
         if not claim:
             play_hosts = set(task_vars["ansible_play_hosts_all"]).intersection(cluster.inventory)
             workers = sorted(play_hosts) if play_hosts.issubset(cluster.only_workers) else []
-            run_id = f"{time_stamp()}-{secrets.token_hex(4)}"
+            run_id = f"{format_timestamp()}-{secrets.token_hex(4)}"
             claim = _claim.Claim(run_id, _holder.describe_run(task_vars), workers)
         # The playbook heal asks again, with other members.
         lock.begin(claim, hosts=cluster.lock)
@@ -131,7 +131,7 @@ class ActionModule(_host_action.HostAction):
     ) -> dict[str, Any]:
         """Bring the records of the control node up to those of a host. Return the warnings of the task, if any."""
         host = arguments["host"]
-        directory = _cluster_topology.of(task_vars)["directory"]
+        directory = _cluster_topology.get_topology(task_vars)["directory"]
         document = _document.verify(answer.records, secrets=_memory.read().secrets)
         update = _files.update(directory, document.records if document else {}, source="the cluster")
         with _memory.edit() as memory:
@@ -183,7 +183,7 @@ class ActionModule(_host_action.HostAction):
         except _host_action.NoAnswer:
             return _claim.Answer(error=f"it has not answered within {seconds} s")
         except (AnsibleError, OSError) as error:
-            return _claim.Answer(error=one_line(str(error)) or "it is unreachable")
+            return _claim.Answer(error=to_one_line(str(error)) or "it is unreachable")
         return _claim.parse_answer(result["stdout"], result["stderr"])
 
     def _release(self, lock: LockDirectory, task_vars: Mapping[str, Any]) -> None:

@@ -48,7 +48,7 @@ class ActionModule(_base.LocalAction):
         if self._task.check_mode or not lock.read_claim() or not _memory.read().secrets:
             return {"records": []}
         try:
-            records = _collect_records(_cluster_topology.of(task_vars))
+            records = _collect_records(_cluster_topology.get_topology(task_vars))
         except (_local.LocalError, _record.RecordError) as error:
             raise _base.Refused(str(error)) from error
         with _memory.edit() as memory:

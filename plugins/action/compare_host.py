@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
-_expressions.read_roles()
+_expressions.preload_roles()
 
 
 class ActionModule(_base.LocalAction):

@@ -14,7 +14,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _override_plan, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Overrides
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -41,8 +41,10 @@ def _refuse_overrides(
     """Fail if a foreign file on the host would override a planned change."""
     refusals = []
     for component, steps in plans.items():
-        if component.name in overrides and _override_plan.writes(steps):
-            refusals += [printable(line) for line in _override_plan.refusals(component, overrides[component.name])]
+        if component.name in overrides and _override_plan.has_write_step(steps):
+            refusals += [
+                strip_unprintable(line) for line in _override_plan.find_refusals(component, overrides[component.name])
+            ]
     if refusals:
         raise _base.Refused("\n".join(["No component of this host was changed.", *refusals]))
 
@@ -60,7 +62,7 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        observation = _observation.current(task_vars)
+        observation = _observation.get_current(task_vars)
         if not observation:
             raise _base.Refused(
                 "This host was not observed in this run, so nothing can be planned for it. Run host_facts first."
@@ -71,11 +73,11 @@ class ActionModule(_base.LocalAction):
         except _component_definitions.DefinitionError as error:
             raise _base.Refused(str(error)) from error
         observation = _preview.apply_predictions(self.notes.task, observation)
-        plans = _plan.plans(components, observation)
+        plans = _plan.plan_all(components, observation)
         steps_by_component = dict(zip(components, plans))
         _refuse_overrides(steps_by_component, observation.get("overrides", {}))
-        actions = _plan.actions(components, plans)
-        action = str(arguments["action"] or _plan.host_action(actions))
+        actions = _plan.summarize_actions(components, plans)
+        action = str(arguments["action"] or _plan.choose_host_action(actions))
         group = f"{arguments['group']}_{action}" if arguments["group"] and action != _plan.UNCHANGED else ""
         differing = _component_definitions.find_differing_files(arguments["files"], observation["files"], templates)
         # In the real stages, the tasks that make these changes note them.

@@ -79,7 +79,7 @@ def _advise(failure: Mapping[str, Any], host: str, task_vars: Mapping[str, Any])
     component = str(failure.get("component"))
     journal = str(failure.get("journal"))
     inventory = _failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or [])
-    for_etcd = _damage_plan.after_failed_start(component, host, journal)
+    for_etcd = _damage_plan.explain_failed_start(component, host, journal)
     return for_etcd or _runtime_rebuild.advise(component, host=host, journal=journal, inventory=inventory)
 
 
@@ -87,7 +87,7 @@ class ActionModule(_host_action.HostAction):
     """Run the module, unless the facts of the host show that there are no changes."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        deprecated = _options.Components.read(self._task.args)
+        deprecated = _options.ComponentsOptions.read(self._task.args)
         if deprecated.refusals:
             return {"failed": True, "msg": "\n".join(deprecated.refusals)}
         result = deprecated.result(self._run(task_vars, apply=deprecated.apply))
@@ -103,12 +103,17 @@ class ActionModule(_host_action.HostAction):
         except _component_definitions.DefinitionError as error:
             return {"failed": True, "msg": str(error)}
         self._task.args["components"] = entries
-        observation = _observation.current(task_vars)
-        plans = _plan.plans(components, observation)
+        observation = _observation.get_current(task_vars)
+        plans = _plan.plan_all(components, observation)
         # Without facts, the module checks the state of the host itself.
         if observation and not (apply and any(plans)):
             steps = [str(step) for step in itertools.chain.from_iterable(plans)]
-            return {"changed": False, "plan": steps, "actions": _plan.actions(components, plans), "executions": 0}
+            return {
+                "changed": False,
+                "plan": steps,
+                "actions": _plan.summarize_actions(components, plans),
+                "executions": 0,
+            }
         if not apply:
             self._task.check_mode = True
         result = self._apply(components, plans, task_vars, apply=apply)
@@ -130,8 +135,8 @@ class ActionModule(_host_action.HostAction):
 
         actions = _progress.parse_actions(result.get("actions"), components)
         reasons = _progress.parse_reasons(result.get("reasons"), components)
-        before = _observation.current(task_vars)
-        returned = _observation.returned(result)
+        before = _observation.get_current(task_vars)
+        returned = _observation.get_returned_sections(result)
         if result.get("changed") and returned:
             returned = _correct_observation(returned, before=before, actions=actions)
             result["observation"] = returned
@@ -155,14 +160,14 @@ class ActionModule(_host_action.HostAction):
     ) -> None:
         """Print the planned restarts, and save them in the journal. They count if the host never answers."""
         self._display_lines(_progress.describe_interruptions(host, components, plans))
-        planned = {component.name: _plan.restart_reason(steps) for component, steps in zip(components, plans)}
+        planned = {component.name: _plan.get_restart_reason(steps) for component, steps in zip(components, plans)}
         # These reasons quote the observation of the host, so they are not trusted.
         reasons = _progress.parse_reasons(planned, components)
         _note_changes(self.notes, components, actions={}, reasons=reasons, repairs={}, downtimes={})
         self.notes.save()
 
     def _execute_with_advice(self, host: str, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = _options.Components.for_module(self._task.args)
+        arguments = _options.ComponentsOptions.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module(
             "quorate.kubernetes.components", module_args=arguments, task_vars=task_vars
         )

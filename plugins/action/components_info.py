@@ -17,8 +17,8 @@ class ActionModule(_host_action.HostAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result = self._execute_module(task_vars=task_vars)
-        observation = _observation.current(task_vars)
-        downtimes = _restarts.collect_downtimes(_observation.returned(result), observation)
+        observation = _observation.get_current(task_vars)
+        downtimes = _restarts.collect_downtimes(_observation.get_returned_sections(result), observation)
         for name, downtime in downtimes.items():
             if name in observation.get("components", ()):
                 self.notes.add(kind="component", name=name, action="restart", downtime=downtime)

@@ -19,7 +19,7 @@ from typing import Any, ClassVar
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
@@ -28,7 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _history
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _plan_markdown
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _plan_file, _run_plan
@@ -59,7 +59,7 @@ class DiagnosisRun:
         self._templar = templar
         self._loader = loader
         self._display = display
-        self._topology = _cluster_topology.of(task_vars)
+        self._topology = _cluster_topology.get_topology(task_vars)
         self._plan = _run_plan.load()
 
     def prepare(self) -> dict[str, Any]:
@@ -75,9 +75,9 @@ class DiagnosisRun:
     def choose_hosts(self) -> dict[str, Any]:
         """Decide which hosts the later plays ask for journals, history and a plan."""
         status = self._task_vars.get("status_found") or {}
-        report = plain(status.get("report") or {})
+        report = to_plain(status.get("report") or {})
         play_hosts = self._task_vars["ansible_play_hosts_all"]
-        observed = _observation.of_cluster(self._topology, self._task_vars["hostvars"])
+        observed = _observation.get_for_cluster(self._topology, self._task_vars["hostvars"])
         unobserved = [name for name in play_hosts if name not in observed]
         failures = {name: self._read_variables(name).get("status_host") or {} for name in unobserved}
 
@@ -130,7 +130,7 @@ class DiagnosisRun:
         title = f"Diagnosis of the cluster {self._topology['name']}, whose state is {cluster_state}. It has:"
         archive.files["README.txt"] = "\n".join([title, *summary, ADVICE, ""]).encode()
 
-        name = f"diagnosis-{time_stamp(now)}"
+        name = f"diagnosis-{format_timestamp(now)}"
         path = os.path.join(self._resolve_directory(), f"{name}.tar.gz")
         content = archive.pack(name, now=now)
         _local.write_private(path, content)
@@ -145,7 +145,7 @@ class DiagnosisRun:
             archive.add_data("status.json", report)
         self._add_plan(archive)
         self._add_history(archive)
-        observed = _observation.of_cluster(self._topology, self._task_vars["hostvars"])
+        observed = _observation.get_for_cluster(self._topology, self._task_vars["hostvars"])
         versions = {
             "control_node": _read_control_node_versions(),
             "inventory": self._topology["versions"],
@@ -159,7 +159,9 @@ class DiagnosisRun:
 
     def _resolve_directory(self) -> str:
         sources = self._task_vars.get("ansible_inventory_sources") or []
-        directory = _snapshot_files.safe_folder(os.path.abspath(self._arguments["directory"]), sources=sources)
+        directory = _snapshot_files.choose_safe_directory(
+            os.path.abspath(self._arguments["directory"]), sources=sources
+        )
         if _snapshot_files.is_read_as_inventory(directory, sources=sources):
             raise _base.Refused(
                 f"Ansible reads the files in {directory} as inventory. Set diagnose_directory to a directory outside of the inventory."
@@ -167,7 +169,7 @@ class DiagnosisRun:
         return directory
 
     def _read_variables(self, host: str) -> Mapping[str, Any]:
-        return _ansible.raw_variables(self._task_vars["hostvars"], host)
+        return _ansible.get_raw_variables(self._task_vars["hostvars"], host)
 
     def _add_plan(self, archive: _content.DiagnosisArchive) -> None:
         failed = _run_plan.build_view(self._task_vars)["run"]["failed"]
@@ -203,7 +205,7 @@ class DiagnosisRun:
         runs = []
         has_history = False
         for host in self._plan.diagnosis.history:
-            result = plain(self._read_variables(host).get("__diagnose_history") or {})
+            result = to_plain(self._read_variables(host).get("__diagnose_history") or {})
             if isinstance(result.get("runs"), list):
                 runs.extend(result["runs"])
                 has_history = True
@@ -219,15 +221,15 @@ class DiagnosisRun:
         yield from _secrets.find_secrets(os.environ, is_secret=False)
         with contextlib.suppress(_authority.AuthorityError):
             store = _authority.AuthorityStore(self._arguments["pki_directory"], self._arguments["pki_passphrase"])
-            for key in store.encryption_keys():
+            for key in store.read_encryption_keys():
                 yield key["secret"]
                 yield base64.b64decode(key["secret"]).hex()
         yield from self._find_variable_secrets()
 
     def _find_variable_secrets(self) -> Iterator[str]:
         """Search each value once. Evaluate it again only for the hosts whose text is in the archive."""
-        specs = _expressions.known().specs
-        finder = _secrets.Variables(directory=self._topology["inventory_directory"], loader=self._loader)
+        specs = _expressions.load_declared_variables().specs
+        finder = _secrets.SecretFinder(directory=self._topology["inventory_directory"], loader=self._loader)
         hosts_in_archive = {*self._plan.diagnosis.read, *self._plan.cluster.lock}
         # Hosts share the values of their groups. Each value is kept here, so that its ID is not used again.
         searched: dict[int, Any] = {}
@@ -243,7 +245,7 @@ class DiagnosisRun:
                     continue
                 searched[id(raw)] = raw
                 with contextlib.suppress(_expressions.ExpressionError):
-                    value = plain(raw) if _expressions.is_plain(raw) else evaluator.evaluate(raw).value
+                    value = to_plain(raw) if _expressions.is_plain(raw) else evaluator.evaluate(raw).value
                     yield from finder.secrets(name, value, is_secret=is_secret)
 
 

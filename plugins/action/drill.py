@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _drill_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _backups,
@@ -26,8 +26,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill import _
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill._proof import DrillError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import newest_snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import count
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import find_newest_snapshot_time
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import format_count
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_backups.ARGUMENT_SPEC,
@@ -47,7 +47,7 @@ class ActionModule(_host_action.HostAction):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {"changed": False}
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
-        backups = _backups.Backups.from_task(arguments, task_vars)
+        backups = _backups.BackupLocations.from_task(arguments, task_vars)
         try:
             self._display.display("Reading the snapshot and the keys")
             with tempfile.TemporaryDirectory(dir=_run_folder.path("drill").parent) as scratch:
@@ -65,16 +65,16 @@ class ActionModule(_host_action.HostAction):
         path: Path,
         *,
         source: str,
-        backups: _backups.Backups,
+        backups: _backups.BackupLocations,
         arguments: Mapping[str, Any],
         task_vars: dict[str, Any],
     ) -> dict[str, Any]:
-        facts = _snapshot_files.facts(path)
+        facts = _snapshot_files.read_facts(path)
         if facts["problem"]:
             # A download is gone by the time somebody reads this.
             raise DrillError(facts["problem"].replace(str(path), path.name))
-        content = _proof.content_of(path)
-        keys = _proof.keys_for(
+        content = _proof.summarize_snapshot(path)
+        keys = _proof.verify_keys(
             content,
             _iter_archives(backups),
             current=_authority.AuthorityStore(backups.pki_directory),
@@ -90,15 +90,15 @@ class ActionModule(_host_action.HostAction):
             lines = ["Check mode has restored nothing, so no drill has passed.", age, f"{host} has room to restore it."]
         else:
             self._restore_on_host(path, facts=facts, content=content, host=host, options=options, task_vars=task_vars)
-            objects = count(content.objects, "object")
+            objects = format_count(content.objects, "object")
             lines = ["The drill has passed.", age, f"A throwaway etcd on {host} has served its {objects}."]
 
         result: dict[str, Any] = {name: preparation[name] for name in ("changed", "diff") if name in preparation}
-        warnings = _proof.unproved(keys)
+        warnings = _proof.describe_untested_keys(keys)
         if warnings:
             result["warnings"] = warnings
         result["objects"] = content.objects
-        result["statement"] = lines + _proof.statement(content, keys)
+        result["statement"] = lines + _proof.build_report(content, keys)
         return result
 
     def _restore_on_host(
@@ -106,7 +106,7 @@ class ActionModule(_host_action.HostAction):
         path: Path,
         *,
         facts: _snapshot_files.SnapshotFacts,
-        content: _proof.Content,
+        content: _proof.SnapshotSummary,
         host: str,
         options: Mapping[str, Any],
         task_vars: dict[str, Any],
@@ -127,7 +127,7 @@ class ActionModule(_host_action.HostAction):
     def _call_module(self, options: Mapping[str, Any], task_vars: dict[str, Any], **arguments: Any) -> dict[str, Any]:
         answer = self._execute_module(MODULE, module_args={**options, **arguments}, task_vars=task_vars)
         if answer.get("failed"):
-            raise DrillError(one_line(str(answer.get("msg"))))
+            raise DrillError(to_one_line(str(answer.get("msg"))))
         return answer
 
     def _send(self, path: Path, *, directory: str, size: int, host: str) -> str:
@@ -135,7 +135,7 @@ class ActionModule(_host_action.HostAction):
 
         A copy in remote_tmp would outlast a killed run, on a disk whose free space nobody has checked.
         """
-        target = shlex.quote(f"{directory}/{_drill_plan.SNAPSHOT}")
+        target = shlex.quote(f"{directory}/{_drill_plan.SNAPSHOT_FILE}")
         total_mib = math.ceil(size / (1 << 20))
         with path.open("rb") as file:
             for start in range(0, size, PART_BYTES):
@@ -144,11 +144,11 @@ class ActionModule(_host_action.HostAction):
                 command = f"dd of={target} bs=1M seek={start >> 20} conv=nocreat,notrunc,fsync status=none"
                 result = self._low_level_execute_command(command, in_data=file.read(PART_BYTES))
                 if result["rc"]:
-                    return one_line(result["stderr"]) or "it gave no reason"
+                    return to_one_line(result["stderr"]) or "it gave no reason"
         return ""
 
 
-def find_snapshot(backups: _backups.Backups, name: str, *, scratch: Path) -> tuple[Path, str]:
+def find_snapshot(backups: _backups.BackupLocations, name: str, *, scratch: Path) -> tuple[Path, str]:
     """Return the file of a snapshot, and where it is from.
 
     A file on the control node says nothing about its copy in the backup storage, so that copy is always downloaded.
@@ -176,15 +176,15 @@ def find_snapshot(backups: _backups.Backups, name: str, *, scratch: Path) -> tup
     return scratch / latest, backups.storage.path
 
 
-def _iter_archives(backups: _backups.Backups) -> Iterator[_keys.Place]:
+def _iter_archives(backups: _backups.BackupLocations) -> Iterator[_keys.KeySource]:
     """Yield the copies of the keys that a disaster leaves, the newest first. The directory pki is not one of them."""
     if backups.storage:
-        return _keys.in_remote(backups.storage, passphrase=backups.archive_passphrase)
-    return _keys.in_archives([backups.archive_directory], passphrase=backups.archive_passphrase)
+        return _keys.iter_storage_archives(backups.storage, passphrase=backups.archive_passphrase)
+    return _keys.iter_local_archives([backups.archive_directory], passphrase=backups.archive_passphrase)
 
 
 def _describe_age(path: Path, source: str) -> str:
-    time_in_name = newest_snapshot([path.name])
+    time_in_name = find_newest_snapshot_time([path.name])
     saved_at = time_in_name or path.stat().st_mtime
-    age = _proof.age(time.time() - saved_at)
+    age = _proof.format_age(time.time() - saved_at)
     return f"The snapshot {path.name} from {source} is {age} old."

@@ -16,19 +16,19 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan, _damage_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import (
-    BOOTSTRAP,
-    EVENTS_BOOTSTRAP,
+    BOOTSTRAP_FILE,
+    EVENTS_BOOTSTRAP_FILE,
 )
 
 KUBERNETES_COMPONENTS = frozenset(["kube-apiserver", "kubelet"])
 """Components that are installed only after etcd was bootstrapped. They are a sign of an existing cluster."""
 
 
-def decisions(
+def decide_for_hosts(
     topology: Topology, hostvars: Mapping[str, Any], *, data: str, cluster: str, token: str
-) -> dict[str, _bootstrap_plan.Decision]:
+) -> dict[str, _bootstrap_plan.BootstrapDecision]:
     """Decide what each reachable etcd host does. C(data), C(cluster) and C(token) are the options of the module."""
-    observations = _observation.of_hosts([*topology["etcd"], *topology["hosts"]], hostvars, run=topology["run"])
+    observations = _observation.get_for_hosts([*topology["etcd"], *topology["hosts"]], hostvars, run=topology["run"])
     members = {}
     kubernetes_hosts = []
     for name, observation in observations.items():
@@ -47,36 +47,36 @@ def decisions(
         kubernetes_hosts=kubernetes_hosts,
         unobserved_masters=[name for name in topology["masters"] if not observations.get(name)],
     )
-    return _bootstrap_plan.with_damage(by_host, etcd_hosts, component=_damage_plan.OBJECTS)
+    return _bootstrap_plan.refuse_damaged_members(by_host, etcd_hosts, component=_damage_plan.MAIN_ETCD)
 
 
 def decide_for_events(
     topology: Topology, hostvars: Mapping[str, Any], *, cluster: str, token: str
-) -> dict[str, _bootstrap_plan.Decision]:
+) -> dict[str, _bootstrap_plan.BootstrapDecision]:
     """Decide what each reachable etcd host does with its member of the etcd for Events."""
-    observations = _observation.of_hosts(topology["etcd"], hostvars, run=topology["run"])
+    observations = _observation.get_for_hosts(topology["etcd"], hostvars, run=topology["run"])
     etcd_hosts = {}
     for name in topology["etcd"]:
         observation = observations.get(name)
         etcd_hosts[name] = _parse_events_member(observation) if observation else None
     by_host = _bootstrap_plan.decide_for_events(etcd_hosts, initial_cluster=cluster, token=token)
-    return _bootstrap_plan.with_damage(by_host, etcd_hosts, component=_damage_plan.EVENTS)
+    return _bootstrap_plan.refuse_damaged_members(by_host, etcd_hosts, component=_damage_plan.EVENTS_ETCD)
 
 
-def _parse_main_member(observation: Observation, data: str) -> _bootstrap_plan.Observation:
+def _parse_main_member(observation: Observation, data: str) -> _bootstrap_plan.MemberObservation:
     has_data = _has_log(observation["probes"], data)
-    return _parse_member(observation, observation.get("etcd"), has_data=has_data, component="etcd", path=BOOTSTRAP)
+    return _parse_member(observation, observation.get("etcd"), has_data=has_data, component="etcd", path=BOOTSTRAP_FILE)
 
 
-def _parse_events_member(observation: Observation) -> _bootstrap_plan.Observation:
+def _parse_events_member(observation: Observation) -> _bootstrap_plan.MemberObservation:
     facts = observation.get("etcd_events")
     has_data = bool(facts and facts.get("data"))
-    return _parse_member(observation, facts, has_data=has_data, component="etcd-events", path=EVENTS_BOOTSTRAP)
+    return _parse_member(observation, facts, has_data=has_data, component="etcd-events", path=EVENTS_BOOTSTRAP_FILE)
 
 
 def _parse_member(
     observation: Observation, facts: Etcd | EtcdEvents | None, *, has_data: bool, component: str, path: str
-) -> _bootstrap_plan.Observation:
+) -> _bootstrap_plan.MemberObservation:
     """Combine the bootstrap file at C(path), the state of the unit, and the facts about the member."""
     file_contents = observation["contents"] or {}
     member = _bootstrap_plan.parse_bootstrap(file_contents.get(path) or "")
@@ -122,14 +122,14 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology = _cluster_topology.of(task_vars)
+        topology = _cluster_topology.get_topology(task_vars)
         hostvars = task_vars["hostvars"]
         cluster = arguments["cluster"]
         token = arguments["token"]
         if arguments["events"]:
             by_host = decide_for_events(topology, hostvars, cluster=cluster, token=token)
         else:
-            by_host = decisions(topology, hostvars, data=arguments["data"], cluster=cluster, token=token)
+            by_host = decide_for_hosts(topology, hostvars, data=arguments["data"], cluster=cluster, token=token)
 
         hosts_by_problem: dict[str, list[str]] = {}
         for name in task_vars["ansible_play_hosts"]:

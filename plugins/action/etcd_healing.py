@@ -54,7 +54,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
 MIN_GAP_SECONDS = 300.0
 
 
-class Watch:
+class HealingStore:
     """The two files of the playbook heal beside the inventory: its memory of checks, and the record of replacements."""
 
     def __init__(self, directory: str, *, now: float) -> None:
@@ -62,14 +62,16 @@ class Watch:
         self._directory = directory
         self.now = now
 
-    def read_memory(self) -> _healing_plan.Memory:
+    def read_memory(self) -> _healing_plan.HealingMemory:
         try:
             data = json.loads(_local.read(self._memory_path) or b"null")
         except ValueError:
-            return _healing_plan.Memory()
-        return _healing_plan.Memory.from_dict(data)
+            return _healing_plan.HealingMemory()
+        return _healing_plan.HealingMemory.from_dict(data)
 
-    def write_memory(self, memory: _healing_plan.Memory, decision: _healing_plan.Decision | None = None) -> None:
+    def write_memory(
+        self, memory: _healing_plan.HealingMemory, decision: _healing_plan.HealingDecision | None = None
+    ) -> None:
         data = memory.to_dict()
         data["decision"] = dataclasses.asdict(decision) if decision else {}
         content = json.dumps(data, indent=2) + "\n"
@@ -89,12 +91,12 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC = ARGUMENT_SPEC
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        deprecated = _options.Healing.read(self._task.args)
+        deprecated = _options.HealingOptions.read(self._task.args)
         result = super().perform(task_vars)
         return result if result.get("failed") else deprecated.result(result)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
-        store = Watch(arguments["directory"], now=time.time())
+        store = HealingStore(arguments["directory"], now=time.time())
         handlers = {
             "decided": self._decide,
             "provided": self._note_machine,
@@ -111,23 +113,23 @@ class ActionModule(_base.LocalAction):
         except (_local.LocalError, _record.RecordError) as error:
             return {"failed": True, "msg": f"Healing etcd failed on the control node: {error}"}
         plan = result["plan"]
-        return {"changed": bool(plan), "diff": _diff.of_plan(plan), **result}
+        return {"changed": bool(plan), "diff": _diff.format_plan(plan), **result}
 
-    def _decide(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    def _decide(self, store: HealingStore, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Decide from the views of the members which of them are replaced, and which rejoin."""
         now = store.now
-        limits = _healing_plan.Limits(
+        limits = _healing_plan.HealingLimits(
             after=arguments["after"], cooldown=arguments["cooldown"], per_day=arguments["per_day"]
         )
         memory = store.read_memory()
         members = arguments["members"]
-        main = _triage(_damage_plan.OBJECTS, arguments["views"], memory=memory, members=members, now=now)
-        events = _triage(_damage_plan.EVENTS, arguments["events_views"], memory=memory, members=members, now=now)
+        main = _triage(_damage_plan.MAIN_ETCD, arguments["views"], memory=memory, members=members, now=now)
+        events = _triage(_damage_plan.EVENTS_ETCD, arguments["events_views"], memory=memory, members=members, now=now)
         cluster = main.cluster
 
         damaged = _rejoin_plan.list_memory_keys([main, events])
         gap = max(limits.after, MIN_GAP_SECONDS)
-        memory = _healing_plan.remember(memory, cluster, now=now, gap=gap, damaged=damaged)
+        memory = _healing_plan.update_memory(memory, cluster, now=now, gap=gap, damaged=damaged)
 
         replacement = _healing_plan.decide(
             cluster,
@@ -146,7 +148,7 @@ class ActionModule(_base.LocalAction):
 
         # A host whose etcd is down can still be reachable, such as a spare that is joining.
         unreachable = sorted(name for name, answer in arguments["views"].items() if "reachable" not in (answer or {}))
-        promoted = _healing_plan.promoted(cluster, memory=memory, replaced=arguments["replaced"])
+        promoted = _healing_plan.find_promoted_spares(cluster, memory=memory, replaced=arguments["replaced"])
         return {
             "plan": [],
             "decision": dataclasses.asdict(decision),
@@ -158,7 +160,7 @@ class ActionModule(_base.LocalAction):
             "promoted": sorted(spare for member, spare in promoted.items() if member in decision.members),
         }
 
-    def _cancel(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    def _cancel(self, store: HealingStore, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Remove the replacements from the record whose old members are running again."""
         # Decide again first, because a replacement may just have ended.
         result = self._decide(store, arguments)
@@ -173,7 +175,7 @@ class ActionModule(_base.LocalAction):
         result["plan"] = [f"take from the record: {replacement}" for replacement in cancelled]
         return result
 
-    def _note_machine(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    def _note_machine(self, store: HealingStore, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Remember that the hook new_spare has made a machine, so that it does not run again."""
         memory = store.read_memory()
         key = arguments["key"]
@@ -183,23 +185,23 @@ class ActionModule(_base.LocalAction):
             store.write_memory(dataclasses.replace(memory, provided=(*memory.provided, key)))
         return {"plan": [f"record that the machine {key} was made"]}
 
-    def _note_rejoin(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    def _note_rejoin(self, store: HealingStore, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Remember that members start to rejoin, or have finished."""
         keys: list[str] = []
         for component, names in arguments["rejoin"].items():
-            keys.extend(_rejoin_plan.key(component, name) for name in names)
+            keys.extend(_rejoin_plan.make_memory_key(component, name) for name in names)
 
         is_start = arguments["state"] == "rejoining"
         if keys and not self._task.check_mode:
             memory = store.read_memory()
             if is_start:
-                store.write_memory(_rejoin_plan.begin(memory, keys, now=store.now))
+                store.write_memory(_rejoin_plan.record_start(memory, keys, now=store.now))
             else:
-                store.write_memory(_rejoin_plan.finish(memory, keys))
+                store.write_memory(_rejoin_plan.record_finish(memory, keys))
         verb = "joins" if is_start else "has joined"
         return {"plan": [f"record that {key} {verb} again" for key in keys]}
 
-    def _begin(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    def _begin(self, store: HealingStore, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Count a healing, and add its replacements to the record."""
         record = store.read_record()
         recorded_pairs = {(replacement.member, replacement.spare) for replacement in record}
@@ -214,15 +216,15 @@ class ActionModule(_base.LocalAction):
             if additions:
                 store.write_record([*record, *additions])
 
-        effective = _replacement.Effective(
+        effective = _replacement.EtcdMembership(
             members=tuple(arguments["members"]), spares=(), replaced=arguments["replaced"]
         )
         return {
             "plan": [f"record: {replacement}" for replacement in additions],
-            "advice": _replacement.advice(effective, own_group=arguments["own_group"]),
+            "advice": _replacement.describe_inventory_changes(effective, own_group=arguments["own_group"]),
         }
 
-    def _finish(self, store: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    def _finish(self, store: HealingStore, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Remember that the healing with these spares has come to its last step."""
         memory = store.read_memory()
         finished = [name for name in memory.unfinished if name in arguments["spares"]]
@@ -233,32 +235,37 @@ class ActionModule(_base.LocalAction):
 
 
 def _triage(
-    component: str, answers: Mapping[str, Any], *, memory: _healing_plan.Memory, members: Sequence[str], now: float
+    component: str,
+    answers: Mapping[str, Any],
+    *,
+    memory: _healing_plan.HealingMemory,
+    members: Sequence[str],
+    now: float,
 ) -> _rejoin_plan.Triage:
     """Find the dead and the damaged members of one etcd cluster, from the result of etcd_info on each host."""
-    views = {str(name): _healing_plan.view_of(answer) for name, answer in answers.items()}
-    cluster = _healing_plan.state(views)
+    views = {str(name): _healing_plan.parse_view(answer) for name, answer in answers.items()}
+    cluster = _healing_plan.merge_views(views)
     return _rejoin_plan.triage_members(component, cluster, views, memory=memory, members=members, now=now)
 
 
 def _refuse_other_version(
-    decision: _healing_plan.Decision, cluster: _healing_plan.State, version: str
-) -> _healing_plan.Decision:
+    decision: _healing_plan.HealingDecision, cluster: _healing_plan.MajorityView, version: str
+) -> _healing_plan.HealingDecision:
     """Turn a healing into a refusal if it would install another minor version than the members run."""
     if not version or decision.action != _healing_plan.HEAL:
         return decision
-    problem = _healing_plan.version_problem(cluster, version)
+    problem = _healing_plan.find_version_problem(cluster, version)
     if not problem:
         return decision
-    return _healing_plan.Decision(_healing_plan.REFUSE, f"{decision.reason} {problem}", decision.members)
+    return _healing_plan.HealingDecision(_healing_plan.REFUSE, f"{decision.reason} {problem}", decision.members)
 
 
-def _remember_healing(store: Watch, *, members: Collection[str], spares: Collection[str]) -> None:
+def _remember_healing(store: HealingStore, *, members: Collection[str], spares: Collection[str]) -> None:
     """Remember that spares start to replace these members, which ends their attempts to rejoin."""
     keys: list[str] = []
-    for component in (_damage_plan.OBJECTS, _damage_plan.EVENTS):
-        keys.extend(_rejoin_plan.key(component, name) for name in members)
-    memory = _rejoin_plan.finish(store.read_memory(), keys)
+    for component in (_damage_plan.MAIN_ETCD, _damage_plan.EVENTS_ETCD):
+        keys.extend(_rejoin_plan.make_memory_key(component, name) for name in members)
+    memory = _rejoin_plan.record_finish(store.read_memory(), keys)
     attempts = (*memory.attempts, store.now)
     unfinished = tuple(sorted({*memory.unfinished, *spares}))
     store.write_memory(dataclasses.replace(memory, attempts=attempts, unfinished=unfinished))

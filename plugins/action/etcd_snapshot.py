@@ -28,7 +28,7 @@ class ActionModule(_host_action.HostAction):
         directory = str(arguments.pop("destination", None) or "")
         keep = int(arguments.pop("destination_keep", None) or 0)
         sources = task_vars.get("ansible_inventory_sources") or []
-        directory = _snapshot_files.safe_folder(directory, sources=sources)
+        directory = _snapshot_files.choose_safe_directory(directory, sources=sources)
         if directory and _snapshot_files.is_read_as_inventory(directory, sources=sources):
             return {"failed": True, "msg": _explain_unsafe_directory(directory)}
 

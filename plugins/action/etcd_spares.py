@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _system_checks
 
 
-def pair(topology: Topology, hostvars: Mapping[str, Any], *, dead: Sequence[str], data: str) -> dict[str, str]:
+def choose_spares(topology: Topology, hostvars: Mapping[str, Any], *, dead: Sequence[str], data: str) -> dict[str, str]:
     """Choose a spare for each dead member. Refuse if there are not enough spares."""
     recorded_pairs = {}
     for member, spare in topology["etcd_replaced"].items():
@@ -25,14 +25,14 @@ def pair(topology: Topology, hostvars: Mapping[str, Any], *, dead: Sequence[str]
             recorded_pairs[str(member)] = str(spare)
     joining = [spare for member, spare in recorded_pairs.items() if member in dead]
 
-    observations = _observation.of_hosts([*topology["etcd_spares"], *joining], hostvars, run=topology["run"])
+    observations = _observation.get_for_hosts([*topology["etcd_spares"], *joining], hostvars, run=topology["run"])
     candidates = {}
     for name, observation in observations.items():
         host = topology["hosts"][name]
         candidates[name] = _find_problem(observation, host=host, data=data, is_joining=name in joining)
 
     zones = {name: host["zone"] for name, host in topology["hosts"].items()}
-    pairs, problem = _healing_plan.pair(list(dead), candidates=candidates, zones=zones, fixed=recorded_pairs)
+    pairs, problem = _healing_plan.assign_spares(list(dead), candidates=candidates, zones=zones, fixed=recorded_pairs)
     if problem:
         raise _base.Refused(f"Nothing was changed. {problem}")
     return pairs
@@ -46,7 +46,7 @@ def _find_problem(observation: Observation, *, host: Host, data: str, is_joining
         return ""
     if observation["probes"].get(data) == "filled":
         return f"it holds etcd data in {data}: rename that directory, or reset the host"
-    problems = _system_checks.of_spare(host, observation)
+    problems = _system_checks.check_spare(host, observation)
     return next((problem.text for problem in problems), "")
 
 
@@ -60,6 +60,6 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology = _cluster_topology.of(task_vars)
-        pairs = pair(topology, task_vars["hostvars"], dead=arguments["dead"], data=arguments["data"])
+        topology = _cluster_topology.get_topology(task_vars)
+        pairs = choose_spares(topology, task_vars["hostvars"], dead=arguments["dead"], data=arguments["data"])
         return {"pairs": pairs, "resumes": bool(topology["etcd_replaced"])}

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _exposure
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
@@ -40,7 +40,7 @@ class ActionModule(_api.ApiAction):
 
         service_accounts = tuple(result.get("service_accounts") or ())
         secret_names = tuple(result.get("secrets") or ())
-        topology = _cluster_topology.find(task_vars)
+        topology = _cluster_topology.find_topology(task_vars)
         masters = topology.get("masters", []) if topology else []
         report = _expulsion_report.build_report(
             names,
@@ -74,9 +74,9 @@ def _find_host_kinds(names: Sequence[str], topology: Topology) -> set[str]:
     hosts = {**(topology.get("hosts") or {}), **(topology.get("leaving") or {})}
     kinds: set[str] = set()
     for name, host in hosts.items():
-        if node_name(name) in names:
+        if to_node_name(name) in names:
             kinds.update(host["kinds"])
-    unknown_nodes = set(names) - {node_name(name) for name in hosts}
+    unknown_nodes = set(names) - {to_node_name(name) for name in hosts}
     if unknown_nodes and topology.get("pools"):
         kinds.add("pool")
     return kinds

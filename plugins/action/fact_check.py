@@ -14,21 +14,21 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _shadowing_facts
 
 REPLACED = "a fact that only the collection may set was replaced (host_observation or pki_authorities)"
 REMEDY = "Find the task of the hook that brings this fact: if a module returned it, the host may be compromised"
 
 
-def digest(variables: Mapping[str, Any], *, run: str) -> str:
+def digest_own_facts(variables: Mapping[str, Any], *, run: str) -> str:
     """Return a digest that changes if a host replaces a fact of the collection.
 
     Of the observation, only the ID of the run counts. A forged one lacks it, and modules of a hook may update the rest.
     """
-    has_observation = bool(_observation.of_host(variables, run=run))
+    has_observation = bool(_observation.get_for_host(variables, run=run))
     facts = variables.get("ansible_facts") or {}
-    serialized = json.dumps(plain([has_observation, facts.get("pki_authorities")]), sort_keys=True)
+    serialized = json.dumps(to_plain([has_observation, facts.get("pki_authorities")]), sort_keys=True)
     return hashlib.sha256(serialized.encode()).hexdigest()
 
 
@@ -39,12 +39,13 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         hostvars = task_vars["hostvars"]
-        run = _observation.run_of(task_vars)
+        run = _observation.get_run_id(task_vars)
         hosts = sorted(task_vars["groups"]["all"])
         digests = {
-            host: digest(_ansible.raw_variables(hostvars, host), run=run) for host in task_vars["ansible_play_batch"]
+            host: digest_own_facts(_ansible.get_raw_variables(hostvars, host), run=run)
+            for host in task_vars["ansible_play_batch"]
         }
-        problems = _shadowing_facts.problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
+        problems = _shadowing_facts.find_problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
         earlier_digests = arguments["digests"]
         replaced = [host for host, current in digests.items() if earlier_digests.get(host, current) != current]
         problems += [Problem(what=REPLACED, remedy=REMEDY, hosts=(host,)) for host in replaced]

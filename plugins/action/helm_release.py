@@ -14,7 +14,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import (
@@ -28,8 +28,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import 
     _source,
     _values,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import Cluster
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import Mask
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import SecretMask
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
@@ -48,7 +48,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "wait": {"type": "bool", "default": True},
     "wait_timeout": {"type": "float", "default": 300},
 }
-OWN_ERRORS = (
+ERRORS_WITHOUT_SECRETS = (
     ChartError,
     ArtifactError,
     OSError,
@@ -69,11 +69,11 @@ class ActionModule(_base.LocalAction):
         directory = str(arguments["relative_to"] or task_vars.get("playbook_dir") or ".")
         is_absent = arguments["state"] in ("absent", "removable")
         if not is_absent:
-            problems = _row.problems(arguments["name"], arguments["chart"], directory=directory)
+            problems = _row.check_chart(arguments["name"], arguments["chart"], directory=directory)
             lines = [f"{problem.what}. {problem.remedy}." for problem in problems]
             if lines:
                 return {"failed": True, "diff": [], "msg": "\n".join(lines)}
-        with _helm.opened(arguments["helm"] or "helm", directory=directory) as helm:
+        with _helm.open_helm(arguments["helm"] or "helm", directory=directory) as helm:
             release = _Release(self, {**arguments, "relative_to": directory}, task_vars, helm)
             try:
                 if is_absent:
@@ -82,7 +82,7 @@ class ActionModule(_base.LocalAction):
                     release.ensure_present()
             except (_helm.HelmError, KubernetesError) as error:
                 failure = release.explain_failure(error)
-            except OWN_ERRORS as error:
+            except ERRORS_WITHOUT_SECRETS as error:
                 failure = str(error)
             else:
                 return release.result
@@ -99,13 +99,13 @@ class _Release:
         self._arguments = arguments
         self._variables = task_vars
         self._helm = helm
-        self._topology = _cluster_topology.of(task_vars)
+        self._topology = _cluster_topology.get_topology(task_vars)
         self._store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"] or "")
         self._changes_cluster = not action._task.check_mode and arguments["state"] in ("absent", "present")
-        self._history = _history.History()
+        self._history = _history.ReleaseHistory()
         self._values: Mapping[str, Any] = {}
         self._chart_text = ""
-        self.chart = _row.Chart.of(arguments["name"], arguments["chart"])
+        self.chart = _row.Chart.from_settings(arguments["name"], arguments["chart"])
         self.result: dict[str, Any] = {"changed": False, "plan": [], "diff": []}
 
     def ensure_present(self) -> None:
@@ -114,9 +114,9 @@ class _Release:
         With the state C(fetched), only download and render the chart.
         """
         directory = self._arguments["relative_to"]
-        self._values = _values.read(self.chart, directory=directory, loader=self._action._loader)
-        setting = _expressions.Evaluator(self._action._templar, self._variables).for_roles
-        source = _source.Source(self.chart, directory, self._helm, setting, self._show_progress)
+        self._values = _values.read_values(self.chart, directory=directory, loader=self._action._loader)
+        setting = _expressions.Evaluator(self._action._templar, self._variables).evaluate_for_roles
+        source = _source.ChartSource(self.chart, directory, self._helm, setting, self._show_progress)
         if not self._action._task.check_mode:
             source.pin(source.digest)
         cluster = self._observe()
@@ -129,8 +129,8 @@ class _Release:
             return
 
         content = source.content
-        clear_text_label = _values.marks(self._values, self._clear_text)
-        wanted = _render.Wanted(self.chart, content, self._values, clear_text_label)
+        clear_text_label = _values.encode_clear_text_label(self._values, self._clear_text)
+        wanted = _render.WantedRelease(self.chart, content, self._values, clear_text_label)
         rendering = self._render_chart(wanted, cluster)
         if self._arguments["state"] == "fetched":
             return
@@ -146,14 +146,14 @@ class _Release:
         if not cluster or not last:
             return
         self._helm.require()
-        delete_hooks = [hook for hook in last.hooks if "delete" in _objects.events(hook)]
+        delete_hooks = [hook for hook in last.hooks if "delete" in _objects.list_hook_events(hook)]
         self._refuse_data_loss(delete_hooks, cluster)
         if self._arguments["state"] == "removable":
             return
 
         owned = list(cluster.find_owned(self._history.in_effect))
         live_objects = [live for _manifest, live in owned]
-        changes = _objects.changes(live_objects, [], namespace=self.chart.namespace, mask=self._build_mask())
+        changes = _objects.describe_changes(live_objects, [], namespace=self.chart.namespace, mask=self._build_mask())
         self._report_change("uninstall", f"chart {last.chart}", changes, content=None)
         if self._changes_cluster:
             to_delete = [manifest for manifest, live in owned if not _objects.is_kept(live)]
@@ -168,40 +168,40 @@ class _Release:
             raise _base.Refused(str(damaged_revision)) from None
         return f"{mask.redact_error(str(error))}. Remove the cause, and run again."
 
-    def _build_mask(self) -> Mask:
+    def _build_mask(self) -> SecretMask:
         """Build the mask that hides the secret values of the inventory, and those of former revisions."""
         revisions = self._history.in_effect
         names = {self.chart.release, self.chart.namespace}
-        secret, public = _values.split(self._values, self._clear_text)
+        secret, public = _values.split_by_secrecy(self._values, self._clear_text)
         for revision in revisions:
             values = revision.record["config"]
             clear_text = self._clear_text | self._history.find_clear_values(revision)
-            former_secret, former_public = _values.split(values, clear_text)
+            former_secret, former_public = _values.split_by_secrecy(values, clear_text)
             secret |= former_secret
             public |= former_public
         public_texts = [*names, *public, self._chart_text]
         if revisions:
             public_texts.append(revisions[0].chart_text)
-        return Mask(secret - names, "\n".join(public_texts))
+        return SecretMask(secret - names, "\n".join(public_texts))
 
     @functools.cached_property
     def _clear_text(self) -> set[_values.Leaf]:
         inventories = [str(self._variables.get("inventory_file") or "")]
-        return _values.in_clear_text(self.chart, directory=self._arguments["relative_to"], inventories=inventories)
+        return _values.find_clear_text(self.chart, directory=self._arguments["relative_to"], inventories=inventories)
 
-    def _observe(self) -> Cluster | None:
+    def _observe(self) -> ReleaseClient | None:
         """Read the history. Returns None before a run that has to build or repair the cluster first."""
-        run = _observation.run_of(self._variables)
-        masters = _observation.of_hosts(self._topology["masters"], self._variables["hostvars"], run=run).values()
+        run = _observation.get_run_id(self._variables)
+        masters = _observation.get_for_hosts(self._topology["masters"], self._variables["hostvars"], run=run).values()
         no_api_answered = all(master.get("node") is None and master.get("objects") is None for master in masters)
         is_down = any(masters) and no_api_answered
         has_components = any(master.get("components") for master in masters)
-        is_new = not self._store.exists(_access.AUTHORITY) or (is_down and not has_components)
+        is_new = not self._store.exists(_access.CA_NAME) or (is_down and not has_components)
         if is_new and not self._changes_cluster:
             return None
         try:
             cluster = self._connect()
-        except (_access.Unreachable, _authority.AuthorityError):
+        except (_access.ApiUnreachableError, _authority.AuthorityError):
             if self._changes_cluster or not is_down:
                 raise
             return None
@@ -210,20 +210,20 @@ class _Release:
             raise ChartError(
                 f"Somebody else's Helm has begun revision {self._history.number}, "
                 "and may still work on it. Wait for it. "
-                f"A run takes the release over when this revision is {_history.FOREIGN_MINUTES} minutes old."
+                f"A run takes the release over when this revision is {_history.FOREIGN_HELM_MINUTES} minutes old."
             )
         return cluster
 
-    def _connect(self) -> Cluster:
+    def _connect(self) -> ReleaseClient:
         """Connect with a new certificate that outlasts the longest command of Helm."""
         minutes = _api.IDENTITY_MINUTES
         if self._changes_cluster:
-            minutes += math.ceil(_apply.longest(self._arguments["wait_timeout"]) / 60)
-        servers = _access.servers(self._topology)
+            minutes += math.ceil(_apply.compute_command_timeout(self._arguments["wait_timeout"]) / 60)
+        servers = _access.list_server_urls(self._topology)
         client = _access.connect(servers, store=self._store, helm=self._helm, minutes=minutes)
-        return Cluster(client, self.chart)
+        return ReleaseClient(client, self.chart)
 
-    def _render_chart(self, wanted: _render.Wanted, cluster: Cluster | None) -> _render.Rendering:
+    def _render_chart(self, wanted: _render.WantedRelease, cluster: ReleaseClient | None) -> _render.RenderedRelease:
         self._chart_text = wanted.content.text
         is_early = self._arguments["state"] == "fetched" or (
             self._arguments["after_changes"] and not self._changes_cluster
@@ -252,9 +252,9 @@ class _Release:
             self._refuse_data_loss(rendering.hooks, cluster)
         return rendering
 
-    def _refuse_data_loss(self, hooks: Sequence[_objects.Thing], cluster: Cluster) -> None:
+    def _refuse_data_loss(self, hooks: Sequence[_objects.KubernetesObject], cluster: ReleaseClient) -> None:
         endangered = [
-            _objects.title(hook) for hook in hooks if _objects.is_replaced_with_data(hook) and cluster.read(hook)
+            _objects.describe(hook) for hook in hooks if _objects.is_replaced_with_data(hook) and cluster.read(hook)
         ]
         if endangered:
             names = self._build_mask().redact_error(", ".join(endangered))
@@ -264,7 +264,12 @@ class _Release:
             )
 
     def _report_deployment(
-        self, wanted: _render.Wanted, rendering: _render.Rendering, *, before: Sequence[_objects.Thing], reason: str
+        self,
+        wanted: _render.WantedRelease,
+        rendering: _render.RenderedRelease,
+        *,
+        before: Sequence[_objects.KubernetesObject],
+        reason: str,
     ) -> None:
         mask = self._build_mask()
         deployed = self._history.deployed
@@ -275,9 +280,9 @@ class _Release:
         if self._history.last:
             headline += f" ({reason})"
 
-        changes = _objects.changes(before, rendering.objects, namespace=self.chart.namespace, mask=mask)
+        changes = _objects.describe_changes(before, rendering.objects, namespace=self.chart.namespace, mask=mask)
         for hook in rendering.hooks:
-            hook_name = one_line(mask.redact(_objects.title(hook)))
+            hook_name = to_one_line(mask.redact(_objects.describe(hook)))
             changes.append((f"run the hook {hook_name}", []))
         if rendering.postponed:
             changes = [("its objects are not known yet", [])]
@@ -290,7 +295,7 @@ class _Release:
     ) -> None:
         """Add a change of the release to the journal, and to the result of the task."""
         notes = self._action.notes
-        headline = one_line(headline)
+        headline = to_one_line(headline)
         descriptions = [what for what, _diff_lines in changes]
         details = [headline, *descriptions][: _base.MAX_DETAILS]
         notes.add(
@@ -308,17 +313,17 @@ class _Release:
         self.result = {
             "changed": True,
             "plan": details,
-            "diff": [_diff.of_plan([f"{action} release {self.chart.title}: {headline}", *lines])],
+            "diff": [_diff.format_plan([f"{action} release {self.chart.title}: {headline}", *lines])],
         }
         if self._changes_cluster:
             # The history shows it even if the run is killed.
             notes.save(has_changed=True)
             self._show_progress(f"{action}, {headline}")
 
-    def _build_operator(self) -> _apply.Operator:
+    def _build_operator(self) -> _apply.ReleaseOperator:
         wait = self._arguments["wait"]
         timeout = self._arguments["wait_timeout"]
-        return _apply.Operator(
+        return _apply.ReleaseOperator(
             self.chart,
             self._helm,
             self._connect,

@@ -16,12 +16,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
 
 
-def groups(observation: Observation, *, versions: Mapping[str, str], kinds: Collection[str]) -> list[str]:
+def select_groups(observation: Observation, *, versions: Mapping[str, str], kinds: Collection[str]) -> list[str]:
     """Return the groups that a host joins because of its facts.
 
     Args:
@@ -66,21 +66,21 @@ class ActionModule(_host_action.HostAction):
         received_at = time.time()
         report = (result.get("ansible_facts") or {}).get(_observation.FACT)
         if report:
-            host = _cluster_topology.hosts_of(task_vars).get(task_vars["inventory_hostname"])
+            host = _cluster_topology.get_hosts(task_vars).get(task_vars["inventory_hostname"])
             kinds = host.get("kinds", []) if host else []
             clock = report.pop("clock")
             observation: Observation = report
-            observation["run"] = _observation.run_of(task_vars)
+            observation["run"] = _observation.get_run_id(task_vars)
             if purpose:
                 _new_hosts.record_observation(self.notes.task.host, is_empty=not observation.get("components"))
             observation["clock_skew"] = _compute_clock_skew(clock, sent_at=sent_at, received_at=received_at)
             result["warnings"] = [
-                f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.warnings(observation)
+                f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.find_warnings(observation)
             ]
             if join_groups:
-                group_names = groups(observation, versions=versions, kinds=kinds)
+                group_names = select_groups(observation, versions=versions, kinds=kinds)
                 result.update(_groups.add_to_groups(self, task_vars, group_names))
-        return _results.with_former_names("host_facts", result)
+        return _results.add_deprecated_names("host_facts", result)
 
     def _build_options(self, purpose: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Return the options of the module that a purpose, such as C(status), stands for."""
@@ -92,8 +92,10 @@ class ActionModule(_host_action.HostAction):
             if name == "node_packages":
                 # Nothing can replace an extra variable, so it may be the text of a mapping.
                 expression += " | quorate.kubernetes.as_mapping"
-            return self._templar.template(_ansible.trusted("{{ " + expression + " }}"))
+            return self._templar.template(_ansible.trust_as_template("{{ " + expression + " }}"))
 
         build_options = _observation_options.PURPOSES[purpose]
-        options = build_options(_cluster_topology.of(task_vars), task_vars["inventory_hostname"], read_setting)
-        return dict(plain(options))
+        options = build_options(
+            _cluster_topology.get_topology(task_vars), task_vars["inventory_hostname"], read_setting
+        )
+        return dict(to_plain(options))

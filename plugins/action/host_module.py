@@ -24,7 +24,7 @@ class ActionModule(_host_action.HostAction):
             elif module == "host_reset" and self._task.args.get("pods_only"):
                 self._note_ended_pods()
                 result = _observation.with_updated_facts(result, task_vars)
-        return _results.with_former_names(self._task.action, result)
+        return _results.add_deprecated_names(self._task.action, result)
 
     def _note_etcd_change(self, module: str, result: dict[str, Any]) -> None:
         details = result.get("plan") or ()

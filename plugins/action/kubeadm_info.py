@@ -14,14 +14,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
-_expressions.read_roles()
+_expressions.preload_roles()
 
 
 class ActionModule(_reading.KubeadmInfoAction):
     """Read a host of a kubeadm cluster."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        return self.read_host({"modules": _expressions.known().default("node_modules")}, task_vars)
+        return self.read_host({"modules": _expressions.load_declared_variables().default("node_modules")}, task_vars)
 
     def handle_answer(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002
         return {"changed": False, "answer": _answer.parse_answer(raw)}

@@ -43,9 +43,9 @@ class ActionModule(_reading.KubeadmInfoAction):
             return {"changed": False, "plan": []}
         _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
         if not self._task.check_mode:
-            record = _key_import.build_scale_record(_cluster_topology.of(task_vars))
+            record = _key_import.build_scale_record(_cluster_topology.get_topology(task_vars))
             _key_import.write(store.directory, keys, passphrase=arguments["passphrase"], record=record)
             _memory.refresh_pki(store)
         plan = [f"import the CAs and keys of kubeadm into {store.directory}"]
         self.notes.add(kind="folder", name=store.directory, action="write", details=plan, host=_journal.CONTROL_NODE)
-        return {"changed": True, "plan": plan, "diff": _diff.of_plan(plan)}
+        return {"changed": True, "plan": plan, "diff": _diff.format_plan(plan)}

@@ -47,15 +47,17 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         hostvars = task_vars["hostvars"]
         if arguments["state"] == "admitted":
-            nodes = _cluster_topology.of(task_vars)["nodes"]
+            nodes = _cluster_topology.get_topology(task_vars)["nodes"]
             return self._admit_inventory(_survey_hosts(nodes, hostvars), task_vars)
         proposal = _survey_hosts(sorted(task_vars["groups"]["all"]), hostvars)
-        directory = arguments["directory"].strip() or _expressions.known().default("adopt_survey_directory")
+        directory = arguments["directory"].strip() or _expressions.load_declared_variables().default(
+            "adopt_survey_directory"
+        )
         return self._write_proposal(proposal, os.path.abspath(directory), hostvars)
 
     def _admit_inventory(self, proposal: Proposal, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Refuse an inventory that does not describe the cluster. Otherwise, return what the adoption needs to know."""
-        topology = _cluster_topology.copy_of(task_vars)
+        topology = _cluster_topology.copy_topology(task_vars)
         hostvars = {host: task_vars["hostvars"][host] for host in topology["nodes"]}
         templates = _templates.Templates(self, task_vars)
         problems = _admission.find_problems(
@@ -99,7 +101,7 @@ class ActionModule(_base.LocalAction):
             lines.append(f"Read {report_path}. Then run:" if commands else f"Read {report_path}.")
             lines += [f"  {command}" for command in commands]
 
-        result = {"changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan)}
+        result = {"changed": bool(plan), "plan": plan, "diff": _diff.format_plan(plan)}
         if proposal.is_refused:
             return {**result, "failed": True, "msg": "\n".join(lines)}
         self._display.display("\n".join(lines))
@@ -124,7 +126,7 @@ def _render_inventory(proposal: Proposal, hostvars: Mapping[str, Any]) -> dict[s
         return {}
     connections = {}
     for host in proposal.cluster.hosts:
-        variables = _ansible.raw_variables(hostvars, host.original_name)
+        variables = _ansible.get_raw_variables(hostvars, host.original_name)
         copied, left_out = _user_inventory.split_connection_variables(variables)
         connections[host.original_name] = copied
         for name in left_out:

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
@@ -55,13 +55,13 @@ class ActionModule(_base.LocalAction):
         wanted, reasons = _plan(arguments, store, path)
         foreign_server = ""
         if reasons:
-            foreign_server = _kubeconfig.other_cluster(wanted, _local.read(path), store.known(AUTHORITY))
+            foreign_server = _kubeconfig.find_foreign_server(wanted, _local.read(path), store.known(AUTHORITY))
         # Ansible does not read files as inventory whose name ends with .bak.
-        backup = f"{path}.backup-{time_stamp()}.bak"
+        backup = f"{path}.backup-{format_timestamp()}.bak"
         if reasons and not self._task.check_mode:
-            store.check_signer(AUTHORITY, store.certificate_for_clients(AUTHORITY))
+            store.check_signer(AUTHORITY, store.choose_client_ca_file(AUTHORITY))
             # Ansible can run this task for several hosts at once. Only the first one writes the file.
-            with _local.locked(store.path(".lock")):
+            with _local.hold_lock(store.path(".lock")):
                 wanted, reasons = _plan(arguments, store, path)
                 if reasons and foreign_server:
                     _local.write_private(backup, _local.read(path) or b"")
@@ -72,11 +72,11 @@ class ActionModule(_base.LocalAction):
 
         plan = [f"write {path}: {'; '.join(reasons)}"] if reasons else []
         is_pending = bool(reasons) and self._task.check_mode
-        not_after = "" if is_pending else _kubeconfig.expiry_day(_local.read(path))
+        not_after = "" if is_pending else _kubeconfig.read_expiry_date(_local.read(path))
         result = {
             "changed": bool(plan),
             "plan": plan,
-            "diff": _diff.of_plan(plan),
+            "diff": _diff.format_plan(plan),
             "path": path,
             "not_after": not_after,
         }
@@ -92,7 +92,7 @@ def _plan(
     wanted = _build_wanted(arguments, store)
     text = _local.read(path)
     if arguments["keep_server"]:
-        wanted = _kubeconfig.with_kept_server(wanted, text)
+        wanted = _kubeconfig.keep_server(wanted, text)
     options: dict[str, Any] = {
         "issuer": store.issuer(AUTHORITY),
         "authorities": store.known(AUTHORITY),
@@ -100,12 +100,12 @@ def _plan(
         "now": time.time(),
     }
     if arguments["renew_only"]:
-        renewal = _kubeconfig.renewal(text, **options)
+        renewal = _kubeconfig.plan_renewal(text, **options)
         if renewal is None:
             return wanted, []
         return renewal
-    reasons = _kubeconfig.reasons(wanted, text, days=arguments["days"], **options)
-    if not reasons and _local.mode_of(path) & 0o077:
+    reasons = _kubeconfig.find_write_reasons(wanted, text, days=arguments["days"], **options)
+    if not reasons and _local.get_mode(path) & 0o077:
         reasons.append("others can read it")
     return wanted, reasons
 

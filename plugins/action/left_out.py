@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 
 from ansible.errors import AnsibleConnectionFailure
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 
 
@@ -20,4 +20,4 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"reason": {"type": "str", "required": True}}
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
-        raise AnsibleConnectionFailure(f"Left out: {one_line(arguments['reason'])}")
+        raise AnsibleConnectionFailure(f"Left out: {to_one_line(arguments['reason'])}")

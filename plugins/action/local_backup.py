@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
@@ -19,12 +19,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 ARGUMENT_SPEC: dict[str, Any] = {"paths": {"type": "list", "elements": "path", "required": True}}
 
 
-def backup_names(paths: Iterable[str], *, now: float) -> dict[str, str]:
+def choose_backup_names(paths: Iterable[str], *, now: float) -> dict[str, str]:
     """Choose a new name for each existing path. It ends with .bak, so that Ansible does not read it as inventory."""
     existing = [os.path.abspath(path) for path in paths if os.path.lexists(path)]
     names = {}
-    for path in _reset_plan.outermost(existing):
-        names[path] = _find_unused_name(f"{path}.backup-{time_stamp(now)}", ".bak")
+    for path in _reset_plan.select_outermost(existing):
+        names[path] = _find_unused_name(f"{path}.backup-{format_timestamp(now)}", ".bak")
     return names
 
 
@@ -43,11 +43,11 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC = ARGUMENT_SPEC
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
-        moves = backup_names(arguments["paths"], now=time.time())
+        moves = choose_backup_names(arguments["paths"], now=time.time())
         plan = [f"rename {path} to {target}" for path, target in moves.items()]
-        result: dict[str, Any] = {"changed": bool(plan), "plan": plan, "backed_up": {}, "diff": _diff.of_plan(plan)}
+        result: dict[str, Any] = {"changed": bool(plan), "plan": plan, "backed_up": {}, "diff": _diff.format_plan(plan)}
         if self._task.check_mode:
-            return _results.with_former_names(self._task.action, result)
+            return _results.add_deprecated_names(self._task.action, result)
 
         for path, target in moves.items():
             try:
@@ -60,4 +60,4 @@ class ActionModule(_base.LocalAction):
                 result.update(failed=True, msg=message)
                 break
             result["backed_up"][path] = target
-        return _results.with_former_names(self._task.action, result)
+        return _results.add_deprecated_names(self._task.action, result)

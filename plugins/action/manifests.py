@@ -17,22 +17,22 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan, _object_record
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import SHOWN_PROBLEMS
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import MAX_SHOWN_PROBLEMS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Manifest, Source
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Manifest, ManifestSource
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
-SOURCES = ("files", "objects", "relative_to", "templates", "text")
+CONTROL_NODE_OPTIONS = ("files", "objects", "relative_to", "templates", "text")
 """The options that only the control node reads."""
 
 
-def objects_of(
-    arguments: Mapping[str, Any], rendered: Sequence[Source] = (), *, directory: str = ".", loader: Any = None
+def read_objects(
+    arguments: Mapping[str, Any], rendered: Sequence[ManifestSource] = (), *, directory: str = ".", loader: Any = None
 ) -> list[Manifest]:
     """Return all objects of a task.
 
@@ -51,9 +51,11 @@ def objects_of(
     relative_to = os.path.expanduser(str(arguments.get("relative_to") or ""))
     directory = os.path.join(directory, relative_to)
     paths = [str(file) for file in files]
-    manifest_input = _reader.Given(objects=objects, rendered=rendered, text=text, files=paths, directory=directory)
+    manifest_input = _reader.ManifestInput(
+        objects=objects, rendered=rendered, text=text, files=paths, directory=directory
+    )
     result = _reader.read(manifest_input, loader=loader)
-    for warning in result.warnings[:SHOWN_PROBLEMS]:
+    for warning in result.warnings[:MAX_SHOWN_PROBLEMS]:
         Display().warning(warning)
     if result.problems:
         raise _base.Refused(result.format_problems())
@@ -69,7 +71,7 @@ def is_applied(
     """
     if arguments.get("state", "present") != "present":
         return False
-    wanted = _object_record.wanted_digest(objects, manager=arguments.get("field_manager", "quorate"))
+    wanted = _object_record.compute_wanted_digest(objects, manager=arguments.get("field_manager", "quorate"))
     for observation in observed:
         digests = observation.get("objects") or {}
         if digests.get(arguments.get("record", "")) == wanted:
@@ -86,7 +88,7 @@ def _add_to_journal(
     """
     actions = {(entry["kind"], entry["name"], entry["namespace"]): entry["action"] for entry in reported}
     differing = {key for key in actions if actions[key] != _manifests_plan.UNCHANGED}
-    all_objects = [(_manifests_plan.identity(manifest), manifest) for manifest in objects]
+    all_objects = [(_manifests_plan.identify(manifest), manifest) for manifest in objects]
     changed_objects = []
     for name, manifest in all_objects:
         namespaces = (name.namespace, "", name.namespace or "default")
@@ -112,11 +114,12 @@ class ActionModule(_api.ApiAction):
         present = arguments.get("state", "present") == "present"
         templates = _templates.Templates(self, task_vars)
         rendered = [
-            Source.from_text(f"the result of {name}", templates.text(name)) for name in arguments.get("templates") or []
+            ManifestSource.from_text(f"the result of {name}", templates.text(name))
+            for name in arguments.get("templates") or []
         ]
         try:
             directory = str(task_vars.get("role_path") or task_vars.get("playbook_dir") or ".")
-            objects = objects_of(arguments, rendered, directory=directory, loader=self._loader)
+            objects = read_objects(arguments, rendered, directory=directory, loader=self._loader)
         except _base.Refused as error:
             return {"failed": True, "msg": str(error), "executions": 0}
         result = self._apply(objects, task_vars)
@@ -130,13 +133,13 @@ class ActionModule(_api.ApiAction):
         arguments = self._task.args
         present = arguments.get("state", "present") == "present"
         if not objects:
-            return {**_manifests_plan.report([]), "waiting": [], "executions": 0}
-        if is_applied(arguments, objects, _observation.of_masters(task_vars)):
+            return {**_manifests_plan.build_result([]), "waiting": [], "executions": 0}
+        if is_applied(arguments, objects, _observation.get_for_masters(task_vars)):
             steps = [
-                _manifests_plan.ObjectStep(_manifests_plan.identity(manifest), _manifests_plan.UNCHANGED)
-                for manifest in _manifests_plan.in_order(objects)
+                _manifests_plan.ObjectStep(_manifests_plan.identify(manifest), _manifests_plan.UNCHANGED)
+                for manifest in _manifests_plan.sort_by_dependencies(objects)
             ]
-            return {**_manifests_plan.report(steps), "waiting": [], "executions": 0}
+            return {**_manifests_plan.build_result(steps), "waiting": [], "executions": 0}
         try:
             identity = self.identity(task_vars)
         except _authority.AuthorityError as error:
@@ -144,13 +147,15 @@ class ActionModule(_api.ApiAction):
                 return {"failed": True, "msg": str(error), "executions": 0}
             steps = _manifests_plan.plan_without_server(objects, present=present)
             return {
-                **_manifests_plan.report(steps),
+                **_manifests_plan.build_result(steps),
                 "msg": f"There is no cluster yet: {error}",
                 "waiting": [],
                 "executions": 0,
             }
         secret_arguments = {"identity": identity, "documents": json.dumps(objects)}
-        public_arguments = {key: value for key, value in self.public_arguments().items() if key not in SOURCES}
+        public_arguments = {
+            key: value for key, value in self.public_arguments().items() if key not in CONTROL_NODE_OPTIONS
+        }
         if public_arguments.get("replace"):
             # Only site and upgrade have a name. An adoption, for example, must not delete what kubeadm has created.
             public_arguments["replace"] = bool(_run_plan.load().cluster.playbook.name)

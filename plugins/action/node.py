@@ -61,12 +61,12 @@ def is_satisfied(arguments: Mapping[str, Any], observed: Mapping[str, Observatio
         node = observation.get("node")
         if node:
             nodes[name] = node
-    wanted_nodes = _node_plan.all_wanted(arguments)
-    if _node_plan.changes(state, wanted_nodes, nodes, by="", force=False):
+    wanted_nodes = _node_plan.parse_nodes(arguments)
+    if _node_plan.plan_changes(state, wanted_nodes, nodes, by="", force=False):
         return False
     if state == "initialized":
-        return not _cloud_plan.uninitialized([wanted.name for wanted in wanted_nodes], nodes)
-    return not _node_plan.not_ready(
+        return not _cloud_plan.describe_uninitialized([wanted.name for wanted in wanted_nodes], nodes)
+    return not _node_plan.describe_not_ready(
         arguments.get("wait_ready") or [], nodes, version=arguments.get("wait_version") or ""
     )
 
@@ -81,27 +81,30 @@ class ActionModule(_api.ApiAction):
         result = self._run(arguments, task_vars)
         if result.get("changed"):
             _note_changes(
-                self.notes, arguments, reported=result.get("nodes") or (), topology=_cluster_topology.find(task_vars)
+                self.notes,
+                arguments,
+                reported=result.get("nodes") or (),
+                topology=_cluster_topology.find_topology(task_vars),
             )
         return result
 
     def _run(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
             if is_satisfied(arguments, _get_node_observations(task_vars, arguments)):
-                return {**_node_plan.report([]), "waiting": [], "executions": 0}
+                return {**_node_plan.build_result([]), "waiting": [], "executions": 0}
             identity = self.identity(task_vars)
         except _node_plan.NodeError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
         except _authority.AuthorityError as error:
             if not self._task.check_mode:
                 return {"failed": True, "msg": str(error), "executions": 0}
-            plan = _node_plan.report_without_server(arguments)
+            plan = _node_plan.build_result_without_server(arguments)
             return {**plan, "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
         timeout = float(arguments.get("wait_timeout", 300))
         result = self.poll(
             {**arguments, "identity": identity}, task_vars=task_vars, timeout=timeout, merge=merge_results
         )
-        return _results.with_former_names("node", result)
+        return _results.add_deprecated_names("node", result)
 
 
 def _note_changes(
@@ -112,7 +115,7 @@ def _note_changes(
         return
     state = arguments.get("state", "present")
     subject, action = CHANGES[state]
-    wanted_nodes = {wanted.name: wanted for wanted in _node_plan.all_wanted(arguments)}
+    wanted_nodes = {wanted.name: wanted for wanted in _node_plan.parse_nodes(arguments)}
     changed = wanted_nodes.keys() & {str(name) for name in reported}
     if not changed:
         changed = set(wanted_nodes)
@@ -148,7 +151,7 @@ def _map_nodes_to_hosts(topology: Topology) -> dict[str, str]:
     return host_by_node
 
 
-def _describe_labels_and_taints(wanted: _node_plan.Wanted) -> list[str]:
+def _describe_labels_and_taints(wanted: _node_plan.WantedNode) -> list[str]:
     labels = wanted.labels or {}
     taints = wanted.taints or {}
     label_lines = [f"label {key}={value}" for key, value in sorted(labels.items())]
@@ -160,9 +163,11 @@ def _get_node_observations(task_vars: Mapping[str, Any], arguments: Mapping[str,
     """Return what this run has observed on the nodes of the task, by the name of the node."""
     if arguments.get("state", "present") not in OBSERVABLE_STATES:
         return {}
-    wanted = {node.name for node in _node_plan.all_wanted(arguments)}
+    wanted = {node.name for node in _node_plan.parse_nodes(arguments)}
     wanted.update(arguments.get("wait_ready") or ())
-    hosts = _cluster_topology.hosts_of(task_vars)
+    hosts = _cluster_topology.get_hosts(task_vars)
     node_names = {host: entry["name"] for host, entry in hosts.items() if entry["name"] in wanted}
-    observed = _observation.of_hosts(node_names, task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars))
+    observed = _observation.get_for_hosts(
+        node_names, task_vars.get("hostvars") or {}, run=_observation.get_run_id(task_vars)
+    )
     return {node_names[host]: observation for host, observation in observed.items()}

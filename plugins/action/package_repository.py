@@ -18,7 +18,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
 from ansible_collections.quorate.kubernetes.plugins.modules.package_repository import ARGUMENT_SPEC
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _arguments,
@@ -56,7 +56,7 @@ class ActionModule(_host_action.HostAction):
             if platform is None:
                 platform = self._observe(machine, task_vars)
             machines = arguments["machines"] or [platform]
-            architectures = _packages.share(machine, machines, architectures=arguments["architectures"])
+            architectures = _packages.assign_architectures(machine, machines, architectures=arguments["architectures"])
             plan = [
                 self._download(Path(arguments["dest"], platform["distribution"], architecture), names, task_vars)
                 for architecture in architectures
@@ -66,13 +66,13 @@ class ActionModule(_host_action.HostAction):
                 f"{machine} cannot download the packages of the distribution. {error}\n{REMEDY}"
             ) from None
         result = {key: platform[key] for key in ("machine", "distribution", "architecture")}
-        return {**result, "changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan)}
+        return {**result, "changed": bool(plan), "plan": plan, "diff": _diff.format_plan(plan)}
 
     def _observe(self, machine: str, task_vars: dict[str, Any]) -> dict[str, str]:
         module_result = self._execute({"state": "observed"}, task_vars)
         platform = {key: str(module_result.get(key)) for key in ("distribution", "architecture")}
         # It becomes the name of a directory.
-        if not _packages.DISTRIBUTION.fullmatch(platform["distribution"]):
+        if not _packages.DISTRIBUTION_PATTERN.fullmatch(platform["distribution"]):
             raise ArtifactError(f"Its /etc/os-release names the distribution {platform['distribution'][:80]!r}.")
         return {"machine": machine, **platform}
 
@@ -95,5 +95,5 @@ class ActionModule(_host_action.HostAction):
         module_result = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
         if module_result.get("failed"):
             message = str(module_result.get("msg") or module_result)
-            raise ArtifactError(printable(" ".join(message.split())))
+            raise ArtifactError(strip_unprintable(" ".join(message.split())))
         return module_result

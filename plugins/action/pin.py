@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts impo
     _sources,
     _upstream,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pin_plan import Release
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pin_plan import PackageRelease
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -58,27 +58,27 @@ class ActionModule(_base.LocalAction):
         if not arguments["lock_file"]:
             raise _base.Refused(NO_CHECKSUM_FILE)
         try:
-            return self._pin(arguments, _cluster_topology.copy_of(task_vars))
+            return self._pin(arguments, _cluster_topology.copy_topology(task_vars))
         except (ArtifactError, OSError) as error:
             raise _base.Refused(f"Nothing was pinned.\n{error}") from error
 
     def _pin(self, arguments: Mapping[str, Any], topology: Topology) -> dict[str, Any]:
-        checksum_file = _cache.LockFile(arguments["lock_file"], _cache.Cache(arguments["cache"]))
+        checksum_file = _cache.ChecksumFile(arguments["lock_file"], _cache.ArtifactCache(arguments["cache"]))
         pins = _pins.Pins(
-            official=_sources.official_digests(arguments["digests"]),
+            official=_sources.read_official_digests(arguments["digests"]),
             lock=checksum_file.read(),
             lock_file=checksum_file.path,
             accepted=(),
         )
         releases = _select_releases(arguments, topology, pins)
-        tools = _signatures.installed_tools()
-        problems = list(_pin_plan.refusals(releases, policy=arguments["signatures"], tools=tools))
+        tools = _signatures.find_installed_tools()
+        problems = list(_pin_plan.find_problems(releases, policy=arguments["signatures"], tools=tools))
         if problems:
             raise ArtifactError("\n".join(problems))
 
         scratch = _run_folder.path("pin")
         scratch.mkdir(parents=True, exist_ok=True)
-        upstream = _upstream.Upstream(
+        upstream = _upstream.UpstreamClient(
             pins.official, keys=Path(arguments["keys"]), progress=self._display.display, scratch=scratch
         )
         new_digests: dict[str, str] = {}
@@ -87,7 +87,7 @@ class ActionModule(_base.LocalAction):
         warnings = []
         for release in releases:
             self._display.display(f"artifacts: examine {release}")
-            signature = release.signature(arguments["signatures"], tools)
+            signature = release.decide_signature(arguments["signatures"], tools)
             checksums = upstream.examine(release, verify=signature == _pin_plan.VERIFIED)
             new_digests.update(pins.select_new_digests(checksums.files, where="upstream"))
             report.append(
@@ -98,10 +98,12 @@ class ActionModule(_base.LocalAction):
                     "signature": signature,
                 }
             )
-            lines.append(f"{release}: {_pin_plan.CHECKSUMS[checksums.checksum]}; {release.about_signature(signature)}.")
+            lines.append(
+                f"{release}: {_pin_plan.CHECKSUM_SOURCES[checksums.checksum]}; {release.describe_signature(signature)}."
+            )
             if signature == _pin_plan.NO_TOOL:
                 warnings.append(
-                    f"{release}: {release.about_signature(signature)}. "
+                    f"{release}: {release.describe_signature(signature)}. "
                     f"Install it, and pin {release.package}={release.version} again."
                 )
         if not self._task.check_mode:
@@ -111,13 +113,15 @@ class ActionModule(_base.LocalAction):
         self._display.display(
             "\n".join([*lines, self._describe_outcome(releases, new_digests, path=checksum_file.path)])
         )
-        diff = _diff.of_plan(f"+ {line}" for line in _pins.lock_text(new_digests).splitlines())
+        diff = _diff.format_plan(f"+ {line}" for line in _pins.format_lock(new_digests).splitlines())
         result = {"changed": bool(new_digests), "diff": diff, "pinned": new_digests, "releases": report}
         if warnings:
             result["warnings"] = warnings
         return result
 
-    def _describe_outcome(self, releases: Sequence[Release], new_digests: Mapping[str, str], *, path: str) -> str:
+    def _describe_outcome(
+        self, releases: Sequence[PackageRelease], new_digests: Mapping[str, str], *, path: str
+    ) -> str:
         if not releases:
             return "All versions of the inventory have their checksums."
         if not new_digests:
@@ -128,19 +132,19 @@ class ActionModule(_base.LocalAction):
         return f"Added {count} to {path}. Commit this file."
 
 
-def _select_releases(arguments: Mapping[str, Any], topology: Topology, pins: _pins.Pins) -> list[Release]:
+def _select_releases(arguments: Mapping[str, Any], topology: Topology, pins: _pins.Pins) -> list[PackageRelease]:
     """Return the releases that the user has named, or else all that the inventory needs and has not pinned."""
     catalogue = arguments["packages"]
     architectures = arguments["architectures"] or ARCHITECTURES
     if arguments["versions"]:
-        return _pin_plan.named(
+        return _pin_plan.parse_releases(
             arguments["versions"], catalogue=catalogue, versions=topology["versions"], architectures=architectures
         )
 
     kinds = _collect_host_kinds(topology)
     releases = []
     for versions in (topology["versions"], topology["upgrade_versions"]):
-        releases += _pin_plan.missing(
+        releases += _pin_plan.find_unpinned_releases(
             pins,
             catalogue=catalogue,
             versions=versions,
@@ -158,7 +162,7 @@ def _collect_host_kinds(topology: Topology) -> set[str]:
         kinds.update(host["kinds"])
     # These include the packages that only a pool needs.
     for name in topology["packages"]:
-        package = _component_table.artifacts()[name]
+        package = _component_table.build_artifact_table()[name]
         for file in package["files"].values():
             kinds.update(file["kinds"])
     return kinds

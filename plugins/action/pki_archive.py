@@ -56,7 +56,7 @@ class ActionModule(_base.LocalAction):
         directory, name = os.path.split(os.path.abspath(arguments["path"]))
         # The archive stays beside the snapshot.
         sources = task_vars.get("ansible_inventory_sources") or []
-        path = os.path.join(_snapshot_files.safe_folder(directory, sources=sources), name)
+        path = os.path.join(_snapshot_files.choose_safe_directory(directory, sources=sources), name)
         if not arguments["passphrase"]:
             return {"changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
         try:
@@ -74,7 +74,7 @@ class ActionModule(_base.LocalAction):
                 "msg": f"Saving {arguments['pki_directory']} in {path} failed: {error} No archive was deleted.",
             }
         warnings = sharing_warnings + result.pop("warnings", [])
-        result.update(path=path, diff=_diff.of_plan(result["plan"]))
+        result.update(path=path, diff=_diff.format_plan(result["plan"]))
         if warnings:
             result["warnings"] = warnings
         return result
@@ -82,7 +82,7 @@ class ActionModule(_base.LocalAction):
     def _save(self, path: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
         if not _x509.HAS_LIBRARY:
             raise _archive.ArchiveError(_x509.MISSING_LIBRARY)
-        files = _archive.files_of(arguments["pki_directory"])
+        files = _archive.read_directory(arguments["pki_directory"])
         if not files:
             raise _archive.ArchiveError("The directory is empty. Run site first, or correct pki_directory.")
         if os.path.lexists(path):
@@ -92,13 +92,13 @@ class ActionModule(_base.LocalAction):
 
         directory, new_name = os.path.split(path)
         archives = _read_archives(directory, arguments["passphrase"])
-        missing = _generations.missing(files)
+        missing = _generations.find_missing_files(files)
         expired = []
         warnings = []
         if missing:
             warnings.append(INCOMPLETE.format(path=path, missing=", ".join(missing)))
         else:
-            expired = _archive.expired([*_list_names(directory), new_name], arguments["keep"], new=new_name)
+            expired = _archive.select_expired([*_list_names(directory), new_name], arguments["keep"], new=new_name)
             unreadable = [name for name in expired if name not in archives]
             if unreadable:
                 warnings.append(NOT_OPENED.format(folder=directory, names=", ".join(unreadable)))
@@ -109,7 +109,9 @@ class ActionModule(_base.LocalAction):
             newest = max(archives)
             _refuse_older(files, archives[newest], name=newest, pki_passphrase=pki_passphrase)
 
-        to_delete = _archive.replaceable({**archives, new_name: files}, among=expired, pki_passphrase=pki_passphrase)
+        to_delete = _archive.select_deletable(
+            {**archives, new_name: files}, among=expired, pki_passphrase=pki_passphrase
+        )
         if not self._task.check_mode:
             self._write(path, files, arguments["passphrase"])
             for name in to_delete:
@@ -120,7 +122,7 @@ class ActionModule(_base.LocalAction):
 
     def _write(self, path: str, files: dict[str, bytes], passphrase: str) -> None:
         _local.make_private_directory(os.path.dirname(path))
-        _local.write_private(path, _archive.encrypted(files, passphrase))
+        _local.write_private(path, _archive.create_archive(files, passphrase))
         if _read_archive(path, passphrase) != files:
             os.unlink(path)
             raise _archive.ArchiveError("The new archive was damaged, so it was deleted. Check the disk.")
@@ -131,13 +133,13 @@ def _is_confirmed(directory: str) -> bool:
 
     Masters do not have the keys of the CAs, so they cannot tell that one is missing.
     """
-    return _memory.read().checked and not _generations.missing(_archive.files_of(directory))
+    return _memory.read().checked and not _generations.find_missing_files(_archive.read_directory(directory))
 
 
 def _refuse_older(files: dict[str, bytes], newest: dict[str, bytes], *, name: str, pki_passphrase: str) -> None:
-    local = _generations.of(files, pki_passphrase)
-    archived = _generations.of(newest, pki_passphrase)
-    reasons = _generations.behind(local, archived)
+    local = _generations.read_generations(files, pki_passphrase)
+    archived = _generations.read_generations(newest, pki_passphrase)
+    reasons = _generations.find_outdated(local, archived)
     if reasons:
         raise _archive.ArchiveError(
             f"The directory is older than the archive {name}: {', '.join(reasons)}. "
@@ -149,7 +151,7 @@ def _read_archives(directory: str, passphrase: str) -> dict[str, dict[str, bytes
     """Return the files of each archive that can be opened."""
     archives = {}
     for name in _list_names(directory):
-        if _archive.NAME.fullmatch(name):
+        if _archive.NAME_PATTERN.fullmatch(name):
             with contextlib.suppress(_archive.ArchiveError, _local.LocalError):
                 archives[name] = _read_archive(os.path.join(directory, name), passphrase)
     return archives

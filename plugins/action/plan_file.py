@@ -37,7 +37,7 @@ class Pipeline:
         self._arguments = arguments
         self._task_vars = task_vars
         self._display = display
-        self._topology = _cluster_topology.of(task_vars)
+        self._topology = _cluster_topology.get_topology(task_vars)
         self._settings = self._topology["pipeline"]
 
     def begin(self) -> dict[str, Any]:
@@ -109,7 +109,7 @@ class Pipeline:
 
     def _derive_key(self) -> bytes:
         store = _authority.AuthorityStore(self._arguments["pki_directory"], self._arguments["pki_passphrase"])
-        return _plan_file.derive_key("" if self._topology["is_new"] else store.service_account_key())
+        return _plan_file.derive_key("" if self._topology["is_new"] else store.read_service_account_key())
 
     def _read_approved_plan(self) -> _plan_file.Document:
         path = self._resolve_paths(["approved"])["approved"]

@@ -31,5 +31,5 @@ class ActionModule(_base.LocalAction):
         return {
             "changed": True,
             "change": _plan_file.describe_change(change),
-            "diff": _diff.of_plan(arguments["details"]),
+            "diff": _diff.format_plan(arguments["details"]),
         }

@@ -55,7 +55,7 @@ class ActionModule(_base.Action):
         if arguments["former"]:
             objects = []
             for pool in arguments["former"]:
-                objects += _objects.of_pool(pool, token="", definition={}, agent=b"")
+                objects += _objects.build_pool_objects(pool, token="", definition={}, agent=b"")
             manifest_arguments.update(objects=objects, state="absent")
         else:
             try:
@@ -64,34 +64,34 @@ class ActionModule(_base.Action):
                 return {"failed": True, "msg": f"The pools were not changed: {error}"}
             manifest_arguments.update(objects=objects, record="pools")
         if not self._task.check_mode:
-            _record_tokens(_cluster_topology.of(task_vars), former=arguments["former"])
+            _record_tokens(_cluster_topology.get_topology(task_vars), former=arguments["former"])
         return {**self.perform_other(MANIFESTS, manifest_arguments, task_vars), "revisions": revisions}
 
     def _render_objects(
         self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]
     ) -> tuple[list[dict[str, Any]], dict[str, str]]:
         """Return the objects of the approver and of all pools, and the revision of each pool."""
-        topology = _cluster_topology.copy_of(task_vars)
+        topology = _cluster_topology.copy_topology(task_vars)
         agent = _program.load("agent")
         archive = agent.build_archive()
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
         if arguments["hosts_have_left"]:
             topology = {**topology, "leaving": {}}
         objects = [
-            _objects.of_approver(
+            _objects.build_approver_config(
                 topology, forget_after=arguments["forget_after"], flannel_prefix=arguments["flannel_prefix"]
             )
         ]
         revisions = {}
-        for pool, settings in _pool_settings.of_pools(self._templar, task_vars).items():
+        for pool, settings in _pool_settings.read_settings(self._templar, task_vars).items():
             renderer = _pool_definitions.PoolRenderer(self, task_vars, store=store, pool=pool)
             definition = renderer.render(settings, certificate_days=arguments["certificate_days"])
             # A preview has not made the key.
             is_new = self._task.check_mode and store.read(_authority.TOKEN_KEY) is None
-            token = "" if is_new else _pool_secrets.token(store, pool, topology["pools"][pool]["token_version"])
+            token = "" if is_new else _pool_secrets.derive_token(store, pool, topology["pools"][pool]["token_version"])
             revisions[pool] = _objects.compute_revision(definition, agent.digest)
             definition["revision"] = revisions[pool]
-            objects += _objects.of_pool(pool, token=token, definition=definition, agent=archive)
+            objects += _objects.build_pool_objects(pool, token=token, definition=definition, agent=archive)
         return objects, revisions
 
 
@@ -107,7 +107,7 @@ def _record_tokens(topology: Topology, *, former: Sequence[str]) -> None:
     # A read-only directory has to keep working. The masters still know the versions of their pools.
     with contextlib.suppress(_local.LocalError):
         old_text = _files.read(directory, _tokens.FILE)
-        new_text = _tokens.raised(old_text, versions)
+        new_text = _tokens.raise_versions(old_text, versions)
         if new_text != old_text:
             _files.write(directory, _tokens.FILE, new_text)
 

@@ -36,7 +36,7 @@ class ActionModule(_api.ApiAction):
         )
         if result.get("changed"):
             action = "reset" if arguments.get("state") == "absent" else "update"
-            serves = _implied_changes.find_served_by_pool_nodes(_cluster_topology.find(task_vars))
+            serves = _implied_changes.find_served_by_pool_nodes(_cluster_topology.find_topology(task_vars))
             self.notes.add(
                 kind="pools",
                 name="nodes",

@@ -34,14 +34,14 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         host = task_vars["inventory_hostname"]
-        state = _observation.current(task_vars).get("reboot")
+        state = _observation.get_current(task_vars).get("reboot")
         if not state:
             raise _base.Refused(
                 "It is unknown whether this host has to reboot, because it was not observed. "
                 "Run host_facts with reboot: true first."
             )
         reasons = _list_reasons(state, arguments, resumes=_resumes_interrupted_run(task_vars))
-        if reasons and state["boot"] == _processes.boot_id():
+        if reasons and state["boot"] == _processes.read_boot_id():
             raise _base.Refused(
                 f"{host} has to reboot, but this run works on {host} itself and would end with it. "
                 f"Nothing was rebooted. Leave the host out with --limit 'all:!{host}'. "
@@ -49,7 +49,7 @@ class ActionModule(_base.LocalAction):
             )
         groups = []
         if reasons:
-            kinds = _cluster_topology.of(task_vars)["hosts"][host]["kinds"]
+            kinds = _cluster_topology.get_topology(task_vars)["hosts"][host]["kinds"]
             groups = [RESTART_GROUPS.get(kind, "") for kind in kinds]
         elif state["rebooted"]:
             groups = [UNFINISHED_GROUP]
@@ -65,7 +65,7 @@ def _resumes_interrupted_run(task_vars: Mapping[str, Any]) -> bool:
 
 def _list_reasons(state: Reboot, arguments: Mapping[str, Any], *, resumes: bool) -> list[str]:
     # The run prints the reasons. A compromised host could add lines to the printed order.
-    reasons = [_problem.one_line(reason) for reason in state["reasons"]]
+    reasons = [_problem.to_one_line(reason) for reason in state["reasons"]]
     if arguments["upgrade"]:
         reasons.append("packages will be upgraded")
     if state["planned"]:

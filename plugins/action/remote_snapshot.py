@@ -36,17 +36,17 @@ class ActionModule(_base.LocalAction):
                 plan = self._send(storage, path, keep=arguments["keep"])
             else:
                 inventory_sources = task_vars.get("ansible_inventory_sources") or []
-                directory = _snapshot_files.safe_folder(str(path), sources=inventory_sources)
+                directory = _snapshot_files.choose_safe_directory(str(path), sources=inventory_sources)
                 path, is_new = _backups.fetch_latest(storage, directory, apply=not self._task.check_mode)
                 plan = [f"fetch {path.name} from {storage.path}"] if is_new else []
         except (_client.StorageError, _local.LocalError, OSError) as error:
             raise _base.Refused(str(error)) from error
-        return {"changed": bool(plan), "path": str(path), "plan": plan, "diff": _diff.of_plan(plan)}
+        return {"changed": bool(plan), "path": str(path), "plan": plan, "diff": _diff.format_plan(plan)}
 
     def _send(self, storage: _client.BackupStorage, path: Path, *, keep: int) -> list[str]:
         """Upload a snapshot unless the storage has it, and then delete the expired ones. Return the plan."""
         stored = _remote_state.select_snapshots(storage.list_files())
-        expired = _snapshot_plan.expired({*stored, path.name}, keep, new=path.name)
+        expired = _snapshot_plan.list_expired({*stored, path.name}, keep, new=path.name)
         plan = []
         if path.name not in stored:
             plan.append(f"send {path.name} to {storage.path}")

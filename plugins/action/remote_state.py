@@ -37,7 +37,7 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology = _cluster_topology.of(task_vars)
+        topology = _cluster_topology.get_topology(task_vars)
         if not arguments["passphrase"]:
             raise _base.Refused(_state.NO_PASSPHRASE)
         state = _remote_state.build_state(topology, arguments)
@@ -52,7 +52,7 @@ class ActionModule(_base.LocalAction):
         may_compare = self._task.check_mode or _lock_directory.get_current().read_claim()
         changes = state.list_changes() if may_compare else []
         if not changes:
-            return {"changed": False, "plan": [], "diff": _diff.of_plan([])}
+            return {"changed": False, "plan": [], "diff": _diff.format_plan([])}
         has_pki_changed = _state_plan.PKI in changes
         if has_pki_changed and not _memory.read().checked:
             return {"plan": [], "warnings": [UNCHECKED.format(pki=state.pki, remote=state.storage.path)]}
@@ -71,4 +71,4 @@ class ActionModule(_base.LocalAction):
                 raise _base.Refused(message) from error
             return {"plan": [], "warnings": [message]}
         plan = [f"send the CAs, keys and records to {state.storage.path}"]
-        return {"changed": True, "plan": plan, "diff": _diff.of_plan(plan)}
+        return {"changed": True, "plan": plan, "diff": _diff.format_plan(plan)}

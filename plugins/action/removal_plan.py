@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan
 
 
@@ -30,32 +30,32 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology = _cluster_topology.of(task_vars)
+        topology = _cluster_topology.get_topology(task_vars)
         hostvars = task_vars["hostvars"]
-        nodes_info = _observation.registered(hostvars, topology["hosts"], "remove_nodes", key="nodes")
+        nodes_info = _observation.find_registered(hostvars, topology["hosts"], "remove_nodes", key="nodes")
         state = _removal_plan.ClusterState(
             leaving={name: host["kinds"] for name, host in topology["leaving"].items()},
             inventory=list(hostvars),
             dead=arguments["dead"],
-            etcd=_observation.registered(hostvars, topology["hosts"], "remove_etcd", key="members")["members"],
+            etcd=_observation.find_registered(hostvars, topology["hosts"], "remove_etcd", key="members")["members"],
             nodes=nodes_info["nodes"],
-            volumes=plain(nodes_info.get("volumes", {})),
+            volumes=to_plain(nodes_info.get("volumes", {})),
             volumes_problem=nodes_info.get("problem", ""),
         )
-        request = _removal_plan.Request(
+        request = _removal_plan.RemovalRequest(
             tuple(arguments["hosts"]),
             tuple(arguments["members"]),
             compromised=arguments["compromised"],
             abandon_volumes=arguments["abandon_volumes"],
         )
-        plan = _removal_plan.plan(request, state, force=arguments["force"])
+        plan = _removal_plan.plan_removal(request, state, force=arguments["force"])
         if plan.problems:
             raise _base.Refused("\n".join(["Nothing was changed.", *plan.problems]))
         for line in plan.sentences:
             self._display.display(line)
         return {
             "members": list(plan.members),
-            "drained": [{"name": node_name(name)} for name in plan.drained],
-            "deleted": [{"name": node_name(name)} for name in plan.deleted],
+            "drained": [{"name": to_node_name(name)} for name in plan.drained],
+            "deleted": [{"name": to_node_name(name)} for name in plan.deleted],
             "plan": list(plan.sentences),
         }

@@ -52,10 +52,12 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        backups = _backups.Backups.from_task(arguments, task_vars)
+        backups = _backups.BackupLocations.from_task(arguments, task_vars)
         path, facts = _find_valid_snapshot(backups, arguments["snapshot"])
         try:
-            path_to_restore, notes = self._fit_snapshot(path, backups, arguments, _cluster_topology.of(task_vars))
+            path_to_restore, notes = self._fit_snapshot(
+                path, backups, arguments, _cluster_topology.get_topology(task_vars)
+            )
         except (_snapshot.SnapshotError, _authority.AuthorityError, _x509.X509Error) as error:
             verb = "changed" if arguments["state"] == "checked" else "stopped"
             raise _base.Refused(f"Nothing was {verb}. {error}") from None
@@ -71,18 +73,18 @@ class ActionModule(_base.LocalAction):
             "path": str(path_to_restore),
             "notes": notes,
             "snapshot": str(path),
-            "minimum_revision": _snapshot_plan.revision_at(time.time()),
+            "minimum_revision": _snapshot_plan.compute_minimum_revision(time.time()),
         }
 
     def _fit_snapshot(
-        self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], topology: Topology
+        self, path: Path, backups: _backups.BackupLocations, arguments: Mapping[str, Any], topology: Topology
     ) -> tuple[Path, list[str]]:
         """Fit the snapshot to the current keys. Return the file to restore, and the notes for the user."""
         store = _authority.AuthorityStore(backups.pki_directory, backups.pki_passphrase)
         has_own_encryption = _value_checks.ENCRYPTION_FLAG in _go_flags.normalize(arguments["api_server_flags"])
-        required_keys = _snapshot.needs(_snapshot.values(path))
+        required_keys = _snapshot.list_required_keys(_snapshot.read_values(path))
         if has_own_encryption:
-            search = _keys.Search()
+            search = _keys.KeySearch()
             pki_keys = []
             decryption_keys = None
         else:
@@ -94,8 +96,8 @@ class ActionModule(_base.LocalAction):
         current = _read_credentials(store, arguments, pki_keys=pki_keys, pools=topology["pools"])
 
         # The first pass writes nothing. It only collects what the copy would change.
-        plan = _restore_plan.Plan(current, decryption_keys)
-        for value in _snapshot.values(path):
+        plan = _restore_plan.RestorePlan(current, decryption_keys)
+        for value in _snapshot.read_values(path):
             plan.transform(value)
         _check_restorable(plan, search, arguments, topology)
 
@@ -105,7 +107,7 @@ class ActionModule(_base.LocalAction):
             *_find_newer_tokens(topology["pools"], plan),
         ]
         notes = _check_checkout_age(newer_in_snapshot, allow_older=arguments["older_keys"])
-        notes.extend(_restore_report.steps(plan, search))
+        notes.extend(_restore_report.describe_changes(plan, search))
         if has_own_encryption and required_keys:
             names = ", ".join(f"{key.name} ({key.provider})" for key in required_keys)
             notes.append(OWN_ENCRYPTION.format(names=names))
@@ -114,15 +116,15 @@ class ActionModule(_base.LocalAction):
 
         # Ansible deletes this directory at the end of the run.
         copy = _run_folder.path("restore.db")
-        second_pass = _restore_plan.Plan(current, decryption_keys)
+        second_pass = _restore_plan.RestorePlan(current, decryption_keys)
         _snapshot.copy(path, copy, change=second_pass.transform)
         return copy, notes
 
 
-def _find_valid_snapshot(backups: _backups.Backups, name: str) -> tuple[Path, _snapshot_files.SnapshotFacts]:
+def _find_valid_snapshot(backups: _backups.BackupLocations, name: str) -> tuple[Path, _snapshot_files.SnapshotFacts]:
     try:
         path = backups.find_snapshot(name)
-        facts = _snapshot_files.facts(path)
+        facts = _snapshot_files.read_facts(path)
         if facts["problem"]:
             raise _snapshot.SnapshotError(facts["problem"])
     except _snapshot.SnapshotError as error:
@@ -133,20 +135,20 @@ def _find_valid_snapshot(backups: _backups.Backups, name: str) -> tuple[Path, _s
     return path, facts
 
 
-def _read_encryption_keys(store: _authority.AuthorityStore) -> list[_encryption.Key]:
+def _read_encryption_keys(store: _authority.AuthorityStore) -> list[_encryption.EncryptionKey]:
     """Read the keys that the masters get. The first one encrypts."""
     if not store.read(_authority.ENCRYPTION_KEYS):
         return []
-    return [_encryption.Key.of(entry) for entry in store.encryption_entries()]
+    return [_encryption.EncryptionKey.from_entry(entry) for entry in store.read_encryption_entries()]
 
 
 def _read_credentials(
     store: _authority.AuthorityStore,
     arguments: Mapping[str, Any],
     *,
-    pki_keys: list[_encryption.Key],
+    pki_keys: list[_encryption.EncryptionKey],
     pools: Mapping[str, Pool],
-) -> _restore_plan.Current:
+) -> _restore_plan.CurrentCredentials:
     """Read from pki which CAs, keys and tokens the cluster has after the restore."""
     has_token_key = store.read(_authority.TOKEN_KEY) is not None
     ca_bundle = "".join(store.chain(name) for name in _model.ALL_AUTHORITIES)
@@ -154,25 +156,27 @@ def _read_credentials(
     api_flags = _go_flags.normalize(arguments["api_server_flags"])
     signing_keys = None
     if not any(flag in api_flags for flag in SIGNING_KEY_FLAGS):
-        signing_keys = _tokens.key_ids(store.service_account_trusted())
+        signing_keys = _tokens.compute_key_ids(store.read_service_account_public_keys())
 
     pool_tokens = {}
     if has_token_key:
-        pool_tokens = {name: _pool_secrets.token(store, name, pool["token_version"]) for name, pool in pools.items()}
-    return _restore_plan.Current(
+        pool_tokens = {
+            name: _pool_secrets.derive_token(store, name, pool["token_version"]) for name, pool in pools.items()
+        }
+    return _restore_plan.CurrentCredentials(
         key=pki_keys[0] if pki_keys else None,
         resources=arguments["encrypted_resources"],
-        certificates=frozenset(_objects.certificates(ca_bundle.encode())),
+        certificates=frozenset(_objects.find_certificates(ca_bundle.encode())),
         signing_keys=signing_keys,
         pool_tokens=pool_tokens,
     )
 
 
 def _check_restorable(
-    plan: _restore_plan.Plan, search: _keys.Search, arguments: Mapping[str, Any], topology: Topology
+    plan: _restore_plan.RestorePlan, search: _keys.KeySearch, arguments: Mapping[str, Any], topology: Topology
 ) -> None:
     """Raise an error if the snapshot has other networks than the inventory, or values that no key decrypts."""
-    network_problem = _restore_report.other_networks(
+    network_problem = _restore_report.explain_network_mismatch(
         plan,
         pods=topology["network"]["pods"],
         services=topology["network"]["services"],
@@ -181,7 +185,7 @@ def _check_restorable(
     )
     if network_problem:
         raise _snapshot.SnapshotError(network_problem)
-    key_problem = _restore_report.missing_keys(plan.unreadable, search, lost=arguments["lost_keys"])
+    key_problem = _restore_report.explain_missing_keys(plan.unreadable, search, lost=arguments["lost_keys"])
     if key_problem:
         raise _snapshot.SnapshotError(key_problem)
 
@@ -197,7 +201,9 @@ def _check_checkout_age(reasons: list[str], *, allow_older: bool) -> list[str]:
     return [f"This checkout is older than the snapshot. {reason}" for reason in reasons]
 
 
-def _find_newer_keys(directory: str, search: _keys.Search, pki_keys: list[_encryption.Key]) -> Iterator[str]:
+def _find_newer_keys(
+    directory: str, search: _keys.KeySearch, pki_keys: list[_encryption.EncryptionKey]
+) -> Iterator[str]:
     """Yield a sentence for each encryption key of the snapshot that is newer than all in pki."""
     newest_in_pki = max((key.created for key in pki_keys), default=-1.0)
     for name, key in search.keys.items():
@@ -206,10 +212,10 @@ def _find_newer_keys(directory: str, search: _keys.Search, pki_keys: list[_encry
             yield f"{directory} lacks the newer key {name}, which is in {source}."
 
 
-def _find_newer_cas(store: _authority.AuthorityStore, plan: _restore_plan.Plan) -> Iterator[str]:
+def _find_newer_cas(store: _authority.AuthorityStore, plan: _restore_plan.RestorePlan) -> Iterator[str]:
     """Yield a sentence for each CA of the snapshot that is newer than all in pki."""
     pki_cas = store.known("kubernetes")
-    if not pki_cas or not _objects.certificates(plan.root_bundle):
+    if not pki_cas or not _objects.find_certificates(plan.root_bundle):
         return
     snapshot_cas = _x509.read_bundle(plan.root_bundle)
     # A snapshot from the middle of a rotation has a CA of pki too.
@@ -218,10 +224,10 @@ def _find_newer_cas(store: _authority.AuthorityStore, plan: _restore_plan.Plan) 
     newest_in_pki = max(certificate.not_valid_before_utc for certificate in pki_cas)
     for certificate in snapshot_cas:
         if certificate.not_valid_before_utc > newest_in_pki:
-            yield f"{store.directory} lacks the newer CA {_x509.subject_name(certificate)}."
+            yield f"{store.directory} lacks the newer CA {_x509.describe_subject(certificate)}."
 
 
-def _find_newer_tokens(pools: Mapping[str, Pool], plan: _restore_plan.Plan) -> Iterator[str]:
+def _find_newer_tokens(pools: Mapping[str, Pool], plan: _restore_plan.RestorePlan) -> Iterator[str]:
     """Yield a sentence for each pool that has a newer token in the snapshot than in the inventory."""
     for name, version in plan.token_versions.items():
         if name in pools and pools[name]["token_version"] < version:

@@ -26,7 +26,7 @@ def plan_steps(
 ) -> list[_rollout_plan.RolloutStep]:
     """Order the changes that earlier tasks have registered. C(drain) says whether the playbook drains nodes."""
     plans = {}
-    for name, observation in _observation.of_cluster(topology, hostvars).items():
+    for name, observation in _observation.get_for_cluster(topology, hostvars).items():
         results = {variable: hostvars[name].get(variable) or {} for variable in REGISTERED_RESULTS}
         plans[name] = _host_plans.build_plan(results, observation, kinds=topology["hosts"][name]["kinds"])
     plans_with_drains = _host_plans.with_drains(topology, hostvars, plans, drain=drain)
@@ -42,7 +42,10 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         returning = task_vars["groups"].get(RETURNING_GROUP, ())
         steps = plan_steps(
-            _cluster_topology.of(task_vars), task_vars["hostvars"], returning=returning, drain=arguments["drain"]
+            _cluster_topology.get_topology(task_vars),
+            task_vars["hostvars"],
+            returning=returning,
+            drain=arguments["drain"],
         )
         order = _decide.plan_order(steps, nodes=(), starts_masters=False)
         for step in order.steps:

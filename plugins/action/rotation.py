@@ -44,7 +44,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "token_seconds": {"type": "float", "default": 3700, "no_log": False},
 }
 
-UNLINKED = (
+NOT_CROSS_SIGNED = (
     "The new CA is not used yet, because the old Kubernetes CA has not signed it: it is not allowed to sign CAs, "
     "or its key is not here. Clients that trust only the old CA would reject the API servers. Restart all "
     "workloads that use the API, write new kubeconfigs for all users, and run this playbook again with -e "
@@ -65,11 +65,11 @@ class ActionModule(_base.LocalAction):
     ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology = _cluster_topology.of(task_vars)
+        topology = _cluster_topology.get_topology(task_vars)
         observed = _get_all_observations(topology, task_vars)
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         _check_directory(store, observed, task_vars, allow_workspace=arguments["allow_workspace"])
-        settings = _authority_apply.Settings(
+        settings = _authority_apply.AuthoritySettings(
             passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"]
         )
         rotation = _rotation.Rotation(store, settings, expired=_find_unrenewable_cas(store, observed.values()))
@@ -78,7 +78,7 @@ class ActionModule(_base.LocalAction):
         # New pools get their CA later in this run.
         has_pools = bool(topology.get("pools")) and store.exists(_model.POOLS)
         names = [name for name in arguments["names"] if name != _model.POOLS or has_pools]
-        cut_off = _rotation_repair.find(store, topology, observed) if stage == _rotation.ADD else []
+        cut_off = _rotation_repair.find_cut_off_processes(store, topology, observed) if stage == _rotation.ADD else []
         repair = _rotation_repair.plan(rotation, cut_off)
         self._apply_repair(repair, accept_downtime=arguments["accept_downtime"])
         if stage == END:
@@ -89,7 +89,7 @@ class ActionModule(_base.LocalAction):
 
         # The stage add takes nothing away from a host.
         names_to_check = [] if stage == _rotation.ADD else due
-        behind = _rotation_progress.behind(
+        behind = _rotation_progress.find_outdated_hosts(
             store, topology, observed, names=names_to_check, certificates=stage != _rotation.USE
         )
         warnings = []
@@ -107,10 +107,14 @@ class ActionModule(_base.LocalAction):
         if stage == _rotation.USE and "kubernetes" in due:
             _require_cross_signing(rotation, ignore_outdated_clients=arguments["ignore_outdated_clients"])
         if stage == _rotation.DROP and _rotation.ENCRYPTION in due:
-            usage = _observation.registered(task_vars["hostvars"], topology["hosts"], "rotate_encryption", key="keys")
+            usage = _observation.find_registered(
+                task_vars["hostvars"], topology["hosts"], "rotate_encryption", key="keys"
+            )
             _refuse_keys_in_use(rotation, usage)
         if stage == _rotation.DROP and _rotation.SERVICE_ACCOUNT in due:
-            tokens = _observation.registered(task_vars["hostvars"], topology["hosts"], "rotate_tokens", key="secrets")
+            tokens = _observation.find_registered(
+                task_vars["hostvars"], topology["hosts"], "rotate_tokens", key="secrets"
+            )
             key_age = _compute_signing_key_age(observed.values())
             postponed, token_warnings = _check_old_tokens(tokens, seconds=arguments["token_seconds"], age=key_age)
             warnings += token_warnings
@@ -130,11 +134,11 @@ class ActionModule(_base.LocalAction):
             "postponed": postponed,
             "next": {name: rotation.find_next_stage(name) for name in names},
             "plan": plan,
-            "diff": _diff.of_plan(plan),
+            "diff": _diff.format_plan(plan),
         }
         return _complete_result(result, behind, repair.warnings + warnings)
 
-    def _apply_repair(self, repair: _rotation_repair.Repair, *, accept_downtime: bool) -> None:
+    def _apply_repair(self, repair: _rotation_repair.RepairPlan, *, accept_downtime: bool) -> None:
         """Carry out the repair of an earlier rotation."""
         if repair.downtime and not accept_downtime:
             raise _authority.AuthorityError(f"Nothing was changed. {repair.downtime}")
@@ -155,7 +159,7 @@ class ActionModule(_base.LocalAction):
 
 def _get_all_observations(topology: _cluster_topology.Topology, task_vars: dict[str, Any]) -> Mapping[str, Observation]:
     """Return the observation of every host, or fail if one is missing."""
-    observed = _observation.of_hosts(topology["in_use"], task_vars["hostvars"], run=topology["run"])
+    observed = _observation.get_for_hosts(topology["in_use"], task_vars["hostvars"], run=topology["run"])
     # A host that was lost later still has the observation of an earlier stage.
     missing = [host for host in observed if not observed[host] or host not in task_vars["ansible_play_hosts"]]
     if missing:
@@ -187,7 +191,7 @@ def _check_directory(
 
 def _require_cross_signing(rotation: _rotation.Rotation, *, ignore_outdated_clients: bool) -> None:
     if not rotation.can_cross_sign("kubernetes") and not ignore_outdated_clients:
-        raise _authority.AuthorityError(UNLINKED)
+        raise _authority.AuthorityError(NOT_CROSS_SIGNED)
 
 
 def _complete_result(result: dict[str, Any], behind: Mapping[str, list[str]], warnings: list[str]) -> dict[str, Any]:

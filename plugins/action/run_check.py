@@ -51,7 +51,7 @@ def find_missing_steps(plan: _model.Plan, topology: Topology, hostvars: Mapping[
     """Return the planned steps that the run has not done, by host."""
     steps_by_host = {}
     for name in plan.changes.verify:
-        variables = _ansible.raw_variables(hostvars, name)
+        variables = _ansible.get_raw_variables(hostvars, name)
         planned = plan.changes.hosts[name]
         matches = _host_plans.is_unchanged(variables, survey=plan.survey.number, phase=_journal.VERIFY)
         kinds = topology["hosts"][name]["kinds"]
@@ -70,7 +70,7 @@ def _plan_remaining(
     If the host was not observed and compared again, its results are those that the plan was made from. If a comparison
     has failed, its steps are still to do.
     """
-    observation = _observation.of_host(variables, run=run)
+    observation = _observation.get_for_host(variables, run=run)
     steps = [] if matches else _steps.list_planning_steps()
     results = {}
     unverified_fields = {}
@@ -84,14 +84,14 @@ def _plan_remaining(
     return dataclasses.replace(
         remaining,
         boot=_host_plans.get_boot_id(observation),
-        outdated_pods=list(_outdated_pods.of(observation)),
+        outdated_pods=list(_outdated_pods.read_reasons(observation)),
         **unverified_fields,
     )
 
 
 def _check_limit(needs: str, plan: _model.Plan, task_vars: Mapping[str, Any]) -> None:
     """Refuse a limit that has none of the hosts on which the playbook works."""
-    control_node = _ansible.raw_variables(task_vars["hostvars"], "localhost")["inventory_hostname"]
+    control_node = _ansible.get_raw_variables(task_vars["hostvars"], "localhost")["inventory_hostname"]
     needed = [control_node] if needs == "localhost" else getattr(plan.cluster, needs)
     if not set(needed) & set(task_vars["ansible_play_hosts_all"]):
         raise _base.Refused(
@@ -122,7 +122,7 @@ class ActionModule(_base.LocalAction):
         hosts = _run_plan.without_left_out(plan.changes.verify, task_vars)
         changes = dataclasses.replace(plan.changes, verify=hosts)
         plan = dataclasses.replace(plan, changes=changes)
-        missing_steps = find_missing_steps(plan, _cluster_topology.of(task_vars), task_vars["hostvars"])
+        missing_steps = find_missing_steps(plan, _cluster_topology.get_topology(task_vars), task_vars["hostvars"])
         if missing_steps:
             raise _base.Refused(_verify.format_report(missing_steps))
         self._warn_about_repeated_changes()

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan, _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
@@ -47,7 +47,7 @@ class Planner:
         self._arguments = arguments
         self._task_vars = task_vars
         self._check_mode = action._task.check_mode
-        self._topology = _cluster_topology.of(task_vars)
+        self._topology = _cluster_topology.get_topology(task_vars)
         self._hostvars = task_vars["hostvars"]
 
     def cluster(self, _former: _model.Plan) -> _model.Plan:
@@ -112,10 +112,10 @@ class Planner:
 
         Raises L(Refused) if one is not clear, or if a machine is another host of the inventory.
         """
-        identities = {name: _identity.of(observation) for name, observation in observations.items()}
+        identities = {name: _identity.read_identity(observation) for name, observation in observations.items()}
         known_hosts = {**self._topology["leaving"], **self._topology["hosts"]}
-        confusions = list(_identity.confusions(known_hosts, identities))
-        found = _addresses.find(self._topology, observations)
+        confusions = list(_identity.find_swapped_hosts(known_hosts, identities))
+        found = _addresses.detect(self._topology, observations)
         if problems := confusions or found.problems:
             raise _base.Refused("\n".join(["Nothing was changed.", *problems]))
         return found.addresses
@@ -132,7 +132,7 @@ class Planner:
         """Spare the hosts in which the module compare_host has found no difference further comparisons."""
         unchanged = set()
         for name in plan.survey.maybe_unchanged:
-            variables = _ansible.raw_variables(self._hostvars, name)
+            variables = _ansible.get_raw_variables(self._hostvars, name)
             if _host_plans.is_unchanged(variables, survey=plan.survey.number, phase=_journal.APPLY):
                 unchanged.add(name)
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
@@ -152,17 +152,17 @@ class Planner:
         store_network = []
         renewing = set(plan.survey.renew_pods)
         for name in _run_plan.without_left_out(plan.survey.to_compare, self._task_vars):
-            variables = _ansible.raw_variables(self._hostvars, name)
+            variables = _ansible.get_raw_variables(self._hostvars, name)
             results = {key: variables[key] for key in earlier if _host_plans.has_succeeded(variables.get(key))}
             for key, hosts in needed.items():
                 if name in hosts:
-                    results[key] = plain(_host_plans.require_result(name, variables, key))
-            observation = _observation.of_host(variables, run=self._topology["run"])
+                    results[key] = to_plain(_host_plans.require_result(name, variables, key))
+            observation = _observation.get_for_host(variables, run=self._topology["run"])
             plans[name] = _host_plans.build_plan(results, observation, kinds=self._topology["hosts"][name]["kinds"])
             if name in renewing:
                 plans[name] = _host_plans.with_new_pods(plans[name], observation)
             if name in plan.survey.rebuild_runtime:
-                plans[name] = _runtime_rebuild.add_to(plans[name])
+                plans[name] = _runtime_rebuild.add_to_plan(plans[name])
             if _host_plans.ETCD in results and results[_host_plans.ETCD]["also"]["store_network"]:
                 store_network.append(name)
         drain = self._arguments["drain"] or plan.cluster.playbook.drains
@@ -250,7 +250,7 @@ class Planner:
         dead = []
         reset = []
         for name in plan.cluster.leaving:
-            answer = _ansible.raw_variables(self._hostvars, name)["remove_answer"]
+            answer = _ansible.get_raw_variables(self._hostvars, name)["remove_answer"]
             # The ping of a compromised host is skipped.
             if answer.get("skipped") or answer.get("unreachable"):
                 dead.append(name)
@@ -265,7 +265,7 @@ class Planner:
         return _host_plans.collect_observations(hosts, self._hostvars, run=self._topology["run"])
 
     def _require_result(self, host: str, name: str) -> Mapping[str, Any]:
-        return _host_plans.require_result(host, _ansible.raw_variables(self._hostvars, host), name)
+        return _host_plans.require_result(host, _ansible.get_raw_variables(self._hostvars, host), name)
 
     def _with_changes(self, plan: _model.Plan, changes: _model.Changes) -> _model.Plan:
         changes = dataclasses.replace(changes, verify=[] if self._check_mode else list(changes.hosts))

@@ -20,5 +20,5 @@ class ActionModule(_api.InfoAction):
     def arguments(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         arguments = dict(super().arguments(task_vars))
         if not arguments.get("key_id"):
-            arguments["key_id"] = self.store(task_vars).service_account_key_id()
+            arguments["key_id"] = self.store(task_vars).read_service_account_key_id()
         return arguments

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _smoke_report
 
 
-def cluster_arguments(topology: Topology, *, master: str, hosts: list[str]) -> dict[str, Any]:
+def build_cluster_arguments(topology: Topology, *, master: str, hosts: list[str]) -> dict[str, Any]:
     """Return the options of the module that follow from the topology and the hosts of the play.
 
     They have the names of nodes, not of hosts.
@@ -44,7 +44,7 @@ class ActionModule(_api.ApiAction):
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error)}
         verdict = _smoke_report.format_verdict(
-            outcomes, cluster=_cluster_topology.of(task_vars)["name"], preview=self._task.check_mode
+            outcomes, cluster=_cluster_topology.get_topology(task_vars)["name"], preview=self._task.check_mode
         )
         self._display.display("\n".join(["", *_smoke_report.format_report(outcomes), "", verdict]))
         return {
@@ -54,20 +54,20 @@ class ActionModule(_api.ApiAction):
             "checks": [_serialize_outcome(check, outcome) for check, outcome in outcomes.items()],
         }
 
-    def _run_checks(self, task_vars: dict[str, Any]) -> dict[str, _model.Outcome]:
+    def _run_checks(self, task_vars: dict[str, Any]) -> dict[str, _model.CheckOutcome]:
         master = str(self._task.delegate_to or task_vars["inventory_hostname"])
-        topology = _cluster_topology.of(task_vars)
+        topology = _cluster_topology.get_topology(task_vars)
         arguments = {
             **self.public_arguments(),
             "identity": self.identity(task_vars),
-            **cluster_arguments(topology, master=master, hosts=task_vars["ansible_play_hosts_all"]),
+            **build_cluster_arguments(topology, master=master, hosts=task_vars["ansible_play_hosts_all"]),
         }
-        outcomes: dict[str, _model.Outcome] = {}
-        checks = _model.checks(topology["hosts"][master]["kinds"])
+        outcomes: dict[str, _model.CheckOutcome] = {}
+        checks = _model.select_checks(topology["hosts"][master]["kinds"])
         for number, (check, title) in enumerate(checks.items(), 1):
             reason = self._find_reason_to_skip(check, outcomes, nodes=arguments["nodes"])
             if reason:
-                outcomes[check] = _model.Outcome(arguments["nodes"], reason, skipped=True)
+                outcomes[check] = _model.CheckOutcome(arguments["nodes"], reason, skipped=True)
                 continue
             self._display.display(f"Check {number} of {len(checks)}: {title}")
             result = self._execute_module(
@@ -80,7 +80,7 @@ class ActionModule(_api.ApiAction):
             arguments |= {"nodes": list(outcomes[check].nodes), "identity": self.identity(task_vars)}
         return outcomes
 
-    def _find_reason_to_skip(self, check: str, outcomes: Mapping[str, _model.Outcome], *, nodes: list[str]) -> str:
+    def _find_reason_to_skip(self, check: str, outcomes: Mapping[str, _model.CheckOutcome], *, nodes: list[str]) -> str:
         if check == "nodes":
             return ""
         if self._task.check_mode:
@@ -92,6 +92,6 @@ class ActionModule(_api.ApiAction):
         return "" if nodes else "an earlier check has left no node to test"
 
 
-def _serialize_outcome(check: str, outcome: _model.Outcome) -> dict[str, Any]:
+def _serialize_outcome(check: str, outcome: _model.CheckOutcome) -> dict[str, Any]:
     findings = [{**dataclasses.asdict(finding), "nodes": list(finding.nodes)} for finding in outcome.findings]
     return {"name": check, "state": outcome.state, "summary": outcome.summary, "findings": findings}

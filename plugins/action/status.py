@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import get_field
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
@@ -53,9 +53,9 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 COLOURS = {
-    BROKEN: _ansible.setting("COLOR_ERROR"),
-    WARNING: _ansible.setting("COLOR_WARN"),
-    HEALTHY: _ansible.setting("COLOR_OK"),
+    BROKEN: _ansible.get_setting("COLOR_ERROR"),
+    WARNING: _ansible.get_setting("COLOR_WARN"),
+    HEALTHY: _ansible.get_setting("COLOR_OK"),
 }
 
 WAITING_GROUP = "status_waiting"
@@ -111,7 +111,7 @@ def collect_facts(
     arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, templar: Any, now: float
 ) -> _status_model.ClusterFacts:
     """Combine the results that the tasks of the role status have registered with what the control node knows."""
-    topology = _cluster_topology.copy_of(task_vars)
+    topology = _cluster_topology.copy_topology(task_vars)
     names = [name for name in task_vars["ansible_play_hosts_all"] if name in topology["hosts"]]
     variables = {name: _read_variables(task_vars["hostvars"], name) for name in names}
     observations = {name: _parse.get_observation(variables[name].get("status_host")) for name in names}
@@ -126,11 +126,11 @@ def collect_facts(
         now=now,
         topology=topology,
         hosts={name: _parse_host(topology, name, variables[name]) for name in names},
-        api=_parse.parse_api(cluster_result, hosts=by_node_name(topology["hosts"])),
+        api=_parse.parse_api(cluster_result, hosts=index_by_node_name(topology["hosts"])),
         etcd=_parse.parse_etcd(etcd_result),
         authorities={name: issuer.not_after for name, issuer in issuers.items() if issuer},
-        rotations=tuple(_rotation.unfinished(store)),
-        cut_off=tuple(_rotation_repair.find(store, topology, observations)),
+        rotations=tuple(_rotation.read_unfinished(store)),
+        cut_off=tuple(_rotation_repair.find_cut_off_processes(store, topology, observations)),
         snapshot=_find_local_snapshot_time(arguments["backup_directory"]),
         backup=memory.document.backup["time"],
         backup_has_keys=memory.document.backup["keys"],
@@ -156,17 +156,17 @@ def _find_local_snapshot_time(backup_directory: str | None) -> float:
     if not backup_directory:
         return 0.0
     file_names = []
-    for directory in (backup_directory, _snapshot_files.hidden(backup_directory)):
+    for directory in (backup_directory, _snapshot_files.make_hidden_path(backup_directory)):
         if os.path.isdir(directory):
             file_names.extend(os.listdir(directory))
-    return _status_model.newest_snapshot(file_names)
+    return _status_model.find_newest_snapshot_time(file_names)
 
 
 def _build_settings(
     arguments: Mapping[str, Any], task_vars: Mapping[str, Any], topology: Topology
 ) -> _status_model.StatusSettings:
-    renewal_seconds = _pki_plan.renewal_window(arguments["certificate_days"], arguments["renew_before_days"])
-    master_variables = _ansible.raw_variables(task_vars["hostvars"], topology["masters"][0])
+    renewal_seconds = _pki_plan.compute_renewal_window(arguments["certificate_days"], arguments["renew_before_days"])
+    master_variables = _ansible.get_raw_variables(task_vars["hostvars"], topology["masters"][0])
     return _status_model.StatusSettings(
         inventory=_failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or []),
         coredns=arguments["coredns"],
@@ -187,24 +187,24 @@ class _MachineSettingsReader:
         self._cache: dict[str, Any] = {}
 
     def read(self, variables: Mapping[str, Mapping[str, Any]]) -> dict[str, _status_model.MachineSettings]:
-        topology = _cluster_topology.of(self._task_vars)
+        topology = _cluster_topology.get_topology(self._task_vars)
         hostvars = self._task_vars["hostvars"]
         machines = {}
         for name, host_variables in variables.items():
             context = host_variables
             if not _expressions.is_plain([host_variables[key] for key in NOTED_VARIABLES]):
-                context = {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars}
+                context = {**_ansible.get_raw_variables(hostvars, name), "hostvars": hostvars}
             machines[name] = self._evaluate(context, kinds=topology["hosts"][name]["kinds"])
         if not topology["pools"]:
             return machines
-        for name, settings in _pool_settings.of_pools(self._templar, self._task_vars).items():
+        for name, settings in _pool_settings.read_settings(self._templar, self._task_vars).items():
             pool_variables = {
                 **settings,
                 "inventory_dir": topology["inventory_directory"],
                 "inventory_hostname": name,
                 _cluster_topology.FACT: topology,
             }
-            context = _pool_settings.evaluator(self._templar, self._task_vars, pool_variables).given()
+            context = _pool_settings.make_evaluator(self._templar, self._task_vars, pool_variables).given()
             machines[f"pool {name}"] = self._evaluate(context, kinds=["node"])
         return machines
 
@@ -219,7 +219,7 @@ class _MachineSettingsReader:
             cache_key = repr((name, raw))
             try:
                 if cache_key not in self._cache or not _expressions.is_plain(raw):
-                    self._cache[cache_key] = evaluator.for_roles(name)
+                    self._cache[cache_key] = evaluator.evaluate_for_roles(name)
                 values[name] = self._cache[cache_key]
             except _expressions.ExpressionError:
                 # An expression may need the observation of a host that is unreachable.
@@ -258,7 +258,7 @@ def find_disabled_elections(variables: Mapping[str, Any]) -> tuple[str, ...]:
 
 def _read_variables(hostvars: Mapping[str, Any], name: str) -> dict[str, Any]:
     """Return only the variables that the report needs, because the whole set has a copy of the host's facts."""
-    variables = _ansible.raw_variables(hostvars, name)
+    variables = _ansible.get_raw_variables(hostvars, name)
     keys = ("status_host", "status_cluster", "status_etcd", "ansible_host", "ansible_user", *NOTED_VARIABLES)
     return {key: variables.get(key) for key in keys}
 
@@ -286,7 +286,7 @@ def _write_files(report: StatusReport, directory: str, *, sources: Sequence[str]
     """Write status.json and status.html. Return why they were not written, or an empty string."""
     if not directory:
         return ""
-    directory = _snapshot_files.safe_folder(directory, sources=sources)
+    directory = _snapshot_files.choose_safe_directory(directory, sources=sources)
     if _snapshot_files.is_read_as_inventory(directory, sources=sources):
         return (
             f"status.json and status.html were not written, because Ansible reads the files in {directory} as inventory. Add '^{os.path.basename(directory)}$' "

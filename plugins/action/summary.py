@@ -65,14 +65,14 @@ def _describe_outdated_pods(topology: _cluster_topology.Topology | None, task_va
         # Their observations still show the pods that a real run would replace.
         renewed = {name for name, host_plan in plan.changes.hosts.items() if host_plan.ends_pods}
         nodes = [name for name in nodes if name not in renewed]
-    observations = _observation.of_hosts(nodes, task_vars["hostvars"], run=topology["run"])
-    outdated = {name: _outdated_pods.of(observation) for name, observation in observations.items()}
-    return [sentence for sentence, _hosts in _outdated_pods.sentences(outdated)]
+    observations = _observation.get_for_hosts(nodes, task_vars["hostvars"], run=topology["run"])
+    outdated = {name: _outdated_pods.read_reasons(observation) for name, observation in observations.items()}
+    return [sentence for sentence, _hosts in _outdated_pods.describe(outdated)]
 
 
 def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> _summary.Run:
     """Collect what the summary says from the journal, the plan and the arguments of the task."""
-    topology = _cluster_topology.find(task_vars)
+    topology = _cluster_topology.find_topology(task_vars)
     is_check = bool(task_vars["ansible_check_mode"])
     changes = _journal.read_changes(phase=_journal.APPLY)
     changed_hosts = {change.host for change in changes}
@@ -95,7 +95,7 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
     next_steps.extend(dict.fromkeys(_run_folder.read_entries(NOTED)))
     if outdated:
         command = _format_command("quorate.kubernetes.site", task_vars)
-        next_steps.append(f"drain these nodes and replace their pods: {command} {_outdated_pods.RENEWS}")
+        next_steps.append(f"drain these nodes and replace their pods: {command} {_outdated_pods.DRAIN_OPTION}")
 
     return _summary.Run(
         changes=changes,

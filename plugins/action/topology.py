@@ -16,8 +16,8 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
+    MAX_SHOWN_PROBLEMS,
     NOT_CONTACTED,
-    SHOWN_PROBLEMS,
     Problem,
     merge,
     render,
@@ -57,12 +57,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
-    _authority_check,
+    _ca_check,
     _expressions,
     _pool_settings,
     _reader,
     _shadowing_facts,
-    _state_folder,
+    _state_directory,
     _templates,
     _unread_files,
     _unread_sources,
@@ -70,7 +70,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _pki_summary
 
-_expressions.read_roles()
+_expressions.preload_roles()
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "abilities": {"type": "list", "elements": "str", "default": []},
@@ -105,7 +105,7 @@ EMPTY_LIMIT = Problem(
 
 
 def _has_empty_limit() -> bool:
-    limit = _ansible.command_line().get("subset")
+    limit = _ansible.get_command_line().get("subset")
     return limit is not None and not limit.strip(", ")
 
 
@@ -118,7 +118,11 @@ def _build_failure(problems: list[Problem], *, hosts: list[str], arguments: Mapp
     else:
         so_far = "The run stops here."
     entries = merge(problems, all_hosts=hosts)
-    return {"failed": True, "msg": render(entries, so_far=so_far), "failure": {"problems": entries[:SHOWN_PROBLEMS]}}
+    return {
+        "failed": True,
+        "msg": render(entries, so_far=so_far),
+        "failure": {"problems": entries[:MAX_SHOWN_PROBLEMS]},
+    }
 
 
 def _is_second_playbook(variables: Iterable[Mapping[str, Any]], *, run: str) -> bool:
@@ -149,7 +153,7 @@ class _CheckState:
     task_vars: dict[str, Any]
     groups: dict[str, list[str]]
     variables: Mapping[str, Mapping[str, Any]]
-    parsed: _reader.Read
+    parsed: _reader.ParsedInventory
     inventory: Inventory
     inventory_directory: str
     state_directory: str
@@ -178,20 +182,22 @@ class ActionModule(_base.LocalAction):
         refuse = functools.partial(_build_failure, hosts=hosts, arguments=arguments)
         if problems := _check_before_reading(hosts, task_vars["hostvars"], takes_lock=arguments["lock"]):
             return refuse(problems)
-        variables = {host: _ansible.raw_variables(task_vars["hostvars"], host) for host in hosts}
+        variables = {host: _ansible.get_raw_variables(task_vars["hostvars"], host) for host in hosts}
         if _is_second_playbook(variables.values(), run=arguments["run"]):
             return {"failed": True, "msg": SECOND_PLAYBOOK}
 
         parsed, inventory_directory, problems = self._read_variables(
             groups, variables=variables, task_vars=task_vars, arguments=arguments
         )
-        state_directory, state_problems = _state_folder.of_state(parsed.settings, folder=inventory_directory)
+        state_directory, state_problems = _state_directory.find_state_directory(
+            parsed.settings, folder=inventory_directory
+        )
         # Only the first of these is reported. Other problems would follow from it, and their remedies would be wrong.
         problems = (
             problems
             or state_problems
-            or _state_folder.link_problems(parsed.settings)
-            or _group_checks.several_clusters(parsed.inventory)
+            or _state_directory.check_ambiguous_paths(parsed.settings)
+            or _group_checks.check_single_cluster(parsed.inventory)
         )
         if problems:
             return refuse(problems)
@@ -212,10 +218,10 @@ class ActionModule(_base.LocalAction):
             remote_warnings=remote_warnings,
         )
         self._run_checks(state)
-        result = {"warnings": state.warnings[:SHOWN_PROBLEMS]} if state.warnings else {}
+        result = {"warnings": state.warnings[:MAX_SHOWN_PROBLEMS]} if state.warnings else {}
         if state.problems:
             failure = refuse(state.problems)
-            failure["msg"] = _awx.with_advice(failure["msg"], task_vars, folder=inventory_directory)
+            failure["msg"] = _awx.add_advice(failure["msg"], task_vars, folder=inventory_directory)
             return {**result, **failure}
         return {**result, **self._begin_run(state)}
 
@@ -226,28 +232,32 @@ class ActionModule(_base.LocalAction):
         variables: Mapping[str, Mapping[str, Any]],
         task_vars: Mapping[str, Any],
         arguments: Mapping[str, Any],
-    ) -> tuple[_reader.Read, str, list[Problem]]:
+    ) -> tuple[_reader.ParsedInventory, str, list[Problem]]:
         """Return the variables, the inventory directory, and the problems that make all other checks pointless."""
         sources = task_vars.get("ansible_inventory_sources") or []
-        host_directories = {host: _state_folder.of_host(variables[host], templar=self._templar) for host in variables}
-        directory, directory_problems = _state_folder.find(host_directories, groups=groups, sources=sources)
+        host_directories = {
+            host: _state_directory.get_host_directory(variables[host], templar=self._templar) for host in variables
+        }
+        directory, directory_problems = _state_directory.find_inventory_directory(
+            host_directories, groups=groups, sources=sources
+        )
         # The timer that renews certificates, and most members of a team, do without this secret.
         unneeded = () if arguments["saves_keys"] else ("pki_archive_passphrase",)
-        reader = _reader.Reader(
+        reader = _reader.InventoryReader(
             templar=self._templar,
             task_vars=task_vars,
-            play_variable_names=_ansible.play_names(self),
+            play_variable_names=_ansible.get_play_variable_names(self),
             again=bool(arguments["run"]),
             unneeded=unneeded,
         )
         parsed = reader.read(groups, variables=variables, folder=directory)
         if not directory:
-            directory, directory_problems = _state_folder.from_settings(parsed.settings)
+            directory, directory_problems = _state_directory.derive_inventory_directory(parsed.settings)
             parsed = reader.read(groups, variables=variables, folder=directory)
-        declared_names = set(_expressions.known().specs)
-        source_problems = _unread_sources.problems(
+        declared_names = set(_expressions.load_declared_variables().specs)
+        source_problems = _unread_sources.find_problems(
             sources,
-            parsed=_ansible.parsed_sources(task_vars["hostvars"]),
+            parsed=_ansible.get_parsed_sources(task_vars["hostvars"]),
             used={str(host_variables.get("inventory_file")) for host_variables in variables.values()},
             unset=declared_names.difference(*variables.values(), *parsed.settings.given.values()),
         )
@@ -273,27 +283,29 @@ class ActionModule(_base.LocalAction):
 
     def _check_unread_files(self, state: _CheckState) -> None:
         """Report files in group_vars and host_vars that Ansible does not read."""
-        read_directories = _unread_files.vars_folders(state.task_vars.get("ansible_inventory_sources") or [])
+        read_directories = _unread_files.list_vars_directories(state.task_vars.get("ansible_inventory_sources") or [])
         # Ansible reads those beside a playbook only for the plays of this file, and not for the playbooks that it
         # imports.
-        playbooks = _ansible.command_line().get("args") or ()
+        playbooks = _ansible.get_command_line().get("args") or ()
         other_directories = {os.path.dirname(os.path.abspath(path)) for path in playbooks if os.path.isfile(path)}
         if any(Path(directory).parent == Path.cwd() for directory in read_directories):
             other_directories.add(os.getcwd())
         for host_variables in state.variables.values():
-            other_directories.add(_state_folder.of_host(host_variables, templar=self._templar))
+            other_directories.add(_state_directory.get_host_directory(host_variables, templar=self._templar))
         other_directories -= {"", state.task_vars.get("playbook_dir")}
 
         def find_lost_variables(path: Path) -> list[str]:
             try:
                 content = self._loader.load_from_file(str(path))
-                return _unread_files.lost_variables(
-                    content, declared=_expressions.known().specs, variables=[state.task_vars, *state.variables.values()]
+                return _unread_files.find_lost_variables(
+                    content,
+                    declared=_expressions.load_declared_variables().specs,
+                    variables=[state.task_vars, *state.variables.values()],
                 )
             except AnsibleError:
                 return []
 
-        state.problems += _unread_files.unread_problems(
+        state.problems += _unread_files.find_problems(
             read=read_directories,
             others=other_directories,
             groups=state.groups,
@@ -304,16 +316,16 @@ class ActionModule(_base.LocalAction):
     def _check_values(self, state: _CheckState, templates: _templates.Templates) -> None:
         """Check the values of the hosts. Those of pools are checked only if all else is valid."""
         check = functools.partial(
-            _value_checks.problems,
+            _value_checks.find_problems,
             pods=state.inventory.setting("cluster_pod_network"),
-            versions=_version_checks.valid_versions(state.inventory),
+            versions=_version_checks.select_valid_versions(state.inventory),
             installs=state.arguments["installs"],
             has_template=templates.has,
             tasks_problem=self._check_tasks_file,
         )
         state.problems += check(state.parsed.settings)
         if not state.problems:
-            state.problems += _pool_settings.problems(
+            state.problems += _pool_settings.find_problems(
                 state.inventory,
                 templar=self._templar,
                 task_vars=state.task_vars,
@@ -367,11 +379,11 @@ class ActionModule(_base.LocalAction):
             memory.secrets = _memory.derive_secrets(state.store) if state.store else []
             memory.is_outdated = state.has_unknown_addresses
             memory.pki = _pki_summary.summarize(state.store) if state.store else _pki_summary.PkiSummary()
-            memory.installed = _versions.of_checksums(state.checksums)
-        pool_kinds = _pool_settings.kinds_of_pools(
+            memory.installed = _versions.infer_from_checksums(state.checksums)
+        pool_kinds = _pool_settings.list_pool_kinds(
             inventory, templar=self._templar, task_vars=state.task_vars, folder=state.inventory_directory
         )
-        topology = _topology.topology(
+        topology = _topology.build_topology(
             inventory,
             # Cached facts of earlier runs have another ID and are ignored.
             run=state.arguments["run"] or uuid.uuid4().hex,
@@ -393,19 +405,19 @@ def _list_cluster_hosts(groups: Mapping[str, list[str]]) -> list[str]:
 
 def _check_before_reading(hosts: list[str], hostvars: Mapping[str, Any], *, takes_lock: bool) -> list[Problem]:
     """Return the problems that have to be ruled out before any variable is read."""
-    if problems := _group_checks.size_problems(hosts):
+    if problems := _group_checks.check_host_count(hosts):
         return problems
     if takes_lock and _has_empty_limit():
         return [EMPTY_LIMIT]
     # All other checks would read such facts in place of the variables.
-    return _shadowing_facts.problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
+    return _shadowing_facts.find_problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
 
 
 def _add_host_records(state: _CheckState) -> None:
     """Add the replaced etcd members, the expelled hosts and the detected addresses to the inventory."""
     arguments = state.arguments
     directory = state.state_directory
-    groups, group_problems = _group_checks.without_foreign_leaving(state.groups, state.parsed.settings.values)
+    groups, group_problems = _group_checks.clean_removal_groups(state.groups, state.parsed.settings.values)
     inventory = dataclasses.replace(state.inventory, groups=groups)
     inventory, replacement_problems = _inventory_records.with_replacements(
         inventory, directory=directory, further=arguments["replaced"]
@@ -424,11 +436,11 @@ def _add_cluster_records(state: _CheckState, templates: _templates.Templates) ->
     """Add the pinned images, the scale, the versions and the port of CoreDNS to the inventory."""
     settings = state.parsed.settings
     directory = state.state_directory
-    state.checksums = _inventory_records.read_checksums(_state_folder.checksum_file(settings, folder=directory))
-    state.store = _authority_check.store_of(settings, folder=directory)
+    state.checksums = _inventory_records.read_checksums(_state_directory.find_checksum_file(settings, folder=directory))
+    state.store = _ca_check.find_ca_store(settings, folder=directory)
     inventory = dataclasses.replace(
         state.inventory,
-        image_digests=_pins.image_digests(state.checksums),
+        image_digests=_pins.select_image_digests(state.checksums),
         asks_for_iptables=_other_tools.asks_for_iptables(state.parsed.other_installer_settings),
     )
     inventory, scale_problems = _scale_record.with_scale(inventory, state.store, abilities=state.arguments["abilities"])
@@ -436,7 +448,7 @@ def _add_cluster_records(state: _CheckState, templates: _templates.Templates) ->
     inventory, version_problems = _version_record.with_versions(
         inventory, directory=directory, upgrades=state.playbook.upgrades, hosts=play_hosts
     )
-    inventory, dns_problems = _dns_port.with_port(inventory, source=templates.source)
+    inventory, dns_problems = _dns_port.add_dns_port(inventory, source=templates.source)
     state.inventory = inventory
     # The port of CoreDNS comes from the scale record, so it cannot be judged without that.
     state.problems += scale_problems or dns_problems
@@ -446,7 +458,7 @@ def _add_cluster_records(state: _CheckState, templates: _templates.Templates) ->
 def _check_addresses_are_known(state: _CheckState) -> None:
     if not state.arguments["needs_addresses"]:
         return
-    problems = list(_host_checks.unknown_addresses(state.inventory))
+    problems = list(_host_checks.check_addresses_are_known(state.inventory))
     state.has_unknown_addresses = bool(problems)
     if not state.arguments["provisional"]:
         state.problems += problems
@@ -455,27 +467,27 @@ def _check_addresses_are_known(state: _CheckState) -> None:
 def _check_inventory(state: _CheckState) -> None:
     inventory = state.inventory
     settings = state.parsed.settings
-    state.problems += _state_folder.authority_problems(settings, folder=state.state_directory)
-    state.problems += _authority_check.problems(settings, folder=state.state_directory)
-    state.problems += _topology.problems(inventory)
-    state.problems += _flag_checks.problems(inventory)
-    state.problems += _cloud_names.problems(inventory)
-    extra_names = _ansible.extra_names(state.task_vars["hostvars"])
+    state.problems += _state_directory.check_pki_directory(settings, folder=state.state_directory)
+    state.problems += _ca_check.find_problems(settings, folder=state.state_directory)
+    state.problems += _topology.find_problems(inventory)
+    state.problems += _flag_checks.find_problems(inventory)
+    state.problems += _cloud_names.find_problems(inventory)
+    extra_names = _ansible.get_extra_variable_names(state.task_vars["hostvars"])
     state.problems += _runtime_rebuild.check(state.variables.values(), nodes=inventory.nodes, extra=extra_names)
-    state.problems += _other_tools.problems(
+    state.problems += _other_tools.find_problems(
         inventory, found=state.parsed.other_installer_settings, given=settings.given
     )
 
 
 def _collect_warnings(state: _CheckState) -> None:
-    state.warnings += _version_checks.warnings(state.inventory)
+    state.warnings += _version_checks.find_warnings(state.inventory)
     state.warnings += state.remote_warnings
     state.warnings += state.parsed.warnings
-    state.warnings += _flag_checks.warnings(state.inventory)
-    state.warnings += _network_checks.warnings(state.inventory)
-    state.warnings += _cloud_names.warnings(state.inventory)
-    state.warnings += _pool_checks.warnings(state.inventory)
-    state.warnings += _application_checks.warnings(state.inventory)
+    state.warnings += _flag_checks.find_warnings(state.inventory)
+    state.warnings += _network_checks.find_warnings(state.inventory)
+    state.warnings += _cloud_names.find_warnings(state.inventory)
+    state.warnings += _pool_checks.find_warnings(state.inventory)
+    state.warnings += _application_checks.find_warnings(state.inventory)
 
 
 def _list_variables_to_convert(state: _CheckState) -> dict[str, list[str]]:

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis import _answers
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 ANSWER_SECONDS = 180
 
@@ -30,5 +30,5 @@ class ActionModule(_host_action.HostAction):
             answer = {"failed": True, "msg": f"it has not answered within {ANSWER_SECONDS} s"}
         except (AnsibleError, OSError) as error:
             answer = {"failed": True, "msg": str(error)}
-        _answers.keep(self.notes.task.host, _answers.parse(plain(answer)))
+        _answers.save(self.notes.task.host, _answers.parse(to_plain(answer)))
         return {"changed": False}

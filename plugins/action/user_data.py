@@ -38,7 +38,7 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC = ARGUMENT_SPEC
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology = _cluster_topology.copy_of(task_vars)
+        topology = _cluster_topology.copy_topology(task_vars)
         if not topology["pools"]:
             return {"failed": True, "msg": NO_POOLS}
         try:
@@ -57,7 +57,7 @@ class ActionModule(_base.LocalAction):
 
         for path in outdated:
             self.notes.add(kind="file", name=path, action="write", host=_journal.CONTROL_NODE)
-        diff = _diff.of_plan([f"write {path}" for path in outdated])
+        diff = _diff.format_plan([f"write {path}" for path in outdated])
         result = {"changed": bool(outdated), "diff": diff, "paths": list(wanted), "outdated": outdated}
         if not topology["api"]["has_own_endpoint"] and not self._task.check_mode:
             result["warnings"] = [NO_ENDPOINT]
@@ -71,13 +71,13 @@ def _render_files(arguments: Mapping[str, Any], topology: Topology, *, unit: str
     ca_bundle = _sort_certificates(store.trusted("kubernetes"))
     files = {}
     for name, pool in topology["pools"].items():
-        token = _pool_secrets.token(store, name, pool["token_version"])
-        join = {"pool": name, "servers": _user_data.servers(topology), "token": token, "ca": ca_bundle}
-        machine_files = _user_data.files(join, loader=loader, unit=unit)
+        token = _pool_secrets.derive_token(store, name, pool["token_version"])
+        join = {"pool": name, "servers": _user_data.list_api_servers(topology), "token": token, "ca": ca_bundle}
+        machine_files = _user_data.build_files(join, loader=loader, unit=unit)
         stem = os.path.join(arguments["directory"], name)
         # Ansible would read files with other endings as inventories, or run them.
-        files[f"{stem}.cloud-init.txt"] = _user_data.cloud_config(machine_files).encode()
-        files[f"{stem}.script.txt"] = _user_data.script(machine_files).encode()
+        files[f"{stem}.cloud-init.txt"] = _user_data.format_cloud_config(machine_files).encode()
+        files[f"{stem}.script.txt"] = _user_data.format_script(machine_files).encode()
     return files
 
 
@@ -91,9 +91,9 @@ def _sort_certificates(bundle: str) -> str:
 def _check_sizes(files: Mapping[str, bytes]) -> str:
     """Return an error message if a file is too large, or an empty string."""
     for path, content in files.items():
-        if len(content) > _user_data.LARGEST:
+        if len(content) > _user_data.MAX_BYTES:
             return (
                 f"Nothing was written: {path} would have {len(content)} bytes, "
-                f"but some clouds take only {_user_data.LARGEST}. Shorten the template of the unit."
+                f"but some clouds take only {_user_data.MAX_BYTES}. Shorten the template of the unit."
             )
     return ""

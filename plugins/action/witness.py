@@ -11,13 +11,13 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _awx, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory, _version_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _validation
@@ -96,9 +96,9 @@ class ActionModule(_host_action.HostAction):
         except (AnsibleError, OSError) as error:
             answer = {"failed": True, "msg": str(error)}
         if answer.get("failed"):
-            message = one_line(str(answer.get("msg") or ""))
+            message = to_one_line(str(answer.get("msg") or ""))
             return _host_report.HostReport(host, error=message or "it is unreachable")
-        report = _host_report.parse(host, plain(answer.get("testimony")))
+        report = _host_report.parse(host, to_plain(answer.get("testimony")))
         return report if all_nodes else dataclasses.replace(report, nodes=())
 
 
@@ -106,7 +106,7 @@ def _load_validation(
     memory: _memory.Memory, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, is_first_host: bool
 ) -> _validation.CheckoutValidation:
     """Return the validation with the reports of the earlier hosts of the loop."""
-    topology = _cluster_topology.copy_of(task_vars)
+    topology = _cluster_topology.copy_topology(task_vars)
     token_record = _files.read(topology["directory"], _tokens.FILE)
     return _validation.CheckoutValidation(
         topology=topology,
@@ -138,7 +138,7 @@ def _conclude(
     if outcome.refusals:
         message = _validation.format_refusals(outcome.refusals)
         if not topology["remote"]:
-            message = _awx.with_advice(message, task_vars, folder=topology["inventory_directory"])
+            message = _awx.add_advice(message, task_vars, folder=topology["inventory_directory"])
         return {"failed": True, "msg": message}
 
     findings = [finding for finding in outcome.accepted if finding.kind != Kind.NO_WITNESS]

@@ -113,22 +113,22 @@ class CallbackModule(CallbackBase):
     _playbook = ""
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
-        self._playbook = os.path.basename(_ansible.file_of(playbook))
+        self._playbook = os.path.basename(_ansible.get_playbook_path(playbook))
         _executions.begin()
 
     def v2_runner_on_ok(self, result: Any, **_options: Any) -> None:
         # The items of a loop were counted one by one.
-        if not _ansible.task_of(result).loop:
+        if not _ansible.get_result_task(result).loop:
             self._count(result)
 
     v2_runner_on_failed = v2_runner_on_ok
 
     def _count(self, result: Any) -> None:
-        task = _ansible.task_of(result)
+        task = _ansible.get_result_task(result)
         name = str(task.resolved_action or task.action)
         if name.startswith("quorate.kubernetes.") or name.rpartition(".")[2] in ON_CONTROL_NODE:
             return
-        host = str(task.delegate_to or _ansible.host_of(result))
+        host = str(task.delegate_to or _ansible.get_result_host(result))
         if host != "localhost" and str(task.connection).rpartition(".")[2] != "local":
             for kind in (MODULE, COMMAND):
                 _executions.record(host=host, kind=kind, name=name)
@@ -142,6 +142,10 @@ class CallbackModule(CallbackBase):
         for name, counts in hosts.items():
             self._display.display(format_counts(name, counts, width=width))
         if path := self.get_option("output_path"):
-            run = {"playbook": self._playbook, "check_mode": bool(_ansible.command_line().get("check")), "hosts": hosts}
+            run = {
+                "playbook": self._playbook,
+                "check_mode": bool(_ansible.get_command_line().get("check")),
+                "hosts": hosts,
+            }
             with open(path, "a", encoding="utf-8") as file:
                 file.write(json.dumps(run) + "\n")

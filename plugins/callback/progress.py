@@ -66,7 +66,7 @@ class CallbackModule(CallbackBase):
             sys.stdout.reconfigure(line_buffering=True)
         plays = playbook.get_plays()
         stages = _run_report.number_stages([play.get_path().rpartition(":")[0] for play in plays])
-        self._stages = {_ansible.identity(play): stage for play, stage in zip(plays, stages)}
+        self._stages = {_ansible.get_uuid(play): stage for play, stage in zip(plays, stages)}
         self._stage = _run_report.Stage(0, len(stages))
         self._started_at = time.monotonic()
         self._play = ""
@@ -82,10 +82,10 @@ class CallbackModule(CallbackBase):
         threading.Thread(target=self._report_long_tasks, args=(self._finished,), daemon=True).start()
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
-        hosts = _ansible.hosts_of(play)
+        hosts = _ansible.get_play_hosts(play)
         if not hosts:
             return
-        play_id = _ansible.identity(play)
+        play_id = _ansible.get_uuid(play)
         # A play with batches starts once for each batch.
         if play_id != self._play:
             self._play = play_id
@@ -96,33 +96,35 @@ class CallbackModule(CallbackBase):
             play.get_name().strip(),
             hosts=hosts,
             done=self._hosts_done,
-            total=len(_ansible.hosts_of(play, all_batches=True)),
+            total=len(_ansible.get_play_hosts(play, all_batches=True)),
             seconds=time.monotonic() - self._started_at,
         )
         self._hosts_done += len(hosts)
-        self._display.display(f"{self._stage} {line}", color=_ansible.setting("COLOR_HIGHLIGHT"))
+        self._display.display(f"{self._stage} {line}", color=_ansible.get_setting("COLOR_HIGHLIGHT"))
 
     def v2_playbook_on_task_start(self, task: Any, *_arguments: object, **_options: object) -> None:
-        step = _ansible.task_variable(task, "__cluster_step")
+        step = _ansible.get_task_variable(task, "__cluster_step")
         if isinstance(step, Mapping) and step["title"] != self._step:
             self._step = str(step["title"])
             line = _run_report.describe_step(self._step, seconds=time.monotonic() - self._started_at)
-            self._display.display(self._with_stage(line), color=_ansible.setting("COLOR_HIGHLIGHT"))
+            self._display.display(self._with_stage(line), color=_ansible.get_setting("COLOR_HIGHLIGHT"))
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         started = _run_report.Started(task=task.name or task.get_name(), host=host.get_name(), at=time.monotonic())
         with self._running_lock:
-            self._running[started.host, _ansible.identity(task)] = started
+            self._running[started.host, _ansible.get_uuid(task)] = started
 
     def v2_runner_on_ok(self, result: Any) -> None:
         self._forget_task(result)
         # Ansible converts the values when they are read, which takes long for an observation.
-        action = _ansible.task_of(result).action
-        if action == "quorate.kubernetes.summary" and "absent" in _ansible.values_of(result):
+        action = _ansible.get_result_task(result).action
+        if action == "quorate.kubernetes.summary" and "absent" in _ansible.get_result_values(result):
             self._has_summary = True
-            self._left_out = set(_ansible.values_of(result)["absent"])
+            self._left_out = set(_ansible.get_result_values(result)["absent"])
         if action != "quorate.kubernetes.host_facts":
-            self._next_step = _run_report.suggest_next_step(action, _ansible.values_of(result)) or self._next_step
+            self._next_step = (
+                _run_report.suggest_next_step(action, _ansible.get_result_values(result)) or self._next_step
+            )
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         self._forget_task(result)
@@ -130,11 +132,11 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         self._forget_task(result)
         if not ignore_errors:
-            host = _ansible.host_of(result)
+            host = _ansible.get_result_host(result)
             # The failure that counts is the last one, because a rescue section may have handled the earlier ones.
             self._failures.pop(host, None)
             self._failures[host] = _run_report.Failure(
-                host, result.task_name, _run_report.extract_message(_ansible.values_of(result))
+                host, result.task_name, _run_report.extract_message(_ansible.get_result_values(result))
             )
 
     v2_runner_on_unreachable = v2_runner_on_failed
@@ -153,7 +155,7 @@ class CallbackModule(CallbackBase):
             _summary.format_changes(_summary.Run(changes, new=new_hosts)),
             failures,
             seconds=seconds,
-            check=bool(_ansible.command_line().get("check")),
+            check=bool(_ansible.get_command_line().get("check")),
             finished=not stats.failures and self._left_out.issuperset(stats.dark),
             then=self._next_step,
         )
@@ -166,7 +168,9 @@ class CallbackModule(CallbackBase):
 
     def _forget_task(self, result: Any) -> None:
         with self._running_lock:
-            self._running.pop((_ansible.host_of(result), _ansible.identity(_ansible.task_of(result))), None)
+            self._running.pop(
+                (_ansible.get_result_host(result), _ansible.get_uuid(_ansible.get_result_task(result))), None
+            )
 
     def _report_long_tasks(self, finished: threading.Event) -> None:
         """Print the tasks that still run at each interval, until the playbook has finished."""
@@ -178,5 +182,5 @@ class CallbackModule(CallbackBase):
             with self._running_lock:
                 running = list(self._running.values())
             for line in _run_report.describe_long_tasks(running, since=since, now=now, interval=interval):
-                self._display.display(self._with_stage(line), color=_ansible.setting("COLOR_VERBOSE"))
+                self._display.display(self._with_stage(line), color=_ansible.get_setting("COLOR_VERBOSE"))
             since = now

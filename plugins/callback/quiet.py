@@ -72,7 +72,7 @@ class CallbackModule(DefaultCallback):
             super().v2_runner_item_on_ok(result)
 
     def _is_shown(self, result: Any) -> bool:
-        values = _ansible.values_of(result)
+        values = _ansible.get_result_values(result)
         # The messages of the module debug are verbose results.
         return bool(
             values.get("changed")

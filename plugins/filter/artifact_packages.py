@@ -38,7 +38,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import OF_USER
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import USER_DEFINED
 
 
 def artifact_packages(
@@ -48,11 +48,11 @@ def artifact_packages(
         name: {"image": True, "version": image["version"], "files": {f"{name}.tar": {"kinds": ["node"]}}}
         for name, image in (images or {}).items()
     }
-    user_packages = {name: {OF_USER: True} for name in _component_table.namesakes(_input)}
-    packages = {**_component_table.artifacts(), **image_packages, **user_packages}
+    user_packages = {name: {USER_DEFINED: True} for name in _component_table.find_name_conflicts(_input)}
+    packages = {**_component_table.build_artifact_table(), **image_packages, **user_packages}
     for name, package in packages.items():
         if package.get("optional") and _is_unwanted(name, package, extra=_input):
-            packages[name] = {OF_USER: True}
+            packages[name] = {USER_DEFINED: True}
     return _merge(packages, _input)
 
 

@@ -49,7 +49,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 
 def as_declared(_input: Any, name: str) -> Any:
     try:
-        return _expressions.known().read_structure(name, _input)
+        return _expressions.load_declared_variables().read_structure(name, _input)
     except VariableError as error:
         raise AnsibleFilterError(str(error)) from None
 

@@ -53,13 +53,15 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _container_runtime
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 
 def container_runtime(
     _input: str, *, registries: Mapping[str, Any], proxy: Mapping[str, Any], classes: Mapping[str, Any]
 ) -> dict[str, Any]:
-    return _container_runtime.common(_input, registries=plain(registries), proxy=plain(proxy), classes=plain(classes))
+    return _container_runtime.translate_settings(
+        _input, registries=to_plain(registries), proxy=to_plain(proxy), classes=to_plain(classes)
+    )
 
 
 class FilterModule:

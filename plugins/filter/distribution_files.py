@@ -95,8 +95,8 @@ def _define_file(path: str, content: str) -> dict[str, Any]:
 
 
 def _list_units_with_rules(kinds: Collection[str]) -> list[str]:
-    with_rules = _component_table.with_packet_rules()
-    return [f"{name}.service" for name in _component_table.on_host(kinds) if name in with_rules]
+    with_rules = _component_table.list_packet_filter_components()
+    return [f"{name}.service" for name in _component_table.list_host_components(kinds) if name in with_rules]
 
 
 class FilterModule:

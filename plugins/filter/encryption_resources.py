@@ -44,7 +44,7 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 EVERYTHING = "*.*"
 
@@ -58,9 +58,9 @@ def encryption_resources(_input: Sequence[str], *, providers: Sequence[Mapping[s
     encrypt itself. While a change of the list is rolled out, another API server writes them. After a resource was
     removed from the list, they stay in etcd until rotate_keys has decrypted them.
     """
-    entries = [{"resources": plain(_input), "providers": plain(providers)}] if _input else []
+    entries = [{"resources": to_plain(_input), "providers": to_plain(providers)}] if _input else []
     if EVERYTHING not in _input:
-        entries.append({"resources": [EVERYTHING], "providers": plain(providers)[::-1]})
+        entries.append({"resources": [EVERYTHING], "providers": to_plain(providers)[::-1]})
     return entries
 
 

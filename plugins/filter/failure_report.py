@@ -47,7 +47,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import 
 def failure_report(_input: Sequence[str], hostvars: Mapping[str, Any]) -> str:
     results = {name: hostvars[name].get("ansible_failed_result") or {} for name in _input}
     topology = _find_topology(_input, hostvars)
-    options = _ansible.command_line()
+    options = _ansible.get_command_line()
     command = _failure.format_command(
         list(options.get("args") or []),
         inventories=list(options.get("inventory") or []),
@@ -55,13 +55,13 @@ def failure_report(_input: Sequence[str], hostvars: Mapping[str, Any]) -> str:
         version=str(topology["versions"]["kubernetes"]) if topology else "",
         only=topology.get("upgrade_only", []) if topology else [],
     )
-    restarts = _restarts.collect_restarts(_observation.of_cluster(topology, hostvars)) if topology else []
+    restarts = _restarts.collect_restarts(_observation.get_for_cluster(topology, hostvars)) if topology else []
     return _failure.format_report(results, command=command, restarted=_restarts.summarize(restarts))
 
 
 def _find_topology(hosts: Sequence[str], hostvars: Mapping[str, Any]) -> _cluster_topology.Topology | None:
     for host in hosts:
-        topology = _cluster_topology.find(hostvars[host])
+        topology = _cluster_topology.find_topology(hostvars[host])
         if topology:
             return topology
     return None

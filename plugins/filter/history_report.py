@@ -44,11 +44,11 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _history
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 
 def history_report(_input: Sequence[Any], *, most: int) -> list[str]:
-    return _history.format_report(_history.merge_records(plain(_input), limit=int(most)))
+    return _history.format_report(_history.merge_records(to_plain(_input), limit=int(most)))
 
 
 class FilterModule:

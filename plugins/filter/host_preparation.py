@@ -73,7 +73,7 @@ def host_preparation(
     networks: Sequence[str] | None,
 ) -> dict[str, list[Any]]:
     kinds = _input["hosts"][host]["kinds"]
-    needed = _system_packages.needed(_input, kinds=kinds, of_node=packages)
+    needed = _system_packages.list_needed(_input, kinds=kinds, of_node=packages)
     missing_packages = _find_missing_packages(needed, observation)
     if _fitness.needs_apparmor_parser(observation, kinds=kinds):
         missing_packages.append(_system_packages.APPARMOR)
@@ -83,7 +83,9 @@ def host_preparation(
     firewall = _firewall.FIREWALLD if runs_firewalld else observation["system"]["firewall"]
     rules = []
     if networks:
-        rules = _firewall.missing_rules(firewall, hosts=networks, pods=pod_networks, contents=observation["contents"])
+        rules = _firewall.find_missing_rules(
+            firewall, hosts=networks, pods=pod_networks, contents=observation["contents"]
+        )
     blocked_networks = list(dict.fromkeys(network for network, _command in rules))
 
     plan = []
@@ -102,7 +104,7 @@ def host_preparation(
 def _find_missing_packages(needed: Mapping[str, str], observation: Observation) -> list[str]:
     """Return the packages whose commands the host lacks. C(needed) maps each command to its Debian package."""
     if observation["probes"]["/etc/redhat-release"] == "filled":
-        needed = _system_packages.for_red_hat(needed)
+        needed = _system_packages.translate_to_red_hat(needed)
     missing_commands = {command for command, path in observation["commands"].items() if not path}
     packages = [package for command, package in needed.items() if command in missing_commands]
     return list(dict.fromkeys(packages))

@@ -55,7 +55,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 def image_archives(_input: Topology, *, host: str, further: bool = False) -> list[str]:
     binaries_directory = _input["binaries"]["kubernetes"].rsplit("/", 2)[0]
     kinds = ["node", *_input["hosts"][host]["kinds"]]
-    used_packages = _versions.used([kinds])
+    used_packages = _versions.list_used_packages([kinds])
     versions = {image: _input["versions"][image] for image in _version.IMAGES if image in used_packages}
     if further:
         versions |= {name: image["version"] for name, image in _input["further_images"].items()}

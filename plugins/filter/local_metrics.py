@@ -46,7 +46,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 
 
 def local_metrics(_input: Sequence[str], *, balanced: bool) -> dict[str, str]:
-    return _component_table.local_metrics(_input, balanced=balanced)
+    return _component_table.get_local_metrics_urls(_input, balanced=balanced)
 
 
 class FilterModule:

@@ -44,7 +44,7 @@ from ansible.errors import AnsibleFilterError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import as_mapping
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 
 def merge_settings(_input: Mapping[str, Any], *layers: Any) -> dict[str, Any]:
@@ -52,7 +52,7 @@ def merge_settings(_input: Mapping[str, Any], *layers: Any) -> dict[str, Any]:
     for layer in (_input, *layers):
         if not isinstance(layer, Mapping):
             raise AnsibleFilterError(f"merge_settings takes mappings, not {type(layer).__name__}: {layer!r}")
-    return _settings.merge(*(plain(layer) for layer in (_input, *layers)))
+    return _settings.merge(*(to_plain(layer) for layer in (_input, *layers)))
 
 
 class FilterModule:

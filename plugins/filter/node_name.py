@@ -39,7 +39,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
 
 
 def node_name(_input: str) -> str:
-    return _names.node_name(str(_input))
+    return _names.to_node_name(str(_input))
 
 
 class FilterModule:

@@ -51,7 +51,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _update_plan
 
 
@@ -62,7 +62,7 @@ def pool_plan(
     revisions: Optional[Mapping[str, str]] = None,
     batch: str = "1",
 ) -> dict[str, Any]:
-    return _update_plan.plan(plain(_input), pools=plain(pools), revisions=revisions or {}, batch=batch)
+    return _update_plan.plan(to_plain(_input), pools=to_plain(pools), revisions=revisions or {}, batch=batch)
 
 
 class FilterModule:

@@ -41,4 +41,4 @@ class FilterModule:
     """The filter prometheus_config."""
 
     def filters(self) -> dict[str, Callable[[Topology], Any]]:
-        return {"prometheus_config": _scraping.prometheus}
+        return {"prometheus_config": _scraping.build_prometheus_config}

@@ -47,4 +47,4 @@ class FilterModule:
     """The filter prometheus_objects."""
 
     def filters(self) -> dict[str, Callable[..., list[dict[str, Any]]]]:
-        return {"prometheus_objects": _scraping.operator}
+        return {"prometheus_objects": _scraping.build_operator_objects}

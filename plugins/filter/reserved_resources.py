@@ -47,16 +47,21 @@ from collections.abc import Callable, Collection
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _reservations
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import MEBIBYTES_MARK, MILLICORES_MARK
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import (
+    MEBIBYTES_PLACEHOLDER,
+    MILLICORES_PLACEHOLDER,
+)
 
 PROCESS_IDS = 1000
 
 
 def reserved_resources(_input: Collection[str], *, memory_class: int | None, cpus: int | None) -> dict[str, str]:
     mebibytes = (
-        MEBIBYTES_MARK if memory_class is None else _reservations.reserve_mebibytes(_input, memory_class=memory_class)
+        MEBIBYTES_PLACEHOLDER
+        if memory_class is None
+        else _reservations.reserve_mebibytes(_input, memory_class=memory_class)
     )
-    millicores = MILLICORES_MARK if cpus is None else _reservations.reserve_millicores(_input, cpus=cpus)
+    millicores = MILLICORES_PLACEHOLDER if cpus is None else _reservations.reserve_millicores(_input, cpus=cpus)
     return {"cpu": f"{millicores}m", "memory": f"{mebibytes}Mi", "pid": str(PROCESS_IDS)}
 
 

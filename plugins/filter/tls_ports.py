@@ -73,7 +73,7 @@ def tls_ports(
     entry = _input["hosts"][host]
     configured_ports = {"kube-apiserver": _input["api"]["port"], "kubelet": (kubelet_config or {}).get("port")}
     endpoints = {}
-    for component in _component_table.components():
+    for component in _component_table.iter_components():
         if not component.runs_on(entry["kinds"]):
             continue
         # renew_certificates may run before site has installed what the inventory asks for.

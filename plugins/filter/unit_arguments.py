@@ -47,7 +47,7 @@ def unit_arguments(_input: Mapping[str, Any]) -> str:
     if not isinstance(_input, Mapping):
         raise AnsibleFilterError(f"unit_arguments takes a mapping of flags, not {type(_input).__name__}.")
     try:
-        return _unit_arguments.unit_arguments(_input)
+        return _unit_arguments.format_unit_arguments(_input)
     except _unit_arguments.FlagError as error:
         raise AnsibleFilterError(str(error)) from error
 

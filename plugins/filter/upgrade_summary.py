@@ -49,7 +49,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import 
 
 
 def upgrade_summary(_input: Topology, hostvars: Mapping[str, Any]) -> dict[str, Any]:
-    restarts = _restarts.collect_restarts(_observation.of_cluster(_input, hostvars))
+    restarts = _restarts.collect_restarts(_observation.get_for_cluster(_input, hostvars))
     return {"lines": _restarts.summarize(restarts), "restarts": [dataclasses.asdict(restart) for restart in restarts]}
 
 

@@ -39,12 +39,12 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _volume_report
 
 
 def volume_lines(_input: Mapping[str, Any], hosts: Sequence[str]) -> str:
-    return "\n".join(_volume_report.lines(plain(_input), hosts))
+    return "\n".join(_volume_report.format_lines(to_plain(_input), hosts))
 
 
 class FilterModule:

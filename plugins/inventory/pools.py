@@ -65,7 +65,7 @@ def _connect(kubeconfig: Path) -> _client.Client:
         paths = {name: os.path.join(directory, name) for name in credentials}
         for name, content in credentials.items():
             Path(paths[name]).write_bytes(base64.b64decode(content))
-        context = _http.tls_context(**paths)
+        context = _http.create_tls_context(**paths)
     return _client.Client(cluster["server"], context=context)
 
 
@@ -96,15 +96,15 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         inventory.add_group("pools")
         kubeconfig = Path(path).parent / os.path.expanduser(self.get_option("kubeconfig"))
         for node in _list_pool_nodes(kubeconfig):
-            summary = _node_plan.summary(node)
-            pool = _model.label(node, _model.POOL)
+            summary = _node_plan.summarize_node(node)
+            pool = _model.get_label(node, _model.POOL)
             name = summary["name"]
             group = inventory.add_group(f"pool_{pool.replace('-', '_')}")
             inventory.add_child("pools", group)
             inventory.add_host(name, group=group)
             # Labels cannot have the characters of a template.
             variables = {
-                "ansible_host": _model.label(node, _model.ADDRESS),
+                "ansible_host": _model.get_label(node, _model.ADDRESS),
                 "pool_name": pool,
                 "pool_node_ready": summary["ready"],
                 "pool_node_labels": summary["labels"],

@@ -98,9 +98,9 @@ class LookupModule(LookupBase):
                 return PLACEHOLDERS[term]
             if term == "pool_authority_key":
                 _certificate, key = store.signer("pools")
-                return _x509.private_pem(key).decode()
+                return _x509.dump_private_key(key).decode()
             if term == "service_account_key":
-                return store.service_account_key()
-            return store.encryption_keys()
+                return store.read_service_account_key()
+            return store.read_encryption_keys()
         except (_authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
             raise AnsibleLookupError(str(error)) from None

@@ -71,7 +71,7 @@ class LookupModule(LookupBase):
         if terms == ["run.earlier_hosts"]:
             return [_run_plan.get_earlier_hosts(variables or {})]
         plan = _run_plan.build_view(variables or {})
-        if not plan["decided"] and _ansible.command_line().get("start_at_task"):
+        if not plan["decided"] and _ansible.get_command_line().get("start_at_task"):
             raise AnsibleLookupError(FROM_THE_BEGINNING)
         try:
             value = _steps.get_field(plan, *map(str, terms))

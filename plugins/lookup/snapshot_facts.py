@@ -52,4 +52,4 @@ class LookupModule(LookupBase):
     ) -> list[_snapshot_files.SnapshotFacts]:
         self.set_options(var_options=variables, direct=kwargs)
         paths = [Path(str(term)).expanduser() for term in terms]
-        return [_snapshot_files.facts(path) for path in paths]
+        return [_snapshot_files.read_facts(path) for path in paths]

@@ -61,7 +61,7 @@ class LookupModule(LookupBase):
         context = {**(variables or {}), "cluster_topology": topology, "inventory_dir": directory}
         evaluator = _expressions.Evaluator(self._templar, context)
         try:
-            return [directory if name == "inventory_dir" else evaluator.for_roles(str(name)) for name in terms]
+            return [directory if name == "inventory_dir" else evaluator.evaluate_for_roles(str(name)) for name in terms]
         except (_expressions.ExpressionError, VariableError, KeyError) as error:
             raise AnsibleLookupError(
                 f"{', '.join(terms)} cannot be computed: {str(error).rstrip('.')}. Set it to a value, or leave it out."

@@ -70,7 +70,7 @@ POLICY_ENGINE = "kube-network-policies"
 
 
 @dataclasses.dataclass(frozen=True)
-class Identity:
+class ApiIdentity:
     """The user with which a component of nodes calls the API.
 
     Each node has its own user, so that one host can be expelled.
@@ -107,7 +107,7 @@ class TlsPort:
 
 
 @dataclasses.dataclass(frozen=True)
-class Component:
+class ComponentRow:
     """A binary that runs as a systemd unit.
 
     Attributes:
@@ -148,7 +148,7 @@ class Component:
     credentials: tuple[str, ...] = ()
     metrics: str = ""
     unless: str = ""
-    identity: Optional[Identity] = None
+    identity: Optional[ApiIdentity] = None
     files: tuple[str, ...] = ()
     table: str = ""
     is_essential: bool = True
@@ -177,7 +177,7 @@ _ETCD_PEER_CERTIFICATE = "/etc/etcd/pki/peer.crt"
 _RUNTIME_CREDENTIALS = ("container_runtime_registries", "container_runtime_proxy")
 
 COMPONENTS = (
-    Component(
+    ComponentRow(
         name="kube-apiserver",
         package="kubernetes",
         kinds=("master",),
@@ -186,7 +186,7 @@ COMPONENTS = (
         metrics="https://ADDRESS:6443/metrics",
         tls_ports=(TlsPort(6443, "/etc/kubernetes/kube-apiserver/serving.crt", on_loopback=True),),
     ),
-    Component(
+    ComponentRow(
         name="kube-controller-manager",
         package="kubernetes",
         kinds=("master",),
@@ -196,7 +196,7 @@ COMPONENTS = (
         metrics="https://127.0.0.1:10257/metrics",
         tls_ports=(TlsPort(10257, "/etc/kubernetes/kube-controller-manager/serving.crt", on_loopback=True),),
     ),
-    Component(
+    ComponentRow(
         name="kube-scheduler",
         package="kubernetes",
         kinds=("master",),
@@ -206,17 +206,17 @@ COMPONENTS = (
         metrics="https://127.0.0.1:10259/metrics",
         tls_ports=(TlsPort(10259, "/etc/kubernetes/kube-scheduler/serving.crt", on_loopback=True),),
     ),
-    Component(
+    ComponentRow(
         name="kubelet",
         package="kubernetes",
         kinds=("node",),
         role="workers",
         local_ports={10248: "health"},
         metrics="https://ADDRESS:10250/metrics",
-        identity=Identity("system:node:", "system:nodes"),
+        identity=ApiIdentity("system:node:", "system:nodes"),
         tls_ports=(TlsPort(10250, "/etc/kubernetes/kubelet/serving.crt"),),
     ),
-    Component(
+    ComponentRow(
         name="kube-proxy",
         package="kubernetes",
         kinds=("node",),
@@ -224,9 +224,9 @@ COMPONENTS = (
         local_ports={10249: "metrics", 10256: "health"},
         metrics="http://127.0.0.1:10249/metrics",
         unless=OWN_PROXY,
-        identity=Identity("system:kube-proxy:", "quorate:kube-proxies"),
+        identity=ApiIdentity("system:kube-proxy:", "quorate:kube-proxies"),
     ),
-    Component(
+    ComponentRow(
         name="etcd",
         package="etcd",
         kinds=("etcd",),
@@ -239,7 +239,7 @@ COMPONENTS = (
         tls_ports=(TlsPort(2379, _ETCD_SERVER_CERTIFICATE), TlsPort(2380, _ETCD_PEER_CERTIFICATE)),
         config_directory="/etc/etcd",
     ),
-    Component(
+    ComponentRow(
         name="etcd-events",
         package="etcd",
         kinds=("etcd_events",),
@@ -251,7 +251,7 @@ COMPONENTS = (
         tls_ports=(TlsPort(2382, _ETCD_SERVER_CERTIFICATE), TlsPort(2383, _ETCD_PEER_CERTIFICATE)),
         config_directory="/etc/etcd",
     ),
-    Component(
+    ComponentRow(
         name="containerd",
         package="containerd",
         kinds=("containerd",),
@@ -259,7 +259,7 @@ COMPONENTS = (
         config_directory="/etc/containerd",
         credentials=_RUNTIME_CREDENTIALS,
     ),
-    Component(
+    ComponentRow(
         name="crio",
         package="crio",
         kinds=("crio",),
@@ -267,7 +267,7 @@ COMPONENTS = (
         config_directory="/etc/crio",
         credentials=_RUNTIME_CREDENTIALS,
     ),
-    Component(
+    ComponentRow(
         name="docker",
         package="docker",
         kinds=("docker",),
@@ -276,29 +276,29 @@ COMPONENTS = (
         config_directory="/etc/docker",
         credentials=_RUNTIME_CREDENTIALS,
     ),
-    Component(
+    ComponentRow(
         name="cri-dockerd",
         package="cri_dockerd",
         kinds=("docker",),
         role="container_runtime",
     ),
-    Component(
+    ComponentRow(
         name="flanneld",
         package="flannel",
         kinds=("node",),
         role="flannel",
         local_ports={8471: "health"},
         unless=OWN_NETWORK,
-        identity=Identity("system:flannel:", "quorate:flannel"),
+        identity=ApiIdentity("system:flannel:", "quorate:flannel"),
     ),
-    Component(
+    ComponentRow(
         name=POLICY_ENGINE,
         package="kube_network_policies",
         kinds=("network_policy",),
         program="netpol",
         local_ports={9080: "metrics"},
         metrics="http://127.0.0.1:9080/metrics",
-        identity=Identity(
+        identity=ApiIdentity(
             "system:netpol:",
             "quorate:network-policies",
             reads={"": ("namespaces", "pods"), "networking.k8s.io": ("networkpolicies",)},
@@ -306,7 +306,7 @@ COMPONENTS = (
         files=("wait.sh",),
         table="inet kube-network-policies",
     ),
-    Component(
+    ComponentRow(
         name="node-exporter",
         package="node_exporter",
         kinds=("node_metrics",),
@@ -316,7 +316,7 @@ COMPONENTS = (
         metrics="http://127.0.0.1:9100/metrics",
         is_essential=False,
     ),
-    Component(
+    ComponentRow(
         name="log-shipper",
         package="otelcol_contrib",
         kinds=("node_logs",),
@@ -328,7 +328,7 @@ COMPONENTS = (
         is_essential=False,
         credentials=("log_shipper_headers", "log_shipper_tls"),
     ),
-    Component(
+    ComponentRow(
         name="api-load-balancer",
         package="haproxy",
         kinds=("node",),
@@ -339,7 +339,7 @@ COMPONENTS = (
         metrics="http://127.0.0.1:8405/metrics",
         config_directory="/etc/kubernetes/load-balancer",
     ),
-    Component(
+    ComponentRow(
         name="metrics-proxy",
         package="haproxy",
         kinds=("node_metrics",),
@@ -349,7 +349,7 @@ COMPONENTS = (
         is_essential=False,
         tls_ports=(TlsPort(9100, "/etc/kubernetes/metrics-proxy/serving.crt"),),
     ),
-    Component(
+    ComponentRow(
         name="etcd-load-balancer",
         package="haproxy",
         kinds=("etcd_balancer",),
@@ -358,7 +358,7 @@ COMPONENTS = (
         user="haproxy",
         local_ports={7379: "etcd", 7382: "the etcd for Events"},
     ),
-    Component(
+    ComponentRow(
         name="api-virtual-address",
         package="keepalived",
         kinds=("virtual_address",),
@@ -366,7 +366,7 @@ COMPONENTS = (
         program="keepalived",
         config_directory="/etc/kubernetes/virtual-address",
     ),
-    Component(
+    ComponentRow(
         name="pool-approver",
         package="python3",
         kinds=("pool_approver",),
@@ -399,7 +399,7 @@ class Package:
     files: Mapping[str, Mapping[str, Any]] = dataclasses.field(default_factory=dict)
 
     @property
-    def components(self) -> list[Component]:
+    def components(self) -> list[ComponentRow]:
         """The components that run a binary of the package."""
         return [component for component in COMPONENTS if component.package == self.name]
 
@@ -607,41 +607,43 @@ PACKAGES = (
 )
 
 
-def components() -> Iterator[Component]:
+def iter_components() -> Iterator[ComponentRow]:
     return iter(COMPONENTS)
 
 
-def of_role(role: str) -> list[str]:
+def list_role_components(role: str) -> list[str]:
     """List the names of the components that a role defines."""
-    return [component.name for component in components() if component.role == role]
+    return [component.name for component in iter_components() if component.role == role]
 
 
-def on_host(kinds: Collection[str]) -> list[str]:
+def list_host_components(kinds: Collection[str]) -> list[str]:
     """List the names of the components that a host of these kinds runs."""
-    return [component.name for component in components() if component.runs_on(kinds)]
+    return [component.name for component in iter_components() if component.runs_on(kinds)]
 
 
-def of_pod_network() -> list[str]:
+def list_pod_network_components() -> list[str]:
     """List the names of the components that a pod network of the user replaces."""
-    return [component.name for component in components() if component.unless == OWN_NETWORK]
+    return [component.name for component in iter_components() if component.unless == OWN_NETWORK]
 
 
-def identified() -> list[tuple[Component, Identity]]:
+def list_standalone_identities() -> list[tuple[ComponentRow, ApiIdentity]]:
     """List the standalone components that have an identity, each with this identity."""
-    return [(component, component.identity) for component in components() if component.identity and not component.role]
+    return [
+        (component, component.identity) for component in iter_components() if component.identity and not component.role
+    ]
 
 
-def tables() -> dict[str, str]:
+def get_nftables_tables() -> dict[str, str]:
     """Return the table of nftables of each component that has one."""
-    return {component.name: component.table for component in components() if component.table}
+    return {component.name: component.table for component in iter_components() if component.table}
 
 
-def with_packet_rules() -> list[str]:
+def list_packet_filter_components() -> list[str]:
     """List the names of the components that write rules of the packet filter."""
-    return ["kube-proxy", *of_pod_network(), *tables()]
+    return ["kube-proxy", *list_pod_network_components(), *get_nftables_tables()]
 
 
-def local_metrics(kinds: Collection[str], *, balanced: bool) -> dict[str, str]:
+def get_local_metrics_urls(kinds: Collection[str], *, balanced: bool) -> dict[str, str]:
     """Return the URL of the metrics of each component that serves them on the loopback address of a host.
 
     Args:
@@ -649,7 +651,7 @@ def local_metrics(kinds: Collection[str], *, balanced: bool) -> dict[str, str]:
         balanced: whether nodes run a load balancer.
     """
     urls = {}
-    for component in components():
+    for component in iter_components():
         if component.role == "load_balancer" and not balanced:
             continue
         if component.runs_on(kinds) and "//127.0.0.1:" in component.metrics:
@@ -657,21 +659,21 @@ def local_metrics(kinds: Collection[str], *, balanced: bool) -> dict[str, str]:
     return urls
 
 
-def options() -> list[str]:
+def list_option_variables() -> list[str]:
     """List the variables of the role node that turn components on."""
     kinds: set[str] = set()
-    for component in components():
+    for component in iter_components():
         kinds.update(component.kinds)
     return sorted(kinds.difference(HOST_KINDS, RUNTIMES))
 
 
-def former_runtime(kinds: Collection[str], names: Collection[str]) -> list[str]:
+def select_former_runtime(kinds: Collection[str], names: Collection[str]) -> list[str]:
     """Select the named components that belong to a container runtime which a host of these kinds no longer has."""
     other_runtimes = set(RUNTIMES).difference(kinds)
-    return [name for name in on_host(other_runtimes) if name in names]
+    return [name for name in list_host_components(other_runtimes) if name in names]
 
 
-def of_addons() -> dict[str, str]:
+def get_addon_packages() -> dict[str, str]:
     """Return the packages that only an add-on in C(ADDONS) needs, each with the kind of this add-on."""
     kinds_by_package = {}
     for package in PACKAGES:
@@ -682,28 +684,28 @@ def of_addons() -> dict[str, str]:
     return kinds_by_package
 
 
-def namesakes(extra: Mapping[str, Any]) -> list[str]:
+def find_name_conflicts(extra: Mapping[str, Any]) -> list[str]:
     """List the packages of the user in C(artifacts_extra) that are named like one of an add-on.
 
     Earlier releases left these names free.
     """
     names = []
-    for name in of_addons():
+    for name in get_addon_packages():
         package = extra.get(name)
         if isinstance(package, Mapping) and "files" in package and "version" in package:
             names.append(name)
     return names
 
 
-def on_control_node() -> list[str]:
+def list_control_node_packages() -> list[str]:
     """List the packages whose files no host gets."""
     return [package.name for package in PACKAGES if package.source.get("control_node")]
 
 
-def package_of_component() -> dict[str, str]:
+def get_component_packages() -> dict[str, str]:
     """Return the package of each component, if the collection installs it."""
     installed = {package.name for package in PACKAGES if package.version}
-    return {component.name: component.package for component in components() if component.package in installed}
+    return {component.name: component.package for component in iter_components() if component.package in installed}
 
 
 def versions(kubernetes: str) -> dict[str, str]:
@@ -712,7 +714,7 @@ def versions(kubernetes: str) -> dict[str, str]:
     return {name: version if isinstance(version, str) else version[kubernetes] for name, version in defaults.items()}
 
 
-def artifacts() -> dict[str, dict[str, Any]]:
+def build_artifact_table() -> dict[str, dict[str, Any]]:
     """Return the packages that the collection installs, as the module artifacts takes them."""
     return {
         package.name: {**package.source, "files": {**_describe_binaries(package), **package.files}}

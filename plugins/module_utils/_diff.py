@@ -8,6 +8,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 
-def of_plan(steps: Iterable[object]) -> dict[str, str]:
+def format_plan(steps: Iterable[object]) -> dict[str, str]:
     """Return a diff that shows each step of a plan on its own line."""
     return {"prepared": "".join(f"{step}\n" for step in steps)}

@@ -15,7 +15,7 @@ PATTERN = re.compile(rf"0|({_PART})+", re.ASCII)
 """A duration without a sign."""
 
 
-def seconds(text: str) -> float:
+def parse_seconds(text: str) -> float:
     """Convert a duration to seconds. Return 0 if the text is not a duration."""
     unsigned = text[1:] if text.startswith(("+", "-")) else text
     if not PATTERN.fullmatch(unsigned):

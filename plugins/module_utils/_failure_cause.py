@@ -12,13 +12,13 @@ import json
 import re
 from collections.abc import Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
 
-SHOWN_LINES = 15
-SHOWN_CAUSES = 5
-SHOWN_ERRORS = 3
+MAX_LINES = 15
+MAX_CAUSES = 5
+MAX_ERRORS = 3
 MAX_STACK_TRACE_LINES = 60
-LONGEST_LINE = 800
+MAX_LINE_LENGTH = 800
 
 _FATAL_PATTERN = "|".join(
     (
@@ -34,11 +34,11 @@ _ERROR_PATTERN = r"^E\d{4} |^error: |level=(error|ERROR)"
 _EXIT_PATTERN = r"^\S+\.service: (Main process exited|Failed with result|.* timed out|Start request repeated)"
 _STACK_TRACE_PATTERN = r"goroutine \d+ .*\]:$"
 
-OF_THE_HOST = r"permission denied|not permitted|no space left|quota exceeded|read-only file|input/output error|(allocate|out of) memory|too many open"
+HOST_ERROR_PATTERN = r"permission denied|not permitted|no space left|quota exceeded|read-only file|input/output error|(allocate|out of) memory|too many open"
 """Errors that are no sign of damaged data, because new data would fail in the same way."""
 
 
-def readable(line: str) -> str:
+def format_log_line(line: str) -> str:
     """Format a line of a JSON log as its level, message and error. Other lines stay as they are."""
     if not line.startswith("{"):
         return line
@@ -53,14 +53,14 @@ def readable(line: str) -> str:
     return f"{entry.get('level') or 'info'}: {message}"
 
 
-def causes(lines: Sequence[str]) -> list[str]:
+def find_causes(lines: Sequence[str]) -> list[str]:
     """Return the lines that say why the process has ended, the first cause first.
 
     A panic gets the function in which it happened.
     """
     fatal_lines: list[str] = []
     for index, raw_line in enumerate(lines):
-        line = readable(raw_line)
+        line = format_log_line(raw_line)
         if not re.search(_FATAL_PATTERN, line):
             continue
         # After zap has logged a panic, Go prints its message again.
@@ -71,20 +71,20 @@ def causes(lines: Sequence[str]) -> list[str]:
             if function:
                 line += f" (in {function})"
         fatal_lines.append(line)
-    return fatal_lines[:SHOWN_CAUSES]
+    return fatal_lines[:MAX_CAUSES]
 
 
-def excerpt(lines: Sequence[str]) -> str:
+def build_excerpt(lines: Sequence[str]) -> str:
     """Return the cause and how the process has ended. Without a cause, the last errors and the last lines."""
-    formatted = [readable(line) for line in lines if line.strip()]
-    selected = causes(lines)
+    formatted = [format_log_line(line) for line in lines if line.strip()]
+    selected = find_causes(lines)
     if selected:
         selected += _grep(_EXIT_PATTERN, formatted)
     else:
         end = _find_first_line(rf"{_STACK_TRACE_PATTERN}|Usage( of \S+)?:", formatted)
-        start = max(0, end - SHOWN_LINES)
+        start = max(0, end - MAX_LINES)
         earlier_errors = _grep(_ERROR_PATTERN, formatted[:start])
-        selected = earlier_errors[-SHOWN_ERRORS:] + formatted[start:end] + _grep(_EXIT_PATTERN, formatted[end:])
+        selected = earlier_errors[-MAX_ERRORS:] + formatted[start:end] + _grep(_EXIT_PATTERN, formatted[end:])
     return "\n".join(_sanitize(line) for line in selected)
 
 
@@ -112,4 +112,4 @@ def _grep(pattern: str, lines: Sequence[str]) -> list[str]:
 
 def _sanitize(line: str) -> str:
     single_line = line.replace("\t", " ").replace("\n", " ")
-    return printable(single_line)[:LONGEST_LINE]
+    return strip_unprintable(single_line)[:MAX_LINE_LENGTH]

@@ -24,7 +24,7 @@ Rule = tuple[str, list[str]]
 """A network, and a command that lets it in."""
 
 
-def missing_rules(firewall: str, *, hosts: Sequence[str], pods: Sequence[str], contents: Contents) -> list[Rule]:
+def find_missing_rules(firewall: str, *, hosts: Sequence[str], pods: Sequence[str], contents: Contents) -> list[Rule]:
     """Return the rules to add. The collection adds none to a firewall other than firewalld and ufw."""
     if firewall == FIREWALLD:
         return _find_missing_firewalld_rules([*pods, *hosts], contents)
@@ -33,7 +33,7 @@ def missing_rules(firewall: str, *, hosts: Sequence[str], pods: Sequence[str], c
     return []
 
 
-def refusal(firewall: str) -> str:
+def format_refusal(firewall: str) -> str:
     """Explain why a host with this firewall needs node_firewall_networks."""
     if firewall in (FIREWALLD, UFW):
         remedy = (

@@ -45,12 +45,12 @@ class Resolver(TypedDict):
     loopback: str  # its first server that pods cannot reach; empty if there is none
 
 
-class Cni(TypedDict):
+class CniConfiguration(TypedDict):
     path: str
     types: list[str]
 
 
-class Folder(TypedDict):
+class DirectoryAccess(TypedDict):
     """What could keep a user from using a directory, which need not exist yet.
 
     The last three are parts of its path, or empty.
@@ -71,13 +71,13 @@ class System(TypedDict):
     login_address: str  # at which SSH has arrived
     listeners: list[Listener]
     resolver: Resolver
-    cni: Cni | None  # the configuration that new pods would use
+    cni: CniConfiguration | None  # the configuration that new pods would use
     unloadable_modules: dict[str, str]  # absent, forbidden or locked
     firewall: str  # ufw, iptables or nftables; empty if none blocks connections
     widest_routes: list[str]  # a few IPv4 destinations, such as 0.0.0.0/0; only of a new host
     lacks_apparmor_parser: bool
     glibc: str
-    folders: dict[str, Folder]
+    folders: dict[str, DirectoryAccess]
 
 
 class File(TypedDict):
@@ -226,7 +226,7 @@ class PodNetwork(_PodNetwork, total=False):
     tunnel: Tunnel  # only for the playbook status
 
 
-class Lookup(TypedDict):
+class DnsLookup(TypedDict):
     """Why a query gets no right answer; empty if it gets one."""
 
     udp: str
@@ -236,8 +236,8 @@ class Lookup(TypedDict):
 class Dns(TypedDict):
     servers: list[str]  # those that kubelet gives pods
     name: str  # what was looked up
-    host: Lookup | None  # None if the host has no route to the servers
-    pods: Lookup | None  # the best result of a few pods; None without pods
+    host: DnsLookup | None  # None if the host has no route to the servers
+    pods: DnsLookup | None  # the best result of a few pods; None without pods
 
 
 class NodeMetadata(TypedDict):

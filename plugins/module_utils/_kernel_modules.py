@@ -8,19 +8,19 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 # Without the release, dnf would install the modules of a newer kernel.
-INSTALL = (
+INSTALL_ADVICE = (
     "Install kernel-modules-extra-$(uname -r) on RHEL and its relatives, or linux-modules-extra-$(uname -r) on Ubuntu. "
     "After an update of the kernel, reboot"
 )
 
 REMEDIES = {
-    "absent": f"its kernel does not have it. {INSTALL}",
+    "absent": f"its kernel does not have it. {INSTALL_ADVICE}",
     "forbidden": "a file in /etc/modprobe.d forbids it. Remove that line",
     "locked": "kernel.modules_disabled is 1. List it in /etc/modules-load.d, and reboot",
 }
 
 
-def problems(unloadable: Mapping[str, str]) -> Iterator[str]:
+def describe_problems(unloadable: Mapping[str, str]) -> Iterator[str]:
     """Yield a message for each module. C(unloadable) maps its name to a key of C(REMEDIES)."""
     for name, reason in unloadable.items():
         remedy = REMEDIES.get(reason, REMEDIES["absent"])

@@ -12,8 +12,8 @@ from collections.abc import Iterable
 from typing import Any, Optional
 
 # A common name has at most 64 characters, and the users of a node have prefixes such as "system:flannel:".
-NAME_LENGTH = 49
-DOMAIN_LENGTH = 253
+MAX_NODE_NAME_LENGTH = 49
+MAX_DOMAIN_LENGTH = 253
 
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 HOST = re.compile(r"(?!.*\.\.)[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
@@ -30,10 +30,14 @@ def is_label(text: str) -> bool:
 
 def is_domain(text: str) -> bool:
     """Return whether a text is a DNS name (RFC 1123, lower case) and not an address."""
-    return len(text) <= DOMAIN_LENGTH and address(text) is None and all(is_label(label) for label in text.split("."))
+    return (
+        len(text) <= MAX_DOMAIN_LENGTH
+        and parse_ipv4_address(text) is None
+        and all(is_label(label) for label in text.split("."))
+    )
 
 
-def address(text: Any) -> Optional[ipaddress.IPv4Address]:
+def parse_ipv4_address(text: Any) -> Optional[ipaddress.IPv4Address]:
     """Parse an IPv4 address; None if it is invalid."""
     try:
         return ipaddress.IPv4Address(text) if isinstance(text, str) else None
@@ -41,7 +45,7 @@ def address(text: Any) -> Optional[ipaddress.IPv4Address]:
         return None
 
 
-def network(text: str) -> Optional[ipaddress.IPv4Network]:
+def parse_ipv4_network(text: str) -> Optional[ipaddress.IPv4Network]:
     """Parse an IPv4 network in CIDR notation; None if it is invalid or has host bits."""
     try:
         return ipaddress.IPv4Network(text) if "/" in text else None
@@ -49,7 +53,7 @@ def network(text: str) -> Optional[ipaddress.IPv4Network]:
         return None
 
 
-def ipv6_address(text: str) -> Optional[ipaddress.IPv6Address]:
+def parse_ipv6_address(text: str) -> Optional[ipaddress.IPv6Address]:
     """Parse an IPv6 address; None if it is invalid, or names an interface."""
     try:
         return None if "%" in text else ipaddress.IPv6Address(text)
@@ -57,7 +61,7 @@ def ipv6_address(text: str) -> Optional[ipaddress.IPv6Address]:
         return None
 
 
-def ipv6_network(text: str) -> Optional[ipaddress.IPv6Network]:
+def parse_ipv6_network(text: str) -> Optional[ipaddress.IPv6Network]:
     """Parse an IPv6 network in CIDR notation; None if it is invalid or has host bits."""
     try:
         return ipaddress.IPv6Network(text) if "/" in text and "%" not in text else None
@@ -69,45 +73,45 @@ def is_port(number: int) -> bool:
     return 0 < number < 65536
 
 
-def endpoint(text: str) -> Optional[tuple[str, int]]:
+def parse_endpoint(text: str) -> Optional[tuple[str, int]]:
     """Parse `host:port`; None if it is invalid."""
     match = ENDPOINT.fullmatch(text)
     if match is None or not is_port(int(match["port"])):
         return None
     host = match["host"]
-    return (host, int(match["port"])) if address(host) or is_domain(host) else None
+    return (host, int(match["port"])) if parse_ipv4_address(host) or is_domain(host) else None
 
 
-def node_name(host: str) -> str:
+def to_node_name(host: str) -> str:
     """Return the name of a host in Kubernetes and in certificates.
 
     It is the name in the inventory, if Kubernetes accepts that.
 
     Running clusters depend on the result, so it must never change.
     """
-    if address(host):
+    if parse_ipv4_address(host):
         return "ip-" + host.replace(".", "-")
     parts = host.lower().replace("_", "-").split(".")
     labels = [part.strip("-") for part in parts if part.strip("-")]
     name = ".".join(labels)
-    if len(name) <= NAME_LENGTH:
+    if len(name) <= MAX_NODE_NAME_LENGTH:
         return name
-    if len(labels[0]) <= NAME_LENGTH:
+    if len(labels[0]) <= MAX_NODE_NAME_LENGTH:
         return labels[0]
     suffix = "-" + hashlib.sha256(name.encode()).hexdigest()[:8]
-    return labels[0][: NAME_LENGTH - len(suffix)] + suffix
+    return labels[0][: MAX_NODE_NAME_LENGTH - len(suffix)] + suffix
 
 
-def by_node_name(hosts: Iterable[str]) -> dict[str, str]:
+def index_by_node_name(hosts: Iterable[str]) -> dict[str, str]:
     """Map the name of each host's Node to its name in the inventory."""
-    return {node_name(host): host for host in hosts}
+    return {to_node_name(host): host for host in hosts}
 
 
-def host_name_problem(name: str) -> str:
+def check_host_name(name: str) -> str:
     """Return why a name of the inventory cannot be that of a host of the cluster; empty if it can."""
-    if node_name(name) in ("localhost", "ip-127-0-0-1"):
+    if to_node_name(name) in ("localhost", "ip-127-0-0-1"):
         return "means the control node in Ansible and in the playbooks"
-    if not HOST.fullmatch(name) or not is_domain(node_name(name)):
+    if not HOST.fullmatch(name) or not is_domain(to_node_name(name)):
         return (
             "is no host name (letters, digits, dashes, underscores and dots, beginning with a letter or digit), but becomes part of paths, "
             "certificates and the node's name"
@@ -115,9 +119,9 @@ def host_name_problem(name: str) -> str:
     return ""
 
 
-def address_problem(text: Any) -> str:
+def check_host_address(text: Any) -> str:
     """Return why a value cannot be the address of a host; empty if it can."""
-    parsed = address(text)
+    parsed = parse_ipv4_address(text)
     if parsed is None:
         return "is no IPv4 address"
     if (
@@ -130,7 +134,7 @@ def address_problem(text: Any) -> str:
     return ""
 
 
-def label_key_problem(key: str) -> str:
+def check_label_key(key: str) -> str:
     """Return why a text is not a valid key of a label or taint; empty if it is."""
     prefix, slash, name = key.rpartition("/")
     if (slash and not is_domain(prefix)) or not QUALIFIED.fullmatch(name):
@@ -138,19 +142,19 @@ def label_key_problem(key: str) -> str:
     return ""
 
 
-def label_value_problem(value: str) -> str:
+def check_label_value(value: str) -> str:
     """Return why a text is not a valid value of a label; empty if it is."""
     if value and not QUALIFIED.fullmatch(value):
         return "is no value of a label (at most 63 letters, digits, dashes, dots, underscores, letters or digits at both ends)"
     return ""
 
 
-def taint_problem(taint: str) -> str:
+def check_taint(taint: str) -> str:
     """Return why a text is not a valid taint; empty if it is."""
     match = TAINT.fullmatch(taint)
     if match is None:
         return "is no taint (KEY:EFFECT or KEY=VALUE:EFFECT; effects are NoSchedule, PreferNoSchedule, NoExecute)"
-    return label_key_problem(match["key"]) or label_value_problem(match["value"] or "")
+    return check_label_key(match["key"]) or check_label_value(match["value"] or "")
 
 
 def is_path(text: str) -> bool:
@@ -158,7 +162,7 @@ def is_path(text: str) -> bool:
     return PATH.fullmatch(text) is not None
 
 
-def distance(source: str, target: str) -> int:
+def compute_edit_distance(source: str, target: str) -> int:
     """Count the insertions, deletions, replacements and swaps between two texts (Damerau-Levenshtein)."""
     second_last_row: list[int] = []
     last_row = list(range(len(target) + 1))
@@ -176,7 +180,7 @@ def distance(source: str, target: str) -> int:
     return last_row[-1]
 
 
-def closest(name: str, known: Iterable[str]) -> str:
+def find_closest_name(name: str, known: Iterable[str]) -> str:
     """Return the known name that is most similar to a misspelled one; empty if none is similar."""
     if len(name) < 5:
         max_edits = 1
@@ -192,5 +196,5 @@ def find_within_edits(name: str, known: Iterable[str], *, max_edits: int) -> str
     candidates = [candidate for candidate in known if abs(len(name) - len(candidate)) <= max_edits]
     if not candidates:
         return ""
-    edits, best = min((distance(name, candidate), candidate) for candidate in candidates)
+    edits, best = min((compute_edit_distance(name, candidate), candidate) for candidate in candidates)
     return best if edits <= max_edits else ""

@@ -11,16 +11,16 @@ import re
 from collections.abc import Collection, Iterable
 from typing import Any
 
-SHOWN_HOSTS = 4
-SHOWN_CHARACTERS = 120
-LONGEST_LINE = 300
-SHOWN_PROBLEMS = 20
-SHOWN_ALIKE = 5
-LONGEST_PROBLEM = 600
+MAX_SHOWN_HOSTS = 4
+MAX_VALUE_LENGTH = 120
+MAX_LINE_LENGTH = 300
+MAX_SHOWN_PROBLEMS = 20
+MAX_SIMILAR_PROBLEMS = 5
+MAX_PROBLEM_LENGTH = 600
 NOT_CONTACTED = "No host has been contacted, nothing has been changed."
 # What differs between the same mistake on two hosts: values, and words with a digit, such as names and addresses.
-PARTICULAR = re.compile(r'"(?:[^"\\]|\\.)*("|$)|[\w.-]*\d[\w.-]*')
-PLAIN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
+HOST_SPECIFIC_TEXT = re.compile(r'"(?:[^"\\]|\\.)*("|$)|[\w.-]*\d[\w.-]*')
+PLAIN_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 
 _ProblemKey = tuple[str, str, str]  # place, what and remedy
 
@@ -44,26 +44,26 @@ class Problem:
 
 def show(value: Any) -> str:
     """Format a value for a terminal: quoted, on one line, without control characters, truncated if it is long."""
-    return _truncate(json.dumps(value, default=str), SHOWN_CHARACTERS)
+    return _truncate(json.dumps(value, default=str), MAX_VALUE_LENGTH)
 
 
-def one_line(text: str) -> str:
+def to_one_line(text: str) -> str:
     """Format a text from a host for a terminal: on one line, without control characters, truncated if it is long."""
-    line = printable(" ".join(text.split()))
-    return _truncate(line, LONGEST_LINE)
+    line = strip_unprintable(" ".join(text.split()))
+    return _truncate(line, MAX_LINE_LENGTH)
 
 
-def printable(line: str) -> str:
+def strip_unprintable(line: str) -> str:
     """Remove control characters from a line of a host. They could change what the terminal shows."""
     return "".join(character for character in line if character.isprintable())
 
 
 def show_name(name: str) -> str:
     """Format a name for a terminal. Names with unusual characters are quoted."""
-    return name if PLAIN.fullmatch(name) and len(name) <= LONGEST_LINE else show(name)
+    return name if PLAIN_NAME.fullmatch(name) and len(name) <= MAX_LINE_LENGTH else show(name)
 
 
-def show_hosts(hosts: Iterable[str], *, most: int = SHOWN_HOSTS) -> str:
+def show_hosts(hosts: Iterable[str], *, most: int = MAX_SHOWN_HOSTS) -> str:
     """Format a list of hosts: the first names, and the number of the others."""
     names = [show_name(name) for name in sorted(hosts)]
     if len(names) <= most + 1:
@@ -87,11 +87,11 @@ def merge(problems: Iterable[Problem], *, all_hosts: Collection[str]) -> list[di
         for key in keys:
             affected_hosts.update(hosts_by_key[key])
         place, what, remedy = keys[0]
-        what = _truncate(what, LONGEST_PROBLEM)
+        what = _truncate(what, MAX_PROBLEM_LENGTH)
         if len(keys) > 1:
             what += f" (and {len(keys) - 1} more like it)"
         where = _describe_place(place, affected_hosts, cluster_hosts)
-        entries.append({"where": where, "what": what, "remedy": _truncate(remedy, LONGEST_PROBLEM)})
+        entries.append({"where": where, "what": what, "remedy": _truncate(remedy, MAX_PROBLEM_LENGTH)})
     return sorted(entries, key=lambda entry: (entry["where"], entry["what"], entry["remedy"]))
 
 
@@ -103,7 +103,7 @@ def _group_similar(keys: Iterable[_ProblemKey]) -> list[list[_ProblemKey]]:
         keys_by_pattern.setdefault(pattern, []).append((place, what, remedy))
     groups = []
     for similar_keys in keys_by_pattern.values():
-        if len(similar_keys) > SHOWN_ALIKE:
+        if len(similar_keys) > MAX_SIMILAR_PROBLEMS:
             groups.append(similar_keys)
         else:
             groups.extend([key] for key in similar_keys)
@@ -111,7 +111,7 @@ def _group_similar(keys: Iterable[_ProblemKey]) -> list[list[_ProblemKey]]:
 
 
 def _strip_values(text: str) -> str:
-    return PARTICULAR.sub("", _truncate(text, LONGEST_PROBLEM))
+    return HOST_SPECIFIC_TEXT.sub("", _truncate(text, MAX_PROBLEM_LENGTH))
 
 
 def _truncate(text: str, max_length: int) -> str:
@@ -132,8 +132,8 @@ def render(entries: Collection[dict[str, str]], *, so_far: str = NOT_CONTACTED) 
     """Format the first problems as one message, which also says what the run has done so far."""
     count = "1 problem" if len(entries) == 1 else f"{len(entries)} problems"
     lines = [f"The inventory cannot be used: {count}. {so_far}"]
-    for number, entry in enumerate(list(entries)[:SHOWN_PROBLEMS], start=1):
+    for number, entry in enumerate(list(entries)[:MAX_SHOWN_PROBLEMS], start=1):
         lines += [f"{number:>3}. {entry['where']}: {entry['what']}", f"     -> {entry['remedy']}"]
-    if len(entries) > SHOWN_PROBLEMS:
-        lines.append(f"Correct these, and run again to see the other {len(entries) - SHOWN_PROBLEMS}.")
+    if len(entries) > MAX_SHOWN_PROBLEMS:
+        lines.append(f"Correct these, and run again to see the other {len(entries) - MAX_SHOWN_PROBLEMS}.")
     return "\n".join(lines)

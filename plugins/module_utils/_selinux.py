@@ -7,19 +7,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-ENFORCES = "/sys/fs/selinux/enforce"
+ENFORCE_FILE = "/sys/fs/selinux/enforce"
 BOOLEANS = {
     f"/sys/fs/selinux/booleans/{name}": name
     for name in ("haproxy_bind_all_tcp_ports", "haproxy_connect_all_tcp_ports", "haproxy_connect_any")
 }
 """What lets haproxy use the ports of a cluster. Debian's policy has the first two, and Red Hat's the last."""
 
-FILES = (ENFORCES, *BOOLEANS)
+FILES = (ENFORCE_FILE, *BOOLEANS)
 
 BINARY_TYPE = "bin_t"
 
 
-def problems(contents: Mapping[str, str | None], *, is_allowed: bool, runs_haproxy: bool = True) -> Iterator[str]:
+def find_problems(contents: Mapping[str, str | None], *, is_allowed: bool, runs_haproxy: bool = True) -> Iterator[str]:
     """Yield the reasons to refuse a host with these contents of C(FILES).
 
     C(is_allowed) is node_allow_selinux_enforcing.
@@ -39,7 +39,7 @@ def problems(contents: Mapping[str, str | None], *, is_allowed: bool, runs_hapro
         yield f"Its SELinux would keep haproxy from the ports of the cluster. Run setsebool -P {assignments}."
 
 
-def directory_problems(contents: Mapping[str, str | None], *, directory: str, label: str) -> Iterator[str]:
+def find_directory_problems(contents: Mapping[str, str | None], *, directory: str, label: str) -> Iterator[str]:
     """Yield why the binaries in a directory with this label would not work.
 
     With another type they stay in the domain of systemd, where kubelet cannot create cgroups.
@@ -55,4 +55,4 @@ def directory_problems(contents: Mapping[str, str | None], *, directory: str, la
 
 
 def _is_enforcing(contents: Mapping[str, str | None]) -> bool:
-    return (contents.get(ENFORCES) or "").strip() == "1"
+    return (contents.get(ENFORCE_FILE) or "").strip() == "1"

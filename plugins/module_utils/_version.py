@@ -197,21 +197,23 @@ def _increment_minor(minor_version: str) -> str:
 
 
 SUPPORTED: Mapping[str, tuple[str, ...]] = {"kubernetes": _component_table.KUBERNETES, "etcd": ETCD_SUPPORTED}
-NEXT: Mapping[str, str] = {package: _increment_minor(minors[-1]) for package, minors in SUPPORTED.items()}
+NEXT_MINOR: Mapping[str, str] = {package: _increment_minor(minors[-1]) for package, minors in SUPPORTED.items()}
 """The first minor version that is not supported. A user can try it, if cluster_accept_unsupported names it."""
 
 
-def unsupported(versions: Mapping[str, str]) -> dict[str, str]:
+def find_unsupported(versions: Mapping[str, str]) -> dict[str, str]:
     """Return the packages that are at their first unsupported minor version, each with this minor version."""
-    return {package: minor for package, minor in NEXT.items() if versions.get(package, "").startswith(f"{minor}.")}
+    return {
+        package: minor for package, minor in NEXT_MINOR.items() if versions.get(package, "").startswith(f"{minor}.")
+    }
 
 
-def release(kubernetes: Version) -> Release:
+def get_release(kubernetes: Version) -> Release:
     """Return the default versions for a version of Kubernetes.
 
     The next minor version gets those of the newest supported one.
     """
-    if kubernetes.minor_version == NEXT["kubernetes"]:
+    if kubernetes.minor_version == NEXT_MINOR["kubernetes"]:
         return NEWEST
     try:
         return RELEASES[kubernetes.minor_version]
@@ -221,16 +223,16 @@ def release(kubernetes: Version) -> Release:
         ) from None
 
 
-def packages(kubernetes: Version, overrides: Mapping[str, str]) -> dict[str, str]:
+def resolve_package_versions(kubernetes: Version, overrides: Mapping[str, str]) -> dict[str, str]:
     """Return the version of each package. Overrides of the user replace the defaults."""
-    return {**release(kubernetes).packages, **overrides, "kubernetes": str(kubernetes)}
+    return {**get_release(kubernetes).packages, **overrides, "kubernetes": str(kubernetes)}
 
 
-def etcd_problem(*, kubernetes: Version, etcd: Version) -> str:
+def check_etcd_version(*, kubernetes: Version, etcd: Version) -> str:
     """Return why a version of etcd cannot be used with this Kubernetes; empty if it can, or if it can be tried."""
     if str(etcd) in ETCD_BROKEN:
         return f"etcd {etcd} can lose data ({ETCD_BROKEN[0]} to {ETCD_BROKEN[-1]} do)"
-    if etcd.minor_version == NEXT["etcd"]:
+    if etcd.minor_version == NEXT_MINOR["etcd"]:
         return ""
     if etcd.minor_version not in ETCD_KNOWN:
         return f"etcd {etcd.minor_version} is not known; known are {', '.join(ETCD_KNOWN)}"
@@ -239,11 +241,11 @@ def etcd_problem(*, kubernetes: Version, etcd: Version) -> str:
     return ""
 
 
-def etcd_upgrade_problem(*, current: Version, target: Version, accepts_next: bool = False) -> str:
+def check_etcd_upgrade(*, current: Version, target: Version, accepts_next: bool = False) -> str:
     """Return why members cannot be upgraded or downgraded from one version of etcd to another; empty if they can."""
     if str(target) in ETCD_BROKEN:
         return f"etcd {target} can lose data ({ETCD_BROKEN[0]} to {ETCD_BROKEN[-1]} do)"
-    if target.minor_version not in ETCD_KNOWN and not (accepts_next and target.minor_version == NEXT["etcd"]):
+    if target.minor_version not in ETCD_KNOWN and not (accepts_next and target.minor_version == NEXT_MINOR["etcd"]):
         return f"etcd {target.minor_version} is not known; known are {', '.join(ETCD_KNOWN)}"
     step = target.minors_ahead_of(current)
     if step < 0 and target.minor_version not in ETCD_SUPPORTED:
@@ -267,7 +269,7 @@ def etcd_upgrade_problem(*, current: Version, target: Version, accepts_next: boo
     return ""
 
 
-def etcd_upgrade_advice(*, current: Version, target: Version) -> str:
+def advise_etcd_upgrade(*, current: Version, target: Version) -> str:
     """Return a recommendation for an allowed upgrade of etcd, such as an intermediate version; empty if none."""
     minimum = ETCD_MINIMUM_VERSIONS.get(target.minor_version)
     if minimum and target.minors_ahead_of(current) == 1 and current < parse(minimum.recommended):
@@ -275,9 +277,9 @@ def etcd_upgrade_advice(*, current: Version, target: Version) -> str:
     return ""
 
 
-def upgrade_problem(*, current: Version, target: Version) -> str:
+def check_kubernetes_upgrade(*, current: Version, target: Version) -> str:
     """Return why Kubernetes cannot be upgraded from one version to another; empty if it can."""
-    if target.minor_version not in (*RELEASES, NEXT["kubernetes"]):
+    if target.minor_version not in (*RELEASES, NEXT_MINOR["kubernetes"]):
         return f"Kubernetes {target.minor_version} is not known; known are {', '.join(RELEASES)}"
     step = target.minors_ahead_of(current)
     if step < 0:
@@ -289,7 +291,7 @@ def upgrade_problem(*, current: Version, target: Version) -> str:
     return ""
 
 
-def api_servers_problem(versions: Iterable[Version]) -> str:
+def check_api_server_skew(versions: Iterable[Version]) -> str:
     """Return why API servers of these versions cannot run in one cluster; empty if they can."""
     ordered = sorted(versions)
     if ordered and ordered[-1].minors_ahead_of(ordered[0]) > 1:
@@ -297,19 +299,19 @@ def api_servers_problem(versions: Iterable[Version]) -> str:
     return ""
 
 
-def kubelet_problem(*, kubelet: Version, api_servers: Iterable[Version]) -> str:
+def check_kubelet_skew(*, kubelet: Version, api_servers: Iterable[Version]) -> str:
     """Return why a kubelet violates the version skew policy towards the API servers; empty if it does not."""
     return _check_skew("kubelet", version=kubelet, api_servers=api_servers, allowed=KUBELET_MINORS_BEHIND)
 
 
-def proxy_problem(*, proxy: Version, kubelet: Version, api_servers: Iterable[Version]) -> str:
+def check_proxy_skew(*, proxy: Version, kubelet: Version, api_servers: Iterable[Version]) -> str:
     """Return why kube-proxy violates the version skew policy towards kubelet or the API servers; empty if not."""
     if abs(proxy.minors_ahead_of(kubelet)) > KUBELET_MINORS_BEHIND:
         return f"kube-proxy {proxy} is more than {KUBELET_MINORS_BEHIND} minor versions from its kubelet {kubelet}"
     return _check_skew("kube-proxy", version=proxy, api_servers=api_servers, allowed=KUBELET_MINORS_BEHIND)
 
 
-def controller_problem(name: str, *, version: Version, api_servers: Iterable[Version]) -> str:
+def check_controller_skew(name: str, *, version: Version, api_servers: Iterable[Version]) -> str:
     """Return why a controller manager or scheduler violates the version skew policy; empty if it does not."""
     return _check_skew(name, version=version, api_servers=api_servers, allowed=1)
 

@@ -74,7 +74,10 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model, _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity, ObjectStep
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
+    ObjectIdentity,
+    ObjectStep,
+)
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
@@ -97,21 +100,21 @@ def _is_own(live: Mapping[str, Any]) -> bool:
 
     An object that has only a name, as most ServiceAccounts do, has no field manager at all.
     """
-    return not live["metadata"].get("managedFields") or bool(_manifests_plan.owned_fields(live, _model.MANAGER))
+    return not live["metadata"].get("managedFields") or bool(_manifests_plan.list_owned_fields(live, _model.MANAGER))
 
 
-class Records:
+class AddonRecords:
     """The add-ons of a cluster. The methods that change it return what they still wait for at the deadline."""
 
     def __init__(self, client: _client.Client, *, deadline: float) -> None:
         self._client = client
         self._deadline = deadline
 
-    def plan(self, names: Iterable[Identity], *, spare: Iterable[Identity]) -> Iterator[Deletion]:
+    def plan(self, names: Iterable[ObjectIdentity], *, spare: Iterable[ObjectIdentity]) -> Iterator[Deletion]:
         """Yield the deletions of those objects that exist and belong to the collection, dependents first."""
         spared = {dataclasses.replace(name, namespace="").key for name in spare}
-        for name in sorted(names, key=lambda name: -_manifests_plan.rank(name.kind)):
-            if name.kind in _model.KEPT:
+        for name in sorted(names, key=lambda name: -_manifests_plan.rank_kind(name.kind)):
+            if name.kind in _model.KEPT_KINDS:
                 continue
             resource = self._find_resource(name)
             if not resource:
@@ -129,7 +132,7 @@ class Records:
             live = self._client.get(path)
             while live and live["metadata"]["uid"] == uid:
                 if not self._pause():
-                    return [f"{step.identity}: {_readiness.deletion_status(live).reason}"]
+                    return [f"{step.identity}: {_readiness.check_deletion(live).reason}"]
                 live = self._client.get(path)
         return []
 
@@ -137,19 +140,19 @@ class Records:
         for name, text in changed_texts.items():
             path = _client.CONFIG_MAPS.path(name=_model.PREFIX + name, namespace=_model.NAMESPACE)
             if text:
-                self._client.apply(path, _model.config_map(name, text), manager=_model.MANAGER)
+                self._client.apply(path, _model.build_config_map(name, text), manager=_model.MANAGER)
             else:
                 self._client.delete(path)
 
     def await_health(self, text: str) -> list[str]:
         """Wait until the health conditions in the text of a record are met."""
-        record = _model.parse(text) or _model.Record()
+        record = _model.parse_record(text) or _model.AddonRecord()
         while True:
-            problems = _observe.problems(self._client, record.health)
+            problems = _observe.find_health_problems(self._client, record.health)
             if not problems or not self._pause():
                 return problems
 
-    def _find_resource(self, name: Identity) -> _client.Resource | None:
+    def _find_resource(self, name: ObjectIdentity) -> _client.Resource | None:
         """Find the resource of an object in any version of its API. The recorded one may no longer be served."""
         resource = self._client.resource(name.api_version, name.kind)
         group_name = name.key[0]
@@ -170,15 +173,15 @@ class Records:
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Do the work of the module, and return its result."""
-    client = _client.client_of(parameters)
+    client = _client.build_module_client(parameters)
     if check_mode and not client.reachable():
         return {"changed": bool(parameters["records"]), "objects": [], "waiting": []}
     client.wait_ready(0 if check_mode else START_SECONDS)
-    seconds, is_last_call = _client.wait_part(parameters)
-    records = Records(client, deadline=time.monotonic() + seconds)
-    before = _observe.records(client)
-    to_delete = map(_model.identity_of, parameters["delete"])
-    to_spare = map(_model.identity_of, parameters["spare"])
+    seconds, is_last_call = _client.read_wait_part(parameters)
+    records = AddonRecords(client, deadline=time.monotonic() + seconds)
+    before = _observe.read_records(client)
+    to_delete = map(_model.parse_identity, parameters["delete"])
+    to_spare = map(_model.parse_identity, parameters["spare"])
     deletions = list(records.plan(to_delete, spare=to_spare))
     changed_texts = {name: text for name, text in parameters["records"].items() if (text or None) != before.get(name)}
     undeleted = [] if check_mode else records.delete(deletions)
@@ -187,15 +190,15 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
         records.write(changed_texts)
         after = {**before, **changed_texts}
         waiting = records.await_health(after.get(parameters["healthy"], ""))
-    result = _manifests_plan.report([step for _path, _uid, step in deletions])
+    result = _manifests_plan.build_result([step for _path, _uid, step in deletions])
     result.update(
         changed=bool(deletions or changed_texts), waiting=waiting, observation={"addons": _observe.observe(client)}
     )
     if waiting and is_last_call:
-        pending = _manifests_plan.Pending(tuple(waiting))
+        pending = _manifests_plan.PendingObjects(tuple(waiting))
         result.update(
             failed=True,
-            msg=_manifests_plan.waiting_failed(pending, present=not undeleted, seconds=parameters["wait_timeout"]),
+            msg=_manifests_plan.format_wait_failure(pending, present=not undeleted, seconds=parameters["wait_timeout"]),
         )
     return result
 

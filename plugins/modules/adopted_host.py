@@ -101,7 +101,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption impor
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._adopted_host import AdoptedHost
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
-PLANS = {
+PLANNERS = {
     "begun": AdoptedHost.plan_begin,
     "staged": AdoptedHost.plan_record_stage,
     "trusted": AdoptedHost.plan_mutual_trust,
@@ -112,7 +112,7 @@ PLANS = {
     "keyless": AdoptedHost.plan_delete_credentials,
     "forgotten": AdoptedHost.plan_archive_record,
 }
-HOST = {
+HOST_OPTION_TYPES = {
     "api_port": "int",
     "endpoint": "str",
     "etcd_directory": "path",
@@ -134,14 +134,14 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "host": {
         "type": "dict",
         "required": True,
-        "options": {name: {"type": kind, "required": True} for name, kind in HOST.items()},
+        "options": {name: {"type": kind, "required": True} for name, kind in HOST_OPTION_TYPES.items()},
     },
     "owner": {"type": "str", "choices": [_model.KUBEADM, _model.COLLECTION]},
     "part": {"type": "str", "choices": list(_model.PARTS)},
     "stage": {"type": "str", "choices": list(_model.STAGES)},
-    "state": {"type": "str", "required": True, "choices": ["observed", *PLANS]},
+    "state": {"type": "str", "required": True, "choices": ["observed", *PLANNERS]},
 }
-NEEDS = {
+REQUIRED_BY_STATE = {
     "begun": ["admission"],
     "staged": ["stage"],
     "vacated": ["part"],
@@ -150,17 +150,17 @@ NEEDS = {
 }
 
 
-def work(host: AdoptedHost, params: Mapping[str, Any], *, apply: bool, result: dict[str, Any]) -> None:
+def ensure_state(host: AdoptedHost, params: Mapping[str, Any], *, apply: bool, result: dict[str, Any]) -> None:
     """Plan and apply the steps of a state. C(result) is filled in place, so that a failure still reports the plan."""
     state = params["state"]
     if state == "observed":
         result["observed"] = host.observe()
         return
 
-    plan_steps = PLANS[state]
+    plan_steps = PLANNERS[state]
     steps = list(plan_steps(host))
     plan = [step.description for step in steps]
-    result.update(changed=bool(steps), plan=plan, diff=_diff.of_plan(plan))
+    result.update(changed=bool(steps), plan=plan, diff=_diff.format_plan(plan))
     if apply:
         for step in steps:
             step.do()
@@ -168,21 +168,21 @@ def work(host: AdoptedHost, params: Mapping[str, Any], *, apply: bool, result: d
     if state == "settled":
         result["restarted"] = host.find_restarted_containers()
     elif state == "reinstated":
-        kubelet = _units.unit_states(["kubelet.service"])["kubelet.service"]
+        kubelet = _units.read_unit_states(["kubelet.service"])["kubelet.service"]
         result["kubelet_started"] = int(kubelet.activated)
 
 
 def main() -> None:
-    required_if = [("state", state, names) for state, names in NEEDS.items()]
+    required_if = [("state", state, names) for state, names in REQUIRED_BY_STATE.items()]
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, required_if=required_if, supports_check_mode=True)
     host = AdoptedHost(module.params)
     result: dict[str, Any] = {"changed": False, "plan": []}
     # A module of a killed run may still work on this host.
     with (
         module.failing_on(_host.HostError, OSError, result=result),
-        _files.locked("components", timeout=module.params["host"]["timeout"]),
+        _files.hold_lock("components", timeout=module.params["host"]["timeout"]),
     ):
-        work(host, module.params, apply=not module.check_mode, result=result)
+        ensure_state(host, module.params, apply=not module.check_mode, result=result)
     for warning in host.warnings:
         module.warn(f"{module.params['host']['name']}: {warning}")
     module.exit_json(**result)

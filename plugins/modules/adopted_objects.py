@@ -111,10 +111,10 @@ def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, required_if=required_if, supports_check_mode=True)
     ensure_state = STATES[module.params["state"]]
     apply = not module.check_mode
-    seconds, is_last_attempt = _client.wait_part(module.params)
+    seconds, is_last_attempt = _client.read_wait_part(module.params)
     deadline = time.monotonic() + seconds
     with module.failing_on(_client.KubernetesError):
-        objects = AdoptedObjects(_client.client_of(module.params), module.params, apply=apply)
+        objects = AdoptedObjects(_client.build_module_client(module.params), module.params, apply=apply)
         waiting = ensure_state(objects)
         while waiting and apply and time.monotonic() < deadline:
             time.sleep(POLL_SECONDS)
@@ -122,7 +122,7 @@ def main() -> None:
 
     result = {
         "changed": bool(objects.changes),
-        "diff": _diff.of_plan(objects.changes),
+        "diff": _diff.format_plan(objects.changes),
         "waiting": waiting if apply else [],
     }
     if result["waiting"] and is_last_attempt:

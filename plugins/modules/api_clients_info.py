@@ -66,7 +66,7 @@ KEY = "ca.crt"
 def read_bundles(client: _client.Client) -> dict[str, tuple[str, str]]:
     """Return the CA bundle of each namespace, and when it was written."""
     bundles = {}
-    query = _client.with_field("metadata.name", CONFIG_MAP)
+    query = _client.select_by_field("metadata.name", CONFIG_MAP)
     for config_map in client.collection(_client.CONFIG_MAPS.path(), query=query):
         metadata = config_map["metadata"]
         update_times = [entry["time"] for entry in metadata.get("managedFields") or [] if entry.get("time")]
@@ -130,7 +130,7 @@ def main() -> None:
     module = _module.HostModule(argument_spec=spec, supports_check_mode=True)
     wanted = (_files.read_file(module.params["bundle"]) or b"").decode().strip()
     with module.failing_on(_client.KubernetesError):
-        client = _client.client_of(module.params)
+        client = _client.build_module_client(module.params)
 
         def list_outdated_namespaces() -> list[str]:
             return sorted(name for name, (bundle, _written) in read_bundles(client).items() if bundle.strip() != wanted)

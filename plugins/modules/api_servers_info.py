@@ -96,22 +96,22 @@ class ApiServers:
     """Reads the readiness of several API servers."""
 
     def __init__(self, servers: dict[str, str], ca: str) -> None:
-        self._probes = {name: _model.Ready(url=f"{url}/readyz", ca=ca) for name, url in servers.items()}
+        self._probes = {name: _model.ReadinessChecks(url=f"{url}/readyz", ca=ca) for name, url in servers.items()}
         self.causes: dict[str, str] = {}
 
     def are_ready(self) -> bool:
         """Ask all servers, and store in C(causes) why each is not ready."""
         with ThreadPoolExecutor(max_workers=max(1, len(self._probes))) as pool:
-            answers = list(pool.map(_observe.why_not_ready, self._probes.values()))
+            answers = list(pool.map(_observe.check_readiness, self._probes.values()))
         self.causes = dict(zip(self._probes, answers))
         return not any(answers)
 
 
 def read_versions(servers: Mapping[str, str], *, ca: str, certificate: str, key: str) -> dict[str, str]:
     """Return the version of each API server that responds."""
-    context = _http.tls_context(ca=ca, certificate=certificate, key=key)
+    context = _http.create_tls_context(ca=ca, certificate=certificate, key=key)
     with ThreadPoolExecutor(max_workers=max(1, len(servers))) as pool:
-        answers = list(pool.map(lambda url: _http.http_request(f"{url}/version", context=context), servers.values()))
+        answers = list(pool.map(lambda url: _http.send_request(f"{url}/version", context=context), servers.values()))
     return {
         name: str(json.loads(answer.body)["gitVersion"])
         for name, answer in zip(servers, answers)
@@ -122,10 +122,10 @@ def read_versions(servers: Mapping[str, str], *, ca: str, certificate: str, key:
 def _find_version_problem(params: Mapping[str, Any], *, check_mode: bool) -> str:
     """Return why the API servers are too old for the option C(at_least); empty if they are not."""
     # In check mode, a fresh host has no client certificate yet.
-    if not params["at_least"] or (check_mode and _files.file_state(params["certificate"]) is None):
+    if not params["at_least"] or (check_mode and _files.read_file_state(params["certificate"]) is None):
         return ""
     versions = read_versions(params["servers"], ca=params["ca"], certificate=params["certificate"], key=params["key"])
-    return _api_servers.node_version_problem(versions, wanted=params["at_least"])
+    return _api_servers.find_node_version_problem(versions, wanted=params["at_least"])
 
 
 def main() -> None:
@@ -140,7 +140,7 @@ def main() -> None:
         version_problem = _find_version_problem(module.params, check_mode=module.check_mode)
     if version_problem:
         module.fail_json(msg=version_problem, servers=servers.causes)
-    problem = _api_servers.stop_problem(servers.causes)
+    problem = _api_servers.find_stop_problem(servers.causes)
     if module.params["required"] and problem:
         module.fail_json(msg=problem, servers=servers.causes)
     module.exit_json(changed=False, servers=servers.causes)

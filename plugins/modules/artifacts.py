@@ -335,10 +335,10 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 def _run(module: _module.HostModule) -> dict[str, Any]:
     params = module.params
-    with _files.locked("artifacts"):
-        digests = _files.Digests(_observe.DIGESTS).load()
+    with _files.hold_lock("artifacts"):
+        digests = _files.DigestCache(_observe.DIGESTS).load()
         remedy = "See that this host reaches the mirror, or set artifacts_delivery to push"
-        installer = _apply.ArtifactsOnHost(params, digests, open_url=open_url, download_remedy=remedy)
+        installer = _apply.ArtifactInstaller(params, digests, open_url=open_url, download_remedy=remedy)
         changed = False
         try:
             if params["state"] == "present" and not module.check_mode:

@@ -112,13 +112,13 @@ class PackageInstallation:
         self._work = work
         self._repository = work / "repository"
 
-    def plan(self) -> list[_model.Change]:
+    def plan(self) -> list[_model.PackageChange]:
         for name, content in self._params["index"].items():
             self._prepare_path(name).write_bytes(base64.b64decode(content))
-        changes: list[_model.Change] = self._manager.plan(
+        changes: list[_model.PackageChange] = self._manager.plan(
             self._params["names"], repository=self._repository, work=self._work
         )
-        if harmful := _model.harmful(changes):
+        if harmful := _model.find_harmful_changes(changes):
             raise _host.HostError(f"{self._params['manager']} would have to {', '.join(map(str, harmful))}.")
         return changes
 
@@ -132,7 +132,7 @@ class PackageInstallation:
             self._manager.install(self._params["names"], repository=self._repository, work=self._work)
 
     def _prepare_path(self, name: str) -> Path:
-        if not _model.FILE.fullmatch(name):
+        if not _model.FILE_PATTERN.fullmatch(name):
             raise _host.HostError(f"{name!r} is no file of a repository.")
         path = self._repository / name
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -145,7 +145,7 @@ def _disable_unused_services() -> Iterator[None]:
 
     Debian starts them unless a preset forbids it. If the run is killed, the preset is gone after a reboot.
     """
-    _files.make_directory_of(PRESET)
+    _files.make_parent_directory(PRESET)
     _files.write_file(PRESET, "".join(f"disable {unit}\n" for unit in UNUSED_SERVICES).encode(), mode="0644")
     try:
         yield
@@ -169,7 +169,7 @@ def main() -> None:
         changed=should_install and bool(plan),
         plan=plan,
         packages=[change.name for change in changes],
-        diff=_diff.of_plan(plan),
+        diff=_diff.format_plan(plan),
     )
 
 

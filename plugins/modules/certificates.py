@@ -312,7 +312,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 
 @dataclasses.dataclass(frozen=True)
-class Entry:
+class CertificateEntry:
     """A certificate, and what the action plugin sent with it."""
 
     certificate: _model.Certificate
@@ -321,15 +321,15 @@ class Entry:
     public_key: Optional[str]
 
 
-def _parse_entry(options: dict[str, Any]) -> Entry:
+def _parse_entry(options: dict[str, Any]) -> CertificateEntry:
     definition = dict(options)
     rekey = definition.pop("rekey")
     content = definition.pop("content")
     public_key = definition.pop("public_key")
-    return Entry(_model.parse_certificate(definition), rekey, content, public_key)
+    return CertificateEntry(_model.parse_certificate(definition), rekey, content, public_key)
 
 
-def _parse_bundle(options: dict[str, Any]) -> tuple[_model.Trust, str]:
+def _parse_bundle(options: dict[str, Any]) -> tuple[_model.TrustBundle, str]:
     """Return the definition of a CA bundle, and its content."""
     definition = dict(options)
     content = definition.pop("content") or ""
@@ -349,7 +349,7 @@ class CertificatesOnHost:
 
     def create_requests(self) -> dict[str, Any]:
         requests = {
-            entry.certificate.path: dataclasses.asdict(_apply.request(entry.certificate, rekey=entry.rekey))
+            entry.certificate.path: dataclasses.asdict(_apply.create_request(entry.certificate, rekey=entry.rekey))
             for entry in self._entries
         }
         return {"changed": any(request["new_key"] for request in requests.values()), "requests": requests}
@@ -379,7 +379,7 @@ def main() -> None:
         host = CertificatesOnHost(module.params)
         result: dict[str, Any] = {"changed": False}
         if module.params["state"] != "observed" and not module.check_mode:
-            with _files.locked("certificates"):
+            with _files.hold_lock("certificates"):
                 result = host.create_requests() if module.params["state"] == "requested" else host.install()
         result["observation"] = _observe.observe()
     module.exit_json(**result)

@@ -231,12 +231,12 @@ class ClusterReader:
             configurations.extend(self._list_objects(server, resource.path()))
         budgets = self._list_objects(server, _kubernetes_client.BUDGETS.path())
         pods = []
-        for namespace in _cluster_state.exhausted_namespaces(budgets):
+        for namespace in _cluster_state.find_exhausted_namespaces(budgets):
             pods.extend(self._list_objects(server, _kubernetes_client.PODS.path(namespace=namespace)))
         return {
             "deprecated": deprecated,
-            "webhooks": _cluster_state.fail_closed_webhooks(configurations),
-            "blocked_pods": _cluster_state.blocked_pods(pods, budgets),
+            "webhooks": _cluster_state.find_fail_closed_webhooks(configurations),
+            "blocked_pods": _cluster_state.find_blocked_pods(pods, budgets),
         }
 
     def _read_deprecated_apis(self) -> list[dict[str, str]]:
@@ -248,7 +248,7 @@ class ClusterReader:
             except _kubernetes_client.KubernetesError as error:
                 self.unread.append(f"requests for deprecated APIs on {name}: {error}")
                 continue
-            for entry in _cluster_state.deprecated_apis(metrics):
+            for entry in _cluster_state.parse_deprecated_apis(metrics):
                 entries[entry["api"]] = entry
         return [entries[api] for api in sorted(entries)]
 
@@ -259,7 +259,7 @@ class ClusterReader:
             # The items of a list have no kind.
             workloads.extend({**item, "kind": kind} for item in items)
         try:
-            records = list(_addons.records(server))
+            records = list(_addons.read_records(server))
         except _kubernetes_client.KubernetesError as error:
             self.unread.append(f"the records of the add-ons: {error}")
             records = []
@@ -271,7 +271,7 @@ class ClusterReader:
 
     def _read_nodes(self, server: _kubernetes_client.Client) -> dict[str, Any]:
         self.nodes = self._list_objects(server, _kubernetes_client.NODES.path())
-        return {"nodes": _node_plan.summaries(self.nodes)}
+        return {"nodes": _node_plan.summarize_nodes(self.nodes)}
 
     def _read_leaders(self, server: _kubernetes_client.Client) -> dict[str, Any]:
         leases = {}
@@ -280,15 +280,15 @@ class ClusterReader:
                 leases[name] = server.get(_lease.LEASES.path(name=name, namespace=_cluster_state.LEASE_NAMESPACE)) or {}
             except _kubernetes_client.KubernetesError as error:
                 self.unread.append(f"the leader of {name}: {error}")
-        return {"leaders": _cluster_state.holders(leases)}
+        return {"leaders": _cluster_state.find_lease_holders(leases)}
 
     def _explain_not_ready(self, server: _kubernetes_client.Client, workload: Mapping[str, Any]) -> str:
-        state = _readiness.readiness(workload)
+        state = _readiness.check_readiness(workload)
         if state.ready:
             return ""
         path = _kubernetes_client.PODS.path(namespace=ADDONS_NAMESPACE)
-        pods = self._list_objects(server, path, query={"labelSelector": _readiness.pod_selector(workload)})
-        return "; ".join([state.reason, *_readiness.pod_problems(pods)])
+        pods = self._list_objects(server, path, query={"labelSelector": _readiness.build_pod_selector(workload)})
+        return "; ".join([state.reason, *_readiness.describe_pod_problems(pods)])
 
     def _list_objects(
         self,
@@ -315,7 +315,7 @@ def _read_server(client: _kubernetes_client.Client) -> dict[str, str]:
 
 def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
     """Do the work of the module, and return its result."""
-    context = _kubernetes_client.context_of(parameters)
+    context = _kubernetes_client.build_module_context(parameters)
     clients = {
         name: _kubernetes_client.Client(url, context=context, timeout=ANSWER_SECONDS, patience=0)
         for name, url in parameters["servers"].items()
@@ -325,7 +325,9 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
     for subject in parameters["gather"]:
         result.update(cluster.read(subject))
     if parameters["etcd_endpoints"]:
-        result["etcd"] = _etcd_client.state(_etcd_client.Connection.of_member(parameters["etcd_endpoints"]))
+        result["etcd"] = _etcd_client.read_state(
+            _etcd_client.EtcdConnection.for_local_member(parameters["etcd_endpoints"])
+        )
     if parameters["symptoms"]:
         ready = {name: url for name, url in parameters["servers"].items() if not result["servers"][name]["cause"]}
         reader = _reader.ApiReader(ready, context=context)

@@ -448,10 +448,10 @@ def converge(
     components: list[_model.Component], params: Mapping[str, Any], *, apply: bool, result: dict[str, Any]
 ) -> None:
     """Plan and apply one component after the other. If one fails, the result still reports all that was done before."""
-    digests = _files.Digests().load()
-    applier = _apply.Applier(wait=params["wait"])
+    digests = _files.DigestCache().load()
+    applier = _apply.ComponentApplier(wait=params["wait"])
     planned = []
-    with _files.locked("components"):
+    with _files.hold_lock("components"):
         for component in components:
             on_host = _apply.ComponentOnHost(component, digests)
             planned.append(on_host)
@@ -464,7 +464,7 @@ def converge(
         digests.save()
 
     names = [component.name for component in components]
-    result["actions"] = _plan.actions(components, [on_host.steps for on_host in planned])
+    result["actions"] = _plan.summarize_actions(components, [on_host.steps for on_host in planned])
     result["observation"] = _observe.observe(names, _observe.read_records(), digests)
     if apply:
         # Removed files are in no record. Without this entry, a later plan would take them for existing.
@@ -479,9 +479,9 @@ def converge(
 def _report_plan(result: dict[str, Any], name: str, on_host: _apply.ComponentOnHost) -> None:
     result["plan"] += [str(step) for step in on_host.steps]
     result["diff"] += on_host.build_diffs()
-    if reason := _plan.restart_reason(on_host.steps):
+    if reason := _plan.get_restart_reason(on_host.steps):
         result["reasons"][name] = reason
-    if reason := _plan.repair_reason(on_host.steps):
+    if reason := _plan.get_repair_reason(on_host.steps):
         result["repairs"][name] = reason
     result["changed"] = bool(result["plan"])
 
@@ -491,7 +491,7 @@ def main() -> None:
     result: dict[str, Any] = {"changed": False, "plan": [], "diff": [], "reasons": {}, "repairs": {}}
     try:
         components = [_model.parse(entry) for entry in module.params["components"]]
-        module.no_log_values.update(_model.secret_words(components))
+        module.no_log_values.update(_model.collect_secret_words(components))
         converge(components, module.params, apply=not module.check_mode, result=result)
     except _apply.NotReadyError as error:
         module.fail_json(msg=str(error), failure=dataclasses.asdict(error), **result)

@@ -85,7 +85,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
 POLL_SECONDS = 1.0
 
 
-class Components:
+class ReadinessPoller:
     """Checks whether the components of this host are ready.
 
     Attributes:
@@ -94,12 +94,15 @@ class Components:
     """
 
     def __init__(self, records: Mapping[str, Mapping[str, Any]]) -> None:
-        self._checks = {name: _observe.ready_of(record) or _model.Ready() for name, record in records.items()}
+        self._checks = {
+            name: _observe.parse_readiness_checks(record) or _model.ReadinessChecks()
+            for name, record in records.items()
+        }
         self.causes: dict[str, str] = {}
         self.ready_at: dict[str, float] = {}
 
     def are_ready(self) -> bool:
-        states = _units.unit_states(f"{name}.service" for name in self._checks)
+        states = _units.read_unit_states(f"{name}.service" for name in self._checks)
         enabled = {name: states[f"{name}.service"] for name in self._checks if _should_run(states[f"{name}.service"])}
         self.causes = {name: self._check_component(name, state) for name, state in enabled.items()}
         for name, cause in self.causes.items():
@@ -110,7 +113,7 @@ class Components:
     def _check_component(self, name: str, state: _units.UnitState) -> str:
         if state.active != "active":
             return f"the state of its unit is {state.active}"
-        return _observe.why_not_ready(self._checks[name], since=state.activated)
+        return _observe.check_readiness(self._checks[name], since=state.activated)
 
 
 def _should_run(state: _units.UnitState) -> bool:
@@ -118,13 +121,13 @@ def _should_run(state: _units.UnitState) -> bool:
     return state.enabled and not (state.static and state.active == "inactive")
 
 
-def problem(causes: Mapping[str, str], *, wait: float) -> str:
+def describe_failure(causes: Mapping[str, str], *, wait: float) -> str:
     """Return the error message if components are not ready; empty if all are."""
     not_ready = [name for name, cause in causes.items() if cause]
     if not not_ready:
         return ""
     details = "; ".join(f"{name}: {causes[name]}" for name in not_ready)
-    journal = _units.why_failed(f"{not_ready[0]}.service")
+    journal = _units.explain_failure(f"{not_ready[0]}.service")
     return f"Not ready within {wait:g} s: {details}. The journal of {not_ready[0]} says:\n{journal}"
 
 
@@ -137,12 +140,12 @@ def main() -> None:
     records = _observe.read_records()
     if names is not None:
         records = {name: record for name, record in records.items() if name in names}
-    components = Components(records)
+    components = ReadinessPoller(records)
     with module.failing_on(_host.HostError, prefix="Checking the components failed"):
         ready = _host.wait_until(components.are_ready, timeout=wait, poll=POLL_SECONDS)
     result: dict[str, Any] = {"components": components.causes}
     if module.params["required"] and not ready:
-        module.fail_json(msg=problem(components.causes, wait=wait), **result)
+        module.fail_json(msg=describe_failure(components.causes, wait=wait), **result)
     if stopped and ready:
         stopped_at = began - stopped
         restarts = {

@@ -64,7 +64,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 
-PAGE = 500
+PAGE_SIZE = 500
 STORED_AS = {
     "endpoints": "services/endpoints",
     "ingresses": "ingress",
@@ -73,7 +73,7 @@ STORED_AS = {
     "services": "services/specs",
 }
 """Resources whose path in etcd has another name."""
-UNCHANGED = (404, 409)
+IGNORED_STATUSES = (404, 409)
 """The object was deleted or changed in the meantime."""
 
 
@@ -86,7 +86,7 @@ def is_wanted(plural: str, group: str, *, patterns: Iterable[str], paths: Iterab
     return bool(names & set(patterns) or stored & set(paths))
 
 
-def resources(
+def find_resources(
     client: _client.Client, *, patterns: Iterable[str], paths: Iterable[str]
 ) -> Iterator[tuple[str, _client.ApiPath, str]]:
     """Yield the name, path and kind of each wanted resource."""
@@ -95,20 +95,20 @@ def resources(
     for api_group in groups:
         versions[api_group["name"]] = api_group["preferredVersion"]["groupVersion"]
     for group, version in versions.items():
-        prefix = _client.ApiPath.parse(_client.group_prefix(version))
+        prefix = _client.ApiPath.parse(_client.build_group_prefix(version))
         for entry in client.request("GET", prefix).get("resources") or []:
             can_be_written = "/" not in entry["name"] and {"list", "update"} <= set(entry["verbs"])
             if can_be_written and is_wanted(entry["name"], group, patterns=patterns, paths=paths):
                 yield entry["name"], prefix / entry["name"], entry["kind"]
 
 
-def objects(client: _client.Client, path: _client.ApiPath) -> Iterator[dict[str, Any]]:
+def list_objects(client: _client.Client, path: _client.ApiPath) -> Iterator[dict[str, Any]]:
     """Yield all objects of a collection, read in pages."""
-    for page in _client.pages(client, path, size=PAGE):
+    for page in _client.list_pages(client, path, size=PAGE_SIZE):
         yield from page.get("items") or []
 
 
-def write_again(client: _client.Client, collection: str, kind: str, entry: dict[str, Any]) -> None:
+def rewrite_object(client: _client.Client, collection: str, kind: str, entry: dict[str, Any]) -> None:
     """Replace an object by itself, so that the API server stores it with the current key."""
     prefix, _slash, plural = collection.rpartition("/")
     resource = _client.Resource(prefix, plural, namespaced=bool(entry["metadata"].get("namespace")))
@@ -119,7 +119,7 @@ def write_again(client: _client.Client, collection: str, kind: str, entry: dict[
     try:
         client.request("PUT", path, body=body)
     except _client.KubernetesError as error:
-        if error.status not in UNCHANGED:
+        if error.status not in IGNORED_STATUSES:
             raise
 
 
@@ -132,11 +132,13 @@ def main() -> None:
     module = _module.HostModule(argument_spec=spec, supports_check_mode=True)
     counts: dict[str, int] = {}
     try:
-        client = _client.client_of(module.params)
-        for name, path, kind in resources(client, patterns=module.params["resources"], paths=module.params["paths"]):
-            for entry in objects(client, path):
+        client = _client.build_module_client(module.params)
+        for name, path, kind in find_resources(
+            client, patterns=module.params["resources"], paths=module.params["paths"]
+        ):
+            for entry in list_objects(client, path):
                 if not module.check_mode:
-                    write_again(client, path, kind, entry)
+                    rewrite_object(client, path, kind, entry)
                 counts[name] = counts.get(name, 0) + 1
     except _client.KubernetesError as error:
         module.fail_json(msg=f"Encrypting the stored objects stopped after {sum(counts.values())}: {error}. Run again.")

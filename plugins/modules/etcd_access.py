@@ -165,22 +165,22 @@ class EtcdAccess:
 
     def __init__(self, params: dict[str, Any], *, check_mode: bool) -> None:
         self._params = params
-        self._client = _client.EtcdClient(_client.Connection.from_params(params))
-        self.wanted = _access_plan.parse(params)
-        if check_mode and not self._client.reachable():
+        self._client = _client.EtcdClient(_client.EtcdConnection.from_params(params))
+        self.wanted = _access_plan.parse_options(params)
+        if check_mode and not self._client.is_reachable():
             # There is no cluster yet, so everything will be created.
-            self.current = _access_plan.Access(roles={}, users={}, enabled=False)
-            self.steps = _access_plan.plan(self.wanted, self.current, own_user="root")
+            self.current = _access_plan.AccessControl(roles={}, users={}, enabled=False)
+            self.steps = _access_plan.plan_access(self.wanted, self.current, own_user="root")
             return
         self.current = self._observe()
-        self.steps = _access_plan.plan(self.wanted, self.current, own_user=self._read_own_user())
+        self.steps = _access_plan.plan_access(self.wanted, self.current, own_user=self._read_own_user())
 
-    def _observe(self) -> _access_plan.Access:
+    def _observe(self) -> _access_plan.AccessControl:
         """Read the roles and users that the task names. All users are read if authentication is to be enabled."""
-        endpoints = [self._client.quorum_endpoint()]
+        endpoints = [self._client.find_quorum_endpoint()]
 
         def query(*arguments: str) -> str:
-            return self._client.control(arguments, endpoints=endpoints)
+            return self._client.run_etcdctl(arguments, endpoints=endpoints)
 
         role_names = _model.parse_names(query("role", "list"), "roles")
         user_names = _model.parse_names(query("user", "list"), "users")
@@ -199,13 +199,13 @@ class EtcdAccess:
         for name, answer in zip(user_names, answers):
             users[name] = frozenset(_model.parse_names(answer, "roles"))
         enabled = _model.parse_flag(query("auth", "status"), "enabled")
-        return _access_plan.Access(roles=roles, users=users, enabled=enabled)
+        return _access_plan.AccessControl(roles=roles, users=users, enabled=enabled)
 
     def _read_own_user(self) -> str:
         """Read which etcd user this module authenticates as: the common name of its client certificate."""
         arguments = ["x509", "-noout", "-subject", "-nameopt", "multiline", "-in", self._params["certificate"]]
         subject = _host.run([self._params["openssl"], *arguments]).out
-        return _access_plan.common_name(subject)
+        return _access_plan.parse_common_name(subject)
 
     def build_diff(self) -> dict[str, Any]:
         wanted = self.wanted.to_dict()

@@ -136,7 +136,7 @@ class DrillDirectory:
 
     def __init__(self, path: str) -> None:
         self.path = path
-        self.snapshot = os.path.join(path, _drill_plan.SNAPSHOT)
+        self.snapshot = os.path.join(path, _drill_plan.SNAPSHOT_FILE)
 
     def count_used_bytes(self) -> int:
         total = 0
@@ -218,26 +218,26 @@ class ThrowawayEtcd:
 
     def restore(self) -> int:
         """Restore the snapshot as the playbook restore does. Return the revision that it then has."""
-        if _files.sha256_of(_drill_plan.SNAPSHOT) != self._params["sha256"]:
+        if _files.hash_file(_drill_plan.SNAPSHOT_FILE) != self._params["sha256"]:
             raise SnapshotError("The snapshot was damaged on its way to this host. Run again.")
-        saved = self._read_info(_drill_plan.SNAPSHOT)
-        problem = _snapshot_plan.version_problem(
+        saved = self._read_info(_drill_plan.SNAPSHOT_FILE)
+        problem = _snapshot_plan.find_version_problem(
             "The snapshot", storage_version=saved.version, binary_version=self._run_etcdutl("version")
         )
         if problem:
             raise SnapshotError(problem)
-        self._run_etcdutl(*_drill_plan.restore_arguments(token=f"drill-{secrets.token_hex(8)}"))
-        restored = self._read_info(f"{_drill_plan.DATA}/member/snap/db")
+        self._run_etcdutl(*_drill_plan.build_restore_arguments(token=f"drill-{secrets.token_hex(8)}"))
+        restored = self._read_info(f"{_drill_plan.DATA_DIRECTORY}/member/snap/db")
         _snapshot_plan.check_restored(restored, saved)
         return restored.revision
 
-    def _read_info(self, path: str) -> _snapshot_plan.Info:
+    def _read_info(self, path: str) -> _snapshot_plan.SnapshotInfo:
         return _snapshot_plan.parse_info(self._run_etcdutl("snapshot", "status", path, "--write-out=json"))
 
     def _run_etcdutl(self, *arguments: str) -> str:
         result = _host.run([self._params["etcdutl"], *arguments], timeout=self._timeout, check=False)
         if result.code != 0:
-            raise SnapshotError(f"'etcdutl {' '.join(arguments[:2])}' failed: {_model.cause_of(result.err)}.")
+            raise SnapshotError(f"'etcdutl {' '.join(arguments[:2])}' failed: {_model.extract_error(result.err)}.")
         return result.out
 
     def read(self, revision: int) -> dict[str, Any]:
@@ -263,8 +263,10 @@ class ThrowawayEtcd:
 
     def _start(self) -> subprocess.Popen[bytes]:
         params = self._params
-        arguments = _drill_plan.server_arguments(ca=params["ca"], certificate=params["certificate"], key=params["key"])
-        with open(_drill_plan.LOG, "wb") as log:
+        arguments = _drill_plan.build_server_arguments(
+            ca=params["ca"], certificate=params["certificate"], key=params["key"]
+        )
+        with open(_drill_plan.LOG_FILE, "wb") as log:
             # The module has no threads, which would make preexec_fn unsafe.
             return subprocess.Popen(  # pylint: disable=ansible-bad-function
                 [self.find_binary(), *arguments],
@@ -276,18 +278,18 @@ class ThrowawayEtcd:
 
     def _get(self, server: subprocess.Popen[bytes], name: str, *options: str) -> dict[str, Any]:
         """Run C(etcdctl get), and retry until etcd has started."""
-        client = _client.EtcdClient(_client.Connection.from_params(self._params))
+        client = _client.EtcdClient(_client.EtcdConnection.from_params(self._params))
         deadline = time.monotonic() + self._timeout
         # The certificate cannot name a socket. Only root can create one in this directory.
         arguments = ["get", name, *options, "--insecure-skip-tls-verify"]
         while True:
             try:
-                return dict(json.loads(client.control(arguments, endpoints=[_drill_plan.CLIENT_URL])))
+                return dict(json.loads(client.run_etcdctl(arguments, endpoints=[_drill_plan.CLIENT_URL])))
             except _model.EtcdError as error:
                 if server.poll() is not None:
-                    log = (_files.read_file(_drill_plan.LOG) or b"").decode("utf-8", "replace")
+                    log = (_files.read_file(_drill_plan.LOG_FILE) or b"").decode("utf-8", "replace")
                     raise _model.EtcdError(
-                        f"etcd has ended with exit code {server.returncode}: {_model.cause_of(log)}."
+                        f"etcd has ended with exit code {server.returncode}: {_model.extract_error(log)}."
                     ) from None
                 if not _model.is_transient(str(error)):
                     raise
@@ -315,7 +317,7 @@ def _interrupt(number: int, _frame: object) -> None:
 
 def _isolate_process() -> None:
     """Keep this process and its children from disturbing the member of the host."""
-    environment = _drill_plan.environment(os.environ)
+    environment = _drill_plan.build_environment(os.environ)
     os.environ.clear()
     os.environ.update(environment)
     os.nice(NICENESS)
@@ -344,8 +346,8 @@ def run_drill(directory: DrillDirectory, params: dict[str, Any]) -> dict[str, An
 def prepare(directory: DrillDirectory, params: dict[str, Any], *, apply: bool) -> None:
     """Check that this host has the binaries and the disk space, and create the empty file for the upload."""
     ThrowawayEtcd(params).find_binary()
-    free = _files.free_bytes(directory.path) + directory.count_used_bytes()
-    problem = _drill_plan.room_problem(os.path.dirname(directory.path), size=params["size"], free=free)
+    free = _files.get_free_bytes(directory.path) + directory.count_used_bytes()
+    problem = _drill_plan.find_space_problem(os.path.dirname(directory.path), size=params["size"], free=free)
     if problem:
         raise SnapshotError(problem)
     if apply:
@@ -366,7 +368,7 @@ def run(params: dict[str, Any], *, apply: bool) -> dict[str, Any]:
         directory.remove(timeout=params["timeout"])
     if params["state"] == "prepared":
         prepare(directory, params, apply=apply)
-    return {"changed": bool(plan), "diff": _diff.of_plan(plan)}
+    return {"changed": bool(plan), "diff": _diff.format_plan(plan)}
 
 
 def main() -> None:

@@ -67,7 +67,7 @@ Counts = Counter[tuple[str, str]]
 """Number of values for each path and key. The key is empty without encryption."""
 
 
-def count(entries: Iterable[Mapping[str, Any]]) -> tuple[Counts, Optional[str]]:
+def count_values(entries: Iterable[Mapping[str, Any]]) -> tuple[Counts, Optional[str]]:
     """Count the values of a page. Also return its last name, or None if no value of Kubernetes follows."""
     counts: Counts = Counter()
     name = None
@@ -86,16 +86,16 @@ def count(entries: Iterable[Mapping[str, Any]]) -> tuple[Counts, Optional[str]]:
 def read_page(client: _client.EtcdClient, endpoint: str, start: str) -> tuple[Counts, Optional[str]]:
     """Count the values of one page. Also return where the next page starts, or None after the last page."""
     arguments = ["get", start, "--from-key", f"--limit={PAGE_SIZE}"]
-    output = client.control(arguments, endpoints=[endpoint], timeout=PAGE_SECONDS)
+    output = client.run_etcdctl(arguments, endpoints=[endpoint], timeout=PAGE_SECONDS)
     entries = json.loads(output).get("kvs") or []
-    counts, last_name = count(entries)
+    counts, last_name = count_values(entries)
     if last_name is None or len(entries) != PAGE_SIZE:
         return counts, None
     # A space sorts before all characters of a name, so the next page starts right after the last name.
     return counts, f"{last_name} "
 
 
-def summary(counts: Counts) -> dict[str, Any]:
+def summarize(counts: Counts) -> dict[str, Any]:
     """Build the result of the module."""
     values_by_key: Counter[str] = Counter()
     encrypted_paths = set()
@@ -114,12 +114,12 @@ def main() -> None:
     totals: Counts = Counter()
     start: Optional[str] = KUBERNETES_PREFIX
     with module.failing_on(_model.EtcdError, ValueError, prefix="Reading the values of Kubernetes from etcd failed"):
-        client = _client.EtcdClient(_client.Connection.from_params(module.params))
-        endpoint = client.quorum_endpoint()
+        client = _client.EtcdClient(_client.EtcdConnection.from_params(module.params))
+        endpoint = client.find_quorum_endpoint()
         while start:
             counts, start = read_page(client, endpoint, start)
             totals += counts
-    module.exit_json(changed=False, **summary(totals))
+    module.exit_json(changed=False, **summarize(totals))
 
 
 if __name__ == "__main__":

@@ -129,17 +129,17 @@ class EtcdInfo:
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
         self.alarms: list[str] = []
-        self._client = _client.EtcdClient(_client.Connection.from_params(params))
+        self._client = _client.EtcdClient(_client.EtcdConnection.from_params(params))
 
     def read(self) -> dict[str, Any]:
         """Wait for the cluster to answer, and return the result of the module."""
-        cluster: Optional[_model.Cluster] = None
+        cluster: Optional[_model.EtcdCluster] = None
         failure = ""
 
         def try_to_read() -> bool:
             nonlocal cluster, failure
             try:
-                cluster = self._client.cluster()
+                cluster = self._client.read_cluster()
             except (_model.EtcdError, _host.HostError) as error:
                 failure = str(error)
             return cluster is not None
@@ -147,7 +147,7 @@ class EtcdInfo:
         _host.wait_until(try_to_read, timeout=self._params["wait"], poll=_client.POLL_SECONDS)
         if cluster is not None:
             self.alarms = cluster.describe_alarms()
-            return {"reachable": True, **_client.describe(cluster)}
+            return {"reachable": True, **_client.describe_cluster(cluster)}
         if self._params["required"]:
             raise _model.EtcdError(failure)
         result = {"reachable": False, "cause": failure}

@@ -128,8 +128,8 @@ class EtcdMaintenance:
 
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
-        self._client = _client.EtcdClient(_client.Connection.from_params(params))
-        self._options = _maintenance_plan.Options(
+        self._client = _client.EtcdClient(_client.EtcdConnection.from_params(params))
+        self._options = _maintenance_plan.MaintenanceOptions(
             compact=params["compact"],
             defragment=params["defragment"],
             threshold=params["threshold"],
@@ -137,9 +137,9 @@ class EtcdMaintenance:
             retain=params["retain_revisions"],
         )
         self._free_bytes = {name: int(free) for name, free in params["free"].items()}
-        self.cluster = self._client.cluster()
+        self.cluster = self._client.read_cluster()
         self._cluster_before = self.cluster
-        self.steps = _maintenance_plan.plan(self.cluster, self._options, self._free_bytes)
+        self.steps = _maintenance_plan.plan_maintenance(self.cluster, self._options, self._free_bytes)
 
     def apply(self) -> None:
         for step in self.steps:
@@ -152,13 +152,13 @@ class EtcdMaintenance:
             else:
                 self._disarm(step)
         if self.steps:
-            self.cluster = self._client.cluster()
+            self.cluster = self._client.read_cluster()
 
     def _disarm(self, step: _maintenance_plan.MaintenanceStep) -> None:
         """Disarm all alarms. etcdctl cannot disarm a single one, so first check that no new alarm has to stay."""
 
         def is_disarmed() -> bool:
-            self.cluster = self._client.cluster()
+            self.cluster = self._client.read_cluster()
             _maintenance_plan.refuse_corruption(self.cluster)
             return not self.cluster.alarms
 
@@ -171,18 +171,18 @@ class EtcdMaintenance:
     def _compact(self, revision: int) -> None:
         try:
             # Without --physical, defragmenting could start before the space is free.
-            self._client.control(["compact", "--physical", str(revision)], timeout=self._params["timeout"])
+            self._client.run_etcdctl(["compact", "--physical", str(revision)], timeout=self._params["timeout"])
         except _model.EtcdError as error:
             if "has been compacted" not in str(error):
                 raise
 
     def _defragment(self, identity: int) -> None:
         member = self._wait_until_allowed(identity)
-        _maintenance_plan.refuse_without_room(self.cluster, [identity], self._free_bytes)
-        transferee = _member_plan.transferee(self.cluster, member.name)
-        if transferee and _maintenance_plan.transfers_leadership(self.cluster, member):
+        _maintenance_plan.check_disk_space(self.cluster, [identity], self._free_bytes)
+        transferee = _member_plan.choose_transferee(self.cluster, member.name)
+        if transferee and _maintenance_plan.should_transfer_leadership(self.cluster, member):
             self._client.move_leader(transferee.identity, timeout=max(self._params["wait"], _client.COMMAND_SECONDS))
-        self._client.control(["defrag"], endpoints=member.clients[:1], timeout=self._params["timeout"])
+        self._client.run_etcdctl(["defrag"], endpoints=member.clients[:1], timeout=self._params["timeout"])
         if not member.learner:
             self._wait_until_recovered(member)
 
@@ -191,8 +191,8 @@ class EtcdMaintenance:
         member = self.cluster.find_member(identity)
         label = member.label if member else f"{identity:x}"
 
-        def decide(cluster: _model.Cluster) -> _quorum.Decision:
-            return _quorum.may_restart(_member_plan.peers_of(cluster), label, downtime=self._params["downtime"])
+        def decide(cluster: _model.EtcdCluster) -> _quorum.QuorumDecision:
+            return _quorum.may_restart(_member_plan.list_peers(cluster), label, downtime=self._params["downtime"])
 
         cluster = self._client.wait_for(lambda state: decide(state).allowed, timeout=self._params["wait"])
         if cluster is None or not decide(cluster).allowed:
@@ -202,9 +202,9 @@ class EtcdMaintenance:
         return next(member for member in cluster.members if member.identity == identity)
 
     def _wait_until_recovered(self, member: _model.Member) -> None:
-        def decide(cluster: _model.Cluster) -> _quorum.Decision:
+        def decide(cluster: _model.EtcdCluster) -> _quorum.QuorumDecision:
             alarms = cluster.describe_alarms(ignore=[_model.NOSPACE])
-            return _quorum.confirm(_member_plan.peers_of(cluster), member.label, alarms)
+            return _quorum.confirm_recovery(_member_plan.list_peers(cluster), member.label, alarms)
 
         cluster = self._client.wait_for(lambda state: decide(state).allowed, timeout=self._params["timeout"])
         if cluster is None or not decide(cluster).allowed:
@@ -215,7 +215,7 @@ class EtcdMaintenance:
             )
 
     def _refuse_if_still_full(self) -> None:
-        full = _maintenance_plan.still_full(self.cluster)
+        full = _maintenance_plan.list_full_members(self.cluster)
         if full:
             raise _model.EtcdError(
                 f"The database of {', '.join(full)} is still full after the maintenance, so the alarm stays. "
@@ -228,7 +228,7 @@ class EtcdMaintenance:
         return {"before": _format_sizes(self._cluster_before), "after": steps + _format_sizes(self.cluster)}
 
 
-def _format_sizes(cluster: _model.Cluster) -> str:
+def _format_sizes(cluster: _model.EtcdCluster) -> str:
     members = cluster.list_members_with_status()
     return "".join(f"{member.label}: {status.size} bytes, {status.used} used\n" for member, status in members)
 
@@ -243,7 +243,10 @@ def main() -> None:
             maintenance.apply()
     plan = [str(step) for step in maintenance.steps]
     module.exit_json(
-        changed=bool(plan), plan=plan, cluster=_client.describe(maintenance.cluster), diff=maintenance.build_diff()
+        changed=bool(plan),
+        plan=plan,
+        cluster=_client.describe_cluster(maintenance.cluster),
+        diff=maintenance.build_diff(),
     )
 
 

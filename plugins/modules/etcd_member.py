@@ -212,20 +212,20 @@ class EtcdMember:
     def __init__(self, params: dict[str, Any], *, check_mode: bool = False) -> None:
         self._params = params
         self._assumed_healthy: list[str] = params["assume_healthy"] if check_mode else []
-        self._client = _client.EtcdClient(_client.Connection.from_params(params))
-        self.cluster: Optional[_model.Cluster] = None
+        self._client = _client.EtcdClient(_client.EtcdConnection.from_params(params))
+        self.cluster: Optional[_model.EtcdCluster] = None
         self.moved_to: Optional[str] = None
 
     def needs_earlier_tasks(self) -> bool:
         """Return whether no plan can be made, because check mode has not started the members or added this one."""
         if not self._assumed_healthy:
             return False
-        if not self._client.reachable():
+        if not self._client.is_reachable():
             return True
         name = self._params["name"]
         if name not in self._assumed_healthy:
             return False
-        return not _member_plan.entries_of(self._client.cluster(), name, ())
+        return not _member_plan.find_entries(self._client.read_cluster(), name, ())
 
     def plan(self) -> list[_member_plan.MemberStep]:
         """Plan the steps from the current state of the cluster. Wait until they are safe."""
@@ -236,12 +236,12 @@ class EtcdMember:
             nonlocal steps, problem
             try:
                 steps = self._plan_once()
-            except (_member_plan.Refused, _model.EtcdError) as error:
+            except (_member_plan.MemberChangeRefused, _model.EtcdError) as error:
                 problem = error
             return steps is not None
 
         _host.wait_until(try_to_plan, timeout=self._params["wait"], poll=_client.POLL_SECONDS)
-        if isinstance(problem, _member_plan.NotYet) and steps is None:
+        if isinstance(problem, _member_plan.MemberNotStarted) and steps is None:
             _host.wait_until(try_to_plan, timeout=self._params["timeout"], poll=_client.POLL_SECONDS)
         if steps is None:
             raise problem or _model.EtcdError("The cluster could not be read.")
@@ -252,39 +252,41 @@ class EtcdMember:
         name = params["name"]
         peer_urls = tuple(params["peer_urls"])
         if params["state"] == "cleared":
-            return _member_plan.clear(self._host())
+            return _member_plan.plan_cleanup(self._observe_host())
 
-        self.cluster = self._client.cluster()
+        self.cluster = self._client.read_cluster()
         if params["state"] == "absent":
-            host_to_clear = self._host() if params["clear"] else None
-            return _member_plan.leave(self.cluster, name, peer_urls, force=params["force"], cleared=host_to_clear)
+            host_to_clear = self._observe_host() if params["clear"] else None
+            return _member_plan.plan_removal(
+                self.cluster, name, peer_urls, force=params["force"], cleared=host_to_clear
+            )
         if params["state"] == "present":
-            return _member_plan.promote(self.cluster, name, peer_urls)
+            return _member_plan.plan_promotion(self.cluster, name, peer_urls)
 
-        cluster = _member_plan.assuming_healthy(self.cluster, self._assumed_healthy)
-        host = self._host()
-        planner = _member_plan.rejoin if params["rejoin"] else _member_plan.join
+        cluster = _member_plan.assume_healthy(self.cluster, self._assumed_healthy)
+        host = self._observe_host()
+        planner = _member_plan.plan_rejoin if params["rejoin"] else _member_plan.plan_join
         return planner(cluster, host, wanted=params["members"], replaces=params["replaces"], spares=params["spares"])
 
-    def _host(self) -> _member_plan.Host:
+    def _observe_host(self) -> _member_plan.MemberHost:
         """Observe the unit and the data of etcd on this host."""
         params = self._params
         unit = params["unit"]
         running = False
         crashes = False
-        in_use = _member_plan.Data()
+        in_use = _member_plan.MemberData()
         if unit:
             state = _crash_loops.read_states([unit])[unit]
             running = not state.ended
             crashes = state.active == CRASH_LOOP
             if state.pid:
-                in_use = _client.data_in_use(state.pid)
+                in_use = _client.inspect_process_data(state.pid)
 
-        data = _client.data_of(params["data_directory"], log=params["log_directory"])
+        data = _client.inspect_data_directory(params["data_directory"], log=params["log_directory"])
         damage = ""
         if params["rejoin"]:
             damage = _damage.observe(unit, directory=params["data_directory"], log=params["log_directory"])
-        return _member_plan.Host(
+        return _member_plan.MemberHost(
             params["name"],
             tuple(params["peer_urls"]),
             data=data,
@@ -336,7 +338,7 @@ class EtcdMember:
     def _promote(self, identity: int) -> None:
         """Wait until a learner responds, promote it, and wait until it is ready as a voter."""
 
-        def is_live(cluster: _model.Cluster) -> bool:
+        def is_live(cluster: _model.EtcdCluster) -> bool:
             member = cluster.find_member(identity)
             return member is not None and cluster.get_health(member).live
 
@@ -352,7 +354,7 @@ class EtcdMember:
             )
 
         self._retry(["member", "promote", f"{identity:x}"], done=lambda: self._is_voter(identity), to_leader=True)
-        is_last = _member_plan.completes_cluster(cluster, identity, self._params["members"])
+        is_last = _member_plan.is_last_promotion(cluster, identity, self._params["members"])
         stable_seconds = 0.0 if is_last else STABLE_SECONDS
         self._wait_until_stable(entry.label, stable_seconds)
 
@@ -367,11 +369,11 @@ class EtcdMember:
         def is_ready() -> bool:
             nonlocal cause
             try:
-                cluster = self._client.cluster()
+                cluster = self._client.read_cluster()
             except _model.EtcdError as error:
                 cause = str(error)
                 return False
-            decision = _quorum.confirm(_member_plan.peers_of(cluster), name)
+            decision = _quorum.confirm_recovery(_member_plan.list_peers(cluster), name)
             if not decision.allowed:
                 cause = decision.explanation
             return decision.allowed
@@ -387,26 +389,26 @@ class EtcdMember:
         self._client.retry(arguments, timeout=self._params["timeout"], done=done, to_leader=to_leader)
 
     def _is_removed(self, identity: int) -> bool:
-        return self._client.cluster().find_member(identity) is None
+        return self._client.read_cluster().find_member(identity) is None
 
     def _is_added(self) -> bool:
         peers = self._params["peer_urls"]
-        return any(set(member.peers) == set(peers) for member in self._client.cluster().members)
+        return any(set(member.peers) == set(peers) for member in self._client.read_cluster().members)
 
     def _is_voter(self, identity: int) -> bool:
-        entry = self._client.cluster().find_member(identity)
+        entry = self._client.read_cluster().find_member(identity)
         return entry is not None and not entry.learner
 
-    def initial_cluster(self, steps: list[_member_plan.MemberStep]) -> str:
+    def build_initial_cluster(self, steps: list[_member_plan.MemberStep]) -> str:
         """Build the value of C(--initial-cluster) for the first start, as it will be after these pending steps."""
         if self.cluster is None:
             return ""
-        return _member_plan.initial_cluster(
+        return _member_plan.build_initial_cluster(
             self.cluster, steps, name=self._params["name"], peers=self._params["peer_urls"]
         )
 
 
-def _format_members(cluster: Optional[_model.Cluster]) -> str:
+def _format_members(cluster: Optional[_model.EtcdCluster]) -> str:
     if cluster is None:
         return ""
     lines = []
@@ -416,7 +418,9 @@ def _format_members(cluster: Optional[_model.Cluster]) -> str:
     return "".join(lines)
 
 
-def _build_diff(before: Optional[_model.Cluster], after: Optional[_model.Cluster], plan: list[str]) -> dict[str, str]:
+def _build_diff(
+    before: Optional[_model.EtcdCluster], after: Optional[_model.EtcdCluster], plan: list[str]
+) -> dict[str, str]:
     """Show the member list before and after the task. If it is unchanged, as in check mode, show the steps."""
     before_text = _format_members(before)
     after_text = _format_members(after)
@@ -428,10 +432,8 @@ def _build_diff(before: Optional[_model.Cluster], after: Optional[_model.Cluster
 def exit_with_prediction(module: _module.HostModule) -> None:
     """Exit with the expected result in check mode, if the cluster cannot be asked."""
     params = module.params
-    plan = _member_plan.check_mode_steps(
-        params["name"], learner=params["state"] == "learner", replaces=params["replaces"]
-    )
-    module.exit_json(changed=True, plan=plan, initial_cluster="", cluster={}, diff=_diff.of_plan(plan))
+    plan = _member_plan.predict_steps(params["name"], learner=params["state"] == "learner", replaces=params["replaces"])
+    module.exit_json(changed=True, plan=plan, initial_cluster="", cluster={}, diff=_diff.format_plan(plan))
 
 
 def main() -> None:
@@ -441,7 +443,7 @@ def main() -> None:
     member = EtcdMember(module.params, check_mode=module.check_mode)
     with module.failing_on(
         _model.EtcdError,
-        _member_plan.Refused,
+        _member_plan.MemberChangeRefused,
         _host.HostError,
         prefix=f"Making {module.params['name']} {module.params['state']} in etcd failed",
     ):
@@ -458,11 +460,11 @@ def main() -> None:
     result: dict[str, Any] = {
         "changed": bool(plan),
         "plan": plan,
-        "initial_cluster": member.initial_cluster(pending_steps),
+        "initial_cluster": member.build_initial_cluster(pending_steps),
     }
     if member.moved_to:
         result["data_moved_to"] = member.moved_to
-    cluster = _client.describe(member.cluster) if member.cluster else {}
+    cluster = _client.describe_cluster(member.cluster) if member.cluster else {}
     module.exit_json(cluster=cluster, diff=_build_diff(before, member.cluster, plan), **result)
 
 

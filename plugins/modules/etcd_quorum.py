@@ -191,10 +191,10 @@ class EtcdQuorum:
         self._params = params
         self._check_mode = check_mode
         self._assumed_healthy: list[str] = params["assume_healthy"] if check_mode else []
-        self._client = _client.EtcdClient(_client.Connection.from_params(params))
-        self._cluster: Optional[_model.Cluster] = None
+        self._client = _client.EtcdClient(_client.EtcdConnection.from_params(params))
+        self._cluster: Optional[_model.EtcdCluster] = None
 
-    def answer(self) -> dict[str, Any]:
+    def wait_until_allowed(self) -> dict[str, Any]:
         """Check until the action is allowed, or the time is over."""
         result: dict[str, Any] = {}
 
@@ -211,7 +211,7 @@ class EtcdQuorum:
         is_requested = self._params["transfer_leadership"] and self._params["action"] == _quorum.RESTART
         if not is_requested or self._cluster is None:
             return None
-        transferee = _member_plan.transferee(self._cluster, self._params["name"])
+        transferee = _member_plan.choose_transferee(self._cluster, self._params["name"])
         if transferee is None:
             return None
         if apply:
@@ -229,19 +229,19 @@ class EtcdQuorum:
 
         self._cluster = None
         try:
-            cluster = self._client.cluster()
+            cluster = self._client.read_cluster()
         except _model.EtcdError as error:
             return {"allowed": False, "explanation": f"{action} of {name} is not allowed: {error}"}
         self._cluster = cluster
 
-        decision = self._decide(_member_plan.assuming_healthy(cluster, self._assumed_healthy))
+        decision = self._decide(_member_plan.assume_healthy(cluster, self._assumed_healthy))
         leader = cluster.leader
         return {
             "allowed": decision.allowed,
             "explanation": decision.explanation,
             "counts": dataclasses.asdict(decision.counts),
             "leader": leader is not None and leader.name == name,
-            "cluster": _client.describe(cluster),
+            "cluster": _client.describe_cluster(cluster),
         }
 
     def _find_exemption(self) -> str:
@@ -249,39 +249,39 @@ class EtcdQuorum:
         action = self._params["action"]
         name = self._params["name"]
         unit = self._params["unit"]
-        if action == _quorum.RESTART and unit and not self._runs(unit):
+        if action == _quorum.RESTART and unit and not self._is_running(unit):
             return f"{name} may be started: {unit} does not run on this host, so nothing is stopped."
         if action == _quorum.CONFIRM:
-            if self._check_mode and unit and not self._runs(unit):
+            if self._check_mode and unit and not self._is_running(unit):
                 return f"In check mode {unit} was not started on this host, so there is nothing to confirm."
             if name in self._assumed_healthy:
                 return f"In check mode {name} was not started or restarted, so there is nothing to confirm."
-        if self._assumed_healthy and not self._client.reachable():
+        if self._assumed_healthy and not self._client.is_reachable():
             return f"In check mode {', '.join(self._assumed_healthy)} was not started, so etcd cannot be asked."
         return ""
 
     def _check_connection(self) -> dict[str, Any]:
         try:
-            endpoint = self._client.quorum_endpoint()
+            endpoint = self._client.find_quorum_endpoint()
         except _model.EtcdError as error:
             return {"allowed": False, "explanation": str(error)}
         return {"allowed": True, "explanation": f"{endpoint} answers through the quorum."}
 
-    def _decide(self, cluster: _model.Cluster) -> _quorum.Decision:
+    def _decide(self, cluster: _model.EtcdCluster) -> _quorum.QuorumDecision:
         action = self._params["action"]
         name = self._params["name"]
-        peers = _member_plan.peers_of(cluster)
+        peers = _member_plan.list_peers(cluster)
         alarms = cluster.describe_alarms(self._params["ignore_alarms"])
         if action == _quorum.REMOVE:
             return _quorum.may_remove_all(peers, [name, *self._params["also_leaving"]], force=self._params["force"])
         if action == _quorum.ADD:
             return _quorum.may_add(peers, name)
         if action == _quorum.CONFIRM:
-            return _quorum.confirm(peers, name, alarms)
+            return _quorum.confirm_recovery(peers, name, alarms)
         return _quorum.may_restart(peers, name, alarms=alarms, downtime=self._params["downtime"])
 
     @staticmethod
-    def _runs(unit: str) -> bool:
+    def _is_running(unit: str) -> bool:
         state = _crash_loops.read_states([unit])[unit]
         return not state.ended and state.active != CRASH_LOOP
 
@@ -294,7 +294,7 @@ def main() -> None:
         _host.HostError,
         prefix=f"Asking etcd whether {module.params['action']} of {module.params['name']} is allowed failed",
     ):
-        result = guard.answer()
+        result = guard.wait_until_allowed()
         if module.params["required"] and not result["allowed"]:
             module.fail_json(msg=result["explanation"], **result)
         transferee = None

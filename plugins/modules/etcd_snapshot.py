@@ -213,7 +213,7 @@ class EtcdSnapshot:
         size = os.path.getsize(path)
         # Check the digest before etcdutl runs. etcdutl can accept a truncated database.
         digests = _read_digests(path, size) if _snapshot_plan.has_digest(size) else None
-        problem = _snapshot_plan.file_problem(path, digests)
+        problem = _snapshot_plan.find_file_problem(path, digests)
         if problem or digests is None:
             raise _snapshot_plan.SnapshotError(problem)
         info = self._read_info(path)
@@ -230,20 +230,20 @@ class EtcdSnapshot:
         """Raise an error if a later minor version of etcd wrote the snapshot than this host has."""
         storage_version = (self.facts or {}).get("version", "")
         binary_version = _host.run([self._params["etcdutl"], "version"], timeout=self._params["timeout"]).out
-        problem = _snapshot_plan.version_problem(
+        problem = _snapshot_plan.find_version_problem(
             self.path, storage_version=storage_version, binary_version=binary_version
         )
         if problem:
             raise _snapshot_plan.SnapshotError(problem)
 
-    def _read_info(self, path: str) -> _snapshot_plan.Info:
+    def _read_info(self, path: str) -> _snapshot_plan.SnapshotInfo:
         result = _host.run(
             [self._params["etcdutl"], "snapshot", "status", path, "--write-out=json"],
             timeout=self._params["timeout"],
             check=False,
         )
         if result.code != 0:
-            raise _snapshot_plan.SnapshotError(f"{path} is not a valid snapshot: {_model.cause_of(result.err)}.")
+            raise _snapshot_plan.SnapshotError(f"{path} is not a valid snapshot: {_model.extract_error(result.err)}.")
         return _snapshot_plan.parse_info(result.out)
 
     # --- present ---
@@ -257,12 +257,12 @@ class EtcdSnapshot:
 
     def save(self) -> None:
         """Save a snapshot under a temporary name, and rename it once it is verified. Prefer the member of this host."""
-        client = _client.EtcdClient(_client.Connection.from_params(self._params))
-        cluster = client.cluster()
+        client = _client.EtcdClient(_client.EtcdConnection.from_params(self._params))
+        cluster = client.read_cluster()
         # The first endpoint is that of the member on this host.
-        statuses = client.read_statuses([client.quorum_endpoint()])
+        statuses = client.read_statuses([client.find_quorum_endpoint()])
         preferred_id = next((status.identity for status in statuses.values()), None)
-        source = _snapshot_plan.source(cluster, preferred=preferred_id)
+        source = _snapshot_plan.choose_source_member(cluster, preferred=preferred_id)
 
         directory = os.path.dirname(self.path)
         status = cluster.get_health(source).status
@@ -270,7 +270,7 @@ class EtcdSnapshot:
 
         temporary_path = f"{self.path}.new"
         _files.remove_file(temporary_path)
-        client.control(
+        client.run_etcdctl(
             ["snapshot", "save", temporary_path], endpoints=source.clients[:1], timeout=self._params["timeout"]
         )
         _files.set_attributes(temporary_path, mode="0600", owner="root", group="root")
@@ -281,7 +281,7 @@ class EtcdSnapshot:
 
     def _remove_expired(self, directory: str) -> None:
         new_name = os.path.basename(self.path)
-        self.removed = _snapshot_plan.expired(os.listdir(directory), self._params["keep"], new=new_name)
+        self.removed = _snapshot_plan.list_expired(os.listdir(directory), self._params["keep"], new=new_name)
         for name in self.removed:
             _files.remove_file(os.path.join(directory, name))
 
@@ -289,7 +289,7 @@ class EtcdSnapshot:
         """Copy the snapshot for the user that Ansible logs in as. That user owns the directory of the copy."""
         directory = os.path.dirname(target)
         size = os.path.getsize(self.path)
-        free = _files.free_bytes(directory)
+        free = _files.get_free_bytes(directory)
         if free < size:
             raise _snapshot_plan.SnapshotError(
                 f"it is saved, but {directory} has {free >> 20} MiB left for the copy that is sent to the control "
@@ -345,11 +345,11 @@ class EtcdSnapshot:
     def _restore_into(self, staging: str, record: _snapshot_plan.RestoreRecord) -> None:
         saved = self._read_info(self.path)
         bump = self._params["minimum_revision"] - saved.revision
-        arguments = _snapshot_plan.restore_arguments(record, path=self.path, target=staging, bump=bump)
+        arguments = _snapshot_plan.build_restore_arguments(record, path=self.path, target=staging, bump=bump)
         result = _host.run([self._params["etcdutl"], *arguments], timeout=self._params["timeout"], check=False)
         if result.code != 0:
             raise _snapshot_plan.SnapshotError(
-                f"Restoring {self.path} failed: {_model.cause_of(result.err)}. The former data is untouched."
+                f"Restoring {self.path} failed: {_model.extract_error(result.err)}. The former data is untouched."
             )
         restored = self._read_info(os.path.join(staging, "member", "snap", "db"))
         _snapshot_plan.check_restored(restored, saved)
@@ -359,7 +359,7 @@ class EtcdSnapshot:
 
     def _refuse_if_running(self) -> None:
         unit = self._params["unit"]
-        if unit and not _units.unit_states([unit])[unit].ended:
+        if unit and not _units.read_unit_states([unit])[unit].ended:
             raise _snapshot_plan.SnapshotError(
                 f"{unit} runs on this host. Stop it here and on all members, and all API servers, before restoring."
             )
@@ -367,7 +367,7 @@ class EtcdSnapshot:
     def check_data_is_movable(self) -> None:
         """Raise an error if the restored data cannot take the place of the former data with one rename."""
         member = os.path.join(self.data_directory, "member")
-        if _files.leads_elsewhere(member):
+        if _files.is_link_or_mount_point(member):
             raise _snapshot_plan.SnapshotError(
                 f"{member} is a link or a mount point, and a restore has to rename it. "
                 f"Link or mount that disk at {self.data_directory} instead."
@@ -376,7 +376,7 @@ class EtcdSnapshot:
     def check_restore_space(self) -> None:
         """Raise an error if the data directory has no room for the restored data beside the old data."""
         needed = 2 * os.path.getsize(self.path) + _snapshot_plan.SPARE_BYTES
-        free = _files.free_bytes(self.data_directory)
+        free = _files.get_free_bytes(self.data_directory)
         if free < needed:
             raise _snapshot_plan.SnapshotError(
                 f"{self.data_directory} has {free >> 20} MiB left, and restoring needs {needed >> 20} MiB. "
@@ -396,7 +396,7 @@ def _prepare_directory(directory: str, *, database_size: int) -> None:
     """Create the directory for a snapshot. Raise an error if it has too little space."""
     if not os.path.isdir(directory):
         _files.make_directory(directory, mode="0700")
-    free = _files.free_bytes(directory)
+    free = _files.get_free_bytes(directory)
     if free < database_size + _snapshot_plan.SPARE_BYTES:
         raise _snapshot_plan.SnapshotError(
             f"{directory} has {free >> 20} MiB left, but the database has {database_size >> 20} MiB. "
@@ -404,10 +404,10 @@ def _prepare_directory(directory: str, *, database_size: int) -> None:
         )
 
 
-def _read_digests(path: str, size: int) -> _snapshot_plan.Digests:
+def _read_digests(path: str, size: int) -> _snapshot_plan.SnapshotDigests:
     length = size - _snapshot_plan.DIGEST_BYTES
     tail = b"".join(_files.read_blocks(path, offset=length, length=_snapshot_plan.DIGEST_BYTES))
-    return _snapshot_plan.digests(_files.read_blocks(path, length=length), tail)
+    return _snapshot_plan.compute_digests(_files.read_blocks(path, length=length), tail)
 
 
 def run(module: _module.HostModule, snapshot: EtcdSnapshot) -> tuple[bool, str]:

@@ -84,17 +84,17 @@ class EtcdVersion:
 
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
-        self._client = _client.EtcdClient(_client.Connection.from_params(params))
-        self.cluster = self._client.cluster()
+        self._client = _client.EtcdClient(_client.EtcdConnection.from_params(params))
+        self.cluster = self._client.read_cluster()
         self._refuse_if_unhealthy()
 
         statuses = {member.label: status for member, status in self.cluster.list_members_with_status()}
         self.versions = {name: status.version for name, status in statuses.items()}
-        self.verdict = _version_plan.judge(self.versions, params["target"])
+        self.verdict = _version_plan.check_change(self.versions, params["target"])
         if self.verdict.problems:
             raise _version.VersionError(" ".join(self.verdict.problems))
         downgrade_target = next((status.downgrade for status in statuses.values() if status.downgrade), "")
-        self.steps = _version_plan.preparation(self.versions, params["target"], current_downgrade=downgrade_target)
+        self.steps = _version_plan.plan_downgrade(self.versions, params["target"], current_downgrade=downgrade_target)
 
     def _refuse_if_unhealthy(self) -> None:
         """Raise an error if there is an alarm, or an unhealthy member. The version of such a member is not known."""
@@ -115,7 +115,7 @@ class EtcdVersion:
         """The members that still have another version, in the order in which they should change."""
         target = _version.parse(self._params["target"])
         pending = [member for member in self.cluster.members if _version.parse(self.versions[member.label]) != target]
-        return [member.label for member in _model.leader_last(pending, self.cluster.leader)]
+        return [member.label for member in _model.sort_leader_last(pending, self.cluster.leader)]
 
     def apply(self) -> None:
         for step in self.steps:
@@ -127,7 +127,7 @@ class EtcdVersion:
         """Wait until all members have converted their data to the format of the older version."""
         minor = _version.parse(self._params["target"]).minor_version
 
-        def is_converted(cluster: _model.Cluster) -> bool:
+        def is_converted(cluster: _model.EtcdCluster) -> bool:
             for member in cluster.members:
                 status = cluster.get_health(member).status
                 if status is None or not status.storage:

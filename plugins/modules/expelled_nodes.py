@@ -144,13 +144,15 @@ class ExpelledNodes:
     def __init__(self, parameters: Mapping[str, Any]) -> None:
         self._names: list[str] = parameters["names"]
         self._servers: Mapping[str, str] = parameters["servers"]
-        self._client = _client.client_of(parameters)
+        self._client = _client.build_module_client(parameters)
         trusted = parameters["identity"]["trusted"]
         self._users = {
-            user["name"]: _client.client_context(_client.Identity(user["certificate"], user["key"], trusted))
+            user["name"]: _client.build_tls_context(
+                _client.ClientCredentials(user["certificate"], user["key"], trusted)
+            )
             for user in parameters["users"]
         }
-        self._pods = _drain_apply.pods_on(self._client, self._names)
+        self._pods = _drain_apply.list_pods_on_nodes(self._client, self._names)
 
     def find_accepting_servers(self) -> list[str]:
         """Return a line for each API server that still accepts a user of the nodes.
@@ -220,14 +222,14 @@ class ExpelledNodes:
 
     def list_exposed(self) -> dict[str, list[str]]:
         """Return the service accounts and Secrets of the pods."""
-        exposure = dataclasses.asdict(_exposure.exposed_by(self._pods))
+        exposure = dataclasses.asdict(_exposure.find_exposed_secrets(self._pods))
         return {kind: list(names) for kind, names in exposure.items()}
 
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Wait until all API servers refuse the nodes. Then delete their objects, and return the result of the module."""
     nodes = ExpelledNodes(parameters)
-    seconds, is_last_attempt = _client.wait_part(parameters)
+    seconds, is_last_attempt = _client.read_wait_part(parameters)
     # In check mode, the API servers were not configured to refuse the nodes.
     waiting = [] if check_mode else _wait_for_refusal(nodes, seconds)
     if waiting:
@@ -239,7 +241,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     objects = nodes.find_objects()
     if not check_mode:
         nodes.delete(objects.values())
-    diff = _diff.of_plan(objects)
+    diff = _diff.format_plan(objects)
     return {"changed": bool(objects), "plan": list(objects), "diff": diff, "waiting": [], **nodes.list_exposed()}
 
 

@@ -100,7 +100,7 @@ class FlannelNetwork:
     """
 
     def __init__(self, params: dict[str, Any], *, check_mode: bool) -> None:
-        self._client = _client.EtcdClient(_client.Connection.from_params(params))
+        self._client = _client.EtcdClient(_client.EtcdConnection.from_params(params))
         self.key = params["prefix"].rstrip("/") + "/config"
         self.wanted: dict[str, Any] = params["config"]
         self.stored: Optional[dict[str, Any]] = None
@@ -108,24 +108,24 @@ class FlannelNetwork:
         self.unleased: list[str] = []
         if self.wanted.get("EnableIPv6"):
             self.unleased = sorted(params["new_nodes"])
-        if check_mode and not self._client.reachable():
+        if check_mode and not self._client.is_reachable():
             # There is no cluster yet, so the configuration will be new.
             return
-        value = _model.parse_value(self._client.control(["get", self.key]))
+        value = _model.parse_value(self._client.run_etcdctl(["get", self.key]))
         self.stored = _flannel.parse(value, ignore_damaged=params["force"])
         if self.stored is not None and not params["force"]:
-            _flannel.refuse(_flannel.unsafe_changes(self.wanted, self.stored), self.key)
+            _flannel.refuse_changes(_flannel.find_unsafe_changes(self.wanted, self.stored), self.key)
         if self.unleased:
             leases = self._open_store().read(self._lease_prefix, is_prefix=True)
             self.unleased = self._list_unleased(leases)
 
     @property
     def _lease_prefix(self) -> str:
-        return _network_model.key_of_subnets(self._prefix, [])
+        return _network_model.build_lease_key(self._prefix, [])
 
-    def _open_store(self) -> _store.Etcd:
+    def _open_store(self) -> _store.EtcdGrpcClient:
         connection = self._client.connection
-        return _store.Etcd(
+        return _store.EtcdGrpcClient(
             connection.endpoints,
             ca=connection.ca,
             certificate=connection.certificate,
@@ -133,7 +133,7 @@ class FlannelNetwork:
             timeout=_client.COMMAND_SECONDS,
         )
 
-    def _list_unleased(self, leases: _store.Keys) -> list[str]:
+    def _list_unleased(self, leases: _store.KeyRange) -> list[str]:
         leased_addresses = set()
         for value in leases.values.values():
             lease = _network_model.parse_object(value)
@@ -151,12 +151,12 @@ class FlannelNetwork:
             new_leases = self._build_leases(addresses, leases)
             etcd.create(new_leases, prefix=self._lease_prefix, since=leases.revision, seconds=LEASE_SECONDS)
 
-    def _build_leases(self, addresses: list[str], leases: _store.Keys) -> dict[str, bytes]:
+    def _build_leases(self, addresses: list[str], leases: _store.KeyRange) -> dict[str, bytes]:
         """Choose free subnets for these nodes. The leases have no backend, so other nodes ignore them."""
         taken = set()
         for key in leases.values:
-            taken.update(_network_model.subnets_of_key(key))
-        subnets_by_address = dict(zip(addresses, _flannel.free_subnets(self.wanted, taken)))
+            taken.update(_network_model.parse_lease_key(key))
+        subnets_by_address = dict(zip(addresses, _flannel.find_free_subnets(self.wanted, taken)))
         if len(subnets_by_address) < len(addresses):
             address = addresses[len(subnets_by_address)]
             raise _flannel.FlannelError(
@@ -165,7 +165,7 @@ class FlannelNetwork:
 
         new_leases = {}
         for address, subnets in subnets_by_address.items():
-            key = _network_model.key_of_subnets(self._prefix, subnets)
+            key = _network_model.build_lease_key(self._prefix, subnets)
             new_leases[key] = json.dumps({"PublicIP": address}).encode()
         return new_leases
 
@@ -178,7 +178,7 @@ class FlannelNetwork:
 
     def apply(self) -> None:
         if self.differs:
-            self._client.retry(["put", self.key, _flannel.printed(self.wanted)], timeout=_client.COMMAND_SECONDS)
+            self._client.retry(["put", self.key, _flannel.serialize(self.wanted)], timeout=_client.COMMAND_SECONDS)
         if self.unleased:
             self._reserve_subnets()
 

@@ -49,7 +49,7 @@ ARGUMENT_SPEC: dict[str, Any] = {"number": {"type": "int", "default": 20}}
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(_host.HostError, OSError, prefix="Reading the history failed"):
-        runs = _history_files.newest(module.params["number"])
+        runs = _history_files.read_newest(module.params["number"])
     module.exit_json(changed=False, runs=runs)
 
 

@@ -415,7 +415,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "network": {
         "type": "dict",
         "options": {
-            "abilities": {"type": "list", "elements": "str", "choices": sorted(_abilities.NEEDS), "default": []},
+            "abilities": {"type": "list", "elements": "str", "choices": sorted(_abilities.REQUIREMENTS), "default": []},
             "ipv6": {"type": "bool", "default": False},
             "policies_server": {"type": "str"},
             "virtual_address": {"type": "str"},
@@ -438,10 +438,10 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 def observe(params: dict[str, Any]) -> Report:
     """Collect all parts of the fact."""
-    digests = _files.Digests().load()
+    digests = _files.DigestCache().load()
     records = _components_observe.read_records()
     installed = _installed.observe(records, services=params["services"], digests=digests)
-    node, deleted = _kubernetes_observe.node(**params["node"])
+    node, deleted = _kubernetes_observe.read_node(**params["node"])
     pod_network = _pod_network.observe(node, deleted=deleted, probe=params["probe_network"], components=records)
     stale_reason = pod_network["stale"] if pod_network else ""
     artifacts = _artifacts_observe.observe_artifacts()
@@ -451,13 +451,13 @@ def observe(params: dict[str, Any]) -> Report:
         "compressions": [_compression.FORMAT],
         "clock": time.time(),
         "commands": {name: shutil.which(name, path=_host.SEARCH_PATH) for name in params["commands"]},
-        "kernel": _platform.kernel(params["features"]),
+        "kernel": _platform.describe_kernel(params["features"]),
         "probes": {path: _files.probe(path) for path in params["probes"]},
         "contents": {path: _read_small_file(path) for path in params["contents"]},
         "system": _system.observe(modules=params["modules"], folders=_list_directories(params), new=not records),
         "node": node,
         "pod_network": pod_network,
-        "objects": _kubernetes_observe.objects(params["objects_server"]),
+        "objects": _kubernetes_observe.read_object_digests(params["objects_server"]),
         "etcd": _etcd_observe.observe(
             params["etcd_directory"],
             params["etcd_log_directory"],
@@ -465,11 +465,11 @@ def observe(params: dict[str, Any]) -> Report:
             used=etcd_directories,
         ),
         "reboot": _reboot_observe.observe(components=records) if params["reboot"] else None,
-        "space": {path: _files.free_bytes(path) for path in ("/opt", "/var/lib", "/etc")},
+        "space": {path: _files.get_free_bytes(path) for path in ("/opt", "/var/lib", "/etc")},
         "certificates": _pki_observe.observe_certificates(digests),
         "artifacts": artifacts,
-        "missing_artifacts": sorted(_artifacts_observe.record().keys() - artifacts.keys()),
-        "components": _installed.with_stale_network(installed.components, recorded=records, reason=stale_reason),
+        "missing_artifacts": sorted(_artifacts_observe.read_record().keys() - artifacts.keys()),
+        "components": _installed.mark_stale_network(installed.components, recorded=records, reason=stale_reason),
         "unmanaged_services": installed.unmanaged_services,
         "files": {**installed.files, **_pki_observe.observe_files(digests)},
     }
@@ -483,13 +483,13 @@ def _add_optional_sections(
     params: dict[str, Any],
     *,
     records: Mapping[str, Mapping[str, Any]],
-    installed: _installed.Installed,
+    installed: _installed.InstalledServices,
 ) -> None:
     """Add the sections that exist only on request, or only if there is something to report."""
     if params["addons"] and "kube-apiserver" in records:
         # Without this section, the module addons reads them when the API answers.
         with contextlib.suppress(_host.HostError, _client.KubernetesError):
-            client = _kubernetes_observe.as_controller(params["objects_server"])
+            client = _kubernetes_observe.connect_as_controller(params["objects_server"])
             observation["addons"] = _addons_observe.observe(client)
     if params["etcd_events_directory"]:
         observation["etcd_events"] = _etcd_observe.observe_events(params["etcd_events_directory"])

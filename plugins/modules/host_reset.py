@@ -146,15 +146,15 @@ ARGUMENT_SPEC: dict[str, Any] = {
 LOCKS = ("components", "certificates", "artifacts")
 
 
-def work(reset: _host_reset.HostReset, *, apply: bool, result: dict[str, Any]) -> None:
+def reset_host(reset: _host_reset.HostReset, *, apply: bool, result: dict[str, Any]) -> None:
     """Plan and apply the reset, while no other module can change the host."""
     with ExitStack() as locks:
         if apply:
             for name in LOCKS:
-                locks.enter_context(_files.locked(name))
+                locks.enter_context(_files.hold_lock(name))
         steps = reset.plan()
         plan = [str(step) for step in steps]
-        result.update(plan=plan, changed=bool(steps), diff=_diff.of_plan(plan))
+        result.update(plan=plan, changed=bool(steps), diff=_diff.format_plan(plan))
         if apply:
             try:
                 reset.apply(steps)
@@ -167,12 +167,12 @@ def main() -> None:
     reset = _host_reset.HostReset(module.params)
     result: dict[str, Any] = {"changed": False, "plan": [], "backed_up": reset.backed_up}
     with module.failing_on(_host.HostError, _reset_plan.ResetError, prefix="Resetting this host failed", result=result):
-        work(reset, apply=not module.check_mode, result=result)
+        reset_host(reset, apply=not module.check_mode, result=result)
         if module.params["pods_only"] and not module.check_mode:
             # Otherwise the module components would take the stopped units for running.
             records = _observe.read_records()
             result["ended_at"] = time.time()
-            result["observation"] = _observe.observe(records, records, _files.Digests().load())
+            result["observation"] = _observe.observe(records, records, _files.DigestCache().load())
     for warning in reset.warnings:
         module.warn(warning)
     for directory, names in reset.foreign.items():

@@ -68,8 +68,10 @@ def main() -> None:
     if os.geteuid():
         module.fail_json("Only root can read the files of kubeadm. Use --become, or set ansible_become.")
     with module.failing_on(_host.HostError, OSError, prefix="Reading the host failed"):
-        answer = _survey_host.keys() if module.params["private"] else _survey_host.observe(module.params["modules"])
-    module.exit_json(changed=False, masked=_survey_mask.masked(answer, module.params["mask"]))
+        answer = (
+            _survey_host.read_keys() if module.params["private"] else _survey_host.observe(module.params["modules"])
+        )
+    module.exit_json(changed=False, masked=_survey_mask.apply_mask(answer, module.params["mask"]))
 
 
 if __name__ == "__main__":

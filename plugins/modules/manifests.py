@@ -244,13 +244,15 @@ class Manifests:
         self._client = client
         self._shared = shared
         self._tolerates_lost_nodes = lost_nodes
-        self.warnings: dict[_manifests_plan.Identity, str] = {}
+        self.warnings: dict[_manifests_plan.ObjectIdentity, str] = {}
         self._manager = manager
         self._replace = replace
-        portable_objects = [_manifests_plan.without_origin(manifest) for manifest in _manifests_plan.checked(objects)]
-        self._objects = _manifests_plan.in_order(portable_objects)
-        self._defined = _manifests_plan.defined_kinds(self._objects)
-        self._live: dict[_manifests_plan.Identity, Mapping[str, Any]] = {}
+        portable_objects = [
+            _manifests_plan.strip_export_metadata(manifest) for manifest in _manifests_plan.require_identities(objects)
+        ]
+        self._objects = _manifests_plan.sort_by_dependencies(portable_objects)
+        self._defined = _manifests_plan.find_defined_kinds(self._objects)
+        self._live: dict[_manifests_plan.ObjectIdentity, Mapping[str, Any]] = {}
 
     def plan_present(self, *, after_changes: bool = False) -> list[_manifests_plan.ObjectStep]:
         """Plan all objects with a dry run. Collect everything that the API server rejects in one error."""
@@ -259,14 +261,14 @@ class Manifests:
         for wanted in self._objects:
             try:
                 steps.append(
-                    self._plan_object(self._add_default_namespace(wanted), _manifests_plan.new_namespaces(steps))
+                    self._plan_object(self._add_default_namespace(wanted), _manifests_plan.find_new_namespaces(steps))
                 )
             except _client.KubernetesError as error:
                 if after_changes and error.status == 404:
                     steps.append(_manifests_plan.plan_present(wanted, live=None, result=None, manager=self._manager))
                     continue
-                cause = _object_text.without_secrets(str(error), wanted)
-                rejected.append(f"{_manifests_plan.identity(wanted)}: {cause}")
+                cause = _object_text.redact_secret_values(str(error), wanted)
+                rejected.append(f"{_manifests_plan.identify(wanted)}: {cause}")
         if rejected:
             raise _client.KubernetesError("Nothing was changed, because the API server refuses: " + "; ".join(rejected))
         return steps
@@ -279,10 +281,10 @@ class Manifests:
         steps = []
         for manifest in reversed(self._objects):
             if self._client.resource(manifest["apiVersion"], manifest["kind"]):
-                name = _manifests_plan.identity(self._add_default_namespace(manifest))
+                name = _manifests_plan.identify(self._add_default_namespace(manifest))
                 live = self._client.get(self._build_path(name))
             else:
-                name = _manifests_plan.identity(manifest)
+                name = _manifests_plan.identify(manifest)
                 live = None
             steps.append(_manifests_plan.plan_absent(name, live=live))
         return steps
@@ -297,7 +299,7 @@ class Manifests:
                 self._apply_step(step)
             except _client.KubernetesError as error:
                 before = f" Done before: {', '.join(done)}." if done else ""
-                cause = _object_text.without_secrets(str(error), step.wanted)
+                cause = _object_text.redact_secret_values(str(error), step.wanted)
                 raise _client.KubernetesError(
                     f"{step.identity} was not {step.action}: {cause}{before} Remove the cause and run again."
                 ) from None
@@ -305,14 +307,14 @@ class Manifests:
 
     def remember(self, record: str, objects: list[dict[str, Any]]) -> None:
         """Write a record of the wanted objects and their current state."""
-        digest = _object_record.wanted_digest(objects, manager=self._manager)
+        digest = _object_record.compute_wanted_digest(objects, manager=self._manager)
         live_objects = {}
         for name, live in self._live.items():
             collection_path = self._build_path(name).rpartition("/")[0]
             live_objects[collection_path, name.name] = live
-        _object_record.remember(record, wanted=digest, manager=self._manager, objects=live_objects)
+        _object_record.write_record(record, wanted=digest, manager=self._manager, objects=live_objects)
 
-    def find_pending(self, steps: list[_manifests_plan.ObjectStep]) -> _manifests_plan.Pending:
+    def find_pending(self, steps: list[_manifests_plan.ObjectStep]) -> _manifests_plan.PendingObjects:
         """Return the objects that are not ready, or not deleted yet, with the cause."""
         causes = []
         terminal = False
@@ -325,37 +327,37 @@ class Manifests:
             live = self._client.get(self._build_path(step.identity))
             if live is not None:
                 self._live[step.identity] = live
-            state = _readiness.deletion_status(live) if is_deleted else _readiness.readiness(live or {})
+            state = _readiness.check_deletion(live) if is_deleted else _readiness.check_readiness(live or {})
             if state.ready:
                 continue
-            if self._tolerates_lost_nodes and live and _readiness.lacking_pods(live) <= self._lost_node_count:
+            if self._tolerates_lost_nodes and live and _readiness.count_lacking_pods(live) <= self._lost_node_count:
                 self.warnings[step.identity] = f"{state.reason}. The run goes on, because nodes are NotReady."
                 continue
-            reasons = [state.reason, *_readiness.pod_problems(self._list_pods(live))]
+            reasons = [state.reason, *_readiness.describe_pod_problems(self._list_pods(live))]
             causes.append(f"{step.identity}: " + "; ".join(reasons))
             if state.terminal:
                 terminal = True
-        return _manifests_plan.Pending(tuple(causes), terminal)
+        return _manifests_plan.PendingObjects(tuple(causes), terminal)
 
     @functools.cached_property
     def _lost_node_count(self) -> int:
         """The number of nodes whose kubelet no longer reports."""
         count = 0
-        for page in _client.pages(self._client, _client.NODES.path(), size=500):
+        for page in _client.list_pages(self._client, _client.NODES.path(), size=500):
             for node in page["items"]:
-                if _readiness.condition(node, "Ready").get("status") == "Unknown":
+                if _readiness.get_condition(node, "Ready").get("status") == "Unknown":
                     count += 1
         return count
 
     def _plan_object(self, wanted: Mapping[str, Any], new_namespaces: set[str]) -> _manifests_plan.ObjectStep:
-        name = _manifests_plan.identity(wanted)
+        name = _manifests_plan.identify(wanted)
         live = None
         result = None
         if self._client.resource(name.api_version, name.kind) and name.namespace not in new_namespaces:
             live = self._client.get(self._build_path(name))
             if live is not None:
                 self._live[name] = live
-                if name.name in self._shared and not _manifests_plan.owned_fields(live, self._manager):
+                if name.name in self._shared and not _manifests_plan.list_owned_fields(live, self._manager):
                     self.warnings[name] = "somebody else has installed it, so it stays as it is."
                     return _manifests_plan.ObjectStep(name, _manifests_plan.UNCHANGED)
             try:
@@ -369,7 +371,7 @@ class Manifests:
     def _plan_replacement(
         self, wanted: Mapping[str, Any], *, live: Mapping[str, Any], refusal: _client.KubernetesError
     ) -> _manifests_plan.ObjectStep:
-        name = _manifests_plan.identity(wanted)
+        name = _manifests_plan.identify(wanted)
         fields = ", ".join(_replacement.find_stuck_fields(refusal, kind=name.kind))
         problem = f"no update can change {fields}: {refusal}."
         if not self._replace or not self._was_applied_before:
@@ -388,12 +390,12 @@ class Manifests:
         """Whether the field manager has any of the objects. If not, somebody else has installed the same software."""
         for wanted in self._objects:
             if self._client.resource(wanted["apiVersion"], wanted["kind"]):
-                live = self._client.get(self._build_path(_manifests_plan.identity(self._add_default_namespace(wanted))))
-                if live and _manifests_plan.owned_fields(live, self._manager):
+                live = self._client.get(self._build_path(_manifests_plan.identify(self._add_default_namespace(wanted))))
+                if live and _manifests_plan.list_owned_fields(live, self._manager):
                     return True
         return False
 
-    def _dry_run(self, name: _manifests_plan.Identity, wanted: Mapping[str, Any]) -> Optional[dict[str, Any]]:
+    def _dry_run(self, name: _manifests_plan.ObjectIdentity, wanted: Mapping[str, Any]) -> Optional[dict[str, Any]]:
         try:
             return self._client.apply(self._build_path(name), wanted, manager=self._manager, dry_run=True)
         except _client.KubernetesError as error:
@@ -414,16 +416,16 @@ class Manifests:
             self._wait_served(path, step.wanted)
 
     def _wait_served(self, path: _client.ApiPath, definition: Mapping[str, Any]) -> None:
-        kinds = _manifests_plan.defined_kinds([definition])
+        kinds = _manifests_plan.find_defined_kinds([definition])
 
         def is_served() -> bool:
             for version, _kind in kinds:
                 self._client.forget(version)
-            state = _readiness.readiness(self._client.get(path) or {})
+            state = _readiness.check_readiness(self._client.get(path) or {})
             return state.ready and all(self._client.resource(version, kind) for version, kind in kinds)
 
         if not _host.wait_until(is_served, timeout=DEFINED_SECONDS):
-            state = _readiness.readiness(self._client.get(path) or {})
+            state = _readiness.check_readiness(self._client.get(path) or {})
             raise _client.KubernetesError(f"its kinds are not served after {DEFINED_SECONDS:g} s. {state.reason}")
 
     def _add_default_namespace(self, wanted: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -441,25 +443,27 @@ class Manifests:
             return served
         if (version, kind) in self._defined:
             plural, namespaced = self._defined[version, kind]
-            return _client.Resource(_client.group_prefix(version), plural, namespaced)
+            return _client.Resource(_client.build_group_prefix(version), plural, namespaced)
         raise _client.KubernetesError(
             f"this cluster knows no kind {kind} of {version}. "
             "Is the version right, or is a custom resource definition missing?",
             status=404,
         )
 
-    def _build_path(self, name: _manifests_plan.Identity) -> _client.ApiPath:
+    def _build_path(self, name: _manifests_plan.ObjectIdentity) -> _client.ApiPath:
         return self._find_resource(name.api_version, name.kind).path(name=name.name, namespace=name.namespace)
 
     def _list_pods(self, owner: Optional[Mapping[str, Any]]) -> list[dict[str, Any]]:
-        selector = _readiness.pod_selector(owner or {})
+        selector = _readiness.build_pod_selector(owner or {})
         if not owner or not selector:
             return []
         path = _client.PODS.path(namespace=owner["metadata"]["namespace"])
         return self._client.collection(path, query={"labelSelector": selector})
 
 
-def wait(manifests: Manifests, steps: list[_manifests_plan.ObjectStep], *, timeout: float) -> _manifests_plan.Pending:
+def wait(
+    manifests: Manifests, steps: list[_manifests_plan.ObjectStep], *, timeout: float
+) -> _manifests_plan.PendingObjects:
     """Wait until nothing is pending, a terminal failure occurs, or the time is over."""
     deadline = time.monotonic() + timeout
     while True:
@@ -471,14 +475,14 @@ def wait(manifests: Manifests, steps: list[_manifests_plan.ObjectStep], *, timeo
 
 def _hide_secrets(message: str, objects: list[dict[str, Any]]) -> str:
     for manifest in objects:
-        message = _object_text.without_secrets(message, manifest)
+        message = _object_text.redact_secret_values(message, manifest)
     return message
 
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Do the work of the module, and return its result."""
     objects = json.loads(parameters["documents"] or "[]")
-    client = _client.client_of(parameters)
+    client = _client.build_module_client(parameters)
     present = parameters["state"] == "present"
     manifests = Manifests(
         client,
@@ -491,14 +495,14 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     if check_mode and not client.reachable():
         steps = _manifests_plan.plan_without_server(objects, present=present)
         return {
-            **_manifests_plan.report(steps),
+            **_manifests_plan.build_result(steps),
             "msg": f"No API server answers at {parameters['server']} yet: everything is new.",
         }
     client.wait_ready(0 if check_mode else START_SECONDS)
     after_changes = check_mode and parameters["after_changes"]
     steps = manifests.plan_present(after_changes=after_changes) if present else manifests.plan_absent()
-    pending = _manifests_plan.Pending()
-    seconds, is_last_call = _client.wait_part(parameters)
+    pending = _manifests_plan.PendingObjects()
+    seconds, is_last_call = _client.read_wait_part(parameters)
     if not check_mode:
         manifests.apply(steps)
         if parameters["wait"]:
@@ -508,10 +512,12 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
             manifests.remember(parameters["record"], objects)
     warnings = [_hide_secrets(warning, objects) for warning in client.warnings]
     warnings += [f"{name}: {text}" for name, text in manifests.warnings.items()]
-    result = {**_manifests_plan.report(steps), "waiting": list(pending.causes), "warnings": warnings}
+    result = {**_manifests_plan.build_result(steps), "waiting": list(pending.causes), "warnings": warnings}
     if pending.causes and (is_last_call or pending.terminal):
         result["failed"] = True
-        result["msg"] = _manifests_plan.waiting_failed(pending, present=present, seconds=parameters["wait_timeout"])
+        result["msg"] = _manifests_plan.format_wait_failure(
+            pending, present=present, seconds=parameters["wait_timeout"]
+        )
     return result
 
 

@@ -290,7 +290,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 START_SECONDS = 60.0
 
 
-def ensure_present(nodes: _node_apply.Nodes) -> dict[str, Any]:
+def ensure_present(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
     """Set labels, annotations and taints, and wait for the nodes."""
     reasons: dict[str, str] = {}
 
@@ -299,59 +299,59 @@ def ensure_present(nodes: _node_apply.Nodes) -> dict[str, Any]:
         unregistered = [wanted.name for wanted in nodes.wanted if wanted.name not in live]
         reasons.clear()
         for name in [*unregistered, *nodes.options["wait_ready"]]:
-            for reason in _node_plan.not_ready([name], live, version=nodes.options["wait_version"]):
+            for reason in _node_plan.describe_not_ready([name], live, version=nodes.options["wait_version"]):
                 reasons[name] = reason
         return list(reasons.values())
 
     waiting = nodes.wait(attempt)
-    return {**nodes.result(waiting), "not_ready": reasons}
+    return {**nodes.build_result(waiting), "not_ready": reasons}
 
 
-def cordon(nodes: _node_apply.Nodes) -> dict[str, Any]:
-    return nodes.result(nodes.change_patiently())
+def cordon(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
+    return nodes.build_result(nodes.change_with_retries())
 
 
-def uncordon(nodes: _node_apply.Nodes) -> dict[str, Any]:
+def uncordon(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
     """Uncordon the nodes, once the nodes and pods that are waited for are ready."""
     options = nodes.options
     names = options["wait_ready"]
 
     def attempt() -> list[str]:
-        waiting = _node_plan.not_ready(
-            names, nodes.live(), version=options["wait_version"], since=options["wait_since"]
+        waiting = _node_plan.describe_not_ready(
+            names, nodes.read(), version=options["wait_version"], since=options["wait_since"]
         )
         if options["wait_pods"] and not waiting:
-            pods = _drain_apply.pods_on(nodes.client, names)
-            waiting = _drain_plan.not_ready_again(options["wait_pods"], pods, since=options["wait_pods_since"])
+            pods = _drain_apply.list_pods_on_nodes(nodes.client, names)
+            waiting = _drain_plan.describe_not_ready_again(options["wait_pods"], pods, since=options["wait_pods_since"])
         if not waiting:
             nodes.change()
         return waiting
 
-    return nodes.result(nodes.wait(attempt))
+    return nodes.build_result(nodes.wait(attempt))
 
 
-def initialize(nodes: _node_apply.Nodes) -> dict[str, Any]:
+def initialize(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
     """Hand the nodes over to the cloud controller manager, and wait for it. Undo that if the time runs out."""
     names = [wanted.name for wanted in nodes.wanted]
-    waiting = nodes.wait(lambda: _cloud_plan.uninitialized(names, nodes.change_registered()))
+    waiting = nodes.wait(lambda: _cloud_plan.describe_uninitialized(names, nodes.change_registered()))
     if waiting and nodes.is_last_call:
-        live = nodes.live()
+        live = nodes.read()
         registered = [wanted for wanted in nodes.wanted if wanted.name in live]
-        rollback = _node_plan.changes("taken_back", registered, live, by="", force=False)
+        rollback = _node_plan.plan_changes("taken_back", registered, live, by="", force=False)
         nodes.apply(rollback, state="taken_back")
-    return nodes.result(waiting)
+    return nodes.build_result(waiting)
 
 
-def delete(nodes: _node_apply.Nodes) -> dict[str, Any]:
+def delete(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
     nodes.delete()
-    return nodes.result()
+    return nodes.build_result()
 
 
-STATES: Mapping[str, Callable[[_node_apply.Nodes], dict[str, Any]]] = {
+STATES: Mapping[str, Callable[[_node_apply.NodeEditor], dict[str, Any]]] = {
     "present": ensure_present,
     "cordoned": cordon,
     "uncordoned": uncordon,
-    "drained": _node_drain.drained,
+    "drained": _node_drain.drain_nodes,
     "initialized": initialize,
     "absent": delete,
 }
@@ -359,12 +359,12 @@ STATES: Mapping[str, Callable[[_node_apply.Nodes], dict[str, Any]]] = {
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Do the work of the module, and return its result."""
-    client = _client.client_of(parameters)
+    client = _client.build_module_client(parameters)
     state = parameters["state"]
-    nodes = _node_apply.Nodes(client, parameters)
+    nodes = _node_apply.NodeEditor(client, parameters)
     if check_mode and not client.reachable():
         return {
-            **_node_plan.report_without_server(parameters),
+            **_node_plan.build_result_without_server(parameters),
             "msg": f"No API server answers at {parameters['server']} yet.",
         }
     if state in ("cordoned", "drained", "uncordoned") and not check_mode:
@@ -375,12 +375,12 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
         client.wait_ready(0 if check_mode else START_SECONDS)
     if check_mode:
         if state == "drained":
-            return _node_drain.planned(nodes)
-        return _node_plan.report(nodes.changes(nodes.live()))
+            return _node_drain.preview_drain(nodes)
+        return _node_plan.build_result(nodes.plan(nodes.read()))
     result = STATES[state](nodes)
     if result["waiting"] and nodes.is_last_call:
         result["failed"] = True
-        result["msg"] = _node_plan.waiting_failed(state, result["waiting"], seconds=parameters["wait_timeout"])
+        result["msg"] = _node_plan.format_wait_failure(state, result["waiting"], seconds=parameters["wait_timeout"])
     return result
 
 

@@ -128,9 +128,9 @@ def download(names: Sequence[str], *, manager: str, architecture: str, archive: 
         files = sorted(str(path.relative_to(repository)) for path in repository.rglob("*") if path.is_file())
         index = [name for name in files if name not in packages.values()]
         description = {"manager": manager, "requested": sorted(names), "index": index, "packages": packages}
-        (repository / _model.DESCRIPTION).write_text(json.dumps(description, indent=1) + "\n", encoding="utf-8")
+        (repository / _model.DESCRIPTION_FILE).write_text(json.dumps(description, indent=1) + "\n", encoding="utf-8")
         with tarfile.open(archive, "w", dereference=True) as tar:
-            for name in (*files, _model.DESCRIPTION):
+            for name in (*files, _model.DESCRIPTION_FILE):
                 tar.add(repository / name, name)
 
 
@@ -147,7 +147,7 @@ def main() -> None:
             for architecture in module.params["architectures"]:
                 archive = os.path.join(module.params["dest"], f"{architecture}.tar")
                 download(module.params["names"][manager], manager=manager, architecture=architecture, archive=archive)
-    distribution = _model.distribution(platform["system"], manager=manager)
+    distribution = _model.get_distribution_id(platform["system"], manager=manager)
     module.exit_json(changed=False, distribution=distribution, architecture=platform["architecture"])
 
 

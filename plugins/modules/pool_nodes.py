@@ -92,7 +92,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 }
 
 POLL_SECONDS = 0.5
-FEW = 10
+MAX_SINGLE_READS = 10
 """Up to so many nodes are read one by one, and more with a list."""
 
 
@@ -107,18 +107,18 @@ class PoolNodes:
         """Return what the agent of a node has to do: the revision of its pool, or C(LEAVE)."""
         if self._options["state"] == "absent":
             return _model.LEAVE
-        pool = _model.label(node, _model.POOL)
+        pool = _model.get_label(node, _model.POOL)
         return str(self._options["revisions"].get(pool, ""))
 
     def read(self) -> dict[str, _model.Node]:
         """Read those of the named Nodes that exist, belong to a pool, and have something to follow."""
         names = set(self._options["names"])
-        if len(names) > FEW:
+        if len(names) > MAX_SINGLE_READS:
             nodes = self._client.collection(_client.NODES.path(), query={"labelSelector": _model.POOL})
         else:
             answers = [self._client.get(_client.NODES.path(name=name)) for name in sorted(names)]
             nodes = [node for node in answers if node]
-        pool_nodes = [node for node in nodes if _model.label(node, _model.POOL) and self._get_release(node)]
+        pool_nodes = [node for node in nodes if _model.get_label(node, _model.POOL) and self._get_release(node)]
         return {node["metadata"]["name"]: node for node in pool_nodes if node["metadata"]["name"] in names}
 
     def release(self, *, apply: bool) -> list[str]:
@@ -126,7 +126,7 @@ class PoolNodes:
         steps = []
         for name, node in self.read().items():
             release = self._get_release(node)
-            patch = _release_plan.patch(node, release, now=time.time())
+            patch = _release_plan.build_release_patch(node, release, now=time.time())
             if patch:
                 steps.append(f"release {release} to {name}")
                 if apply:
@@ -139,7 +139,7 @@ class PoolNodes:
         while True:
             nodes = self.read()
             pending = self._find_pending(nodes)
-            is_over = all(_release_plan.problem(nodes[name]) for name in pending)
+            is_over = all(_release_plan.get_reported_problem(nodes[name]) for name in pending)
             if is_over or time.monotonic() >= deadline:
                 break
             time.sleep(POLL_SECONDS)
@@ -147,7 +147,7 @@ class PoolNodes:
         lines = [f"node {name}: {reason.rstrip('.')}" for name, reason in pending.items()]
         if pending and (last or is_over):
             for name in pending:
-                self._patch(name, _release_plan.TAKE_BACK)
+                self._patch(name, _release_plan.WITHDRAWAL_PATCH)
             time_limit = "" if is_over else f" within {self._options['wait_timeout']} s"
             message = (
                 f"Nodes of pools have not followed{time_limit}, so no others are changed: {'. '.join(lines)}. "
@@ -158,7 +158,7 @@ class PoolNodes:
 
         result = {"nodes": [{"name": name} for name in nodes], "waiting": lines}
         if not pending and self._options["state"] != "absent":
-            warnings = _release_plan.outdated_pods(nodes)
+            warnings = _release_plan.describe_outdated_pods(nodes)
             if warnings:
                 result["outdated"] = warnings
         return result
@@ -167,9 +167,9 @@ class PoolNodes:
         """Return why each node has not followed yet, in the words of its agent if that reports a problem."""
         pending = {}
         for name, node in nodes.items():
-            reason = _release_plan.pending(node, self._get_release(node))
+            reason = _release_plan.describe_pending(node, self._get_release(node))
             if reason:
-                pending[name] = _release_plan.problem(node) or reason
+                pending[name] = _release_plan.get_reported_problem(node) or reason
         return pending
 
     def _patch(self, name: str, patch: Mapping[str, Any]) -> None:
@@ -181,12 +181,12 @@ class PoolNodes:
 
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
-    nodes = PoolNodes(_client.client_of(parameters), parameters)
+    nodes = PoolNodes(_client.build_module_client(parameters), parameters)
     steps = nodes.release(apply=not check_mode)
-    result = {"changed": bool(steps), "diff": _diff.of_plan(steps)}
+    result = {"changed": bool(steps), "diff": _diff.format_plan(steps)}
     if check_mode or not parameters["wait"]:
         return {**result, "nodes": [{"name": name} for name in nodes.read()], "waiting": []}
-    seconds, last = _client.wait_part(parameters)
+    seconds, last = _client.read_wait_part(parameters)
     return {**result, **nodes.wait(seconds, last=last)}
 
 

@@ -115,7 +115,7 @@ class RestoredDns:
     def __init__(self, client: _client.Client, parameters: Mapping[str, Any]) -> None:
         self._client = client
         self._options = parameters
-        self._up_to_date: set[_dns.Server] = set()
+        self._up_to_date: set[_dns.DnsServer] = set()
         self.changes: list[str] = []
         self.unreachable: list[str] = []
 
@@ -133,7 +133,7 @@ class RestoredDns:
             _client.ENDPOINT_SLICES.path(namespace=NAMESPACE),
             query={"labelSelector": "kubernetes.io/service-name=kube-dns"},
         )
-        servers = _dns.servers(slices)
+        servers = _dns.list_servers(slices)
         lagging = self._find_lagging_pods(servers) if servers else {}
         waiting = [f"{pod} does not resolve a new Service: {problem}" for pod, problem in lagging.items()]
         if self._options["managed"]:
@@ -142,7 +142,7 @@ class RestoredDns:
             waiting.extend(self._restart_next_pod(lagging))
         return waiting
 
-    def _find_lagging_pods(self, servers: list[_dns.Server]) -> dict[str, str]:
+    def _find_lagging_pods(self, servers: list[_dns.DnsServer]) -> dict[str, str]:
         """Return the problem of each pod that does not follow the API."""
         problems = self._probe([server for server in servers if server not in self._up_to_date])
         has_had_time = time.time() >= self._options["since"] + _restored_plan.CATCH_UP_SECONDS
@@ -166,7 +166,7 @@ class RestoredDns:
         policies = self._client.collection(_client.NETWORK_POLICIES.path(namespace=NAMESPACE))
         return bool(policies)
 
-    def _probe(self, servers: list[_dns.Server]) -> dict[_dns.Server, str]:
+    def _probe(self, servers: list[_dns.DnsServer]) -> dict[_dns.DnsServer, str]:
         """Ask each server for a new Service, and return its problem, or an empty string.
 
         Each call creates another Service, because a server remembers for a while that a name did not exist.
@@ -178,9 +178,9 @@ class RestoredDns:
             time.sleep(PROPAGATION_SECONDS)
             name = f"{service['metadata']['name']}.{NAMESPACE}.svc.{self._options['domain']}"
             address = service["spec"]["clusterIP"]
-            queries = [_dns.Query(server.address, server.port, name, False, address, _dns.A) for server in servers]
+            queries = [_dns.DnsQuery(server.address, server.port, name, False, address, _dns.A) for server in servers]
             with concurrent.futures.ThreadPoolExecutor(len(queries)) as pool:
-                problems = pool.map(_dns.problem, queries)
+                problems = pool.map(_dns.check_query, queries)
                 return dict(zip(servers, problems))
         finally:
             self._client.delete(_client.SERVICES.path(name=service["metadata"]["name"], namespace=NAMESPACE))
@@ -196,7 +196,7 @@ class RestoredDns:
         replicas = deployment["spec"]["replicas"]
         since = self._options["since"]
 
-        pod = _restored_plan.next_restart(pods, lagging=lagging, replicas=replicas, since=since)
+        pod = _restored_plan.choose_next_restart(pods, lagging=lagging, replicas=replicas, since=since)
         if pod:
             name = pod["metadata"]["name"]
             path = _client.PODS.path(name=name, namespace=NAMESPACE)
@@ -209,13 +209,13 @@ class RestoredDns:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    seconds, is_last_wait = _client.wait_part(module.params)
+    seconds, is_last_wait = _client.read_wait_part(module.params)
     try:
-        dns = RestoredDns(_client.client_of(module.params), module.params)
+        dns = RestoredDns(_client.build_module_client(module.params), module.params)
         waiting = [] if module.check_mode else dns.wait(seconds)
     except _client.KubernetesError as error:
         module.fail_json(msg=f"The run cannot show that DNS follows the API: {error}. {REMEDY}")
-    result = {"changed": bool(dns.changes), "diff": _diff.of_plan(dns.changes), "waiting": waiting}
+    result = {"changed": bool(dns.changes), "diff": _diff.format_plan(dns.changes), "waiting": waiting}
     if waiting and is_last_wait:
         module.fail_json(
             msg=f"DNS does not follow the API after {module.params['wait_timeout']} s: {'; '.join(waiting)}. {REMEDY}",

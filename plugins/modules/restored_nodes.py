@@ -94,7 +94,7 @@ class RestoredNodes:
     def notify_pool_agents(self) -> None:
         """Label the Nodes of pools with the time of the restore, so that their agents notice it."""
         for name, node in self._read_nodes().items():
-            if _model.label(node, _model.POOL) and _model.label(node, _model.RESTORED_AT) != str(self._since):
+            if _model.get_label(node, _model.POOL) and _model.get_label(node, _model.RESTORED_AT) != str(self._since):
                 self.changes.append(f"tell the agent of {name} about the restore")
                 self._label_node(name)
 
@@ -112,7 +112,7 @@ class RestoredNodes:
             return []
         pending = []
         for name, node in self._read_nodes().items():
-            if _restored_plan.is_ready(node) and _model.annotation(node, _model.REFRESHED) != str(self._since):
+            if _restored_plan.is_ready(node) and _model.get_annotation(node, _model.REFRESHED) != str(self._since):
                 pending.append(name)
         return pending
 
@@ -122,7 +122,7 @@ class RestoredNodes:
         if not not_ready:
             return []
         pods = self._client.collection(_client.PODS.path(namespace=NAMESPACE))
-        for pod in _restored_plan.stranded(pods, nodes=not_ready):
+        for pod in _restored_plan.find_stranded_pods(pods, nodes=not_ready):
             name = pod["metadata"]["name"]
             self.changes.append(f"delete the pod {NAMESPACE}/{name}")
             if self._apply:
@@ -147,9 +147,9 @@ def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     waiting = []
     with module.failing_on(_client.KubernetesError):
-        nodes = RestoredNodes(_client.client_of(module.params), module.params, apply=not module.check_mode)
+        nodes = RestoredNodes(_client.build_module_client(module.params), module.params, apply=not module.check_mode)
         nodes.notify_pool_agents()
-        seconds, is_last_wait = _client.wait_part(module.params)
+        seconds, is_last_wait = _client.read_wait_part(module.params)
         pending = [] if module.check_mode else nodes.wait(seconds)
         if pending:
             problem = f"{show_hosts(pending)}: Ready in the snapshot, but not known to follow the API"
@@ -165,7 +165,7 @@ def main() -> None:
                     f"The snapshot has Nodes that are NotReady: {show_hosts(not_ready)}. "
                     "If their machines are gone, run 'kubectl delete node'."
                 )
-    module.exit_json(changed=bool(nodes.changes), diff=_diff.of_plan(nodes.changes), waiting=waiting)
+    module.exit_json(changed=bool(nodes.changes), diff=_diff.format_plan(nodes.changes), waiting=waiting)
 
 
 if __name__ == "__main__":

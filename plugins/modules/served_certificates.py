@@ -57,7 +57,7 @@ TIMEOUT = 5.0
 PEM_END = "-----END CERTIFICATE-----"
 
 
-def problem(port: str, path: str) -> str:
+def check_port(port: str, path: str) -> str:
     """Return why a port does not serve the certificate in a file. The result is empty if it does."""
     content = (_files.read_file(path) or b"").decode("ascii", "replace")
     if PEM_END not in content:
@@ -68,7 +68,7 @@ def problem(port: str, path: str) -> str:
     try:
         with (
             socket.create_connection((host, int(number)), timeout=TIMEOUT) as connection,
-            _http.tls_context().wrap_socket(connection) as tls,
+            _http.create_tls_context().wrap_socket(connection) as tls,
         ):
             served = tls.getpeercert(binary_form=True)
     except OSError as error:
@@ -76,9 +76,9 @@ def problem(port: str, path: str) -> str:
     return "" if served == installed else f"it sends another certificate than {path}"
 
 
-def outdated(ports: Mapping[str, str]) -> dict[str, str]:
+def find_outdated_ports(ports: Mapping[str, str]) -> dict[str, str]:
     """Return the problem of each port that does not serve its certificate."""
-    problems = {port: problem(port, path) for port, path in ports.items()}
+    problems = {port: check_port(port, path) for port, path in ports.items()}
     return {port: reason for port, reason in problems.items() if reason}
 
 
@@ -90,8 +90,8 @@ def main() -> None:
     ports = module.params["ports"]
     # In check mode no certificate was replaced.
     timeout = 0 if module.check_mode else module.params["wait"]
-    _host.wait_until(lambda: not outdated(ports), timeout=timeout, poll=POLL_SECONDS)
-    problems = outdated(ports)
+    _host.wait_until(lambda: not find_outdated_ports(ports), timeout=timeout, poll=POLL_SECONDS)
+    problems = find_outdated_ports(ports)
     if problems and not module.check_mode:
         reasons = "; ".join(f"{port}: {reason}" for port, reason in problems.items())
         module.fail_json(

@@ -68,13 +68,13 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _tokens
 
-LONGEST = "service-account-max-token-expiration"
-EXTENDED = "service-account-extend-token-expiration"
+MAX_EXPIRATION_FLAG = "service-account-max-token-expiration"
+EXTEND_EXPIRATION_FLAG = "service-account-extend-token-expiration"
 EXTENDED_SECONDS = 365 * 86400.0
 """Validity of the tokens of pods if the API server extends it."""
 
 
-def requested(pods: Iterable[Mapping[str, Any]]) -> Iterator[float]:
+def list_requested_lifetimes(pods: Iterable[Mapping[str, Any]]) -> Iterator[float]:
     """Yield the validity of each token that pods ask for, in seconds."""
     for pod in pods:
         for volume in pod["spec"].get("volumes") or []:
@@ -84,24 +84,24 @@ def requested(pods: Iterable[Mapping[str, Any]]) -> Iterator[float]:
                 yield float(token.get("expirationSeconds") or 0)
 
 
-def longest(flags: Mapping[str, Any], pods: Iterable[Mapping[str, Any]]) -> float:
+def compute_max_lifetime(flags: Mapping[str, Any], pods: Iterable[Mapping[str, Any]]) -> float:
     """Return the longest validity of tokens, in seconds."""
     flags = _go_flags.normalize(flags)
-    limit = _duration.seconds(str(flags.get(LONGEST) or ""))
+    limit = _duration.parse_seconds(str(flags.get(MAX_EXPIRATION_FLAG) or ""))
     if not limit:
-        limit = max(requested(pods), default=0.0)
+        limit = max(list_requested_lifetimes(pods), default=0.0)
     # Kubernetes extends the tokens of pods by default.
-    extended = 0.0 if _go_flags.parse_bool(flags.get(EXTENDED)) is False else EXTENDED_SECONDS
+    extended = 0.0 if _go_flags.parse_bool(flags.get(EXTEND_EXPIRATION_FLAG)) is False else EXTENDED_SECONDS
     return max(limit, extended)
 
 
-def of_other_keys(secrets: Iterable[Mapping[str, Any]], current_key_id: str) -> list[str]:
+def find_outdated_secrets(secrets: Iterable[Mapping[str, Any]], current_key_id: str) -> list[str]:
     """Return the Secrets with a token that another key signed. Those without a token get one from the current key."""
     names = []
     for secret in secrets:
         data = secret.get("data") or {}
         token = base64.b64decode(data.get("token") or "").decode("ascii", "replace")
-        if token and _tokens.key_id(token) != current_key_id:
+        if token and _tokens.read_key_id(token) != current_key_id:
             names.append(f"{secret['metadata']['namespace']}/{secret['metadata']['name']}")
     return sorted(names)
 
@@ -114,10 +114,10 @@ def main() -> None:
     }
     module = _module.HostModule(argument_spec=spec, supports_check_mode=True)
     with module.failing_on(_client.KubernetesError):
-        client = _client.client_of(module.params)
-        seconds = longest(module.params["api_server_flags"], client.collection(_client.PODS.path()))
-        secrets = client.collection(_client.SECRETS.path(), query=_client.with_field("type", _tokens.SECRET_TYPE))
-    module.exit_json(changed=False, seconds=seconds, secrets=of_other_keys(secrets, module.params["key_id"]))
+        client = _client.build_module_client(module.params)
+        seconds = compute_max_lifetime(module.params["api_server_flags"], client.collection(_client.PODS.path()))
+        secrets = client.collection(_client.SECRETS.path(), query=_client.select_by_field("type", _tokens.SECRET_TYPE))
+    module.exit_json(changed=False, seconds=seconds, secrets=find_outdated_secrets(secrets, module.params["key_id"]))
 
 
 if __name__ == "__main__":

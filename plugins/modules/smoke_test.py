@@ -149,12 +149,12 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    options = {field.name: module.params[field.name] for field in dataclasses.fields(_checks.Settings)}
-    settings = _checks.Settings(**options)
+    options = {field.name: module.params[field.name] for field in dataclasses.fields(_checks.SmokeTestSettings)}
+    settings = _checks.SmokeTestSettings(**options)
     with module.failing_on(_client.KubernetesError):
-        context = _client.context_of(module.params)
-        checks = _checks.Checks(
-            settings, connect=lambda server: _client.Client(server, context=context), ask=_dns.problem
+        context = _client.build_module_context(module.params)
+        checks = _checks.SmokeTest(
+            settings, connect=lambda server: _client.Client(server, context=context), ask=_dns.check_query
         )
         outcome = checks.run(module.params["check"], preview=module.check_mode)
     module.exit_json(changed=outcome.changed, outcome=dataclasses.asdict(outcome))

@@ -93,11 +93,11 @@ class Timer:
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
         self._unit = f"{params['name']}.timer"
-        self._record_path = _observe.record_path(params["name"])
+        self._record_path = _observe.get_record_path(params["name"])
 
     def plan(self) -> list[_timer_plan.TimerStep]:
         wanted = self._build_files()
-        state = _units.unit_states([self._unit])[self._unit]
+        state = _units.read_unit_states([self._unit])[self._unit]
         return _timer_plan.plan(
             wanted,
             present={path: _read_file(path) for path in wanted},
@@ -108,20 +108,20 @@ class Timer:
             state=self._params["state"],
         )
 
-    def _build_files(self) -> dict[str, _timer_plan.File]:
+    def _build_files(self) -> dict[str, _timer_plan.TimerFile]:
         """Return all files. Units come last, so that a service never runs without its files."""
         params = self._params
         name = params["name"]
-        files = {path: _timer_plan.File(text, "0700") for path, text in params["files"].items()}
-        files[f"{UNIT_DIRECTORY}/{name}.service"] = _timer_plan.File(params["service"] or "", "0600")
-        files[f"{UNIT_DIRECTORY}/{name}.timer"] = _timer_plan.File(params["timer"] or "", "0600")
+        files = {path: _timer_plan.TimerFile(text, "0700") for path, text in params["files"].items()}
+        files[f"{UNIT_DIRECTORY}/{name}.service"] = _timer_plan.TimerFile(params["service"] or "", "0600")
+        files[f"{UNIT_DIRECTORY}/{name}.timer"] = _timer_plan.TimerFile(params["timer"] or "", "0600")
         return files
 
     def _build_record(self) -> Optional[dict[str, Any]]:
         """Return the record for the host, in the format for components. None if there is to be no record."""
         if not self._params["record"] or self._params["state"] == "absent":
             return None
-        links = _timer_plan.links(self._unit, self._params["timer"])
+        links = _timer_plan.list_links(self._unit, self._params["timer"])
         return {"files": [*self._build_files(), *links], "watch": [], "directories": [], "users": []}
 
     def apply(self, steps: list[_timer_plan.TimerStep]) -> None:
@@ -131,7 +131,7 @@ class Timer:
             if step.verb == _timer_plan.RECORD:
                 _write_record(self._record_path, record)
             elif step.verb == _timer_plan.WRITE:
-                _files.make_directory_of(step.target)
+                _files.make_parent_directory(step.target)
                 _files.write_file(step.target, wanted[step.target].content.encode(), mode=wanted[step.target].mode)
             elif step.verb == _timer_plan.REMOVE:
                 _files.remove_file(step.target)
@@ -149,15 +149,15 @@ def _write_record(path: str, record: Optional[dict[str, Any]]) -> None:
     if record is None:
         _files.remove_file(path)
     else:
-        _files.make_directory_of(path)
+        _files.make_parent_directory(path)
         _files.write_json(path, record)
 
 
-def _read_file(path: str) -> Optional[_timer_plan.File]:
+def _read_file(path: str) -> Optional[_timer_plan.TimerFile]:
     content = _files.read_file(path)
     if content is None:
         return None
-    return _timer_plan.File(content.decode("utf-8", "replace"), f"{stat.S_IMODE(os.stat(path).st_mode):04o}")
+    return _timer_plan.TimerFile(content.decode("utf-8", "replace"), f"{stat.S_IMODE(os.stat(path).st_mode):04o}")
 
 
 def main() -> None:
@@ -172,7 +172,7 @@ def main() -> None:
         if not module.check_mode:
             timer.apply(steps)
     lines = [str(step) for step in steps]
-    module.exit_json(changed=bool(lines), plan=lines, diff=_diff.of_plan(lines))
+    module.exit_json(changed=bool(lines), plan=lines, diff=_diff.format_plan(lines))
 
 
 if __name__ == "__main__":

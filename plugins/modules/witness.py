@@ -124,34 +124,34 @@ ARGUMENT_SPEC: dict[str, Any] = {
     },
 }
 
-LONGEST_FILE = 2**20
+MAX_FILE_BYTES = 2**20
 LIST_SECONDS = 30
 
 
-def testify(question: Mapping[str, Any]) -> dict[str, Any]:
+def build_report(question: Mapping[str, Any]) -> dict[str, Any]:
     """Answer a question of C(plugin_utils/_witness/_host_report.py).
 
     Of files with secrets, the answer has only digests and the names of keys.
     """
     records = _components_observe.read_records()
     digests = _hash_files(question["digests"])
-    connection = _client.Connection.of_member(question["endpoints"])
+    connection = _client.EtcdConnection.for_local_member(question["endpoints"])
     balancer = _read_text(question["balancer"])
     nodes = None
     if question["nodes"]:
         server = f"https://127.0.0.1:{question['port']}"
-        nodes = _kubernetes_observe.node_addresses(server, selector=question["nodes"], timeout=LIST_SECONDS)
+        nodes = _kubernetes_observe.read_node_addresses(server, selector=question["nodes"], timeout=LIST_SECONDS)
     contents = {path: _read_text(path) for path in question["contents"]}
-    encryption_keys = _components_observe.named_keys([question["encryption"]])
+    encryption_keys = _components_observe.read_key_names([question["encryption"]])
 
     members = None
     if "etcd" in records:
-        members = _peers_observe.members(connection, expected=question["members"])
+        members = _peers_observe.observe_members(connection, expected=question["members"])
     masters = None
     if "kube-apiserver" in records:
-        masters = _peers_observe.masters(port=question["port"], balancer=balancer, expected=question["masters"])
+        masters = _peers_observe.observe_masters(port=question["port"], balancer=balancer, expected=question["masters"])
     etcd_client_config = "".join(_read_text(path) for path in question["storage"])
-    endpoints = _peers_observe.endpoints(etcd_client_config, expected=list(question["members"].values()))
+    endpoints = _peers_observe.observe_endpoints(etcd_client_config, expected=list(question["members"].values()))
 
     binaries = question["programs"]
     component_config = "\n".join(_read_text(path) for path in binaries["files"])
@@ -164,7 +164,7 @@ def testify(question: Mapping[str, Any]) -> dict[str, Any]:
         "masters": masters,
         "endpoints": endpoints,
         "nodes": list(nodes or ()),
-        "versions": _versions.named(component_config, directory=binaries["directory"]),
+        "versions": _versions.find_versions(component_config, directory=binaries["directory"]),
     }
 
 
@@ -180,13 +180,13 @@ def _hash_files(paths: list[str]) -> dict[str, str]:
 
 def _read_text(path: str) -> str:
     content = _files.read_file(path) or b""
-    return content[:LONGEST_FILE].decode("utf-8", "replace")
+    return content[:MAX_FILE_BYTES].decode("utf-8", "replace")
 
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(_host.HostError, OSError, prefix="Reading the state of this host failed"):
-        report = testify(module.params["question"])
+        report = build_report(module.params["question"])
     module.exit_json(changed=False, testimony=report)
 
 

@@ -18,7 +18,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 
-def raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
+def get_raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
     """Return the variables of a host, with their expressions not evaluated. Empty if the inventory has no such host.
 
     C(hostvars[name]) evaluates all variables of the host, which takes 40 ms, and fails if one of them needs a later
@@ -30,7 +30,7 @@ def raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
     return get_variables(name) or {}
 
 
-def fact(hostvars: Any, host: str, name: str) -> Any:
+def get_fact(hostvars: Any, host: str, name: str) -> Any:
     """Return a fact that a module has returned, or None.
 
     Do not change it: it is no copy. The variables of a host have a copy of all its facts.
@@ -41,7 +41,7 @@ def fact(hostvars: Any, host: str, name: str) -> Any:
         return None
 
 
-def fact_names(hostvars: Any, name: str) -> frozenset[str]:
+def get_fact_names(hostvars: Any, name: str) -> frozenset[str]:
     """Return the names of the facts of a host, except those that extra variables override.
 
     C(ansible_facts) does not tell C(x) from C(ansible_x).
@@ -53,13 +53,13 @@ def fact_names(hostvars: Any, name: str) -> frozenset[str]:
         return frozenset()
 
 
-def extra_names(hostvars: Any) -> Collection[str]:
+def get_extra_variable_names(hostvars: Any) -> Collection[str]:
     """Return the names of the extra variables (C(-e)). They win over all others."""
     names: Collection[str] = hostvars._variable_manager.extra_vars.keys()
     return names
 
 
-def play_names(action: Any) -> frozenset[str]:
+def get_play_variable_names(action: Any) -> frozenset[str]:
     """Return the names that C(vars) and C(vars_files) define for the task of an action.
 
     Their values do not tell them from those of the inventory.
@@ -82,17 +82,17 @@ def play_names(action: Any) -> frozenset[str]:
     return frozenset(names)
 
 
-def task_variable(task: Any, name: str) -> Any:
+def get_task_variable(task: Any, name: str) -> Any:
     """Return the value that an include has given a variable of a task, not evaluated. None if there is none."""
     return task.get_include_params().get(name)
 
 
-def parsed_sources(hostvars: Any) -> list[str]:
+def get_parsed_sources(hostvars: Any) -> list[str]:
     """Return the inventory files that Ansible has read to their end."""
     return [str(source) for source in hostvars._inventory._inventory.processed_sources if source]
 
 
-def command_line() -> Mapping[str, Any]:
+def get_command_line() -> Mapping[str, Any]:
     """Return the options of C(ansible-playbook).
 
     They include C(args) for the playbooks, C(inventory), C(subset), C(check) and C(start_at_task).
@@ -100,12 +100,12 @@ def command_line() -> Mapping[str, Any]:
     return dict(context.CLIARGS)
 
 
-def setting(name: str) -> Any:
+def get_setting(name: str) -> Any:
     """Return a setting of Ansible, by its name in C(ansible-config list). None if this version does not have it."""
     return getattr(constants, name, None)
 
 
-def pipelines(action: Any) -> bool:
+def is_pipelining_enabled(action: Any) -> bool:
     """Return whether an action would send a module through standard input, and not as a file."""
     return bool(action._is_pipelining_enabled("new"))
 
@@ -115,7 +115,7 @@ def never_changes(task: Any) -> bool:
     return task.changed_when in (False, [False])
 
 
-def other_action(action: Any, plugin: str, *, module: str, arguments: Mapping[str, Any]) -> Any:
+def load_action(action: Any, plugin: str, *, module: str, arguments: Mapping[str, Any]) -> Any:
     """Load another action plugin on the same connection, as if the task named this module and these arguments."""
     task = action._task.copy()
     task.action = module
@@ -131,7 +131,7 @@ def other_action(action: Any, plugin: str, *, module: str, arguments: Mapping[st
     )
 
 
-def templar_with(templar: Any, **settings: Any) -> Any:
+def copy_templar(templar: Any, **settings: Any) -> Any:
     """Return a copy of a templar with other settings.
 
     With C(jinja2_native), a copy in ansible-core 2.18 would turn null into the text "None".
@@ -146,7 +146,7 @@ def templar_with(templar: Any, **settings: Any) -> Any:
     return copy
 
 
-def host_of(result: Any) -> str:
+def get_result_host(result: Any) -> str:
     """Return the name of the host of a result that a callback gets.
 
     These three attributes are public since ansible-core 2.19.
@@ -155,34 +155,34 @@ def host_of(result: Any) -> str:
     return str(host.get_name())
 
 
-def task_of(result: Any) -> Any:
+def get_result_task(result: Any) -> Any:
     """Return the task of a result that a callback gets."""
     return getattr(result, "task", None) or result._task
 
 
-def values_of(result: Any) -> Mapping[str, Any]:
+def get_result_values(result: Any) -> Mapping[str, Any]:
     """Return the return values of a result that a callback gets."""
     values: Mapping[str, Any] = result.result if hasattr(result, "result") else result._result
     return values
 
 
-def identity(play_or_task: Any) -> str:
+def get_uuid(play_or_task: Any) -> str:
     """Return the unique ID of a play or task. Its copies for each host and batch have the same ID."""
     return str(play_or_task._uuid)
 
 
-def file_of(playbook: Any) -> str:
+def get_playbook_path(playbook: Any) -> str:
     """Return the path of a playbook that a callback gets."""
     return str(playbook._file_name)
 
 
-def hosts_of(play: Any, *, all_batches: bool = False) -> list[str]:
+def get_play_hosts(play: Any, *, all_batches: bool = False) -> list[str]:
     """Return the hosts of the batch that a play is about to run."""
     inventory = play.get_variable_manager()._inventory
     return [host.name for host in inventory.get_hosts(play.hosts, ignore_restrictions=all_batches)]
 
 
-def vault(passphrase: str) -> Any:
+def create_vault(passphrase: str) -> Any:
     """Return an object with the methods C(encrypt) and C(decrypt) for the format of C(ansible-vault).
 
     A wrong passphrase raises C(AnsibleError).
@@ -208,7 +208,7 @@ class LazyMapping(Mapping[str, Any]):
     __UNSAFE__ = False
 
 
-def trusted(text: str) -> str:
+def trust_as_template(text: str) -> str:
     """Mark a text of the collection as a template that may be evaluated. ansible-core 2.18 evaluates every text."""
     marked: str = getattr(template, "trust_as_template", str)(text)
     return marked

@@ -27,7 +27,7 @@ def is_slice(variables: Mapping[str, Any]) -> bool:
     return bool(workflow) and workflow == variables.get("awx_job_template_name")
 
 
-def with_advice(refusal: str, variables: Mapping[str, Any], *, folder: str) -> str:
+def add_advice(refusal: str, variables: Mapping[str, Any], *, folder: str) -> str:
     """Add the likely cause to an error that names the inventory directory, if that has only the script of AWX."""
     if not is_job(variables) or not folder or folder not in refusal:
         return refusal

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from typing import Any, TypedDict, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ADDONS, STORAGE
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 FACT = "cluster_topology"
 
@@ -227,25 +227,25 @@ class Topology(TypedDict):
     etcd_replaced: dict[str, str]  # the spare of each replaced member
 
 
-def of(variables: Mapping[str, Any]) -> Topology:
+def get_topology(variables: Mapping[str, Any]) -> Topology:
     """Return the topology from the variables of a task or a host."""
     return cast(Topology, variables[FACT])
 
 
-def find(variables: Mapping[str, Any]) -> Topology | None:
+def find_topology(variables: Mapping[str, Any]) -> Topology | None:
     """Return the topology, or None in a play without the role cluster."""
-    return of(variables) if variables.get(FACT) else None
+    return get_topology(variables) if variables.get(FACT) else None
 
 
-def hosts_of(variables: Mapping[str, Any]) -> dict[str, Host]:
+def get_hosts(variables: Mapping[str, Any]) -> dict[str, Host]:
     """Return the hosts of the cluster. A play without the role cluster has none."""
-    topology = find(variables)
+    topology = find_topology(variables)
     if not topology:
         return {}
     return topology.get("hosts") or {}
 
 
-def kinds_of_pools(topology: Topology) -> list[str]:
+def list_common_pool_kinds(topology: Topology) -> list[str]:
     """Return the kinds that the machines of all pools have, whatever their settings.
 
     They are replaceable, so they keep no volumes.
@@ -255,6 +255,6 @@ def kinds_of_pools(topology: Topology) -> list[str]:
     return [*topology["network"]["node_kinds"], *addon_kinds]
 
 
-def copy_of(variables: Mapping[str, Any]) -> Topology:
+def copy_topology(variables: Mapping[str, Any]) -> Topology:
     """Return a copy of the topology as plain Python data, without the types of Ansible."""
-    return cast(Topology, plain(of(variables)))
+    return cast(Topology, to_plain(get_topology(variables)))

@@ -36,7 +36,7 @@ def read(path: str) -> Optional[bytes]:
         raise LocalError(f"Reading {path} on the control node failed: {error.strerror}.") from error
 
 
-def text(content: bytes) -> str:
+def decode_text(content: bytes) -> str:
     """Decode a file that a user may have saved in UTF-8 or UTF-16.
 
     The result has no byte order marks, and the line ends of Unix.
@@ -110,7 +110,7 @@ def make_private_directory(path: str) -> bool:
         raise LocalError(f"Making the directory {path} on the control node failed: {error.strerror}.") from error
 
 
-def mode_of(path: str) -> int:
+def get_mode(path: str) -> int:
     try:
         return stat.S_IMODE(os.stat(path).st_mode)
     except OSError as error:
@@ -125,7 +125,7 @@ def set_mode(path: str, mode: int) -> None:
 
 
 @contextlib.contextmanager
-def locked(path: str) -> Iterator[None]:
+def hold_lock(path: str) -> Iterator[None]:
     """Hold a lock file. Other processes of this run, and other runs, wait for it."""
     try:
         file = open(path, "a+", encoding="utf-8", opener=lambda name, flags: os.open(name, flags, FILE_MODE))  # noqa: SIM115

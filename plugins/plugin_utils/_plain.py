@@ -10,15 +10,15 @@ from collections.abc import Mapping
 from typing import Any
 
 
-def plain(value: Any) -> Any:
+def to_plain(value: Any) -> Any:
     """Convert a value with all its items, so that no lazy template is left.
 
     Ansible's strings remember that they came from a vault, and would be written to YAML encrypted.
     """
     if isinstance(value, Mapping):
-        return {str(key): plain(item) for key, item in value.items()}
+        return {str(key): to_plain(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [plain(item) for item in value]
+        return [to_plain(item) for item in value]
     if isinstance(value, datetime.datetime) and value.tzinfo:
         # YAML has parsed a time without quotes. Kubernetes takes only RFC 3339.
         return value.isoformat().replace("+00:00", "Z")

@@ -46,7 +46,7 @@ def service_properties(host: Host) -> Mapping[str, Mapping[str, str]]:
     unit_names = " ".join(
         f"{name}.service"
         for name in (
-            *(component.name for component in _component_table.components()),
+            *(component.name for component in _component_table.iter_components()),
             "kubernetes-*",
             "container-images",
         )

@@ -66,7 +66,7 @@ class Pools:
         def is_ready() -> bool:
             node = self.nodes()[name]
             ready = any(one["type"] == "Ready" and one["status"] == "True" for one in node["status"]["conditions"])
-            return ready and bool(_model.annotation(node, _model.REVISION))
+            return ready and bool(_model.get_annotation(node, _model.REVISION))
 
         try:
             wait_until(f"the node {name}", is_ready, within=180)

@@ -97,9 +97,9 @@ def control_node_secrets(inventory: Path, *, passphrase: str = "") -> dict[str, 
         path.relative_to(inventory): store.read_key(str(path.relative_to(inventory / "pki")))
         for path in inventory.glob("pki/**/*.key")
     }
-    found = {str(path): _x509.private_pem(key).decode() for path, key in keys.items() if key}
+    found = {str(path): _x509.dump_private_key(key).decode() for path, key in keys.items() if key}
     assert len(found) > 3, found.keys()
-    found |= {f"pki/{_authority.ENCRYPTION_KEYS}: {key['name']}": key["secret"] for key in store.encryption_keys()}
+    found |= {f"pki/{_authority.ENCRYPTION_KEYS}: {key['name']}": key["secret"] for key in store.read_encryption_keys()}
     return found | {
         path.name: decode_field(load_kubeconfig(path)["user"], "client-key-data")
         for path in inventory.glob("*.kubeconfig")

@@ -53,7 +53,7 @@ class Machine:
         public = self.key.public_key().public_bytes(
             serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
         )
-        self.claim = _request.Claim(pool, name, address or f"{target.network}.{number}", public)
+        self.claim = _request.NodeClaim(pool, name, address or f"{target.network}.{number}", public)
         self.token = target.tokens.get(pool, "")
         self.certificate = b""
 
@@ -72,7 +72,9 @@ class Machine:
 
     def signing_request(self, **changes: Any) -> dict[str, Any]:
         claim = dataclasses.replace(self.claim, **changes)
-        return _request.signing_request(claim, self.key.sign(_request.content(claim), ec.ECDSA(hashes.SHA256())))
+        return _request.build_signing_request(
+            claim, self.key.sign(_request.encode_request_info(claim), ec.ECDSA(hashes.SHA256()))
+        )
 
     def send(self, request: Mapping[str, Any], *, as_node: bool = False) -> str:
         """Create a request, and return its path."""
@@ -238,7 +240,7 @@ class StolenTokenTests:
             }
 
         def tunnel(address):
-            data = json.dumps({"VNI": 1, "VtepMAC": _model.tunnel_mac(address)}, separators=(",", ":"))
+            data = json.dumps({"VNI": 1, "VtepMAC": _model.derive_tunnel_mac(address)}, separators=(",", ":"))
             return annotated(backend_type="vxlan", backend_data=data)
 
         def reported(address):

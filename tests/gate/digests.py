@@ -47,13 +47,16 @@ def default_versions() -> Iterator[tuple[str, str]]:
     yield from sorted({pair for release in _version.RELEASES.values() for pair in release.packages.items()})
 
 
-def official_releases(versions: Sequence[tuple[str, str]]) -> list[_pin_plan.Release]:
+def official_releases(versions: Sequence[tuple[str, str]]) -> list[_pin_plan.PackageRelease]:
     """These versions of packages, for all architectures."""
     if unknown := [package for package, _any in versions if package not in releases.CATALOGUE]:
         raise DigestError(f"{unknown[0]} is no package. Choose one of {', '.join(releases.CATALOGUE)}.")
     # The digests of images are in _version.py.
     files = [pair for pair in versions if not releases.CATALOGUE[pair[0]].get("image")]
-    return [_pin_plan.release(*pair, catalogue=releases.CATALOGUE, architectures=_plan.ARCHITECTURES) for pair in files]
+    return [
+        _pin_plan.build_release(*pair, catalogue=releases.CATALOGUE, architectures=_plan.ARCHITECTURES)
+        for pair in files
+    ]
 
 
 def official_files(versions: Sequence[tuple[str, str]]) -> Iterator[Artifact]:
@@ -62,26 +65,26 @@ def official_files(versions: Sequence[tuple[str, str]]) -> Iterator[Artifact]:
 
 
 def examined(
-    wanted: Iterable[_pin_plan.Release], known: Mapping[str, str], upstream: _upstream.Upstream
+    wanted: Iterable[_pin_plan.PackageRelease], known: Mapping[str, str], upstream: _upstream.UpstreamClient
 ) -> dict[str, str]:
     """The checksums of the releases that the list lacks, as the playbook pin finds and verifies them."""
     found: dict[str, str] = {}
     for release in wanted:
-        if any(_pins.official_name(first) not in known for first, *_others in release.downloads):
-            signature = release.signature(_pin_plan.AVAILABLE, _signatures.installed_tools())
+        if any(_pins.get_official_key(first) not in known for first, *_others in release.downloads):
+            signature = release.decide_signature(_pin_plan.AVAILABLE, _signatures.find_installed_tools())
             result = upstream.examine(release, verify=signature == _pin_plan.VERIFIED)
-            print(f"{release}: {_pin_plan.CHECKSUMS[result.checksum]}; {release.about_signature(signature)}.")
+            print(f"{release}: {_pin_plan.CHECKSUM_SOURCES[result.checksum]}; {release.describe_signature(signature)}.")
             found.update(result.downloads)
     return found
 
 
-def compare_images(versions: Sequence[tuple[str, str]], upstream: _upstream.Upstream) -> None:
+def compare_images(versions: Sequence[tuple[str, str]], upstream: _upstream.UpstreamClient) -> None:
     """Compare the digests of images with their registries. Raise one error with those that _version.py lacks."""
     lacking = []
     for package, version in versions:
         if _pin_plan.is_known_image(package, releases.CATALOGUE):
-            release = _pin_plan.release(package, version, catalogue=releases.CATALOGUE, architectures=())
-            signature = release.signature(_pin_plan.AVAILABLE, _signatures.installed_tools())
+            release = _pin_plan.build_release(package, version, catalogue=releases.CATALOGUE, architectures=())
+            signature = release.decide_signature(_pin_plan.AVAILABLE, _signatures.find_installed_tools())
             (digest,) = upstream.examine(release, verify=signature == _pin_plan.VERIFIED).files.values()
             if version not in _version.IMAGES[package].digests:
                 lacking.append(
@@ -93,9 +96,9 @@ def compare_images(versions: Sequence[tuple[str, str]], upstream: _upstream.Upst
 
 def sources(artifact: Artifact, read: Fetch) -> Iterator[tuple[str, str]]:
     """All sources of the checksum of an official file, as (URL, checksum)."""
-    yield from _upstream.in_checksum_file(artifact, read)
-    yield from _upstream.at_github(artifact, read)
-    if artifact.architecture == _plan.ANY and (content := read(artifact.url)):
+    yield from _upstream.find_in_checksum_file(artifact, read)
+    yield from _upstream.find_at_github(artifact, read)
+    if artifact.architecture == _plan.ANY_ARCHITECTURE and (content := read(artifact.url)):
         yield artifact.url, hashlib.sha256(content).hexdigest()
     if found := KUBERNETES.fullmatch(artifact.url):
         url = KOPS.format(minor=found["minor"])
@@ -112,7 +115,7 @@ def additions(artifacts: Iterable[Artifact], known: Mapping[str, str], read: Fet
     digests: dict[str, str] = {}
     errors: list[str] = []
     for artifact in artifacts:
-        key = _pins.official_name(artifact)
+        key = _pins.get_official_key(artifact)
         found = dict(sources(artifact, read))
         if key in known:
             found["the list"] = known[key]
@@ -131,7 +134,7 @@ def additions(artifacts: Iterable[Artifact], known: Mapping[str, str], read: Fet
 def updated(text: str, digests: Mapping[str, str]) -> str:
     """The text of digests.txt with more checksums. Its comments stay at the top."""
     comments = "".join(line for line in text.splitlines(keepends=True) if line.startswith("#"))
-    return comments + _pins.lock_text({**_pins.parse_official(text), **digests})
+    return comments + _pins.format_lock({**_pins.parse_official(text), **digests})
 
 
 def main(arguments: Sequence[str]) -> str:
@@ -141,7 +144,7 @@ def main(arguments: Sequence[str]) -> str:
     versions = [(package, version or "") for package, version in map(_pins.parse_release, arguments)] or list(
         default_versions()
     )
-    upstream = _upstream.Upstream(known, keys=KEYS, progress=print)
+    upstream = _upstream.UpstreamClient(known, keys=KEYS, progress=print)
     try:
         new = examined(official_releases(versions), known, upstream)
         digests = additions(official_files(versions), {**new, **known}, upstream.read)

@@ -12,11 +12,11 @@ HEADING = "| Setting | Fixed in |"
 def list_rows() -> list[str]:
     """Some settings are fixed only with flannel, so this computes a topology for each case."""
     names_by_cluster = {
-        "every cluster": [*_network.UNRECORDED, *fact(cluster_network="none")["fixed_settings"]],
-        "a cluster with flannel": [*fact()["fixed_settings"], *map(_name_flannel_key, _flannel.FIXED)],
+        "every cluster": [*_network.IMPLICIT_FIXED_SETTINGS, *fact(cluster_network="none")["fixed_settings"]],
+        "a cluster with flannel": [*fact()["fixed_settings"], *map(_name_flannel_key, _flannel.IMMUTABLE_SETTINGS)],
         "a cluster with `flannel_store: etcd`": [
             *fact(flannel_store="etcd")["fixed_settings"],
-            *map(_name_flannel_key, _flannel.FIXED_LEASES),
+            *map(_name_flannel_key, _flannel.IMMUTABLE_LEASE_SETTINGS),
         ],
     }
     rows: dict[str, str] = {}

@@ -197,7 +197,7 @@ HOSTS = {
 
 def with_ports(text: str) -> str:
     """Update the tables of local ports and metrics."""
-    components = list(_component_table.components())
+    components = list(_component_table.iter_components())
     ports = sorted((port, one.name, purpose) for one in components for port, purpose in one.local_ports.items())
     text = with_table(text, PORTS, (f"| {port} | `{name}` | {purpose} |" for port, name, purpose in ports))
     return with_table(text, METRICS, (f"| `{one.name}` | `{one.metrics}` |" for one in components if one.metrics))
@@ -206,7 +206,7 @@ def with_ports(text: str) -> str:
 def with_units(text: str) -> str:
     """Update the table of systemd units."""
     units: dict[str, list[str]] = {}
-    for one in _component_table.components():
+    for one in _component_table.iter_components():
         hosts = ", ".join(HOSTS.get(kind, f"hosts with `{kind}: true`") for kind in one.kinds)
         units.setdefault(hosts, []).append(f"`{one.name}`")
     rows = (f"| {', '.join(names)} | {hosts} |" for hosts, names in units.items())
@@ -220,7 +220,7 @@ def with_sizes(text: str) -> str:
     """Update the table of the settings that follow the size."""
     above = dict(zip(_size_table.SIZES[1:], _size_table.SIZES))
 
-    def values(row: _size_table.Row) -> str:
+    def values(row: _size_table.SizedSetting) -> str:
         return "; ".join(
             f"{f'above {above[size]}: ' if size in above else ''}`{str(value).replace(chr(39), '')}`"
             for size, value in row.values.items()
@@ -228,7 +228,7 @@ def with_sizes(text: str) -> str:
 
     rows = (
         f"| `{row.variable}` | {row.key and f'`{row.key}`'} | {values(row)} | {row.source} |"
-        for row in _size_table.ROWS
+        for row in _size_table.SIZED_SETTINGS
     )
     return with_table(text, SIZES, rows)
 
@@ -313,7 +313,7 @@ def versions() -> str:
         f"| Directory, for Kubernetes {newest} | Files | URL |",
         "| --- | --- | --- |",
     ]
-    for name, package in sorted(_component_table.artifacts().items()):
+    for name, package in sorted(_component_table.build_artifact_table().items()):
         version = releases[newest][name]
         address = str(package.get("url") or "")
         for placeholder, value in (

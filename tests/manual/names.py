@@ -59,7 +59,7 @@ def units() -> frozenset[str]:
     """Components, other services with a template, and the timers of the control node."""
     templates = [path.name.partition(".")[0] for path in ROOT.glob("roles/*/templates/*.service.j2")]
     timers = [value for role in ROLES for name, value in reference.defaults_of(role).items() if name.endswith("_unit")]
-    return frozenset([*(one.name for one in _component_table.components()), *templates, *timers])
+    return frozenset([*(one.name for one in _component_table.iter_components()), *templates, *timers])
 
 
 @cache
@@ -77,7 +77,7 @@ def unknown_variables(page: Path) -> set[str]:
         if block.language == "yaml":
             named.update(re.findall(r"^ *([a-z]+_[a-z0-9_]+):", block.text, re.MULTILINE))
     ours = {name for name in named if name.startswith(tuple(f"{role.name}_" for role in ROLES))}
-    return ours - variables() - plugins() - playbooks() - set(_component_table.artifacts()) - NO_VARIABLES
+    return ours - variables() - plugins() - playbooks() - set(_component_table.build_artifact_table()) - NO_VARIABLES
 
 
 def unknown_content(page: Path) -> set[str]:

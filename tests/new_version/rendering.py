@@ -77,21 +77,21 @@ class Rendering:
 
 def render(folder: Path, *, kubernetes: str, etcd: str) -> Rendering:
     """Run site in a new folder."""
-    versions = _version.packages(_version.parse(kubernetes), {"etcd": etcd})
+    versions = _version.resolve_package_versions(_version.parse(kubernetes), {"etcd": etcd})
     cluster = Cluster(folder, masters=1)
-    accepted = [f"{package}={minor}" for package, minor in _version.unsupported(versions).items()]
+    accepted = [f"{package}={minor}" for package, minor in _version.find_unsupported(versions).items()]
     cluster.variables |= {
         **OPTIONS,
         "cluster_version": kubernetes,
         "cluster_versions": {"etcd": etcd},
         "cluster_accept_unsupported": accepted,
     }
-    for package, entry in _component_table.artifacts().items():
+    for package, entry in _component_table.build_artifact_table().items():
         (programs := folder / "programs" / package / versions[package] / "amd64").mkdir(parents=True, exist_ok=True)
         for name in entry["files"]:
             (programs / name).write_text(name, encoding="utf-8")
     runtimes = [
-        name for name in _component_table.RUNTIMES if not any(_container_runtime.version_problems(name, versions))
+        name for name in _component_table.RUNTIMES if not any(_container_runtime.find_version_problems(name, versions))
     ]
     for name in runtimes:
         cluster.add("workers", name)

@@ -30,7 +30,7 @@ CONFIGS = {
 
 def list_defaults() -> list[tuple[str, str]]:
     """Each package that has a schema, with each of its default versions."""
-    releases = [_version.release(_version.parse(f"{version}.0")) for version in _component_table.KUBERNETES]
+    releases = [_version.get_release(_version.parse(f"{version}.0")) for version in _component_table.KUBERNETES]
     return sorted({(package, release.packages[package]) for release in releases for package in PACKAGES})
 
 
@@ -59,7 +59,7 @@ def generate(package: str, version: str, cache: paths.Cache) -> Path:
     if package == "kubernetes":
         for name, flags in schema["flags"].items():
             schema["flags"][name] = {flag.replace("_", "-"): kind for flag, kind in flags.items()}
-    path = _schema.path_of(package, version)
+    path = _schema.get_path(package, version)
     path.write_text(json.dumps({**schema, "version": version}, indent=1, sort_keys=True) + "\n", encoding="utf-8")
     _schema.load.cache_clear()
     return path

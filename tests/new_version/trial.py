@@ -155,8 +155,8 @@ class Trial:
         return root
 
     def _command(self, unit: str, host: Host, root: Path) -> list[str]:
-        (file,) = (one.file for one in _component_table.components() if one.name == unit)
-        program = self._binaries[_component_table.package_of_component()[unit]] / file
+        (file,) = (one.file for one in _component_table.iter_components() if one.name == unit)
+        program = self._binaries[_component_table.get_component_packages()[unit]] / file
         return [str(program), *(self._moved(argument, host, root) for argument in host.arguments(unit))]
 
 

@@ -180,7 +180,7 @@ def test_each_number_has_a_rule_and_a_valid_default(role: Path) -> None:
     defaults = {
         name: value for name, value in (load(role / "defaults/main.yml") or {}).items() if "{{" not in str(value)
     }
-    assert [reason for name, value in defaults.items() for reason in _variable_rules.reasons(name, value)] == []
+    assert [reason for name, value in defaults.items() for reason in _variable_rules.check_value(name, value)] == []
 
 
 # Templates that no variable can replace, with the reason.
@@ -197,7 +197,7 @@ def test_each_template_can_be_replaced_with_a_variable(role: Path) -> None:
     # node_unit_templates replaces the templates of standalone components.
     standalone = [
         f"{one.name}.{file}.j2"
-        for one in _component_table.components()
+        for one in _component_table.iter_components()
         if not one.role and role.name == "node"
         for file in ("service", *one.files)
     ]

@@ -188,7 +188,7 @@ def test_wrong_setting_stops_at_the_first_node(site):
     assert_ok(site.run("site"))
     for name, node in site.nodes().items():
         assert run_command(site.host(name), "sysctl -n net.ipv4.tcp_keepalive_time").strip() == "777"
-        assert (_model.label(node, "tier"), _model.annotation(node, _model.PROBLEM)) == ("back", "")
+        assert (_model.get_label(node, "tier"), _model.get_annotation(node, _model.PROBLEM)) == ("back", "")
 
 
 def test_upgrade_drains_one_node_after_the_other(site, workload_on):
@@ -212,8 +212,8 @@ def test_deleted_node_joins_again_with_the_user_data_of_the_former_version(site,
 
 
 def test_release_that_a_restore_brings_back_is_ignored(site):
-    revision = _model.annotation(site.nodes()["web-1"], _model.REVISION)
-    path = f"/api/v1/namespaces/kube-system/secrets/{_model.secret_name('web')}"
+    revision = _model.get_annotation(site.nodes()["web-1"], _model.REVISION)
+    path = f"/api/v1/namespaces/kube-system/secrets/{_model.get_secret_name('web')}"
     definition = json.loads(base64.b64decode(site.api.get(path)["data"]["definition.json"]))
     earlier = base64.b64encode(json.dumps({**definition, "revision": "earlier"}).encode()).decode()
     assert (
@@ -226,7 +226,7 @@ def test_release_that_a_restore_brings_back_is_ignored(site):
         == 200
     )
     assert (
-        wait_until("the report", lambda: _model.annotation(site.nodes()["web-1"], _model.REVISION), within=60)
+        wait_until("the report", lambda: _model.get_annotation(site.nodes()["web-1"], _model.REVISION), within=60)
         == revision
     )
 

@@ -21,7 +21,7 @@ def test_host_runs_firewalld_and_lacks_the_packages(hosts):
 @pytest.fixture
 def static_containerd(find_program):
     """The lab has one build of containerd, which takes the place of both."""
-    for name in _component_table.artifacts()["containerd"]["files"]:
+    for name in _component_table.build_artifact_table()["containerd"]["files"]:
         link = find_program("containerd", name).with_name(f"{name}.static")
         if not link.exists():
             link.symlink_to(name)
@@ -29,14 +29,14 @@ def static_containerd(find_program):
 
 @pytest.mark.usefixtures("static_containerd")
 def test_cache_has_the_files_of_the_static_containerd():
-    target = _plan.Target(
+    target = _plan.ArtifactTarget(
         kinds=None,
         versions=dict(versions.packages_to_build({})),
         architecture=platform.architecture(),
         destination="/opt",
         images=False,
     )
-    artifacts = _plan.expand({"containerd": _component_table.artifacts()["containerd"]}, target)
+    artifacts = _plan.expand_catalogue({"containerd": _component_table.build_artifact_table()["containerd"]}, target)
     binaries = [paths.cache().artifacts / artifact.key for artifact in artifacts if artifact.build == "static"]
     assert binaries
     assert [path for path in binaries if not os.access(path, os.X_OK)] == []

@@ -93,7 +93,7 @@ def test_machine_with_a_closed_firewall_is_refused_and_status_says_why(lab, pool
     run_command(machine, "systemctl enable --now firewalld")
     # As input, so that the token is in the arguments of no process.
     pipe_file(MACHINE.address, file=pools.user_data_file(kind="script"), command="sh")
-    wait_until("the report", lambda: _model.annotation(pools.nodes()[MACHINE.name], _model.PROBLEM), within=120)
+    wait_until("the report", lambda: _model.get_annotation(pools.nodes()[MACHINE.name], _model.PROBLEM), within=120)
     output = run_playbook("status", inventory=inventory).flat_output
     assert "the agent of web-1 reports: This machine does not start kubelet. Its firewalld would block" in output
     assert not machine.service("kubelet").is_running
@@ -106,7 +106,9 @@ def test_machine_opens_its_firewall_and_joins_with_the_setting(pools, run):
     assert installed(machine).keys() >= PACKAGES
     assert program_of(machine, "pool-agent") == PYTHON
     wait_until(
-        "the end of the report", lambda: not _model.annotation(pools.nodes()[MACHINE.name], _model.PROBLEM), within=60
+        "the end of the report",
+        lambda: not _model.get_annotation(pools.nodes()[MACHINE.name], _model.PROBLEM),
+        within=60,
     )
 
 

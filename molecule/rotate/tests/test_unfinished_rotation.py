@@ -19,7 +19,7 @@ CA_NAMES = ("kubernetes", "etcd", "front_proxy")
 
 
 def rotate_without_restarts(inventory: Path) -> None:
-    settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
     rotation = _rotation.Rotation(_authority.AuthorityStore(str(inventory / "pki")), settings)
     for stage in _rotation.STAGES:
         rotation.carry_out(CA_NAMES, stage)

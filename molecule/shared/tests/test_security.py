@@ -30,12 +30,12 @@ PLAIN_HTTP_LISTENERS = {
     ("containerd", None),
     *(
         (component.file, urlsplit(component.metrics).port)
-        for component in _component_table.components()
+        for component in _component_table.iter_components()
         if component.metrics.startswith("http://")
     ),
 }
 # Processes are told apart by their program, and Ansible runs Python too.
-SERVICE_USERS = {one.file: one.user for one in _component_table.components() if one.user and one.file != "python3"}
+SERVICE_USERS = {one.file: one.user for one in _component_table.iter_components() if one.user and one.file != "python3"}
 # On nodes, the log shipper reads the logs of pods, which belong to root.
 LOG_SHIPPER, CAP_DAC_READ_SEARCH = "otelcol-contrib", 1 << 2
 
@@ -437,7 +437,7 @@ def test_unit_files_belong_to_root(hosts: Mapping[str, Host]) -> None:
         "etcd",
         "kube",
         "container-images.",
-        *(f"{component.name}." for component in _component_table.components()),
+        *(f"{component.name}." for component in _component_table.iter_components()),
     )
 
     def wrong(name: str) -> dict[str, Mapping[str, Any]]:

@@ -105,15 +105,15 @@ def first_token(cloud, addresses):
 
 
 def status_of(holder):
-    return holder.request(f"/api/v1/namespaces/{_model.NAMESPACE}/secrets/{_model.secret_name('web')}").status
+    return holder.request(f"/api/v1/namespaces/{_model.NAMESPACE}/secrets/{_model.get_secret_name('web')}").status
 
 
 @pytest.fixture
 def current_key(variables):
     """A function that returns the name of the key that encrypts Secrets, according to a control node."""
-    return lambda folder: AuthorityStore(str(folder / "pki"), variables["m1"]["pki_passphrase"]).encryption_keys()[0][
-        "name"
-    ]
+    return lambda folder: AuthorityStore(str(folder / "pki"), variables["m1"]["pki_passphrase"]).read_encryption_keys()[
+        0
+    ]["name"]
 
 
 @pytest.fixture

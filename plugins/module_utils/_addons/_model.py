@@ -12,7 +12,7 @@ import dataclasses
 import json
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
 
 NAMESPACE = "kube-system"
 PREFIX = "quorate-addon-"
@@ -20,23 +20,23 @@ LABEL = "quorate.io/addon"
 KEY = "record.json"
 MANAGER = "quorate"
 
-KEPT = ("CustomResourceDefinition", "Namespace", "PersistentVolume", "PersistentVolumeClaim")
+KEPT_KINDS = ("CustomResourceDefinition", "Namespace", "PersistentVolume", "PersistentVolumeClaim")
 """Deleting one of these kinds would delete data."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Sign:
+class HealthCondition:
     """An object that shows the health of an add-on.
 
     Without a condition, it has to be ready by the rule for its kind.
     """
 
-    identity: Identity
+    identity: ObjectIdentity
     condition: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
-class Record:
+class AddonRecord:
     """What a cluster has of an add-on.
 
     Attributes:
@@ -50,25 +50,25 @@ class Record:
         version: the version of its chart, if the inventory names one.
     """
 
-    objects: tuple[Identity, ...] = ()
+    objects: tuple[ObjectIdentity, ...] = ()
     releases: tuple[str, ...] = ()
-    health: tuple[Sign, ...] = ()
+    health: tuple[HealthCondition, ...] = ()
     needs: tuple[str, ...] = ()
     prune: bool = True
     origin: str = dataclasses.field(default="", compare=False)
     version: str = ""
 
 
-def text_of(record: Record) -> str:
+def serialize_record(record: AddonRecord) -> str:
     return json.dumps(dataclasses.asdict(record), sort_keys=True)
 
 
-def parse(text: str) -> Optional[Record]:
+def parse_record(text: str) -> Optional[AddonRecord]:
     """Parse the text of a record, or return None if it is damaged. Keys of later versions are ignored."""
     try:
         data = json.loads(text)
-        return Record(
-            objects=tuple(map(identity_of, data["objects"])),
+        return AddonRecord(
+            objects=tuple(map(parse_identity, data["objects"])),
             releases=tuple(map(str, data["releases"])),
             health=tuple(map(_parse_health_condition, data["health"])),
             needs=tuple(map(str, data["needs"])),
@@ -80,9 +80,9 @@ def parse(text: str) -> Optional[Record]:
         return None
 
 
-def identity_of(data: Any) -> Identity:
+def parse_identity(data: Any) -> ObjectIdentity:
     """Parse the key of an object, as records and module options store it."""
-    return Identity(
+    return ObjectIdentity(
         api_version=str(data["api_version"]),
         kind=str(data["kind"]),
         namespace=str(data["namespace"]),
@@ -90,11 +90,11 @@ def identity_of(data: Any) -> Identity:
     )
 
 
-def _parse_health_condition(data: Any) -> Sign:
-    return Sign(identity_of(data["identity"]), str(data["condition"]))
+def _parse_health_condition(data: Any) -> HealthCondition:
+    return HealthCondition(parse_identity(data["identity"]), str(data["condition"]))
 
 
-def config_map(name: str, text: str) -> dict[str, Any]:
+def build_config_map(name: str, text: str) -> dict[str, Any]:
     """Build the ConfigMap that stores the record of an add-on."""
     metadata = {"name": PREFIX + name, "namespace": NAMESPACE, "labels": {LABEL: name}}
     return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {KEY: text}}

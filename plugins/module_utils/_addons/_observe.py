@@ -22,27 +22,27 @@ MISSING = "it does not exist"
 
 def observe(client: _client.Client) -> Addons:
     """Return the section C(addons) of a master's observation."""
-    texts = records(client)
+    texts = read_records(client)
     deployments = client.collection(
         _client.DEPLOYMENTS.path(namespace=_model.NAMESPACE), query={"labelSelector": "k8s-app"}
     )
     unhealthy = {}
     for name, text in texts.items():
-        record = _model.parse(text)
+        record = _model.parse_record(text)
         if record is None:
             continue
-        health_problems = problems(client, record.health)
+        health_problems = find_health_problems(client, record.health)
         if health_problems:
             unhealthy[name] = health_problems
     managed_deployments = [
         deployment["metadata"]["name"]
         for deployment in deployments
-        if _manifests_plan.owned_fields(deployment, _model.MANAGER)
+        if _manifests_plan.list_owned_fields(deployment, _model.MANAGER)
     ]
     return {"records": texts, "unhealthy": unhealthy, "deployments": managed_deployments}
 
 
-def records(client: _client.Client) -> dict[str, str]:
+def read_records(client: _client.Client) -> dict[str, str]:
     """Return the text of each record, by add-on."""
     path = _client.CONFIG_MAPS.path(namespace=_model.NAMESPACE)
     texts = {}
@@ -55,12 +55,12 @@ def records(client: _client.Client) -> dict[str, str]:
     return texts
 
 
-def problems(client: _client.Client, health_conditions: Iterable[_model.Sign]) -> list[str]:
+def find_health_problems(client: _client.Client, health_conditions: Iterable[_model.HealthCondition]) -> list[str]:
     """Return a line for each health condition that is not met."""
     lines = []
     for health in health_conditions:
         try:
-            cause = problem(health, find(client, health.identity))
+            cause = explain_unhealthy(health, find_object(client, health.identity))
         except _client.KubernetesError as error:
             cause = str(error)
         if cause:
@@ -68,7 +68,7 @@ def problems(client: _client.Client, health_conditions: Iterable[_model.Sign]) -
     return lines
 
 
-def find(client: _client.Client, name: _manifests_plan.Identity) -> Optional[dict[str, Any]]:
+def find_object(client: _client.Client, name: _manifests_plan.ObjectIdentity) -> Optional[dict[str, Any]]:
     """Read an object with a list request. Return None if it or its kind does not exist."""
     resource = client.resource(name.api_version, name.kind)
     if not resource:
@@ -76,11 +76,11 @@ def find(client: _client.Client, name: _manifests_plan.Identity) -> Optional[dic
         client.forget(name.api_version)
         return None
     path = resource.path(namespace=name.namespace or "default")
-    matches = client.collection(path, query=_client.with_field("metadata.name", name.name))
+    matches = client.collection(path, query=_client.select_by_field("metadata.name", name.name))
     return {**matches[0], "kind": name.kind} if matches else None
 
 
-def problem(health: _model.Sign, live: Optional[dict[str, Any]]) -> str:
+def explain_unhealthy(health: _model.HealthCondition, live: Optional[dict[str, Any]]) -> str:
     """Return why an object is not healthy; empty if it is."""
     if live is None:
         return MISSING
@@ -90,11 +90,11 @@ def problem(health: _model.Sign, live: Optional[dict[str, Any]]) -> str:
         addresses = live["status"]["loadBalancer"].get("ingress")
         return "" if addresses else "it has no address; its Events say why"
     if not health.condition:
-        return _readiness.readiness(live).reason
-    entry = _readiness.condition(live, health.condition)
+        return _readiness.check_readiness(live).reason
+    entry = _readiness.get_condition(live, health.condition)
     generation = live["metadata"].get("generation", 0)
     if entry.get("status") != "True":
-        return f"not {health.condition}: {_readiness.explanation(entry, absent='nothing has reported this condition')}"
+        return f"not {health.condition}: {_readiness.explain_condition(entry, absent='nothing has reported this condition')}"
     if entry.get("observedGeneration", generation) != generation:
         return "its controller has not processed the last change"
     return ""

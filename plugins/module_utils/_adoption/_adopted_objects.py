@@ -19,20 +19,20 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._cl
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 
 MANAGER = "quorate-adoption"
-SYSTEM = "kube-system"
-COREDNS = _client.DEPLOYMENTS.path(name="coredns", namespace=SYSTEM)
+SYSTEM_NAMESPACE = "kube-system"
+COREDNS = _client.DEPLOYMENTS.path(name="coredns", namespace=SYSTEM_NAMESPACE)
 BINDINGS = Resource("/apis/rbac.authorization.k8s.io/v1", "clusterrolebindings", namespaced=False)
-ACCESS = (
+ACCESS_RESOURCES = (
     BINDINGS,
     Resource(BINDINGS.prefix, "clusterroles", namespaced=False),
     Resource("/apis/admissionregistration.k8s.io/v1", "validatingadmissionpolicybindings", namespaced=False),
     Resource("/apis/admissionregistration.k8s.io/v1", "validatingadmissionpolicies", namespaced=False),
 )
-FOR_JOINS = (
+JOIN_OBJECTS = (
     # It has the CA keys, encrypted.
-    _client.SECRETS.path(name="kubeadm-certs", namespace=SYSTEM),
+    _client.SECRETS.path(name="kubeadm-certs", namespace=SYSTEM_NAMESPACE),
     # Without it, kubeadm refuses to upgrade the cluster.
-    _client.CONFIG_MAPS.path(name="kubeadm-config", namespace=SYSTEM),
+    _client.CONFIG_MAPS.path(name="kubeadm-config", namespace=SYSTEM_NAMESPACE),
     BINDINGS.path(name="kubeadm:get-nodes"),
     BINDINGS.path(name="kubeadm:kubelet-bootstrap"),
     BINDINGS.path(name="kubeadm:node-autoapprove-bootstrap"),
@@ -78,10 +78,10 @@ class AdoptedObjects:
 
     def _fetch_daemon_pods(self) -> dict[str, dict[str, Any]]:
         """Return the pods of the replaced DaemonSets on the node, by DaemonSet."""
-        query = _client.with_field("spec.nodeName", self._options["node"])
+        query = _client.select_by_field("spec.nodeName", self._options["node"])
         pods = {}
         for pod in self._client.collection(_client.PODS.path(), query=query):
-            daemon_set = _objects_plan.owner(pod)
+            daemon_set = _objects_plan.get_daemon_set_name(pod)
             if daemon_set in self._options["daemon_sets"]:
                 pods[daemon_set] = pod
         return pods
@@ -93,7 +93,9 @@ class AdoptedObjects:
     def _exclude_nodes(self, nodes: Sequence[str]) -> None:
         """Make the DaemonSets avoid adopted nodes, and label these nodes as adopted."""
         for name, path, daemon_set in self._fetch_daemon_sets():
-            self._merge(path, _objects_plan.excluding(daemon_set), f"keep the DaemonSet {name} off adopted nodes")
+            self._merge(
+                path, _objects_plan.build_exclusion_patch(daemon_set), f"keep the DaemonSet {name} off adopted nodes"
+            )
         for name in nodes:
             path = NODES.path(name=name)
             node = self._client.request("GET", path)
@@ -133,8 +135,8 @@ class AdoptedObjects:
             for name in self._options["daemon_sets"]
             if name not in staying
         ]
-        waiting += _readiness.pod_problems(staying.values())
-        node_problem = _readiness.condition_problem(node, "Ready", since=self._options["since"])
+        waiting += _readiness.describe_pod_problems(staying.values())
+        node_problem = _readiness.find_condition_problem(node, "Ready", since=self._options["since"])
         if node_problem:
             waiting.append(node_problem)
         return waiting
@@ -160,18 +162,20 @@ class AdoptedObjects:
             )
         waiting = []
         for name, path, daemon_set in self._fetch_daemon_sets():
-            is_changed = self._merge(path, _objects_plan.restoring(daemon_set), f"restore the DaemonSet {name}")
-            reason = "its pods are replaced" if is_changed else _readiness.readiness(daemon_set).reason
+            is_changed = self._merge(
+                path, _objects_plan.build_restore_patch(daemon_set), f"restore the DaemonSet {name}"
+            )
+            reason = "its pods are replaced" if is_changed else _readiness.check_readiness(daemon_set).reason
             if reason:
                 waiting.append(f"the DaemonSet {name}: {reason}")
         return waiting
 
     def revoke_access(self) -> list[str]:
         """Delete the roles, bindings and admission policies that the collection has created."""
-        for resource in ACCESS:
+        for resource in ACCESS_RESOURCES:
             for item in self._client.collection(resource.path()):
                 name = item["metadata"]["name"]
-                if "quorate" in name and _manifests_plan.owned_fields(item, MANIFESTS_MANAGER):
+                if "quorate" in name and _manifests_plan.list_owned_fields(item, MANIFESTS_MANAGER):
                     self._delete(resource.path(name=name))
         return []
 
@@ -180,7 +184,7 @@ class AdoptedObjects:
         for _name, path, _daemon_set in self._fetch_daemon_sets():
             self._delete(path)
         token_paths = self._find_kubeadm_tokens()
-        for path in [*FOR_JOINS, *token_paths]:
+        for path in [*JOIN_OBJECTS, *token_paths]:
             self._delete(path)
         if self._options["coredns"]:
             self._take_over_coredns()
@@ -195,13 +199,13 @@ class AdoptedObjects:
         return []
 
     def _find_kubeadm_tokens(self) -> list[ApiPath]:
-        query = _client.with_field("type", "bootstrap.kubernetes.io/token")
-        tokens = self._client.collection(_client.SECRETS.path(namespace=SYSTEM), query=query)
-        names = [token["metadata"]["name"] for token in tokens if _objects_plan.is_of_kubeadm(token)]
-        return [_client.SECRETS.path(name=name, namespace=SYSTEM) for name in names]
+        query = _client.select_by_field("type", "bootstrap.kubernetes.io/token")
+        tokens = self._client.collection(_client.SECRETS.path(namespace=SYSTEM_NAMESPACE), query=query)
+        names = [token["metadata"]["name"] for token in tokens if _objects_plan.is_kubeadm_token(token)]
+        return [_client.SECRETS.path(name=name, namespace=SYSTEM_NAMESPACE) for name in names]
 
     def _take_over_coredns(self) -> None:
         deployment = self._client.get(COREDNS)
         if deployment:
-            patch = _objects_plan.inheriting(deployment, manager=MANIFESTS_MANAGER)
+            patch = _objects_plan.build_takeover_patch(deployment, manager=MANIFESTS_MANAGER)
             self._merge(COREDNS, patch, "take over the Deployment coredns")

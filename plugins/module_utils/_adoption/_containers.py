@@ -22,7 +22,7 @@ STEADY_SECONDS = 60
 
 
 @dataclasses.dataclass(frozen=True)
-class Container:
+class RunningContainer:
     """A container or the sandbox of a pod. C(identity) is its ID, which changes with each restart."""
 
     name: str  # NAMESPACE/POD/CONTAINER
@@ -38,7 +38,7 @@ class Container:
         return f"{self.name} {self.pod_uid}"
 
 
-def running() -> Iterator[Container]:
+def list_running() -> Iterator[RunningContainer]:
     """Yield the running containers and sandboxes of this host."""
     for bundle in _find_bundles():
         # A container may end at any time.
@@ -48,7 +48,7 @@ def running() -> Iterator[Container]:
                 yield container
 
 
-def _read_bundle(bundle: str) -> Container | None:
+def _read_bundle(bundle: str) -> RunningContainer | None:
     spec = _files.read_json(f"{bundle}/config.json")
     pid = int(_files.read_file(f"{bundle}/init.pid") or b"")
     annotations = spec["annotations"]
@@ -56,18 +56,18 @@ def _read_bundle(bundle: str) -> Container | None:
     namespace = annotations["io.kubernetes.cri.sandbox-namespace"]
     pod = annotations["io.kubernetes.cri.sandbox-name"]
     name = annotations.get("io.kubernetes.cri.container-name", "(sandbox)")
-    started = _processes.started(pid)
+    started = _processes.read_start_time(pid)
     if not started:
         return None
     mounts = tuple(mount.get("source", "") for mount in spec["mounts"])
-    return Container(f"{namespace}/{pod}/{name}", pod_uid, os.path.basename(bundle), pid, started, mounts)
+    return RunningContainer(f"{namespace}/{pod}/{name}", pod_uid, os.path.basename(bundle), pid, started, mounts)
 
 
 def _find_bundles() -> list[str]:
     """Find the OCI bundles. The working directory of a shim is that of its sandbox, and the others are beside it."""
     directories = set()
-    for pid in _processes.every():
-        if os.path.basename(_processes.program(pid)).startswith("containerd-shim"):
+    for pid in _processes.list_pids():
+        if os.path.basename(_processes.read_binary_path(pid)).startswith("containerd-shim"):
             with contextlib.suppress(OSError):
                 directories.add(os.path.dirname(os.readlink(f"/proc/{pid}/cwd")))
     bundles = []
@@ -76,19 +76,21 @@ def _find_bundles() -> list[str]:
     return bundles
 
 
-def steady() -> dict[str, str]:
+def find_steady() -> dict[str, str]:
     """Return the ID of each container that has run for a while, by its key."""
     return {
-        container.key: container.identity for container in running() if time.time() - container.started > STEADY_SECONDS
+        container.key: container.identity
+        for container in list_running()
+        if time.time() - container.started > STEADY_SECONDS
     }
 
 
-def restarted(before: Mapping[str, str]) -> list[str]:
+def find_restarted(before: Mapping[str, str]) -> list[str]:
     """Return the names of the containers that have ended, although their pod still runs.
 
     The sandbox of a completed or deleted pod is stopped, so its containers do not count.
     """
-    current_ids = {container.key: container.identity for container in running()}
+    current_ids = {container.key: container.identity for container in list_running()}
     running_pods = {key.rpartition(" ")[2] for key in current_ids}
     names = []
     for key, former_id in before.items():

@@ -23,11 +23,16 @@ SHARED = (
     "/etc/containerd",
     "/etc/etcd/pki",
     *(f"/etc/kubernetes/pki/{name}.crt" for name in ("ca", "ca-chain", "etcd-ca", "front-proxy-ca")),
-    *(f"/etc/kubernetes/{component.name}" for component in _component_table.components() if component.role != "etcd"),
+    *(
+        component.directory
+        for component in _component_table.iter_components()
+        if component.directory.startswith("/etc/kubernetes/")
+    ),
     "/etc/modules-load.d",
     "/etc/needrestart/conf.d",
     "/etc/sysctl.d",
     "/etc/systemd/journald.conf.d",
+    "/etc/systemd/logind.conf.d",
     "/etc/systemd/networkd.conf.d",
     UNIT_DIRECTORY,
 )
@@ -38,26 +43,26 @@ DIRECTORIES = ("/etc/cni/net.d", "/var/lib/kubelet")
 """The roles set their modes."""
 
 
-def directory_states() -> dict[str, list[str]]:
+def read_directory_states() -> dict[str, list[str]]:
     """Return mode, owner and group of each directory whose mode the roles set."""
     states = {}
     for path in DIRECTORIES:
-        state = _files.directory_state(path)
+        state = _files.read_directory_state(path)
         if state:
             states[path] = list(state)
     return states
 
 
-def undo_directories(former: Mapping[str, list[str]]) -> Iterator[_model.Step]:
+def plan_restore_directories(former: Mapping[str, list[str]]) -> Iterator[_model.AdoptionStep]:
     """Give directories their former mode, owner and group."""
-    for path, state in directory_states().items():
+    for path, state in read_directory_states().items():
         if path in former and former[path] != state:
             mode, owner, group = former[path]
             restore = functools.partial(_files.set_attributes, path, mode=mode, owner=owner, group=group)
-            yield _model.Step(f"restore owner and mode of {path}", restore)
+            yield _model.AdoptionStep(f"restore owner and mode of {path}", restore)
 
 
-def files_in(paths: Iterable[str]) -> Iterator[str]:
+def find_files(paths: Iterable[str]) -> Iterator[str]:
     """Yield the regular files among these paths and below them, and the links to such files."""
     for path in paths:
         descendants = []
@@ -73,7 +78,7 @@ def exists(path: str) -> bool:
     return os.path.lexists(DIRECTORY + path)
 
 
-def keep(*paths: str) -> None:
+def save(*paths: str) -> None:
     """Copy files, with their owner and mode. Earlier copies are replaced."""
     for directory in (_files.STATE_DIRECTORY, _model.DIRECTORY):
         if not os.path.isdir(directory):
@@ -82,28 +87,28 @@ def keep(*paths: str) -> None:
         _copy(path, DIRECTORY + path)
 
 
-def undo(paths: Iterable[str]) -> Iterator[_model.Step]:
+def plan_restore(paths: Iterable[str]) -> Iterator[_model.AdoptionStep]:
     """Put back each file that has a copy, and remove the others."""
     for path in dict.fromkeys(paths):
         if _read_state(path) == _read_state(DIRECTORY + path):
             continue
         if exists(path):
-            yield _model.step(f"restore {path}", _copy, DIRECTORY + path, path)
+            yield _model.make_step(f"restore {path}", _copy, DIRECTORY + path, path)
         else:
-            yield _model.step(f"remove {path}", _files.remove_file, path)
+            yield _model.make_step(f"remove {path}", _files.remove_file, path)
 
 
 def _read_state(path: str) -> tuple[str, ...] | None:
-    state = _files.file_state(path)
+    state = _files.read_file_state(path)
     return None if state is None else (state.digest, state.mode, state.owner, state.group)
 
 
 def _copy(source: str, target: str) -> None:
-    _files.make_directory_of(target)
+    _files.make_parent_directory(target)
     if os.path.islink(source):
         _files.make_link(target, os.readlink(source))
         return
-    state = _files.file_state(source)
+    state = _files.read_file_state(source)
     if state:
         content = _files.read_file(source) or b""
         _files.write_file(target, content, mode=state.mode, owner=state.owner, group=state.group)

@@ -38,18 +38,18 @@ KUBECONFIGS = tuple(
 )
 """Without admin.conf, which people and kube-vip use."""
 
-PEER = f"{PKI}/etcd/peer"
-SERVING = f"{KUBELET}/kubelet"
-LENT = {PEER: "/etc/etcd/pki/peer", SERVING: "/etc/kubernetes/kubelet/serving"}
+ETCD_PEER_PAIR = f"{PKI}/etcd/peer"
+KUBELET_SERVING_PAIR = f"{KUBELET}/kubelet"
+REPLACEMENT_PAIRS = {ETCD_PEER_PAIR: "/etc/etcd/pki/peer", KUBELET_SERVING_PAIR: "/etc/kubernetes/kubelet/serving"}
 """Our members accept only peers with our common name, and our API servers verify kubelets.
 
 With our certificates, those of kubeadm pass.
 """
 
-OF_KUBELET = f"{CONFIGURATION}/kubelet.conf"
+KUBELET_KUBECONFIG = f"{CONFIGURATION}/kubelet.conf"
 
 RELOAD_SECONDS = 10
-RESTART = _model.step("restart kubelet", _units.systemctl, "restart", "kubelet.service")
+RESTART_KUBELET = _model.make_step("restart kubelet", _units.systemctl, "restart", "kubelet.service")
 
 
 def _list_pair_files(*pairs: str) -> list[str]:
@@ -59,86 +59,86 @@ def _list_pair_files(*pairs: str) -> list[str]:
     return paths
 
 
-REPLACED = (*_list_pair_files(*LENT), OF_KUBELET)
+REPLACED_FILES = (*_list_pair_files(*REPLACEMENT_PAIRS), KUBELET_KUBECONFIG)
 
 
-def _request_health(server: str) -> _http.Answer:
+def _request_health(server: str) -> _http.HttpResponse:
     """Ask a server for its health. The status is 0 if it is down, or if the CA has not signed its certificate."""
-    context = _http.tls_context(ca=f"{PKI}/ca.crt")
-    return _http.http_request(f"{server}/healthz", context=context)
+    context = _http.create_tls_context(ca=f"{PKI}/ca.crt")
+    return _http.send_request(f"{server}/healthz", context=context)
 
 
 def _save_originals(paths: Iterable[str]) -> None:
     unsaved = [path for path in paths if not _copies.exists(path)]
-    _copies.keep(*unsaved)
+    _copies.save(*unsaved)
 
 
 def _replace_pair(pair: str) -> None:
     """Overwrite a pair of kubeadm with that of the collection."""
     _save_originals(_list_pair_files(pair))
-    contents = [_files.read_file(path) or b"" for path in _list_pair_files(LENT[pair])]
+    contents = [_files.read_file(path) or b"" for path in _list_pair_files(REPLACEMENT_PAIRS[pair])]
     if not all(contents):
-        raise _host.HostError(f"{LENT[pair]}.crt or its key is missing. Run again.")
+        raise _host.HostError(f"{REPLACEMENT_PAIRS[pair]}.crt or its key is missing. Run again.")
     for path, content in zip(_list_pair_files(pair), contents):
         _files.write_file(path, content, mode="0600")
 
 
-def lend_to_etcd() -> Iterator[_model.Step]:
+def plan_etcd_certificate() -> Iterator[_model.AdoptionStep]:
     """Give kubeadm's etcd our peer certificate. It needs no restart, because it reads the file for each connection."""
-    current = [_files.read_file(path) for path in _list_pair_files(PEER)]
-    wanted = [_files.read_file(path) for path in _list_pair_files(LENT[PEER])]
+    current = [_files.read_file(path) for path in _list_pair_files(ETCD_PEER_PAIR)]
+    wanted = [_files.read_file(path) for path in _list_pair_files(REPLACEMENT_PAIRS[ETCD_PEER_PAIR])]
     if current != wanted:
-        yield _model.step(f"replace {PEER}.crt and its key", _replace_pair, PEER)
+        yield _model.make_step(f"replace {ETCD_PEER_PAIR}.crt and its key", _replace_pair, ETCD_PEER_PAIR)
 
 
-def lend_to_kubelet(url: str, *, timeout: int) -> Iterator[_model.Step]:
+def plan_kubelet_certificate(url: str, *, timeout: int) -> Iterator[_model.AdoptionStep]:
     """Give kubeadm's kubelet our serving certificate, unless the CA has signed its own."""
 
     def is_trusted() -> bool:
         return _request_health(url).status != 0
 
     def replace() -> None:
-        _replace_pair(SERVING)
+        _replace_pair(KUBELET_SERVING_PAIR)
         if _host.wait_until(is_trusted, timeout=RELOAD_SECONDS):
             return
-        RESTART.do()
+        RESTART_KUBELET.do()
         if not _host.wait_until(is_trusted, timeout=timeout):
             reason = _request_health(url).body
             raise _host.HostError(
-                f"kubelet does not serve {SERVING}.crt at {url} ({reason}). See 'journalctl --unit kubelet'."
+                f"kubelet does not serve {KUBELET_SERVING_PAIR}.crt at {url} ({reason}). See 'journalctl --unit kubelet'."
             )
 
     if not is_trusted():
-        yield _model.step(f"replace {SERVING}.crt and its key", replace)
+        yield _model.make_step(f"replace {KUBELET_SERVING_PAIR}.crt and its key", replace)
 
 
-def detach_kubelet(endpoint: str) -> Iterator[_model.Step]:
+def plan_kubelet_endpoint(endpoint: str) -> Iterator[_model.AdoptionStep]:
     """Point the kubelet of a master to the endpoint of the cluster.
 
     With kubeadm it knows only its own API server. If a run were killed while that is down, the pods there would leave
     their Services.
     """
-    text = _files.read_file(OF_KUBELET) or b""
+    text = _files.read_file(KUBELET_KUBECONFIG) or b""
     wanted = re.sub(rb"(?m)^( +server: ).*$", lambda match: match[1] + endpoint.encode(), text)
 
     def write() -> None:
-        _save_originals([OF_KUBELET])
-        _files.write_file(OF_KUBELET, wanted, mode="0600")
+        _save_originals([KUBELET_KUBECONFIG])
+        _files.write_file(KUBELET_KUBECONFIG, wanted, mode="0600")
 
     if wanted != text and _request_health(endpoint).status:
-        yield _model.step(f"set the server in {OF_KUBELET} to {endpoint}", write)
-        yield RESTART
+        yield _model.make_step(f"set the server in {KUBELET_KUBECONFIG} to {endpoint}", write)
+        yield RESTART_KUBELET
 
 
-def take_back() -> Iterator[_model.Step]:
+def plan_restore() -> Iterator[_model.AdoptionStep]:
     """Put back the certificates and the kubeconfig that the adoption has replaced."""
-    saved = [path for path in REPLACED if _copies.exists(path)]
-    yield from _copies.undo(saved)
-    if _copies.exists(OF_KUBELET):
-        yield RESTART
+    saved = [path for path in REPLACED_FILES if _copies.exists(path)]
+    yield from _copies.plan_restore(saved)
+    if _copies.exists(KUBELET_KUBECONFIG):
+        yield RESTART_KUBELET
 
 
-def expired() -> list[str]:
+def find_expired() -> list[str]:
     """Return the certificates that a rollback needs, and that expire within an hour.
 
     Nothing renews them while the collection runs the host.
@@ -156,7 +156,7 @@ def expired() -> list[str]:
     return expiring
 
 
-def obsolete() -> tuple[list[str], dict[str, str]]:
+def find_obsolete() -> tuple[list[str], dict[str, str]]:
     """Return the files to delete at the end, and those that stay, each with the container that mounts it.
 
     CA keys never stay.
@@ -168,10 +168,10 @@ def obsolete() -> tuple[list[str], dict[str, str]]:
     credentials.append(f"{PKI}/{_survey_model.TOKEN_KEY}")
     credentials += KUBECONFIGS
     credentials += sorted(glob.glob(f"{KUBELET}/kubelet*"))
-    credentials += [_copies.DIRECTORY + path for path in REPLACED]
+    credentials += [_copies.DIRECTORY + path for path in REPLACED_FILES]
 
     mounted = {}
-    for container in _containers.running():
+    for container in _containers.list_running():
         for path in container.mounts:
             if path in credentials:
                 mounted[path] = container.name
@@ -185,7 +185,7 @@ def _find_ca_key_files() -> list[str]:
     keys = {content for content in contents if content}
     sizes = {len(key) for key in keys}
     paths = set(CA_KEYS)
-    for path in _copies.files_in([CONFIGURATION]):
+    for path in _copies.find_files([CONFIGURATION]):
         if os.path.getsize(path) in sizes and _files.read_file(path) in keys:
             paths.add(path)
             paths.add(os.path.realpath(path))

@@ -43,7 +43,7 @@ SERVICES = ("containerd", "kubelet")
 """The units that both owners have."""
 
 
-class Record(TypedDict):
+class AdoptionRecord(TypedDict):
     """The progress of the adoption of one host, and what a rollback has to restore."""
 
     stage: str
@@ -58,10 +58,10 @@ class Record(TypedDict):
     containers: dict[str, str]  # the IDs from before the node changed its owner
 
 
-class Observed(TypedDict):
+class AdoptionObservation(TypedDict):
     """What a host reports before an adoption, a rollback or the finish is planned."""
 
-    record: Record | None
+    record: AdoptionRecord | None
     has_components: bool  # of the collection
     down: list[str]  # the parts of a master whose port is closed
     expired: list[str]  # certificates of kubeadm
@@ -69,22 +69,22 @@ class Observed(TypedDict):
 
 
 @dataclasses.dataclass(frozen=True)
-class Step:
+class AdoptionStep:
     """One planned change of a host."""
 
     description: str
     do: Callable[[], object]
 
 
-def step(description: str, function: Callable[..., object], *arguments: Any) -> Step:
+def make_step(description: str, function: Callable[..., object], *arguments: Any) -> AdoptionStep:
     """Return a step that calls a function with these arguments."""
-    return Step(description, lambda: function(*arguments))
+    return AdoptionStep(description, lambda: function(*arguments))
 
 
-def part_of(component: str) -> str:
+def get_part(component: str) -> str:
     """Return the part with which a component changes its owner."""
     if component == "etcd":
         return ETCD
-    if component in _component_table.of_role("masters"):
+    if component in _component_table.list_role_components("masters"):
         return CONTROL_PLANE
     return NODE

@@ -15,13 +15,13 @@ from typing import Any
 
 LABEL = "quorate.io/adopted"
 """Marks the nodes on which units have replaced the pods of the DaemonSets."""
-STRATEGY = "quorate.io/former-update-strategy"
+STRATEGY_ANNOTATION = "quorate.io/former-update-strategy"
 
-REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
+REQUIRED_AFFINITY = "requiredDuringSchedulingIgnoredDuringExecution"
 NOT_ADOPTED = {"key": LABEL, "operator": "DoesNotExist"}
 
 
-def annotation(api_object: Mapping[str, Any], name: str) -> str | None:
+def get_annotation(api_object: Mapping[str, Any], name: str) -> str | None:
     annotations: Mapping[str, str] = api_object["metadata"].get("annotations") or {}
     return annotations.get(name)
 
@@ -34,17 +34,17 @@ def _copy_affinity(daemon_set: Mapping[str, Any]) -> tuple[dict[str, Any], list[
     """Return a copy of the affinity, and the node selector terms inside that copy. A node has to match one term."""
     affinity = copy.deepcopy(daemon_set["spec"]["template"]["spec"].get("affinity") or {})
     node_affinity = affinity.setdefault("nodeAffinity", {})
-    selector = node_affinity.setdefault(REQUIRED, {})
+    selector = node_affinity.setdefault(REQUIRED_AFFINITY, {})
     terms = selector.setdefault("nodeSelectorTerms", [{}])
     return affinity, terms
 
 
 def _build_patch(*, affinity: Any, strategy: str, former_strategy: str | None) -> dict[str, Any]:
     spec = {"updateStrategy": {"type": strategy}, "template": {"spec": {"affinity": affinity}}}
-    return {"metadata": {"annotations": {STRATEGY: former_strategy}}, "spec": spec}
+    return {"metadata": {"annotations": {STRATEGY_ANNOTATION: former_strategy}}, "spec": spec}
 
 
-def excluding(daemon_set: Mapping[str, Any]) -> dict[str, Any] | None:
+def build_exclusion_patch(daemon_set: Mapping[str, Any]) -> dict[str, Any] | None:
     """Return the patch that keeps a DaemonSet off adopted nodes, or None if it needs none.
 
     With the strategy OnDelete, the change does not replace its pods on the other nodes.
@@ -59,13 +59,13 @@ def excluding(daemon_set: Mapping[str, Any]) -> dict[str, Any] | None:
             is_changed = True
     if not is_changed:
         return None
-    former_strategy = annotation(daemon_set, STRATEGY) or strategy
+    former_strategy = get_annotation(daemon_set, STRATEGY_ANNOTATION) or strategy
     return _build_patch(affinity=affinity, strategy="OnDelete", former_strategy=former_strategy)
 
 
-def restoring(daemon_set: Mapping[str, Any]) -> dict[str, Any] | None:
+def build_restore_patch(daemon_set: Mapping[str, Any]) -> dict[str, Any] | None:
     """Return the patch that lets a DaemonSet run on all its nodes again, or None if it was not changed."""
-    strategy = annotation(daemon_set, STRATEGY)
+    strategy = get_annotation(daemon_set, STRATEGY_ANNOTATION)
     if not strategy:
         return None
     affinity, terms = _copy_affinity(daemon_set)
@@ -77,11 +77,11 @@ def restoring(daemon_set: Mapping[str, Any]) -> dict[str, Any] | None:
     if not any(terms):
         # In a merge patch, None removes a field.
         has_other_rules = len(affinity["nodeAffinity"]) > 1
-        affinity["nodeAffinity"] = {REQUIRED: None} if has_other_rules else None
+        affinity["nodeAffinity"] = {REQUIRED_AFFINITY: None} if has_other_rules else None
     return _build_patch(affinity=affinity if any(affinity.values()) else None, strategy=strategy, former_strategy=None)
 
 
-def owner(pod: Mapping[str, Any]) -> str:
+def get_daemon_set_name(pod: Mapping[str, Any]) -> str:
     """Return NAMESPACE/NAME of the DaemonSet of a pod, or an empty string."""
     metadata = pod["metadata"]
     for reference in metadata.get("ownerReferences") or []:
@@ -90,7 +90,7 @@ def owner(pod: Mapping[str, Any]) -> str:
     return ""
 
 
-def inheriting(api_object: Mapping[str, Any], *, manager: str) -> dict[str, Any] | None:
+def build_takeover_patch(api_object: Mapping[str, Any], *, manager: str) -> dict[str, Any] | None:
     """Return the patch that gives the fields of kubeadm to another field manager, or None if kubeadm has none.
 
     The next apply of that manager then removes the fields that it does not set, such as a port of CoreDNS.
@@ -117,7 +117,7 @@ def _merge_field_sets(trees: list[Mapping[str, Any]]) -> dict[str, Any]:
     return {name: _merge_field_sets(subtrees) for name, subtrees in subtrees_by_name.items()}
 
 
-def is_of_kubeadm(token: Mapping[str, Any]) -> bool:
+def is_kubeadm_token(token: Mapping[str, Any]) -> bool:
     """Return whether kubeadm has created a bootstrap token. Pools have such tokens too."""
     data = token.get("data") or {}
     groups = base64.b64decode(data.get("auth-extra-groups", ""))

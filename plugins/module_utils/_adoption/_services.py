@@ -21,7 +21,7 @@ PACKAGES = ("containerd", "containerd.io", "kubeadm", "kubelet")
 """Their upgrade would restart units by name, and would change what a rollback returns to."""
 
 
-def unheld_packages() -> list[str]:
+def find_unheld_packages() -> list[str]:
     """Return the installed packages that are not on hold yet. A host without apt has none."""
     if not shutil.which("apt-mark", path=_host.SEARCH_PATH):
         return []
@@ -30,10 +30,10 @@ def unheld_packages() -> list[str]:
     return [line.split()[0] for line in lines if line.endswith(" install ok installed")]
 
 
-def mark(verb: str, packages: Sequence[str]) -> Iterator[_model.Step]:
+def plan_apt_mark(verb: str, packages: Sequence[str]) -> Iterator[_model.AdoptionStep]:
     """Put packages on hold, or release them. C(verb) is hold or unhold."""
     if packages:
-        yield _model.step(f"{verb} the packages {', '.join(packages)}", _locks.run, ["apt-mark", verb, *packages])
+        yield _model.make_step(f"{verb} the packages {', '.join(packages)}", _locks.run, ["apt-mark", verb, *packages])
 
 
 def _read_text(path: str) -> str:
@@ -44,7 +44,7 @@ def _read_unit_paths(name: str, attribute: str) -> list[str]:
     return _host.run(["systemctl", "show", "--value", f"--property={attribute}", f"{name}.service"]).out.split()
 
 
-def masks(name: str) -> dict[str, str]:
+def find_drop_ins_to_mask(name: str) -> dict[str, str]:
     """Return the drop-ins that set the command line of a unit, such as 10-kubeadm.conf.
 
     Each is listed under the path of its mask: an empty drop-in with the same name, which hides it.
@@ -57,16 +57,16 @@ def masks(name: str) -> dict[str, str]:
 
 
 def _sets_command_line(path: str) -> bool:
-    directives = dict(_unit_file.directives(_read_text(path)))
+    directives = dict(_unit_file.parse_directives(_read_text(path)))
     return "ExecStart" in directives
 
 
-def mask(name: str) -> Iterator[_model.Step]:
+def plan_masking(name: str) -> Iterator[_model.AdoptionStep]:
     """Hide the drop-ins that would replace the command line of the collection."""
-    drop_ins = masks(name)
+    drop_ins = find_drop_ins_to_mask(name)
     if drop_ins:
         description = f"move the settings of {', '.join(drop_ins.values())} into {Component(name).unit_path}"
-        yield _model.step(description, _mask, name, drop_ins)
+        yield _model.make_step(description, _mask, name, drop_ins)
 
 
 def _mask(name: str, drop_ins: Mapping[str, str]) -> None:
@@ -78,19 +78,19 @@ def _mask(name: str, drop_ins: Mapping[str, str]) -> None:
     merged_unit = "\n".join(_read_text(path) for path in sources)
     _files.write_file(Component(name).unit_path, merged_unit.encode())
     for path in drop_ins:
-        _files.make_directory_of(path)
+        _files.make_parent_directory(path)
         _files.write_file(
             path, b"# It hides the drop-in of this name, which would replace the command line of quorate.kubernetes.\n"
         )
     _units.systemctl("daemon-reload")
 
 
-def withdraw(part: str, *, masked: Sequence[str]) -> Iterator[_model.Step]:
+def plan_removal(part: str, *, masked: Sequence[str]) -> Iterator[_model.AdoptionStep]:
     """Remove the components of a part, and start the former units of a node.
 
     The records go last, so that another run can go on.
     """
-    records = {name: record for name, record in _observe.read_records().items() if _model.part_of(name) == part}
+    records = {name: record for name, record in _observe.read_records().items() if _model.get_part(name) == part}
     files = []
     for record in records.values():
         files += record.get("files", [])
@@ -100,27 +100,27 @@ def withdraw(part: str, *, masked: Sequence[str]) -> Iterator[_model.Step]:
         unit_files = [Component(name).unit_path for name in _model.SERVICES]
         # The masks go first. A kubelet that started without its flags would end all pods.
         files = [*masked, *files, *unit_files]
-    restore_steps = list(_copies.undo(files))
+    restore_steps = list(_copies.plan_restore(files))
     yield from restore_steps
     if restore_steps or records:
-        yield _model.step("reload systemd", _units.systemctl, "daemon-reload")
+        yield _model.make_step("reload systemd", _units.systemctl, "daemon-reload")
 
     for unit in _find_former_units(list(records), files):
-        yield _model.step(f"start the former {unit}", _start, unit)
+        yield _model.make_step(f"start the former {unit}", _start, unit)
     for name, record in records.items():
-        yield _model.step(f"forget {name}", _remove_record, name, record)
+        yield _model.make_step(f"forget {name}", _remove_record, name, record)
 
 
-def _plan_stops(components: Sequence[str], files: Sequence[str]) -> Iterator[_model.Step]:
+def _plan_stops(components: Sequence[str], files: Sequence[str]) -> Iterator[_model.AdoptionStep]:
     """Stop the timers and path units among the files, and then the services."""
     for path in files:
         if path.endswith((".timer", ".path")) and os.path.exists(path):
             trigger = os.path.basename(path)
-            yield _model.step(f"stop {trigger}", _units.systemctl, "disable", "--now", trigger)
-    units = [_reset_plan.Unit(name) for name in components if Component(name).unit_path in files]
-    for unit in sorted(units, key=_reset_plan.stop_rank):
+            yield _model.make_step(f"stop {trigger}", _units.systemctl, "disable", "--now", trigger)
+    units = [_reset_plan.ComponentUnit(name) for name in components if Component(name).unit_path in files]
+    for unit in sorted(units, key=_reset_plan.get_stop_rank):
         if os.path.exists(Component(unit.name).unit_path):
-            yield _model.step(f"stop {unit.service}", _stop, unit.name)
+            yield _model.make_step(f"stop {unit.service}", _stop, unit.name)
 
 
 def _find_former_units(components: Sequence[str], files: Sequence[str]) -> list[str]:
@@ -148,11 +148,11 @@ def _start(unit: str) -> None:
 
 def _remove_record(name: str, record: Mapping[str, Any]) -> None:
     remove_empty_directories(record.get("files", []))
-    _files.remove_file(_observe.record_path(name))
+    _files.remove_file(_observe.get_record_path(name))
 
 
 def remove_empty_directories(files: Sequence[str]) -> None:
     """Remove the directories of these files if they are empty, and no other software shares them."""
-    for path in sorted(_reset_plan.own_directories(files, ()), reverse=True):
+    for path in sorted(_reset_plan.list_own_directories(files, ()), reverse=True):
         if path not in _reset_plan.SHARED_DIRECTORIES:
             _reset_apply.remove_directory(path)

@@ -37,11 +37,11 @@ class StaticPods:
         return [f"{MANIFESTS}/{name}.yaml" for name in self._names]
 
     def is_listening(self) -> bool:
-        return any(port == self.port for _address, port in _network.listeners("tcp"))
+        return any(port == self.port for _address, port in _network.list_listeners("tcp"))
 
     def _find_pids(self) -> dict[str, int]:
         """Return the PID of each running pod. They are found by name, because other pods may run the same binaries."""
-        all_pids = {container.name: container.pid for container in _containers.running()}
+        all_pids = {container.name: container.pid for container in _containers.list_running()}
         pids = {}
         for name in self._names:
             container_name = f"kube-system/{name}-{self.node}/{name}"
@@ -49,13 +49,13 @@ class StaticPods:
                 pids[name] = all_pids[container_name]
         return pids
 
-    def plan_stop(self) -> Iterator[_model.Step]:
+    def plan_stop(self) -> Iterator[_model.AdoptionStep]:
         """Move the manifests away, and wait until kubelet has stopped the pods."""
         present = [path for path in self._manifests if os.path.lexists(path)]
         for path in present:
-            yield _model.step(f"move {path} to {_copies.DIRECTORY}", _move_away, path)
+            yield _model.make_step(f"move {path} to {_copies.DIRECTORY}", _move_away, path)
         if present or self._find_pids():
-            yield _model.step(f"wait for the end of {', '.join(self._names)}", self._wait_for_end)
+            yield _model.make_step(f"wait for the end of {', '.join(self._names)}", self._wait_for_end)
 
     def _wait_for_end(self) -> None:
         is_port_closed = _host.wait_until(lambda: not self.is_listening(), timeout=self.timeout, poll=POLL_SECONDS)
@@ -84,12 +84,12 @@ class StaticPods:
                 f"Nothing was stopped, because {_copies.DIRECTORY}{lost[0]} is missing. Bring it back from a backup."
             )
 
-    def plan_start(self) -> Iterator[_model.Step]:
+    def plan_start(self) -> Iterator[_model.AdoptionStep]:
         """Put the manifests back, and wait until kubelet has started the pods."""
         missing = [path for path in reversed(self._manifests) if not os.path.lexists(path)]
-        yield from _copies.undo(missing)
+        yield from _copies.plan_restore(missing)
         if missing or not self._have_started():
-            yield _model.step(f"wait for the start of {', '.join(self._names)}", self._wait_for_start)
+            yield _model.make_step(f"wait for the start of {', '.join(self._names)}", self._wait_for_start)
 
     def _have_started(self) -> bool:
         return self.is_listening() and len(self._find_pids()) == len(self._names)
@@ -103,16 +103,16 @@ class StaticPods:
 
 
 def _move_away(path: str) -> None:
-    _copies.keep(path)
+    _copies.save(path)
     _files.remove_file(path)
     # After a power loss, a manifest must not come back beside the unit.
     _files.sync_directory(MANIFESTS)
 
 
-def hand_over(directory: str, user: str) -> Iterator[_model.Step]:
+def plan_data_owner(directory: str, user: str) -> Iterator[_model.AdoptionStep]:
     """Make a user the owner of all files in a data directory."""
     if not _users.user_exists(user) or _has_other_owners(directory, user):
-        yield _model.step(f"give {directory} to the user {user}", _change_owner, directory, user)
+        yield _model.make_step(f"give {directory} to the user {user}", _change_owner, directory, user)
 
 
 def _has_other_owners(directory: str, user: str) -> bool:

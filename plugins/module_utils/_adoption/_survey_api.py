@@ -18,14 +18,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._surv
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 
-ADMIN = f"{DIRECTORY}/admin.conf"
-SYSTEM = "kube-system"
+ADMIN_KUBECONFIG = f"{DIRECTORY}/admin.conf"
+SYSTEM_NAMESPACE = "kube-system"
 FLANNEL_ADDRESS = "flannel.alpha.coreos.com/public-ip"
 
 
 def observe(server: str) -> dict[str, Any]:
     """Return the version, the endpoint, the nodes and the system workloads of the cluster."""
-    client = _client.Client(server, context=_client.client_context(_read_admin_identity()))
+    client = _client.Client(server, context=_client.build_tls_context(_read_admin_identity()))
     daemon_sets = _fetch_all(client, _client.DAEMON_SETS)
     dns = _fetch_system_object(client, _client.DEPLOYMENTS, "coredns")
     kubeadm_config = _fetch_system_object(client, _client.CONFIG_MAPS, "kubeadm-config")
@@ -51,17 +51,17 @@ def observe(server: str) -> dict[str, Any]:
 def _fetch_all(client: _client.Client, resource: _client.Resource) -> list[dict[str, Any]]:
     path = _client.ApiPath.parse(f"{resource.prefix}/{resource.plural}")
     items: list[dict[str, Any]] = []
-    for page in _client.pages(client, path, size=200):
+    for page in _client.list_pages(client, path, size=200):
         items.extend(page.get("items") or ())
     return items
 
 
 def _fetch_system_object(client: _client.Client, resource: _client.Resource, name: str) -> dict[str, Any]:
-    return client.get(resource.path(name=name, namespace=SYSTEM)) or {}
+    return client.get(resource.path(name=name, namespace=SYSTEM_NAMESPACE)) or {}
 
 
 def _fetch_deployment_names(client: _client.Client) -> list[str]:
-    deployments = client.collection(_client.DEPLOYMENTS.path(namespace=SYSTEM))
+    deployments = client.collection(_client.DEPLOYMENTS.path(namespace=SYSTEM_NAMESPACE))
     return [deployment["metadata"]["name"] for deployment in deployments]
 
 
@@ -71,17 +71,17 @@ def _fetch_signing_requests(client: _client.Client) -> list[tuple[str, str]]:
     return sorted({(spec["signerName"], spec.get("username", "")) for spec in specs})
 
 
-def _read_admin_identity() -> _client.Identity:
+def _read_admin_identity() -> _client.ClientCredentials:
     """Read the client certificate of kubeadm's administrator."""
-    kubeconfig = _files.read_file(ADMIN) or b""
+    kubeconfig = _files.read_file(ADMIN_KUBECONFIG) or b""
     # Hosts have no parser for YAML. kubeadm writes each of these values on one line.
     encoded = dict(re.findall(rb"client-(certificate|key)-data: *(\S+)", kubeconfig))
     if len(encoded) != 2:
-        raise _host.HostError(f"{ADMIN} is missing, or has no client certificate")
+        raise _host.HostError(f"{ADMIN_KUBECONFIG} is missing, or has no client certificate")
     certificate = base64.b64decode(encoded[b"certificate"]).decode()
     key = base64.b64decode(encoded[b"key"]).decode()
     ca = _files.read_file(f"{PKI}/ca.crt") or b""
-    return _client.Identity(certificate=certificate, key=key, trusted=ca.decode())
+    return _client.ClientCredentials(certificate=certificate, key=key, trusted=ca.decode())
 
 
 def _resolve(name: str) -> list[str]:

@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _m
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _grpc, _http
 
 ENDPOINT = "https://127.0.0.1:2379"
-SHOWN_KEYS = 5
+MAX_SHOWN_KEYS = 5
 
 
 def observe(prefix: str) -> dict[str, Any]:
@@ -24,28 +24,30 @@ def observe(prefix: str) -> dict[str, Any]:
     Reading keys fails without a quorum.
     """
     client_pair = f"{PKI}/apiserver-etcd-client"
-    context = _http.tls_context(ca=f"{PKI}/etcd/ca.crt", certificate=f"{client_pair}.crt", key=f"{client_pair}.key")
+    context = _http.create_tls_context(
+        ca=f"{PKI}/etcd/ca.crt", certificate=f"{client_pair}.crt", key=f"{client_pair}.key"
+    )
 
     def call(method: str, request: bytes = b"") -> bytes:
         return _grpc.call(ENDPOINT, f"etcdserverpb.{method}", request, context=context, timeout=15)
 
     def list_keys(first: str, end: str) -> list[str]:
         # The fields are key, range_end, limit and keys_only.
-        request = _grpc.encode((1, first.encode()), (2, end.encode()), (3, SHOWN_KEYS), (8, 1))
-        pairs = _grpc.values(call("KV/Range", request), 2)
-        return [_grpc.data(pair, 1).decode(errors="replace") for pair in pairs]
+        request = _grpc.encode((1, first.encode()), (2, end.encode()), (3, MAX_SHOWN_KEYS), (8, 1))
+        pairs = _grpc.decode_values(call("KV/Range", request), 2)
+        return [_grpc.decode_bytes(pair, 1).decode(errors="replace") for pair in pairs]
 
-    version = _grpc.data(call("Maintenance/Status"), 2).decode()
-    members = _grpc.values(call("Cluster/MemberList"), 2)
-    alarms = _grpc.values(call("Maintenance/Alarm"), 2)
-    has_authentication = bool(_grpc.integer(call("Auth/AuthStatus"), 2))
+    version = _grpc.decode_bytes(call("Maintenance/Status"), 2).decode()
+    members = _grpc.decode_values(call("Cluster/MemberList"), 2)
+    alarms = _grpc.decode_values(call("Maintenance/Alarm"), 2)
+    has_authentication = bool(_grpc.decode_integer(call("Auth/AuthStatus"), 2))
     key_prefix = f"/{prefix.strip('/')}/"
     keys_before = list_keys("\0", key_prefix)
-    keys_after = list_keys(_model.prefix_end(key_prefix), "\0")
+    keys_after = list_keys(_model.compute_prefix_end(key_prefix), "\0")
     return {
         "version": version,
         "members": [_parse_member(member) for member in members],
-        "alarms": [_model.ALARMS.get(_grpc.integer(alarm, 2), "UNKNOWN") for alarm in alarms],
+        "alarms": [_model.ALARM_NAMES.get(_grpc.decode_integer(alarm, 2), "UNKNOWN") for alarm in alarms],
         "authenticates": has_authentication,
         "other_keys": keys_before + keys_after,
     }
@@ -53,7 +55,7 @@ def observe(prefix: str) -> dict[str, Any]:
 
 def _parse_member(message: bytes) -> dict[str, Any]:
     return {
-        "name": _grpc.data(message, 2).decode(),
-        "peers": [url.decode() for url in _grpc.values(message, 3)],
-        "learner": bool(_grpc.integer(message, 5)),
+        "name": _grpc.decode_bytes(message, 2).decode(),
+        "peers": [url.decode() for url in _grpc.decode_values(message, 3)],
+        "learner": bool(_grpc.decode_integer(message, 5)),
     }

@@ -34,11 +34,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 
-LARGEST_FILE = 2**20
-START_SECONDS = 5
+MAX_FILE_BYTES = 2**20
+START_TOLERANCE_SECONDS = 5
 """The start time of a process is not exact."""
 
-TRACES = {"collection": f"{_files.STATE_DIRECTORY}/components", "kubespray": f"{DIRECTORY}/ssl/ca.crt"}
+INSTALLER_TRACES = {"collection": f"{_files.STATE_DIRECTORY}/components", "kubespray": f"{DIRECTORY}/ssl/ca.crt"}
 LIMITS = ("fs.inotify.max_user_instances", "fs.inotify.max_user_watches")
 _PUBLIC_PEM = re.compile(r"-----BEGIN (?:CERTIFICATE|PUBLIC KEY)-----[^-]+-----END [A-Z ]+-----\n?")
 _ASSIGNED_VARIABLE = re.compile(r"""(?:^|[\s"'=])([A-Za-z_]\w*)(?==)""")
@@ -49,7 +49,7 @@ def observe(modules: Sequence[str]) -> dict[str, Any]:
 
     C(modules) are the kernel modules that the collection needs.
     """
-    traces = [name for name, path in TRACES.items() if os.path.isfile(path) or _files.names_in(path)]
+    traces = [name for name, path in INSTALLER_TRACES.items() if os.path.isfile(path) or _files.list_directory(path)]
     kubelet = None if traces else _observe_unit("kubelet", _observe_kubelet)
     if kubelet is None:
         return {"traces": traces}
@@ -72,7 +72,7 @@ def observe(modules: Sequence[str]) -> dict[str, Any]:
     return answer
 
 
-def keys() -> dict[str, str]:
+def read_keys() -> dict[str, str]:
     """Return the private keys of the cluster by their file names, and the configuration of its encryption."""
     server = _observe_static_pods().get(API_SERVER)
     if server is None:
@@ -84,9 +84,9 @@ def keys() -> dict[str, str]:
 def _read_text(path: str) -> str:
     if not os.path.isfile(path):
         return ""
-    content = _files.read_file(path, LARGEST_FILE + 1) or b""
-    if len(content) > LARGEST_FILE:
-        raise _host.HostError(f"{path} has more than {LARGEST_FILE} bytes")
+    content = _files.read_file(path, MAX_FILE_BYTES + 1) or b""
+    if len(content) > MAX_FILE_BYTES:
+        raise _host.HostError(f"{path} has more than {MAX_FILE_BYTES} bytes")
     return content.decode(errors="replace")
 
 
@@ -97,7 +97,7 @@ def _read_public_pem(path: str) -> str:
 
 def _read_manifests() -> dict[str, str]:
     # kubelet reads every file whose name does not begin with a dot.
-    names = [name for name in _files.names_in(MANIFESTS) if not name.startswith(".")]
+    names = [name for name in _files.list_directory(MANIFESTS) if not name.startswith(".")]
     return {name: _read_text(f"{MANIFESTS}/{name}") for name in names}
 
 
@@ -111,13 +111,13 @@ def _observe_system(modules: Sequence[str]) -> dict[str, Any]:
     can_load_modules = has_modprobe and os.path.isdir(f"/lib/modules/{os.uname().release}")
     return {
         "hostname": socket.gethostname().lower(),
-        "addresses": [str(address.ip) for _interface, address in _network.addresses()],
+        "addresses": [str(address.ip) for _interface, address in _network.list_ipv4_addresses()],
         "has_swap": len(_read_text("/proc/swaps").splitlines()) > 1,
-        "unloadable": list(_system.unloadable(modules) if can_load_modules else modules),
+        "unloadable": list(_system.find_unloadable_modules(modules) if can_load_modules else modules),
         "limits": {name: _read_sysctl(name) for name in LIMITS},
-        "resolver": _system.resolver()["path"],
+        "resolver": _system.find_resolver()["path"],
         "glibc": platform.libc_ver()[1],
-        "cni": _system.first_cni_configuration(),
+        "cni": _system.find_cni_configuration(),
     }
 
 
@@ -130,8 +130,8 @@ def _observe_unit(name: str, details: Callable[[int, Mapping[str, str]], dict[st
     if not pid:
         return None
 
-    arguments = _processes.arguments(pid)[1:]
-    environment = _processes.environment(pid)
+    arguments = _processes.read_arguments(pid)[1:]
+    environment = _processes.read_environment(pid)
     # This property has one line for each file.
     environment_files = re.findall(r"(?m)^EnvironmentFiles=(\S+)", output)
     lost_variables = _find_lost_variables(properties, environment_files)
@@ -142,7 +142,7 @@ def _observe_unit(name: str, details: Callable[[int, Mapping[str, str]], dict[st
         "open_files": properties.get("LimitNOFILESoft", ""),
         "lost_environment": sorted(lost_variables.intersection(environment)),
         "proxy": {key.lower(): value for key, value in environment.items() if key.lower() in proxy_variables},
-        **details(pid, _survey_model.last_values(arguments)),
+        **details(pid, _survey_model.parse_last_values(arguments)),
     }
 
 
@@ -161,8 +161,8 @@ def _find_lost_variables(properties: Mapping[str, str], environment_files: Seque
 def _is_newer_than_process(path: str, pid: int) -> bool:
     if not os.path.isfile(path):
         return False
-    started = _processes.started(pid) or 0
-    return os.path.getmtime(path) > started + START_SECONDS
+    started = _processes.read_start_time(pid) or 0
+    return os.path.getmtime(path) > started + START_TOLERANCE_SECONDS
 
 
 def _observe_kubelet(pid: int, flags: Mapping[str, str]) -> dict[str, Any]:
@@ -198,14 +198,14 @@ def _observe_containerd(pid: int, flags: Mapping[str, str]) -> dict[str, Any]:
 
 def _observe_static_pods() -> dict[str, dict[str, Any]]:
     """Return the arguments of each running static pod, and the content of the files that its flags name."""
-    command_lines = {pid: _processes.arguments(pid) for pid in _processes.every()}
+    command_lines = {pid: _processes.read_arguments(pid) for pid in _processes.list_pids()}
     pods = {}
     for name in _survey_model.STATIC_PODS:
         pid = _find_static_pod_pid(name, command_lines)
         if pid is None:
             continue
         arguments = command_lines[pid][1:]
-        flags = _survey_model.last_values(arguments)
+        flags = _survey_model.parse_last_values(arguments)
         files = {}
         for flag in _survey_model.FILE_FLAGS.get(name, ()):
             if flags.get(flag):
@@ -229,7 +229,7 @@ def _find_static_pod_pid(name: str, command_lines: Mapping[int, Sequence[str]]) 
 
 
 def _observe_cluster(processes: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
-    flags = _survey_model.last_values(processes[API_SERVER]["arguments"])
+    flags = _survey_model.parse_last_values(processes[API_SERVER]["arguments"])
     # The certificate of kubeadm is not valid for 127.0.0.1.
     address = flags.get("advertise-address") or socket.gethostname()
     if ":" in address:

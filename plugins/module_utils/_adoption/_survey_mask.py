@@ -15,13 +15,13 @@ import json
 from typing import Any
 
 
-def masked(value: Any, mask: str) -> str:
+def apply_mask(value: Any, mask: str) -> str:
     """Encode a value as text that can only be read with the mask."""
     content = json.dumps(value).encode()
     return base64.b64encode(_xor_with_mask(content, mask)).decode()
 
 
-def unmasked(text: str, mask: str) -> Any:
+def remove_mask(text: str, mask: str) -> Any:
     content = _xor_with_mask(base64.b64decode(text), mask)
     return json.loads(content)
 

@@ -39,7 +39,7 @@ FILE_FLAGS = {
 """Flags whose files the survey reads."""
 
 
-def flags(arguments: Sequence[str]) -> dict[str, list[str]]:
+def parse_flags(arguments: Sequence[str]) -> dict[str, list[str]]:
     """Return all values of each flag. Arguments that belong to no flag have the empty name."""
     values: dict[str, list[str]] = {}
     flag_without_value = ""
@@ -57,6 +57,6 @@ def flags(arguments: Sequence[str]) -> dict[str, list[str]]:
     return values
 
 
-def last_values(arguments: Sequence[str]) -> dict[str, str]:
+def parse_last_values(arguments: Sequence[str]) -> dict[str, str]:
     """Return the last value of each flag."""
-    return {name: values[-1] for name, values in flags(arguments).items()}
+    return {name: values[-1] for name, values in parse_flags(arguments).items()}

@@ -23,18 +23,23 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform
 
 
-class ArtifactsOnHost:
+class ArtifactInstaller:
     """Installs the files and links of one task. No file is replaced until all have the right checksum."""
 
     def __init__(
-        self, params: Mapping[str, Any], digests: _files.Digests, *, open_url: Callable[..., Any], download_remedy: str
+        self,
+        params: Mapping[str, Any],
+        digests: _files.DigestCache,
+        *,
+        open_url: Callable[..., Any],
+        download_remedy: str,
     ) -> None:
         """Take the parameters of the module artifacts. A file with C(member) is in the archive at its URL."""
         self._open_url = open_url
         self._download_remedy = download_remedy
         self._archives: dict[str, str] = {}
         self._files = {file["path"]: file for file in params["files"]}
-        self._links = [_plan.Link(**link) for link in params["symlinks"]]
+        self._links = [_plan.Symlink(**link) for link in params["symlinks"]]
         self._destination = params["destination"]
         self._bundle = params["bundle"]
         self._digests = digests
@@ -44,18 +49,18 @@ class ArtifactsOnHost:
 
     def observe(self) -> dict[str, str]:
         """Return the current digest of each file and the target of each link, by path."""
-        return _observe.states(self.modes, self._digests)
+        return _observe.read_states(self.modes, self._digests)
 
     def apply(self) -> bool:
         """Install files and links that differ from what is wanted. Return whether there were any."""
         observed = self.observe()
         files = [file for path, file in self._files.items() if observed.get(path) != file["sha256"]]
-        links = _plan.missing_links(self._links, observed, self._destination)
+        links = _plan.find_missing_links(self._links, observed, self._destination)
         self._install(files)
         for link in links:
-            _files.make_directory_of(link.path)
+            _files.make_parent_directory(link.path)
             _files.make_link(link.path, link.target)
-        _observe.add_contents({path: file["sha256"] for path, file in self._files.items()})
+        _observe.record_installed_digests({path: file["sha256"] for path, file in self._files.items()})
         # Write the record last, so that it never names a file that was not installed.
         _observe.add_to_record(self.modes)
         return bool(files or links)
@@ -67,12 +72,12 @@ class ArtifactsOnHost:
 
     def _install(self, files: list[dict[str, Any]]) -> None:
         needed = sum(file["size"] for file in files)
-        free = _files.free_bytes(self._destination)
-        space_problem = _plan.shortage(path=self._destination, free=free, needed=needed)
+        free = _files.get_free_bytes(self._destination)
+        space_problem = _plan.describe_space_shortage(path=self._destination, free=free, needed=needed)
         if files and space_problem:
             raise _host.HostError(space_problem)
 
-        directories = _observe.folders_of(file["path"] for file in files)
+        directories = _observe.list_parent_directories(file["path"] for file in files)
         for directory in directories:
             _files.make_directory(directory)
         try:
@@ -102,7 +107,7 @@ class ArtifactsOnHost:
     def _stage_file(self, file: dict[str, Any]) -> None:
         """Write a file to its temporary name and verify it."""
         if file["url"]:
-            source = _download.shown(file["url"])
+            source = _download.redact_url(file["url"])
             remedy = "Put the file that is pinned on the mirror"
             digest = self._extract(file) if file.get("member") else self._download_file(file)
         elif self._bundle is None or file["offset"] is None:
@@ -127,34 +132,36 @@ class ArtifactsOnHost:
                         continue
                     content = archive.extractfile(entry)
                     if content:
-                        blocks = iter(functools.partial(content.read, _download.BLOCK), b"")
+                        blocks = iter(functools.partial(content.read, _download.BLOCK_SIZE), b"")
                         return _write_temporary(file, blocks)
         except (tarfile.TarError, EOFError, OSError, zlib.error) as error:
             raise _host.HostError(
-                f"Unpacking {_download.shown(file['url'])} failed: {error}. Nothing was installed."
+                f"Unpacking {_download.redact_url(file['url'])} failed: {error}. Nothing was installed."
             ) from error
-        raise _host.HostError(f"{_download.shown(file['url'])} has no file {file['member']}. Nothing was installed.")
+        raise _host.HostError(
+            f"{_download.redact_url(file['url'])} has no file {file['member']}. Nothing was installed."
+        )
 
     def _download_file(self, file: dict[str, Any]) -> str:
         """Download a file to its temporary name. Returns its SHA-256."""
 
-        def write(body: _download.Body) -> str:
+        def write(body: _download.ResponseBody) -> str:
             digest = _write_temporary(file, body.blocks)
             if file["sha256"] not in ("", digest) and not body.delimited:
-                raise _download.Temporary(
+                raise _download.TransientError(
                     f"the response has no length and may have ended early: its SHA-256 is not {file['sha256']}"
                 )
             return digest
 
-        client = _download.Client(self._open_url, on_retry=self.retries.append)
+        client = _download.Downloader(self._open_url, on_retry=self.retries.append)
         url = file["url"]
         try:
             if _download.is_image(url):
-                url, _digest = _image.top_layer(client, url, architecture=_platform.describe()["architecture"])
+                url, _digest = _image.find_top_layer(client, url, architecture=_platform.describe()["architecture"])
             return client.download(url, write)
         except _download.DownloadError as error:
             raise _host.HostError(
-                f"Downloading {_download.shown(file['url'])} failed: {error}. Nothing was installed. "
+                f"Downloading {_download.redact_url(file['url'])} failed: {error}. Nothing was installed. "
                 f"{self._download_remedy}."
             ) from error
 

@@ -22,10 +22,10 @@ from typing import Any, TypeVar
 
 Result = TypeVar("Result")
 
-REDIRECTS = (301, 302, 303, 307, 308)
-MOST_REDIRECTS = 10
-TEMPORARY_STATUSES = (408, 429, 500, 502, 503, 504)
-BLOCK = 1 << 20
+REDIRECT_STATUSES = (301, 302, 303, 307, 308)
+MAX_REDIRECTS = 10
+TRANSIENT_STATUSES = (408, 429, 500, 502, 503, 504)
+BLOCK_SIZE = 1 << 20
 
 MANIFEST_TYPES = (
     "application/vnd.oci.image.index.v1+json",
@@ -37,7 +37,7 @@ MANIFEST_TYPES = (
 
 
 @dataclasses.dataclass(frozen=True)
-class Patience:
+class DownloadLimits:
     """The retries and timeouts of a download. Times are in seconds.
 
     Attributes:
@@ -55,22 +55,22 @@ class Patience:
     progress_interval: float = 10
 
 
-PATIENCE = Patience()
+DEFAULT_LIMITS = DownloadLimits()
 
 
 class DownloadError(Exception):
     """A download failed. The message is the reason, without the URL."""
 
 
-class Unavailable(DownloadError):
+class UnavailableError(DownloadError):
     """The server says that it does not have the file, or does not hand it out."""
 
 
-class UnsafeRedirect(DownloadError):
+class UnsafeRedirectError(DownloadError):
     """The server redirects to an address that is not followed."""
 
 
-class Temporary(DownloadError):
+class TransientError(DownloadError):
     """A failure that a retry may fix. `retry_after` is the pause that the server asks for."""
 
     def __init__(self, reason: str, *, retry_after: float = 0) -> None:
@@ -79,7 +79,7 @@ class Temporary(DownloadError):
 
 
 @dataclasses.dataclass(frozen=True)
-class Body:
+class ResponseBody:
     """The content of a response.
 
     Attributes:
@@ -92,12 +92,12 @@ class Body:
     delimited: bool
 
 
-def beginning(body: Body) -> bytes:
+def read_small_body(body: ResponseBody) -> bytes:
     """Read the content of a small file. It stops after about a mebibyte."""
     content = bytearray()
     for block in body.blocks:
         content += block
-        if len(content) >= BLOCK:
+        if len(content) >= BLOCK_SIZE:
             break
     return bytes(content)
 
@@ -107,12 +107,12 @@ def is_image(url: str) -> bool:
     return re.fullmatch(r"https?://[^/]+/v2/.+/manifests/[^/]+", url) is not None
 
 
-def shown(url: str) -> str:
+def redact_url(url: str) -> str:
     """Return the URL without user and password, for messages."""
     return re.sub(r"(?<=://)[^/]*@", "", url, count=1)
 
 
-class Client:
+class Downloader:
     """Sends requests, follows their redirects and retries them.
 
     Args:
@@ -128,14 +128,14 @@ class Client:
         *,
         on_retry: Callable[[str], None],
         on_progress: Callable[[str], None] | None = None,
-        limits: Patience | None = None,
+        limits: DownloadLimits | None = None,
     ) -> None:
         self._open_url = open_url
         self._on_retry = on_retry
         self._on_progress = on_progress
-        self._limits = limits or PATIENCE
+        self._limits = limits or DEFAULT_LIMITS
 
-    def download(self, url: str, consume: Callable[[Body], Result]) -> Result:
+    def download(self, url: str, consume: Callable[[ResponseBody], Result]) -> Result:
         """Give the content of a URL to `consume`.
 
         Each retry calls it again with the content from the start. It may raise TransientError.
@@ -149,7 +149,7 @@ class Client:
                 is_compressed = _has_header(response, "Content-Encoding", "gzip")
                 delimited = is_chunked or is_compressed or length is not None
                 blocks = self._read_blocks(response, url, length)
-                return consume(Body(blocks, delimited=delimited))
+                return consume(ResponseBody(blocks, delimited=delimited))
 
         return self._retry(url, attempt)
 
@@ -167,13 +167,13 @@ class Client:
         for number, min_pause in enumerate(self._limits.pauses, 2):
             try:
                 return attempt()
-            except Temporary as error:
+            except TransientError as error:
                 pause = max(min_pause, min(error.retry_after, self._limits.max_pause))
-                self._on_retry(f"{shown(url)}: {error}; attempt {number} of {attempts} in {pause:.0f} s")
+                self._on_retry(f"{redact_url(url)}: {error}; attempt {number} of {attempts} in {pause:.0f} s")
             time.sleep(pause)
         try:
             return attempt()
-        except Temporary as error:
+        except TransientError as error:
             raise DownloadError(f"{error} (the last of {attempts} attempts)") from error
 
     def _open(self, url: str, method: str) -> Any:
@@ -181,7 +181,7 @@ class Client:
         # HTTP.
         current = url
         headers = {"Accept": ", ".join(MANIFEST_TYPES)} if is_image(url) else {}
-        for _redirect in range(MOST_REDIRECTS + 1):
+        for _redirect in range(MAX_REDIRECTS + 1):
             use_netrc = _may_use_netrc(url, current)
             try:
                 return self._open_url(
@@ -193,7 +193,7 @@ class Client:
                     use_netrc=use_netrc,
                 )
             except urllib.error.HTTPError as error:
-                location = error.headers.get("Location") if error.code in REDIRECTS else None
+                location = error.headers.get("Location") if error.code in REDIRECT_STATUSES else None
                 if error.fp:
                     error.close()
                 if not location:
@@ -201,7 +201,7 @@ class Client:
                 current = _resolve_redirect(current, location)
             except Exception as error:  # the exceptions of open_url have no common base class
                 raise _classify_connection_error(error) from error
-        raise UnsafeRedirect(f"redirects more than {MOST_REDIRECTS} times")
+        raise UnsafeRedirectError(f"redirects more than {MAX_REDIRECTS} times")
 
     def _read_blocks(self, response: Any, url: str, length: int | None) -> Iterator[bytes]:
         received = received_at_last_check = 0
@@ -209,9 +209,11 @@ class Client:
         while True:
             try:
                 # read() would wait for a whole block, however slowly it arrives.
-                block = response.read1(BLOCK)
+                block = response.read1(BLOCK_SIZE)
             except (OSError, EOFError, ValueError, zlib.error, http.client.HTTPException) as error:
-                raise Temporary(f"the connection failed after {_format_progress(received, length)}: {error}") from error
+                raise TransientError(
+                    f"the connection failed after {_format_progress(received, length)}: {error}"
+                ) from error
             if not block:
                 break
             received += len(block)
@@ -220,14 +222,16 @@ class Client:
             if now - checked_at >= self._limits.timeout and received != length:
                 speed = (received - received_at_last_check) / (now - checked_at)
                 if speed < self._limits.min_speed:
-                    raise Temporary(f"only {speed / 1e3:.1f} kB/s arrive after {_format_progress(received, length)}")
+                    raise TransientError(
+                        f"only {speed / 1e3:.1f} kB/s arrive after {_format_progress(received, length)}"
+                    )
                 received_at_last_check = received
                 checked_at = now
             if self._on_progress and now - reported_at >= self._limits.progress_interval:
-                self._on_progress(f"{shown(url)}: {_format_progress(received, length)}")
+                self._on_progress(f"{redact_url(url)}: {_format_progress(received, length)}")
                 reported_at = now
         if length is not None and received < length:
-            raise Temporary(f"the connection ended after {_format_progress(received, length)}")
+            raise TransientError(f"the connection ended after {_format_progress(received, length)}")
 
 
 def _format_progress(received: int, length: int | None) -> str:
@@ -254,9 +258,9 @@ def _get_content_length(response: Any) -> int | None:
 
 def _classify_http_error(error: urllib.error.HTTPError) -> DownloadError:
     reason = f"HTTP {error.code} {error.reason}"
-    if error.code in TEMPORARY_STATUSES:
-        return Temporary(reason, retry_after=_parse_retry_after(error.headers.get("Retry-After", "")))
-    return Unavailable(reason)
+    if error.code in TRANSIENT_STATUSES:
+        return TransientError(reason, retry_after=_parse_retry_after(error.headers.get("Retry-After", "")))
+    return UnavailableError(reason)
 
 
 def _parse_retry_after(text: str) -> float:
@@ -277,7 +281,7 @@ def _classify_connection_error(error: Exception) -> DownloadError:
     is_unknown_name = isinstance(cause, socket.gaierror) and cause.errno != socket.EAI_AGAIN
     is_permanent = is_unknown_name or isinstance(cause, (ssl.SSLCertVerificationError, FileNotFoundError))
     if isinstance(cause, (OSError, http.client.HTTPException)) and not is_permanent:
-        return Temporary(str(cause))
+        return TransientError(str(cause))
     return DownloadError(str(cause))
 
 
@@ -288,12 +292,12 @@ def _resolve_redirect(url: str, location: str) -> str:
         absolute_location = urllib.parse.urljoin(url, location.replace(" ", "%20"))
         new = urllib.parse.urlsplit(absolute_location)
     except ValueError as error:
-        raise UnsafeRedirect("redirects to an invalid address") from error
+        raise UnsafeRedirectError("redirects to an invalid address") from error
     if new.scheme not in ("https", old.scheme):
         # The query of such an address is often a token.
-        address = shown(new._replace(query="").geturl())
+        address = redact_url(new._replace(query="").geturl())
         reason = "plain HTTP" if new.scheme == "http" else "not HTTPS"
-        raise UnsafeRedirect(f"redirects to {address}, which is {reason}")
+        raise UnsafeRedirectError(f"redirects to {address}, which is {reason}")
     if "@" in old.netloc and "@" not in new.netloc and _get_server(url) == _get_server(new.geturl()):
         credentials = old.netloc.rpartition("@")[0]
         new = new._replace(netloc=f"{credentials}@{new.netloc}")

@@ -16,7 +16,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download
 
 
-def top_layer(client: _download.Client, url: str, *, architecture: str, digest: str = "") -> tuple[str, str]:
+def find_top_layer(client: _download.Downloader, url: str, *, architecture: str, digest: str = "") -> tuple[str, str]:
     """Return the URL and SHA-256 of the layer.
 
     C(digest) is that of the manifest at the URL, if it is known. It covers all architectures and layers.
@@ -30,7 +30,7 @@ def top_layer(client: _download.Client, url: str, *, architecture: str, digest: 
             manifest = _fetch_manifest(client, f"{repository}/manifests/sha256:{digest}", digest)
         digest = _parse_digest(manifest["layers"][-1])
     except (LookupError, TypeError, ValueError) as error:
-        raise _download.Unavailable(f"it is no image for linux/{architecture}") from error
+        raise _download.UnavailableError(f"it is no image for linux/{architecture}") from error
     return f"{repository}/blobs/sha256:{digest}", digest
 
 
@@ -47,9 +47,9 @@ def _parse_digest(descriptor: Any) -> str:
     return str(re.findall(r"\Asha256:([0-9a-f]{64})\Z", descriptor["digest"])[0])
 
 
-def _fetch_manifest(client: _download.Client, url: str, digest: str) -> Any:
-    content = client.download(url, _download.beginning)
+def _fetch_manifest(client: _download.Downloader, url: str, digest: str) -> Any:
+    content = client.download(url, _download.read_small_body)
     actual_digest = hashlib.sha256(content).hexdigest()
     if digest not in ("", actual_digest):
-        raise _download.Unavailable(f"its manifest has SHA-256 {actual_digest}, but {digest} is expected")
+        raise _download.UnavailableError(f"its manifest has SHA-256 {actual_digest}, but {digest} is expected")
     return json.loads(content)

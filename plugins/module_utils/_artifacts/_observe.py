@@ -19,7 +19,7 @@ DIGESTS = _files.STATE_DIRECTORY + "/artifact_digests.json"
 CONTENTS = _files.STATE_DIRECTORY + "/artifact_contents.json"
 LINK = "link"
 # Prefix of the names of bundles on the host. The rest of the name identifies the content.
-BUNDLE = "quorate-artifacts-"
+BUNDLE_PREFIX = "quorate-artifacts-"
 
 
 def observe_artifacts() -> dict[str, str]:
@@ -28,13 +28,13 @@ def observe_artifacts() -> dict[str, str]:
     For a symbolic link the value is C(link:) and its target. If mode or owner of a file were changed, they are appended
     to its digest. The value then equals no digest, and the file is installed again.
     """
-    digests = _files.Digests(DIGESTS).load()
-    observed = states(record(), digests)
+    digests = _files.DigestCache(DIGESTS).load()
+    observed = read_states(read_record(), digests)
     digests.save()
     return observed
 
 
-def record() -> dict[str, str]:
+def read_record() -> dict[str, str]:
     """Return the mode of every installed artifact, by path; C(link) for symbolic links."""
     return _read_mapping(RECORD)
 
@@ -43,7 +43,7 @@ def add_to_record(entries: Mapping[str, str]) -> None:
     _update_mapping(RECORD, entries)
 
 
-def add_contents(digests: Mapping[str, str]) -> None:
+def record_installed_digests(digests: Mapping[str, str]) -> None:
     _update_mapping(CONTENTS, digests)
 
 
@@ -63,16 +63,16 @@ def _update_mapping(file: str, entries: Mapping[str, str]) -> None:
         _files.write_json(file, {**stored, **entries})
 
 
-def states(modes: Mapping[str, str], digests: _files.Digests) -> dict[str, str]:
+def read_states(modes: Mapping[str, str], digests: _files.DigestCache) -> dict[str, str]:
     """Return the state of each path, in the format of L(observe_artifacts)."""
     observed = {path: _read_state(path, mode, digests) for path, mode in modes.items()}
     return {path: state for path, state in observed.items() if state is not None}
 
 
-def _read_state(path: str, mode: str, digests: _files.Digests) -> str | None:
+def _read_state(path: str, mode: str, digests: _files.DigestCache) -> str | None:
     if mode == LINK:
-        return _files.link_state(path)
-    state = _files.file_state(path, digests)
+        return _files.read_link_state(path)
+    state = _files.read_file_state(path, digests)
     if state is None:
         return None
     if state.digest.startswith("link:") or (state.mode, state.owner) == (mode, "root"):
@@ -89,9 +89,9 @@ def remove_leftovers(bundle: str) -> None:
     temporary_root = os.path.dirname(os.path.dirname(bundle))
     name = os.path.basename(bundle)
     _files.remove_old_files(temporary_root, f"*/{name}", seconds=0)
-    _files.remove_old_files(temporary_root, f"*/{BUNDLE}*", seconds=3600)
+    _files.remove_old_files(temporary_root, f"*/{BUNDLE_PREFIX}*", seconds=3600)
 
 
-def folders_of(paths: Iterable[str]) -> list[str]:
+def list_parent_directories(paths: Iterable[str]) -> list[str]:
     """Return the parent directories of the paths, without duplicates."""
     return sorted({path.rpartition("/")[0] for path in paths})

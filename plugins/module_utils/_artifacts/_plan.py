@@ -18,21 +18,21 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 
 ARCHITECTURES = ("amd64", "arm64")
-ANY = "any"
+ANY_ARCHITECTURE = "any"
 """The architecture in the key of a file that stays on the control node."""
 _ALIASES = {"x86_64": "amd64", "aarch64": "arm64"}
 _MACHINES = {architecture: machine for machine, architecture in _ALIASES.items()}
 # Names of packages, versions and files become parts of paths and URLs.
 _NAME_PATTERN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._+-]*\Z")
 
-OF_USER = "of_user"
+USER_DEFINED = "of_user"
 """Marks a package of the user that only has the name of one in the table.
 
 The versions of the cluster do not apply to it.
 """
 
 CNI_PACKAGES = ("cni_plugins", "flannel_cni")
-CNI_FOLDER = "/opt/cni/bin"
+CNI_DIRECTORY = "/opt/cni/bin"
 """Add-ons such as Multus call the plugins there."""
 
 
@@ -83,7 +83,7 @@ class Artifact:
 
 
 @dataclasses.dataclass(frozen=True)
-class Target:
+class ArtifactTarget:
     """Properties of a host that determine which files it needs.
 
     Attributes:
@@ -104,7 +104,7 @@ class Target:
 
 
 @dataclasses.dataclass(frozen=True)
-class Pinned:
+class PinnedArtifact:
     """An artifact with its expected content.
 
     Attributes:
@@ -120,7 +120,7 @@ class Pinned:
 
 
 @dataclasses.dataclass(frozen=True)
-class Link:
+class Symlink:
     """A symbolic link on the host."""
 
     path: str
@@ -130,7 +130,7 @@ class Link:
 # --- the catalogue ----------------------------------------------------------------------------------------------------
 
 
-def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
+def expand_catalogue(packages: Mapping[str, Any], target: ArtifactTarget) -> tuple[Artifact, ...]:
     """Return the files that a host needs, in the order of the catalogue. One exception reports all invalid entries."""
     architecture = _normalize_architecture(target.architecture)
     artifacts: list[Artifact] = []
@@ -139,13 +139,13 @@ def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
         files = _select_files(package, target)
         if not files:
             continue
-        version = version_of(name, package, target.versions)
+        version = get_version(name, package, target.versions)
         invalid_names = [part for part in (name, version, *files) if not _NAME_PATTERN.match(part)]
         if invalid_names:
             problems.append(_describe_invalid_name(name, version, invalid_names[0]))
             continue
 
-        package_architecture = ANY if package.get("control_node") else architecture
+        package_architecture = ANY_ARCHITECTURE if package.get("control_node") else architecture
         builds = _select_builds(package, target.kinds)
         for file, file_settings in files.items():
             values = {"package": name, "version": version, "architecture": package_architecture, "file": file}
@@ -160,9 +160,9 @@ def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
     return tuple(artifacts)
 
 
-def version_of(name: str, package: Mapping[str, Any], versions: Mapping[str, str]) -> str:
+def get_version(name: str, package: Mapping[str, Any], versions: Mapping[str, str]) -> str:
     """Return the version of a package: that of the cluster if it applies, or else that of the catalogue."""
-    if not package.get(OF_USER) and versions.get(name):
+    if not package.get(USER_DEFINED) and versions.get(name):
         return str(versions[name])
     return str(package.get("version") or "")
 
@@ -182,7 +182,7 @@ def _normalize_architecture(name: str) -> str:
     return architecture
 
 
-def _select_files(package: Mapping[str, Any], target: Target) -> dict[str, Mapping[str, Any]]:
+def _select_files(package: Mapping[str, Any], target: ArtifactTarget) -> dict[str, Mapping[str, Any]]:
     """Return the settings of those files of a package that the target needs, by name."""
     if package.get("image") and not target.images:
         return {}
@@ -227,7 +227,7 @@ def _describe_invalid_name(package: str, version: str, invalid_name: str) -> str
 
 
 def _build_artifact(settings: Mapping[str, Any], values: Mapping[str, str], destination: str) -> Artifact:
-    placeholders = {**values, "machine": _MACHINES.get(values["architecture"], ANY)}
+    placeholders = {**values, "machine": _MACHINES.get(values["architecture"], ANY_ARCHITECTURE)}
     is_data = settings.get("image") or settings.get("control_node")
     return Artifact(
         **values,
@@ -258,7 +258,7 @@ def _fill_placeholders(template: str | None, values: Mapping[str, str]) -> str:
 # --- sources ----------------------------------------------------------------------------------------------------------
 
 
-def source_problems(settings: Mapping[str, Any], *, is_folder: bool) -> Iterator[tuple[str, str]]:
+def find_source_problems(settings: Mapping[str, Any], *, is_folder: bool) -> Iterator[tuple[str, str]]:
     """Yield each contradiction between the settings source, mirror, directory and delivery, with its remedy.
 
     Args:
@@ -285,12 +285,12 @@ def source_problems(settings: Mapping[str, Any], *, is_folder: bool) -> Iterator
 # --- the plan ---------------------------------------------------------------------------------------------------------
 
 
-def missing(pinned: Iterable[Pinned], observed: Mapping[str, Any]) -> tuple[Pinned, ...]:
+def find_missing_files(pinned: Iterable[PinnedArtifact], observed: Mapping[str, Any]) -> tuple[PinnedArtifact, ...]:
     """Return the files that are missing on the host or have another digest."""
     return tuple(entry for entry in pinned if not entry.digest or observed.get(entry.artifact.path) != entry.digest)
 
 
-def version_advice(unresolved: Iterable[Artifact], observed: Mapping[str, Any]) -> list[str]:
+def suggest_installed_versions(unresolved: Iterable[Artifact], observed: Mapping[str, Any]) -> list[str]:
     """Return advice on how to keep the installed versions, if the wanted ones are not available.
 
     A new release of the collection may have other default versions.
@@ -317,15 +317,15 @@ def _parse_version_numbers(version: str) -> list[int]:
     return [int(number) for number in re.findall(r"\d+", version)]
 
 
-def links(artifacts: Iterable[Artifact], command_directory: str) -> tuple[Link, ...]:
+def list_links(artifacts: Iterable[Artifact], command_directory: str) -> tuple[Symlink, ...]:
     """Return the symbolic links for commands and CNI plugins. An empty directory turns all links off."""
     if not command_directory:
         return ()
     symlinks = []
     for artifact in artifacts:
         if artifact.linked:
-            directory = CNI_FOLDER if artifact.package in CNI_PACKAGES else command_directory
-            symlinks.append(Link(path=posixpath.join(directory, artifact.file), target=artifact.path))
+            directory = CNI_DIRECTORY if artifact.package in CNI_PACKAGES else command_directory
+            symlinks.append(Symlink(path=posixpath.join(directory, artifact.file), target=artifact.path))
     return tuple(symlinks)
 
 
@@ -334,7 +334,7 @@ def is_foreign(state: str | None, destination: str) -> bool:
     return state is not None and not state.startswith(f"link:{destination.rstrip('/')}/")
 
 
-def missing_links(wanted: Iterable[Link], observed: Mapping[str, Any], destination: str) -> tuple[Link, ...]:
+def find_missing_links(wanted: Iterable[Symlink], observed: Mapping[str, Any], destination: str) -> tuple[Symlink, ...]:
     """Return the symbolic links that have to be created or changed."""
     to_create = []
     for link in wanted:
@@ -344,7 +344,9 @@ def missing_links(wanted: Iterable[Link], observed: Mapping[str, Any], destinati
     return tuple(to_create)
 
 
-def sentences(files: Sequence[Pinned], new_links: Sequence[Link], observed: Mapping[str, Any]) -> list[str]:
+def describe_changes(
+    files: Sequence[PinnedArtifact], new_links: Sequence[Symlink], observed: Mapping[str, Any]
+) -> list[str]:
     """Describe the planned changes for people, one line for each file and link."""
     lines = []
     for entry in files:
@@ -359,7 +361,7 @@ def sentences(files: Sequence[Pinned], new_links: Sequence[Link], observed: Mapp
     return lines
 
 
-def shortage(*, path: str, free: int, needed: int) -> str | None:
+def describe_space_shortage(*, path: str, free: int, needed: int) -> str | None:
     """Return an error message if a file system has too little free space; None if it has enough."""
     # Leave some space for logs.
     if free >= needed + 64_000_000:

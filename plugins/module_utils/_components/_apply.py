@@ -56,13 +56,13 @@ class NotReadyError(Exception):
 class ComponentOnHost:
     """Applies the definition of one component on this host."""
 
-    def __init__(self, component: _model.Component, digests: _files.Digests) -> None:
+    def __init__(self, component: _model.Component, digests: _files.DigestCache) -> None:
         self._digests = digests
         self._saved_contents: dict[str, bytes | None] = {}
-        self._record: dict[str, Any] = _files.read_json(_observe.record_path(component.name)) or {}
+        self._record: dict[str, Any] = _files.read_json(_observe.get_record_path(component.name)) or {}
         self.started_at = 0.0
         self.restarted: dict[str, float] = {}
-        self.facts = _observe.facts_of(component, digests)
+        self.facts = _observe.gather_facts(component, digests)
         self._component = _former_units.keep_installed_unit(component, self.facts.files)
         self.steps = _plan.plan(component, self.facts)
         self._refuse_overrides()
@@ -74,11 +74,13 @@ class ComponentOnHost:
         includes.
         """
         component = self._component
-        if not component.unit or not _override_plan.writes(self.steps):
+        if not component.unit or not _override_plan.has_write_step(self.steps):
             return
-        installed_texts = _overrides.own_texts(component.name, self.facts.recorded)
-        overrides = _overrides.of(component.name, installed_texts, _override_plan.texts(component))
-        refusals = _override_plan.refusals(component, overrides)
+        installed_texts = _overrides.read_own_files(component.name, self.facts.recorded)
+        overrides = _overrides.find_overrides(
+            component.name, installed_texts, _override_plan.get_file_contents(component)
+        )
+        refusals = _override_plan.find_refusals(component, overrides)
         if refusals:
             raise _host.HostError(" ".join([f"{component.name} was not changed.", *refusals]))
 
@@ -98,7 +100,7 @@ class ComponentOnHost:
     @property
     def interrupts(self) -> bool:
         """Whether the plan stops or restarts a running unit."""
-        return _plan.interrupts(self.steps)
+        return _plan.is_interrupting(self.steps)
 
     @property
     def reloads(self) -> bool:
@@ -107,7 +109,11 @@ class ComponentOnHost:
 
     def refuse_restart(self) -> None:
         """Raise an error if the plan would stop or restart a component that is ready."""
-        if self.interrupts and self.facts.unit.active == "active" and not _observe.why_not_ready(self._component.ready):
+        if (
+            self.interrupts
+            and self.facts.unit.active == "active"
+            and not _observe.check_readiness(self._component.ready)
+        ):
             raise _host.HostError(
                 f"{self.service} is ready by now, although it was down when this run gathered facts. "
                 "It was not changed: it needs a restart, which has to be coordinated with the other hosts. Run again."
@@ -150,25 +156,25 @@ class ComponentOnHost:
         component = self._component
         if component.state == _model.ABSENT or not self.steps:
             return
-        record = _observe.record_of(component)
+        record = _observe.build_record(component)
         record["files"] = list(dict.fromkeys([*record["files"], *self.facts.recorded]))
         record["ready"] = self._record.get("ready", record["ready"])
         record["reloaded"] = self._record.get("reloaded", "")
         if any(step.target == component.service and step.verb in ("start", "restart") for step in self.steps):
             record["replaced"] = self.facts.unit.invocation
-        _files.write_json(_observe.record_path(component.name), record)
+        _files.write_json(_observe.get_record_path(component.name), record)
 
     def _record_result(self) -> None:
         """Record the applied definition."""
         component = self._component
-        path = _observe.record_path(component.name)
+        path = _observe.get_record_path(component.name)
         if component.state == _model.ABSENT:
             _files.remove_file(path)
             return
-        record = _observe.record_of(component)
+        record = _observe.build_record(component)
         settled = self._record.get("settled")
         if self.started_at:
-            settled = _drift.settled(component.name, record["files"])
+            settled = _drift.find_settled_differences(component.name, record["files"])
         if settled:
             record["settled"] = settled
         if self.steps or self._record != record:
@@ -187,7 +193,7 @@ class ComponentOnHost:
             else:
                 other_steps.append(str(step))
         if other_steps:
-            diffs.append(_diff.of_plan(other_steps))
+            diffs.append(_diff.format_plan(other_steps))
         return diffs
 
     def _run_steps(self) -> None:
@@ -207,7 +213,9 @@ class ComponentOnHost:
                 self._save_content(file.path)
                 _files.set_attributes(file.path, mode=file.mode, owner=file.owner, group=file.group)
             elif step.verb == "inputs":
-                self._write(_model.inputs_file(component, _model.inputs_digest(component, self.facts.files)))
+                self._write(
+                    _model.build_inputs_file(component, _model.compute_inputs_digest(component, self.facts.files))
+                )
             elif step.verb == "stop":
                 self._stop()
             elif step.verb == "disable":
@@ -232,7 +240,7 @@ class ComponentOnHost:
         timeout = self._component.stop_timeout
 
         def has_ended() -> bool:
-            return _units.unit_states([service])[service].ended
+            return _units.read_unit_states([service])[service].ended
 
         if timeout:
             _units.systemctl("stop", "--no-block", service)
@@ -246,7 +254,7 @@ class ComponentOnHost:
 
     def _write(self, file: _model.File) -> None:
         self._save_content(file.path)
-        _files.make_directory_of(file.path)
+        _files.make_parent_directory(file.path)
         _files.write_file(file.path, file.content.encode(), mode=file.mode, owner=file.owner, group=file.group)
 
     def _wait_ready(self) -> None:
@@ -259,12 +267,12 @@ class ComponentOnHost:
 
         def is_ready_or_failed() -> bool:
             nonlocal cause, failed, queried_at
-            cause = _observe.why_not_ready(component.ready, since=self.started_at)
+            cause = _observe.check_readiness(component.ready, since=self.started_at)
             if not cause or time.monotonic() >= queried_at + SYSTEMD_POLL_SECONDS:
                 queried_at = time.monotonic()
                 state, failed = self._why_not_running(waited=queried_at - began)
                 # Check again: the first answer may have come from the old process, just before it ended.
-                cause = state or _observe.why_not_ready(component.ready, since=self.started_at)
+                cause = state or _observe.check_readiness(component.ready, since=self.started_at)
             return not cause or failed
 
         _host.wait_until(is_ready_or_failed, timeout=component.ready.timeout, poll=READINESS_POLL_SECONDS)
@@ -274,19 +282,19 @@ class ComponentOnHost:
             self.restarted = {"at": round(self.started_at, 3), "seconds": round(time.time() - self.started_at, 3)}
 
     def _build_error(self, cause: str) -> NotReadyError:
-        journal = _units.why_failed(self._component.service, since=self.started_at)
+        journal = _units.explain_failure(self._component.service, since=self.started_at)
         return NotReadyError(component=self._component.name, cause=cause, journal=journal, rolled_back=False)
 
     def _why_not_running(self, *, waited: float) -> tuple[str, bool]:
         """Return why the new process does not run (empty if it does), and whether waiting longer is useless."""
-        unit = _observe.unit_of(self._component, self._digests)
+        unit = _observe.observe_unit(self._component, self._digests)
         if unit.active != "active":
-            restarts = _units.unit_states([self.service])[self.service].restarts
+            restarts = _units.read_unit_states([self.service])[self.service].restarts
             # An explicit start resets systemd's counter.
             if restarts >= _crash_loops.MIN_RESTARTS and not self._may_still_recover(unit, waited):
                 return f"it exited {restarts} times", True
             return f"the state of its unit is {unit.active}", unit.active == "failed"
-        if unit.inputs != _model.inputs_digest(self._component, self.facts.files):
+        if unit.inputs != _model.compute_inputs_digest(self._component, self.facts.files):
             return "its old process still runs", False
         return "", False
 
@@ -295,7 +303,11 @@ class ComponentOnHost:
         if self.facts.unit.process:
             return False
         # flanneld exits until kubelet has registered its node, which takes minutes on a slow host.
-        return unit.process or waited < FIRST_START_SECONDS or self._component.name in _component_table.of_pod_network()
+        return (
+            unit.process
+            or waited < FIRST_START_SECONDS
+            or self._component.name in _component_table.list_pod_network_components()
+        )
 
     def _restore_and_restart(self) -> bool:
         """Restore the files that this run changed, and start the component with them.
@@ -303,17 +315,17 @@ class ComponentOnHost:
         Returns whether it became ready.
         """
         service = self._component.service
-        ready = _observe.ready_of(self._record) or self._component.ready
+        ready = _observe.parse_readiness_checks(self._record) or self._component.ready
         restarted_at = 0.0
 
         def is_ready() -> bool:
-            state = _units.unit_states([service])[service]
-            return state.active == "active" and not _observe.why_not_ready(ready, since=restarted_at)
+            state = _units.read_unit_states([service])[service]
+            return state.active == "active" and not _observe.check_readiness(ready, since=restarted_at)
 
         try:
             self._restore()
             _units.systemctl("daemon-reload")
-            if _units.unit_states([service])[service].invocation != self.facts.unit.invocation:
+            if _units.read_unit_states([service])[service].invocation != self.facts.unit.invocation:
                 _host.run(["systemctl", "reset-failed", service], check=False)
                 restarted_at = time.time()
                 _units.systemctl("restart", "--no-block", service)
@@ -341,10 +353,10 @@ class ComponentOnHost:
                     path, content, mode=attributes["mode"], owner=attributes["owner"], group=attributes["group"]
                 )
         if self._record:
-            _files.write_json(_observe.record_path(self._component.name), self._record)
+            _files.write_json(_observe.get_record_path(self._component.name), self._record)
 
 
-class Applier:
+class ComponentApplier:
     """Applies the definitions of several components, in order.
 
     Components that do not run yet are written first and started together. That needs one C(daemon-reload), and they
@@ -401,7 +413,7 @@ def _activate(components: list[ComponentOnHost]) -> None:
 def _needs_daemon_reload(components: list[ComponentOnHost]) -> bool:
     if any(component.changes_units for component in components):
         return True
-    states = _units.unit_states(component.service for component in components)
+    states = _units.read_unit_states(component.service for component in components)
     return not states or any(state.reload_needed for state in states.values())
 
 
@@ -409,7 +421,7 @@ def _start_together(components: list[ComponentOnHost]) -> None:
     services = [component.service for component in components]
     _host.run(["systemctl", "reset-failed", *services], check=False)
     for component in components:
-        reason = _plan.restart_reason(component.steps)
+        reason = _plan.get_restart_reason(component.steps)
         if reason:
             _units.write_to_journal(component.service, f"Restarting {component.service} ({reason})")
         component.started_at = time.time()

@@ -24,7 +24,7 @@ STABLE_SECONDS = 5.0
 
 def read_states(units: Iterable[str]) -> dict[str, _units.UnitState]:
     """Read the states of units. Those in a crash loop get the state C(auto-restart) and no process."""
-    states = _units.unit_states(units)
+    states = _units.read_unit_states(units)
     for unit, state in states.items():
         if _is_in_crash_loop(state):
             states[unit] = dataclasses.replace(state, active=_model.CRASH_LOOP, pid=0)
@@ -42,8 +42,8 @@ def _is_in_crash_loop(state: _units.UnitState) -> bool:
     if not state.pid:
         # A oneshot unit that has succeeded is active.
         return state.active == "activating"
-    started = _processes.started(state.pid)
+    started = _processes.read_start_time(state.pid)
     if started is None:
         return True
     remaining = started + STABLE_SECONDS - time.time()
-    return remaining > 0 and _host.wait_until(lambda: _processes.started(state.pid) is None, timeout=remaining)
+    return remaining > 0 and _host.wait_until(lambda: _processes.read_start_time(state.pid) is None, timeout=remaining)

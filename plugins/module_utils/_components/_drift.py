@@ -22,24 +22,24 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _system, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld, _rules
 
-FORWARDING = "net.ipv4.ip_forward"
+FORWARDING_SYSCTL = "net.ipv4.ip_forward"
 """No pod is reachable without it, so a wrong value never counts as settled."""
 
-OF_KUBE_PROXY = "net.netfilter.nf_conntrack_"
+KUBE_PROXY_SYSCTL_PREFIX = "net.netfilter.nf_conntrack_"
 """kube-proxy sets these at its start, from its own configuration."""
 
 
-def of(name: str, record: Mapping[str, Any], *, pid: int = 0) -> list[str]:
+def find_drift(name: str, record: Mapping[str, Any], *, pid: int = 0) -> list[str]:
     """Return the drift of a running component, a sentence for each lost effect."""
     if name == _flanneld.COMPONENT:
-        return _flanneld.losses(pid)
-    current = differences(name, record.get("files", []))
+        return _flanneld.describe_drift(pid)
+    current = find_differences(name, record.get("files", []))
     return [difference for difference in current if difference not in record.get("settled", [])]
 
 
-def differences(name: str, files: Sequence[str]) -> list[str]:
+def find_differences(name: str, files: Sequence[str]) -> list[str]:
     """Describe how the host differs from what a start of the component with these files sets up."""
-    table = _component_table.tables().get(name)
+    table = _component_table.get_nftables_tables().get(name)
     if table:
         return _check_nftables_table(table)
     if name in CHECKS:
@@ -47,16 +47,18 @@ def differences(name: str, files: Sequence[str]) -> list[str]:
     return []
 
 
-def settled(name: str, files: Sequence[str]) -> list[str]:
+def find_settled_differences(name: str, files: Sequence[str]) -> list[str]:
     """Return the differences right after a start, which another start would not change."""
-    if name == "kube-proxy" or name in _component_table.tables():
+    if name == "kube-proxy" or name in _component_table.get_nftables_tables():
         return []
-    return [difference for difference in differences(name, files) if not difference.startswith(f"{FORWARDING} ")]
+    return [
+        difference for difference in find_differences(name, files) if not difference.startswith(f"{FORWARDING_SYSCTL} ")
+    ]
 
 
-def repairs(name: str, *, pid: int) -> list[str]:
+def list_repairs(name: str, *, pid: int) -> list[str]:
     """Describe what can be repaired while a component runs, a sentence each."""
-    return _flanneld.repairs(pid) if name == _flanneld.COMPONENT else []
+    return _flanneld.describe_repairs(pid) if name == _flanneld.COMPONENT else []
 
 
 def repair(name: str) -> None:
@@ -75,12 +77,12 @@ def prepare_start(name: str) -> None:
 
 
 def _read_main_pid(name: str) -> int:
-    return _units.unit_states([f"{name}.service"])[f"{name}.service"].pid
+    return _units.read_unit_states([f"{name}.service"])[f"{name}.service"].pid
 
 
 def remove_effects(name: str) -> None:
     """Remove what a stopped component has left in the kernel."""
-    if table := _component_table.tables().get(name):
+    if table := _component_table.get_nftables_tables().get(name):
         # Adding a table that exists is no error, but deleting one that does not is.
         _host.run(["nft", f"add table {table}; delete table {table}"])
 
@@ -109,14 +111,18 @@ def _read_text(path: str) -> str:
     return (_files.read_file(path) or b"").decode("utf-8", "replace")
 
 
-def kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[str]:
+def compare_kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[str]:
     """Describe each line of sysctl.d whose value the kernel lacks. Settings that cannot be set here are left out."""
     for line in lines:
         name, _equals, wanted = line.lstrip("-").partition("=")
         name = _normalize_spaces(name)
         wanted = _normalize_spaces(wanted)
         path = f"{root}/{_to_sysctl_path(name)}"
-        if name.startswith(OF_KUBE_PROXY) or not os.path.isfile(path) or not os.access(path, os.R_OK | os.W_OK):
+        if (
+            name.startswith(KUBE_PROXY_SYSCTL_PREFIX)
+            or not os.path.isfile(path)
+            or not os.access(path, os.R_OK | os.W_OK)
+        ):
             continue
         try:
             actual = _normalize_spaces(_read_text(path))
@@ -138,16 +144,16 @@ def _to_sysctl_path(name: str) -> str:
 
 
 def _check_sysctls(files: Sequence[str]) -> Iterator[str]:
-    return kernel_settings(_read_lines(files, "/etc/sysctl.d"))
+    return compare_kernel_settings(_read_lines(files, "/etc/sysctl.d"))
 
 
 def _check_proxy_rules(files: Sequence[str]) -> Iterator[str]:
-    yield from _rules.of_proxy(_read_lines(files, "/etc/kubernetes/kube-proxy"))
+    yield from _rules.find_missing_proxy_rules(_read_lines(files, "/etc/kubernetes/kube-proxy"))
 
 
 def _check_modules(files: Sequence[str]) -> Iterator[str]:
     wanted = _read_lines(files, "/etc/modules-load.d")
-    for name in _system.unloaded(wanted):
+    for name in _system.find_unloaded_modules(wanted):
         yield f"the kernel module {name} is not loaded"
 
 
@@ -172,7 +178,7 @@ def _check_images(files: Sequence[str]) -> Iterator[str]:
     present = {_strip_docker_hub(name) for name in listing.split()}
     for command in import_commands:
         archive = command[-1]
-        for name in image_names(archive):
+        for name in read_image_names(archive):
             if _strip_docker_hub(name) not in present:
                 yield f"the image {name} is missing"
 
@@ -181,7 +187,7 @@ def _strip_docker_hub(image: str) -> str:
     return re.sub(r"^docker\.io/(library/)?", "", image)
 
 
-def image_names(archive: str) -> list[str]:
+def read_image_names(archive: str) -> list[str]:
     """Read the names of the images in an archive.
 
     Short names are left out, because each runtime completes them in its own way.

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component, File
 
 
-class Installed(NamedTuple):
+class InstalledServices(NamedTuple):
     """The three sections of a host's observation that describe its services."""
 
     components: dict[str, Component]
@@ -24,26 +24,28 @@ class Installed(NamedTuple):
     unmanaged_services: list[str]
 
 
-def observe(records: Mapping[str, Mapping[str, Any]], *, services: Iterable[str], digests: _files.Digests) -> Installed:
+def observe(
+    records: Mapping[str, Mapping[str, Any]], *, services: Iterable[str], digests: _files.DigestCache
+) -> InstalledServices:
     """Observe the recorded components, and those of C(services) that run.
 
     A service without a record belongs to the collection if it was started with a digest of its inputs.
     """
-    unrecorded = _units.running_services([name for name in services if name not in records])
+    unrecorded = _units.find_running_services([name for name in services if name not in records])
     observation = _observe.observe([*records, *unrecorded], records, digests)
     components = observation["components"]
     unmanaged = [name for name in unrecorded if not components[name]["unit"]["inputs"]]
     managed = {name: component for name, component in components.items() if name not in unmanaged}
-    return Installed(managed, observation["files"], unmanaged)
+    return InstalledServices(managed, observation["files"], unmanaged)
 
 
-def with_stale_network(
+def mark_stale_network(
     components: Mapping[str, Component], *, recorded: Iterable[str], reason: str
 ) -> dict[str, Component]:
     """Give kubelet and the pod network drift, if there is a reason why the pods of the node need new addresses."""
     result = dict(components)
     if reason:
-        affected = {*_component_table.of_pod_network(), "kubelet"}
+        affected = {*_component_table.list_pod_network_components(), "kubelet"}
         for name in affected.intersection(recorded, components):
             result[name] = {**components[name], "drift": [reason]}
     return result

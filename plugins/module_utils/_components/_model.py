@@ -79,7 +79,7 @@ class Directory:
 
 
 @dataclasses.dataclass(frozen=True)
-class Ready:
+class ReadinessChecks:
     """Readiness checks of a component. All that are set must succeed within `timeout` seconds of its start.
 
     Attributes:
@@ -133,7 +133,7 @@ class Component:
     files: tuple[File, ...] = ()
     watch: tuple[str, ...] = ()
     obsolete: tuple[str, ...] = ()
-    ready: Ready = Ready()
+    ready: ReadinessChecks = ReadinessChecks()
     state: str = STARTED
     stop_timeout: float = 0
 
@@ -195,7 +195,7 @@ class Unit:
 
 
 @dataclasses.dataclass(frozen=True)
-class Facts:
+class ComponentFacts:
     """Observed state of one component on a host.
 
     Attributes:
@@ -270,14 +270,14 @@ def _parse_directory(entry: Mapping[str, Any]) -> Directory:
     return Directory(path=path, mode=entry.get("mode") or "0755", owner=owner, group=entry.get("group") or owner)
 
 
-def _parse_readiness_checks(entry: Mapping[str, Any]) -> Ready:
+def _parse_readiness_checks(entry: Mapping[str, Any]) -> ReadinessChecks:
     checks = {key: value for key, value in entry.items() if value is not None}
     # Variables from the command line are strings.
     for key, convert in (("timeout", float), ("port", int), ("status", int)):
         if key in checks:
             checks[key] = convert(checks[key])
     checks["paths"] = tuple(checks.get("paths", ()))
-    return Ready(**checks)
+    return ReadinessChecks(**checks)
 
 
 def _validate(component: Component) -> None:
@@ -297,7 +297,7 @@ def _validate(component: Component) -> None:
         raise ComponentError(f"Component {component.name} names a file twice: {', '.join(sorted(file_paths))}.")
 
 
-def secret_words(components: Iterable[Component]) -> set[str]:
+def collect_secret_words(components: Iterable[Component]) -> set[str]:
     """Return the words of secret files, to mask them in errors. A binary that fails may print its configuration."""
     words = []
     for component in components:
@@ -307,7 +307,7 @@ def secret_words(components: Iterable[Component]) -> set[str]:
     return {word for word in words if len(word) >= MIN_SECRET_LENGTH}
 
 
-def inputs_digest(component: Component, files: Mapping[str, Mapping[str, Any] | None]) -> str:
+def compute_inputs_digest(component: Component, files: Mapping[str, Mapping[str, Any] | None]) -> str:
     """Compute the digest of all files that the component reads at its start."""
     parts = [f"{file.path} {file.digest}" for file in component.written() if file.restart]
     for path in component.watch:
@@ -316,7 +316,7 @@ def inputs_digest(component: Component, files: Mapping[str, Mapping[str, Any] | 
     return _hash_sorted(parts)
 
 
-def reload_digest(component: Component) -> str:
+def compute_reload_digest(component: Component) -> str:
     """Compute the digest of all files that the component reads when it is reloaded; empty if there are none."""
     parts = [f"{file.path} {file.digest}" for file in component.written() if file.reload]
     return _hash_sorted(parts) if parts else ""
@@ -326,12 +326,14 @@ def _hash_sorted(parts: Iterable[str]) -> str:
     return hashlib.sha256("\n".join(sorted(parts)).encode()).hexdigest()
 
 
-def inputs_file(component: Component, digest: str) -> File:
+def build_inputs_file(component: Component, digest: str) -> File:
     """Build the drop-in of the unit that passes the digest of the inputs to the process."""
     return File(component.inputs_path, f"[Service]\nEnvironment={INPUTS_VARIABLE}={digest}\n", mode="0600")
 
 
-def deviations(observed: _host_observation.Component, observation: _host_observation.Observation) -> tuple[str, ...]:
+def list_deviations(
+    observed: _host_observation.Component, observation: _host_observation.Observation
+) -> tuple[str, ...]:
     """Describe how the process of a component differs from what a start would give it.
 
     The binary is compared here, because a run may install it again after it has observed the process.
@@ -354,7 +356,7 @@ def _get_binary_digest(path: str, observation: _host_observation.Observation) ->
     return state.partition(" ")[0]
 
 
-def facts_from_observation(component: Component, observation: _host_observation.Observation) -> Facts:
+def extract_facts(component: Component, observation: _host_observation.Observation) -> ComponentFacts:
     """Extract the facts about a component from the observation of its host.
 
     What is not in the observation counts as absent, so that no step is missed.
@@ -362,8 +364,8 @@ def facts_from_observation(component: Component, observation: _host_observation.
     observed = (observation.get("components") or {}).get(component.name)
     files = observation.get("files") or {}
     if not observed:
-        return Facts(unit=Unit(), files=files, directories={}, user=False)
-    return Facts(
+        return ComponentFacts(unit=Unit(), files=files, directories={}, user=False)
+    return ComponentFacts(
         unit=Unit(**observed.get("unit", {})),
         files=files,
         directories=observed.get("directories", {}),
@@ -373,5 +375,5 @@ def facts_from_observation(component: Component, observation: _host_observation.
         reloaded=observed.get("reloaded", ""),
         drift=tuple(observed.get("drift", ())),
         repairs=tuple(observed.get("repairs", ())),
-        deviations=deviations(observed, observation),
+        deviations=list_deviations(observed, observation),
     )

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
 RECORDS = _files.STATE_DIRECTORY + "/components"
 
-KEY_NAMES = {
+KEY_NAME_PATTERNS = {
     "/etc/kubernetes/kube-apiserver/encryption.yaml": r"""(?m)^[ -]*name: ['"]?(.+?)['"]?$""",
     "/etc/kubernetes/load-balancer/haproxy.cfg": r"\b[0-9a-f]{64}\b",
 }
@@ -47,7 +47,7 @@ The digest of these files does not show that, because it also depends on variabl
 """
 
 
-def record_path(name: str) -> str:
+def get_record_path(name: str) -> str:
     return f"{RECORDS}/{name}.json"
 
 
@@ -59,13 +59,13 @@ def read_records() -> dict[str, dict[str, Any]]:
         return {}
     records = {}
     for name in names:
-        record = _files.read_json(record_path(name))
+        record = _files.read_json(get_record_path(name))
         if isinstance(record, dict):
             records[name] = record
     return records
 
 
-def record_of(component: _model.Component) -> dict[str, Any]:
+def build_record(component: _model.Component) -> dict[str, Any]:
     """Build the record of a component, with which it can be observed and removed without its definition."""
     files = component.written()
     return {
@@ -75,21 +75,21 @@ def record_of(component: _model.Component) -> dict[str, Any]:
         "watch": list(component.watch),
         "directories": [directory.path for directory in component.directories],
         "users": [component.user] if component.user else [],
-        "reloaded": _model.reload_digest(component),
+        "reloaded": _model.compute_reload_digest(component),
         "ready": {**dataclasses.asdict(component.ready), "paths": list(component.ready.paths)},
     }
 
 
-def ready_of(record: Mapping[str, Any]) -> _model.Ready | None:
+def parse_readiness_checks(record: Mapping[str, Any]) -> _model.ReadinessChecks | None:
     """Return the readiness checks in the record of a component, or None if it has none."""
     if not record.get("ready"):
         return None
     checks = dict(record["ready"])
     checks["paths"] = tuple(checks["paths"])
-    return _model.Ready(**checks)
+    return _model.ReadinessChecks(**checks)
 
 
-def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], digests: _files.Digests) -> Observation:
+def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], digests: _files.DigestCache) -> Observation:
     """Return the sections C(files) and C(components) of an observation. The records say what to look at."""
     names = list(names)
     states = _crash_loops.read_states(f"{name}.service" for name in names)
@@ -116,21 +116,21 @@ def _observe_component(
     unit: Any = dataclasses.asdict(_inspect_unit(state, files[inputs_path], inputs_path))
     component: Component = {
         "unit": unit,
-        "directories": {path: _files.directory_state(path) for path in record.get("directories", [])},
+        "directories": {path: _files.read_directory_state(path) for path in record.get("directories", [])},
         "users": {user: _users.user_exists(user) for user in record.get("users", [])},
         "recorded": recorded_paths,
         "replaced": record.get("replaced", ""),
         "reloaded": record.get("reloaded", ""),
-        "named_keys": named_keys(recorded_paths),
+        "named_keys": read_key_names(recorded_paths),
         "altered": [path for path in recorded_paths if _is_altered(files[path], recorded_digests.get(path))],
         "drift": [],
         "repairs": [],
     }
     if record and state.active == "active":
-        component["drift"] = _drift.of(name, record, pid=state.pid)
-        component["repairs"] = _drift.repairs(name, pid=state.pid)
+        component["drift"] = _drift.find_drift(name, record, pid=state.pid)
+        component["repairs"] = _drift.list_repairs(name, pid=state.pid)
         if state.pid:
-            component["program_digest"] = _overrides.program_digest(state.pid)
+            component["program_digest"] = _overrides.compute_binary_digest(state.pid)
             component["deviations"] = _find_deviations(name, state.pid, component)
     return component
 
@@ -139,19 +139,19 @@ def _find_deviations(name: str, pid: int, component: Component) -> list[str]:
     # A process cannot be compared with a unit that somebody has altered.
     if any(path.startswith(_model.UNIT_DIRECTORY) for path in component["altered"]):
         return []
-    return _overrides.deviations(name, pid, _overrides.own_texts(name, component["recorded"]))
+    return _overrides.find_deviations(name, pid, _overrides.read_own_files(name, component["recorded"]))
 
 
 def _is_altered(file: Mapping[str, Any] | None, recorded_digest: str | None) -> bool:
     return file is None or recorded_digest not in (None, file["digest"])
 
 
-def named_keys(paths: Iterable[str]) -> list[str]:
+def read_key_names(paths: Iterable[str]) -> list[str]:
     """Read the names of keys and the digests of CA bundles from these files, in order. They are no secrets."""
     names = []
     for path in paths:
-        if path in KEY_NAMES:
-            names += re.findall(KEY_NAMES[path], _read_text(path))
+        if path in KEY_NAME_PATTERNS:
+            names += re.findall(KEY_NAME_PATTERNS[path], _read_text(path))
     return list(dict.fromkeys(names))
 
 
@@ -159,10 +159,10 @@ def _read_text(path: str) -> str:
     return (_files.read_file(path) or b"").decode("utf-8", "replace")
 
 
-def facts_of(component: _model.Component, digests: _files.Digests) -> _model.Facts:
+def gather_facts(component: _model.Component, digests: _files.DigestCache) -> _model.ComponentFacts:
     """Gather the facts about one component. They cover the files of its definition and those of its record."""
-    record = _files.read_json(record_path(component.name)) or {}
-    new_record = record_of(component)
+    record = _files.read_json(get_record_path(component.name)) or {}
+    new_record = build_record(component)
     merged_record = dict(record)
     for key in ("files", "watch", "directories", "users"):
         merged_record[key] = list(dict.fromkeys([*record.get(key, []), *new_record[key]]))
@@ -173,18 +173,18 @@ def facts_of(component: _model.Component, digests: _files.Digests) -> _model.Fac
     if observed.get("program_digest"):
         observation["artifacts"] = _artifacts_observe.observe_artifacts()
     observed["recorded"] = record.get("files", [])
-    facts = _model.facts_from_observation(component, observation)
+    facts = _model.extract_facts(component, observation)
     return dataclasses.replace(facts, unit_text=_read_text(component.unit_path))
 
 
-def _observe_file(path: str, digests: _files.Digests) -> dict[str, Any] | None:
-    state = _files.file_state(path, digests)
+def _observe_file(path: str, digests: _files.DigestCache) -> dict[str, Any] | None:
+    state = _files.read_file_state(path, digests)
     return None if state is None else dataclasses.asdict(state)
 
 
-def unit_of(component: _model.Component, digests: _files.Digests) -> _model.Unit:
+def observe_unit(component: _model.Component, digests: _files.DigestCache) -> _model.Unit:
     """Observe only the unit of a component. That is cheap enough for a poll."""
-    state = _units.unit_states([component.service])[component.service]
+    state = _units.read_unit_states([component.service])[component.service]
     return _inspect_unit(state, _observe_file(component.inputs_path, digests), component.inputs_path)
 
 
@@ -193,8 +193,8 @@ def _inspect_unit(state: _units.UnitState, inputs: Mapping[str, Any] | None, inp
     running_inputs = ""
     started = 0.0
     if state.pid:
-        running_inputs = _processes.environment(state.pid).get(_model.INPUTS_VARIABLE, "")
-        started = _processes.started(state.pid) or 0.0
+        running_inputs = _processes.read_environment(state.pid).get(_model.INPUTS_VARIABLE, "")
+        started = _processes.read_start_time(state.pid) or 0.0
     elif state.active == "active":
         # A oneshot unit that ended successfully has no process.
         # If the drop-in is older than its start, it has the inputs of that start.
@@ -207,13 +207,13 @@ def _inspect_unit(state: _units.UnitState, inputs: Mapping[str, Any] | None, inp
         static=state.static,
         invocation=state.invocation,
         process=bool(state.pid),
-        program=_processes.program(state.pid) if state.pid else "",
+        program=_processes.read_binary_path(state.pid) if state.pid else "",
         inputs=running_inputs,
         started=started,
     )
 
 
-def why_not_ready(ready: _model.Ready, *, since: float = 0) -> str:
+def check_readiness(ready: _model.ReadinessChecks, *, since: float = 0) -> str:
     """Run the readiness checks of a component. Return why it is not ready, or an empty string if it is.
 
     Args:
@@ -231,7 +231,7 @@ def why_not_ready(ready: _model.Ready, *, since: float = 0) -> str:
         return str(error).rstrip(".")
 
 
-def _check_url(ready: _model.Ready) -> str:
+def _check_url(ready: _model.ReadinessChecks) -> str:
     if not ready.url:
         return ""
     answer = _request(ready.url, ready)
@@ -243,27 +243,27 @@ def _check_url(ready: _model.Ready) -> str:
     return f"{ready.url} answers {answer.status or 'nothing'}: {details[-400:]}"
 
 
-def _check_api_object(ready: _model.Ready, since: float) -> str:
+def _check_api_object(ready: _model.ReadinessChecks, since: float) -> str:
     if not ready.object:
         return ""
     answer = _request(ready.object, ready)
     if answer.status != 200:
         return f"{ready.object} answers {answer.status or 'nothing'}: {answer.body.strip()[-400:]}"
-    return _readiness.condition_problem(
+    return _readiness.find_condition_problem(
         json.loads(answer.body), ready.condition, since=since, needs_network=ready.needs_network
     )
 
 
-def _request(url: str, ready: _model.Ready) -> _http.Answer:
+def _request(url: str, ready: _model.ReadinessChecks) -> _http.HttpResponse:
     context = _tls_context(ready.ca, ready.certificate, ready.key) if url.startswith("https:") else None
-    return _http.http_request(url, context=context)
+    return _http.send_request(url, context=context)
 
 
 # Not functools.cache: on Python 3.8 this module must load, so that the preflight can report the old version.
 @functools.lru_cache
 def _tls_context(ca: str, certificate: str, key: str) -> ssl.SSLContext:
     """Return a TLS context. It is cached, because creating one takes longer than a request."""
-    return _http.tls_context(ca=ca or None, certificate=certificate or None, key=key or None)
+    return _http.create_tls_context(ca=ca or None, certificate=certificate or None, key=key or None)
 
 
 def _is_listening(port: int) -> bool:

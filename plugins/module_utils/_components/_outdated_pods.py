@@ -28,21 +28,21 @@ PACKAGES = ("containerd", "crio", "docker", "runc")
 def observe(versions: Mapping[str, str]) -> dict[str, list[str]]:
     """Return the section C(outdated_pods) of an observation. C(versions) has the wanted version of each package."""
     pods: dict[str, set[str]] = {}
-    for reason, pod in (*of_runtime(versions), *_flanneld.outdated_pods()):
+    for reason, pod in (*find_runtime_reasons(versions), *_flanneld.find_outdated_pods()):
         pods.setdefault(reason, set()).add(pod)
     return {reason: sorted(filter(None, pods[reason])) for reason in sorted(pods)}
 
 
-def of_runtime(versions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+def find_runtime_reasons(versions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
     """Yield the reasons that lie in the container runtime, each with NAMESPACE/NAME of its pod if that is known.
 
     A pod keeps its shim, and containerd creates even the later containers of a pod with the OCI runtime of its first
     one.
     """
-    installed = _artifacts_observe.record()
-    digests = _files.Digests(_artifacts_observe.DIGESTS).load()
-    for pid in _processes.every():
-        shim = _processes.program(pid)
+    installed = _artifacts_observe.read_record()
+    digests = _files.DigestCache(_artifacts_observe.DIGESTS).load()
+    for pid in _processes.list_pids():
+        shim = _processes.read_binary_path(pid)
         # Those of other products are not in the record.
         if shim not in installed or not os.path.basename(shim).startswith(SHIMS):
             continue
@@ -52,7 +52,7 @@ def of_runtime(versions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
             reasons = [_check_version(path, versions) for path in binaries if path in installed]
             # A shim is right if only its file was altered.
             is_replaced = not any(reasons) and _processes.is_replaced(pid, digests)
-            if is_replaced and not _artifacts_observe.was_installed_with(shim, digests.of(f"/proc/{pid}/exe")):
+            if is_replaced and not _artifacts_observe.was_installed_with(shim, digests.get_digest(f"/proc/{pid}/exe")):
                 reasons = [f"use a {os.path.basename(shim)} that was replaced since"]
             for reason in filter(None, reasons):
                 yield reason, _read_pod_name(pid)
@@ -72,7 +72,7 @@ def _find_oci_runtime(pid: int, installed: Collection[str]) -> str:
     package.
     """
     noted_name = _files.read_file(f"/proc/{pid}/cwd/runtime", 4096) or b"runc"
-    search_path = _processes.environment(pid).get("PATH", "")
+    search_path = _processes.read_environment(pid).get("PATH", "")
     for directory in search_path.split(":"):
         path = os.path.join(directory, noted_name.decode("utf-8", "replace"))
         if path in installed:

@@ -20,35 +20,35 @@ if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Overrides
 
 CONFIGURATIONS: Mapping[str, tuple[str, Callable[[str], dict[str, str]]]] = {
-    "containerd": ("/etc/containerd/config.toml", _settings_file.of_toml),
-    "crio": ("/etc/crio/crio.conf", _settings_file.of_toml),
-    "kubelet": ("/etc/kubernetes/kubelet/config.yaml", _settings_file.of_yaml),
+    "containerd": ("/etc/containerd/config.toml", _settings_file.parse_toml),
+    "crio": ("/etc/crio/crio.conf", _settings_file.parse_toml),
+    "kubelet": ("/etc/kubernetes/kubelet/config.yaml", _settings_file.parse_yaml),
 }
 """The components that can merge further files over their configuration, each with its path and its reader."""
 
-ABOUT_THE_FILE = ("apiVersion", "imports", "kind", "version")
+METADATA_KEYS = ("apiVersion", "imports", "kind", "version")
 
 REMEDY = "Set what you need in the inventory, move the file away, and run again."
 
 
-def digest(text: str) -> str:
+def compute_digest(text: str) -> str:
     return hashlib.sha256(text.encode("utf-8", "replace")).hexdigest()[:16]
 
 
-def texts(component: _model.Component) -> dict[str, str]:
+def get_file_contents(component: _model.Component) -> dict[str, str]:
     """Return the content of each file that the definition of a component has, by path."""
     return {file.path: file.content for file in component.written()}
 
 
-def variables(own_files: Mapping[str, str]) -> dict[str, str]:
+def collect_environment(own_files: Mapping[str, str]) -> dict[str, str]:
     """Return the environment that the unit and the drop-ins among these files set. Others may extend PATH."""
     environment = {}
     for path, text in sorted(own_files.items()):
         if not path.startswith(_model.UNIT_DIRECTORY):
             continue
-        for directive, value in _unit_file.directives(text):
+        for directive, value in _unit_file.parse_directives(text):
             if directive == "Environment" and _unit_file.is_literal(value):
-                environment.update(_unit_file.variables(value))
+                environment.update(_unit_file.parse_environment(value))
     return {name: value for name, value in environment.items() if name not in (_model.INPUTS_VARIABLE, "PATH")}
 
 
@@ -60,27 +60,27 @@ def get_config_path(name: str) -> str:
     return path
 
 
-def configured(name: str, text: str) -> dict[str, str]:
+def parse_config(name: str, text: str) -> dict[str, str]:
     """Return the settings in a configuration file of the named component."""
     _path, parse = CONFIGURATIONS[name]
-    return {key: value for key, value in parse(text).items() if key not in ABOUT_THE_FILE}
+    return {key: value for key, value in parse(text).items() if key not in METADATA_KEYS}
 
 
-def settings(name: str, own_files: Mapping[str, str]) -> dict[str, str]:
+def collect_settings(name: str, own_files: Mapping[str, str]) -> dict[str, str]:
     """Return what the collection sets with these files, and a foreign file can override."""
-    values = variables(own_files)
+    values = collect_environment(own_files)
     config_path = get_config_path(name)
     if config_path in own_files:
-        values.update(configured(name, own_files[config_path]))
+        values.update(parse_config(name, own_files[config_path]))
     return values
 
 
-def writes(steps: Iterable[ComponentStep]) -> bool:
+def has_write_step(steps: Iterable[ComponentStep]) -> bool:
     """Whether a plan writes a file. A restart alone, as for a new CA, has its effect with any command line."""
     return any(step.verb == "write" for step in steps)
 
 
-def refusals(component: _model.Component, overrides: Overrides) -> list[str]:
+def find_refusals(component: _model.Component, overrides: Overrides) -> list[str]:
     """Explain why the new files of a component would not have their effect, with the remedy.
 
     A setting that they leave as it is may be overridden.
@@ -89,9 +89,9 @@ def refusals(component: _model.Component, overrides: Overrides) -> list[str]:
     if not overrides["settings"]:
         return messages
     names_by_path: dict[str, list[str]] = {}
-    for name, value in settings(component.name, texts(component)).items():
-        override = overrides["settings"].get(digest(name))
-        if override and digest(value) not in (override["value"], override["written"]):
+    for name, value in collect_settings(component.name, get_file_contents(component)).items():
+        override = overrides["settings"].get(compute_digest(name))
+        if override and compute_digest(value) not in (override["value"], override["written"]):
             names_by_path.setdefault(override["path"], []).append(name)
     for path, names in names_by_path.items():
         messages.append(

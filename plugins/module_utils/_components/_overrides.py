@@ -33,13 +33,13 @@ if TYPE_CHECKING:
     )
 
 # The search path of systemd.unit, before and after the directory of the collection.
-BEFORE = (
+EARLIER_UNIT_DIRECTORIES = (
     "/etc/systemd/system.control",
     "/run/systemd/system.control",
     "/run/systemd/transient",
     "/run/systemd/generator.early",
 )
-AFTER = (
+LATER_UNIT_DIRECTORIES = (
     "/etc/systemd/system.attached",
     "/run/systemd/system",
     "/run/systemd/system.attached",
@@ -51,8 +51,8 @@ AFTER = (
 )
 CRIO_DROP_INS = "/etc/crio/crio.conf.d"
 
-PROGRAMS = {component.name: component.file for component in _component_table.components()}
-SHORT_LIVED = 2.0
+BINARIES = {component.name: component.file for component in _component_table.iter_components()}
+MIN_PROCESS_AGE = 2.0
 """Seconds. A younger process may be a command that prints its version."""
 
 
@@ -63,7 +63,7 @@ def _read(path: str) -> str:
         return ""
 
 
-def own_texts(name: str, paths: Iterable[str]) -> dict[str, str]:
+def read_own_files(name: str, paths: Iterable[str]) -> dict[str, str]:
     """Read those files of a component that others can override: its unit, drop-ins and configuration."""
     config_path = _override_plan.get_config_path(name)
     texts = {path: _read(path) for path in paths if path == config_path or path.startswith(_model.UNIT_DIRECTORY)}
@@ -85,19 +85,19 @@ class EffectiveUnit:
         self._name = name
         self._unit_path = component.unit_path
         self._service = component.service
-        self._own_files = {**own_files, component.inputs_path: _model.inputs_file(component, "digest").content}
+        self._own_files = {**own_files, component.inputs_path: _model.build_inputs_file(component, "digest").content}
 
     @property
     def command(self) -> list[str]:
         """The command line in the unit file of the collection."""
-        return _unit_file.command(self._own_files.get(self._unit_path, ""))
+        return _unit_file.parse_command(self._own_files.get(self._unit_path, ""))
 
     def _list_drop_in_directories(self) -> list[str]:
         # The drop-ins of a-.service and a-b-.service also apply to a-b-c.service.
         parts = self._name.split("-")
         unit_names = [self._service]
         unit_names += ["-".join(parts[:length]) + "-.service" for length in range(len(parts) - 1, 0, -1)]
-        roots = (*BEFORE, _model.UNIT_DIRECTORY, *AFTER)
+        roots = (*EARLIER_UNIT_DIRECTORIES, _model.UNIT_DIRECTORY, *LATER_UNIT_DIRECTORIES)
         directories = []
         for root in roots:
             directories += [f"{root}/{name}.d" for name in unit_names]
@@ -123,7 +123,7 @@ class EffectiveUnit:
             texts[path] = self._own_files[path] if path in self._own_files else _read(path)
         directives = []
         for path, text in texts.items():
-            directives += [(path, name, value) for name, value in _unit_file.directives(text)]
+            directives += [(path, name, value) for name, value in _unit_file.parse_directives(text)]
         return directives
 
     def _list_assignments(self, directive: str) -> list[Assignment]:
@@ -134,14 +134,14 @@ class EffectiveUnit:
         """The last assignment of each variable. Its value is empty if that file takes the variable away."""
         environment: dict[str, Assignment] = {}
         for path, value in self._list_assignments("Environment"):
-            variables = _unit_file.variables(value) if value else dict.fromkeys(environment, "")
+            variables = _unit_file.parse_environment(value) if value else dict.fromkeys(environment, "")
             environment.update(_to_assignments(path, variables))
         for _path, pattern in _apply_resets(self._list_assignments("EnvironmentFile")):
             for path in sorted(glob.glob(pattern.lstrip("-"))):
-                variables = _unit_file.variables_of_file(_read(path))
+                variables = _unit_file.parse_environment_file(_read(path))
                 environment.update(_to_assignments(path, variables))
         for path, value in _apply_resets(self._list_assignments("UnsetEnvironment")):
-            unset = _unit_file.words(value)
+            unset = _unit_file.split_words(value)
             for name, assignment in list(environment.items()):
                 if name in unset or f"{name}={assignment.value}" in unset:
                     environment[name] = Assignment(path, "")
@@ -153,7 +153,7 @@ class EffectiveUnit:
         return [f"{path} {effect} of {self._name}. {_override_plan.REMEDY}" for path, effect in dict.fromkeys(findings)]
 
     def _check_replaced_files(self) -> Iterator[tuple[str, str]]:
-        for root in BEFORE:
+        for root in EARLIER_UNIT_DIRECTORIES:
             path = f"{root}/{self._service}"
             if os.path.lexists(path):
                 yield path, "replaces the unit"
@@ -175,7 +175,7 @@ class EffectiveUnit:
             elif name == "EnvironmentFile" and has_environment_files and not value:
                 yield path, "takes away the environment files"
             elif name in ("BindPaths", "BindReadOnlyPaths"):
-                mounts = _unit_file.words(value)
+                mounts = _unit_file.split_words(value)
                 if any(self._hides_own_file(mount) for mount in mounts):
                     yield path, "mounts something over the configuration"
 
@@ -195,7 +195,7 @@ class EffectiveUnit:
             yield path, f"takes away the variable {_model.INPUTS_VARIABLE}"
 
         path, value = self.environment.get("ETCD_CONFIG_FILE", unset)
-        if value and PROGRAMS.get(self._name) == "etcd" and path != self._unit_path:
+        if value and BINARIES.get(self._name) == "etcd" and path != self._unit_path:
             yield path, "sets ETCD_CONFIG_FILE, which turns off all flags"
 
         path, value = self.environment.get("PATH", unset)
@@ -235,14 +235,14 @@ class EffectiveUnit:
 
     def find_foreign_settings(self) -> dict[str, Assignment]:
         """Return the settings that a foreign file decides."""
-        own_variables = _override_plan.variables(self._own_files)
+        own_variables = _override_plan.collect_environment(self._own_files)
         settings = {}
         for name, assignment in self.environment.items():
             is_foreign = assignment.path not in self._own_files
             if is_foreign and name in own_variables:
                 settings[name] = assignment
         for path in self.list_included_files():
-            values = _override_plan.configured(self._name, _read(path))
+            values = _override_plan.parse_config(self._name, _read(path))
             settings.update(_to_assignments(path, values))
         return settings
 
@@ -262,19 +262,19 @@ def _apply_resets(assignments: Iterable[Assignment]) -> list[Assignment]:
     return remaining
 
 
-def of(name: str, written: Mapping[str, str], wanted: Mapping[str, str] | None = None) -> Overrides:
+def find_overrides(name: str, written: Mapping[str, str], wanted: Mapping[str, str] | None = None) -> Overrides:
     """Find what overrides a component with the files that are written, or would do so with the wanted ones."""
     unit = EffectiveUnit(name, written if wanted is None else wanted)
-    own_settings = _override_plan.settings(name, written)
+    own_settings = _override_plan.collect_settings(name, written)
     # The first start of a component changes nothing that was in effect.
     foreign_settings = unit.find_foreign_settings() if written else {}
     settings: dict[str, OverriddenSetting] = {}
     for key, assignment in foreign_settings.items():
-        settings[_override_plan.digest(key)] = {
+        settings[_override_plan.compute_digest(key)] = {
             "path": assignment.path,
             "name": key if key in own_settings else "",
-            "value": _override_plan.digest(assignment.value),
-            "written": _override_plan.digest(own_settings[key]) if key in own_settings else "",
+            "value": _override_plan.compute_digest(assignment.value),
+            "written": _override_plan.compute_digest(own_settings[key]) if key in own_settings else "",
         }
     return {"blocking": unit.find_blocking_overrides(), "settings": settings}
 
@@ -290,13 +290,13 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]]) -> d
         paths = record.get("files", [])
         if _model.Component(name).unit_path not in paths:
             continue
-        own_files = own_texts(name, paths)
-        overrides[name] = of(name, own_files)
+        own_files = read_own_files(name, paths)
+        overrides[name] = find_overrides(name, own_files)
         if not overrides[name]["blocking"]:
             commands[name] = EffectiveUnit(name, own_files).command
     for name in names:
-        if name in PROGRAMS and name not in overrides:
-            overrides[name] = of(name, {})
+        if name in BINARIES and name not in overrides:
+            overrides[name] = find_overrides(name, {})
     for name, pid in _find_stray_processes(commands):
         overrides[name]["blocking"].append(f"The process {pid} runs {name} outside of its unit. End it, and run again.")
     return {name: entry for name, entry in overrides.items() if entry["blocking"] or entry["settings"]}
@@ -307,20 +307,20 @@ def _find_stray_processes(commands: Mapping[str, Sequence[str]]) -> Iterator[tup
 
     Such a process holds the ports of its component, and would answer its readiness checks.
     """
-    installed = _artifacts_observe.record()
+    installed = _artifacts_observe.read_record()
     if not installed:
         return
-    binaries = {pid: _processes.program(pid) for pid in _processes.every()}
+    binaries = {pid: _processes.read_binary_path(pid) for pid in _processes.list_pids()}
     for pid, binary in binaries.items():
         if binary not in installed:
             continue
-        names = [name for name in commands if PROGRAMS.get(name) == os.path.basename(binary)]
-        if not names or _belongs_to_unit(pid, names) or binaries.get(_processes.parent(pid)) == binary:
+        names = [name for name in commands if BINARIES.get(name) == os.path.basename(binary)]
+        if not names or _belongs_to_unit(pid, names) or binaries.get(_processes.read_parent_pid(pid)) == binary:
             continue
-        age = time.time() - (_processes.started(pid) or time.time())
-        if age <= SHORT_LIVED:
+        age = time.time() - (_processes.read_start_time(pid) or time.time())
+        if age <= MIN_PROCESS_AGE:
             continue
-        arguments = _processes.arguments(pid)
+        arguments = _processes.read_arguments(pid)
         for name in names:
             if _has_same_data(commands[name], arguments):
                 yield name, pid
@@ -343,19 +343,21 @@ def _belongs_to_unit(pid: int, names: Iterable[str]) -> bool:
     digest of its inputs.
     """
     cgroup = _read(f"/proc/{pid}/cgroup")
-    return _model.INPUTS_VARIABLE in _processes.environment(pid) or any(f"/{name}.service" in cgroup for name in names)
+    return _model.INPUTS_VARIABLE in _processes.read_environment(pid) or any(
+        f"/{name}.service" in cgroup for name in names
+    )
 
 
-def deviations(name: str, pid: int, own_files: Mapping[str, str]) -> list[str]:
+def find_deviations(name: str, pid: int, own_files: Mapping[str, str]) -> list[str]:
     """Describe how a process differs from what a restart would give it, a sentence each.
 
     That happens if an override was removed after its start.
     """
     unit = EffectiveUnit(name, own_files)
-    if name not in PROGRAMS or unit.find_blocking_overrides():
+    if name not in BINARIES or unit.find_blocking_overrides():
         return []
     reasons = []
-    flags = _find_differing_flags(unit.command, _processes.arguments(pid))
+    flags = _find_differing_flags(unit.command, _processes.read_arguments(pid))
     if flags:
         reasons.append(f"it runs with another command line than its unit has: {', '.join(flags)}")
     variables = _find_differing_variables(unit, pid, own_files)
@@ -368,10 +370,10 @@ def deviations(name: str, pid: int, own_files: Mapping[str, str]) -> list[str]:
 
 
 def _find_differing_variables(unit: EffectiveUnit, pid: int, own_files: Mapping[str, str]) -> list[str]:
-    running = _processes.environment(pid)
+    running = _processes.read_environment(pid)
     if not running:
         return []
-    wanted = _override_plan.variables(own_files)
+    wanted = _override_plan.collect_environment(own_files)
     names = []
     for name, (path, value) in unit.environment.items():
         is_set_by_collection = path in own_files and wanted.get(name) == value
@@ -382,7 +384,7 @@ def _find_differing_variables(unit: EffectiveUnit, pid: int, own_files: Mapping[
 
 def _find_changed_includes(unit: EffectiveUnit, pid: int) -> list[str]:
     # The start of a process is only known to a hundredth of a second.
-    since = (_processes.started(pid) or time.time()) + 1
+    since = (_processes.read_start_time(pid) or time.time()) + 1
     paths = unit.list_included_files() + unit.list_include_directories()
     try:
         return [path for path in paths if since < os.stat(path).st_ctime <= time.time()]
@@ -401,7 +403,7 @@ def _find_differing_flags(written: Sequence[str], running: Sequence[str]) -> lis
     if list(written[:2]) == ["/usr/bin/env", running[0]]:
         written = written[1:]
     else:
-        is_known = is_haproxy or written[0] in _artifacts_observe.record()
+        is_known = is_haproxy or written[0] in _artifacts_observe.read_record()
         if not is_known or _files.read_file(written[0], 4) != b"\x7fELF":
             return []
     differing = collections.Counter(written) - collections.Counter(running)
@@ -417,19 +419,19 @@ def _get_flag_name(argument: str) -> str:
     return match[0] if match else "arguments"
 
 
-def program_digest(pid: int) -> str:
+def compute_binary_digest(pid: int) -> str:
     """Return the digest of the binary that a process runs, if the collection has installed a file at its path.
 
     It is empty if only the file was altered. A run installs that again, and the process needs no restart.
     """
-    path = _processes.program(pid)
-    if path not in _artifacts_observe.record():
+    path = _processes.read_binary_path(pid)
+    if path not in _artifacts_observe.read_record():
         return ""
-    digests = _files.Digests(_artifacts_observe.DIGESTS).load()
+    digests = _files.DigestCache(_artifacts_observe.DIGESTS).load()
     running = f"/proc/{pid}/exe"
     with contextlib.suppress(OSError):
         is_in_place = os.path.exists(path) and os.path.samefile(running, path)
-        digest = digests.of(path if is_in_place else running)
+        digest = digests.get_digest(path if is_in_place else running)
         is_altered = (
             not is_in_place
             and _artifacts_observe.was_installed_with(path, digest)

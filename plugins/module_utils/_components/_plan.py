@@ -16,12 +16,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._mo
     CRASH_LOOP,
     STOPPED,
     Component,
-    Facts,
+    ComponentFacts,
     File,
-    facts_from_observation,
-    inputs_digest,
-    inputs_file,
-    reload_digest,
+    build_inputs_file,
+    compute_inputs_digest,
+    compute_reload_digest,
+    extract_facts,
 )
 
 if TYPE_CHECKING:
@@ -62,14 +62,14 @@ class ComponentStep:
         return f"{text} ({self.reason})" if self.reason else text
 
 
-def plan(component: Component, facts: Facts) -> list[ComponentStep]:
+def plan(component: Component, facts: ComponentFacts) -> list[ComponentStep]:
     """Return the steps from the observed state of a component to its definition; none if nothing differs."""
     if component.state == ABSENT:
         return _plan_absent(component, facts)
     component = keep_installed_unit(component, facts.files)
     steps = _plan_files(component, facts)
-    digest = inputs_digest(component, facts.files)
-    inputs = inputs_file(component, digest)
+    digest = compute_inputs_digest(component, facts.files)
+    inputs = build_inputs_file(component, digest)
     if _compare_file(inputs, facts.files.get(inputs.path)):
         steps.append(ComponentStep("inputs", inputs.path))
     if component.state == STOPPED:
@@ -77,12 +77,12 @@ def plan(component: Component, facts: Facts) -> list[ComponentStep]:
     return steps + _plan_started_unit(component, facts, digest)
 
 
-def plans(components: Iterable[Component], observation: _host_observation.Observation) -> list[list[ComponentStep]]:
+def plan_all(components: Iterable[Component], observation: _host_observation.Observation) -> list[list[ComponentStep]]:
     """Plan the steps for each component from the fact host_observation of its host."""
-    return [plan(component, facts_from_observation(component, observation)) for component in components]
+    return [plan(component, extract_facts(component, observation)) for component in components]
 
 
-def _plan_files(component: Component, facts: Facts) -> list[ComponentStep]:
+def _plan_files(component: Component, facts: ComponentFacts) -> list[ComponentStep]:
     steps = []
     if component.user and not facts.user:
         steps.append(ComponentStep("user", component.user))
@@ -107,7 +107,7 @@ def _select_unwanted(component: Component, paths: Sequence[str]) -> list[str]:
     return [path for path in dict.fromkeys(paths) if path not in wanted]
 
 
-def _plan_started_unit(component: Component, facts: Facts, digest: str) -> list[ComponentStep]:
+def _plan_started_unit(component: Component, facts: ComponentFacts, digest: str) -> list[ComponentStep]:
     unit = facts.unit
     steps = []
     if not unit.enabled:
@@ -126,7 +126,7 @@ def _plan_started_unit(component: Component, facts: Facts, digest: str) -> list[
     return steps
 
 
-def _plan_stopped_unit(component: Component, facts: Facts) -> list[ComponentStep]:
+def _plan_stopped_unit(component: Component, facts: ComponentFacts) -> list[ComponentStep]:
     steps = []
     if facts.unit.enabled and not facts.unit.static:
         steps.append(ComponentStep("disable", component.service))
@@ -135,17 +135,17 @@ def _plan_stopped_unit(component: Component, facts: Facts) -> list[ComponentStep
     return steps
 
 
-def _find_reload_reason(component: Component, facts: Facts) -> str:
+def _find_reload_reason(component: Component, facts: ComponentFacts) -> str:
     """Return why a running component has to be reloaded, or an empty string."""
     changed = [file.path for file in component.files if file.reload and _needs_write(file, facts)]
     if changed:
         return f"changed: {', '.join(changed)}"
-    if facts.reloaded != reload_digest(component):
+    if facts.reloaded != compute_reload_digest(component):
         return "an earlier run was interrupted before it reloaded it"
     return ""
 
 
-def _find_restart_reason(component: Component, facts: Facts, digest: str) -> str:
+def _find_restart_reason(component: Component, facts: ComponentFacts, digest: str) -> str:
     """Return why a running component has to be restarted, or an empty string."""
     unit = facts.unit
     if unit.inputs != digest:
@@ -161,11 +161,11 @@ def _find_restart_reason(component: Component, facts: Facts, digest: str) -> str
     return "; ".join([*facts.deviations, *facts.drift])
 
 
-def _needs_write(file: File, facts: Facts) -> bool:
+def _needs_write(file: File, facts: ComponentFacts) -> bool:
     return _compare_file(file, facts.files.get(file.path)) in ("absent", "content")
 
 
-def _was_altered_before_start(file: File, facts: Facts) -> bool:
+def _was_altered_before_start(file: File, facts: ComponentFacts) -> bool:
     """Whether the process has read other content than the definition has."""
     observed = facts.files.get(file.path)
     if not observed:
@@ -173,12 +173,12 @@ def _was_altered_before_start(file: File, facts: Facts) -> bool:
     return observed["digest"] != file.digest and observed["changed"] < facts.unit.started
 
 
-def _was_changed_after_start(path: str, facts: Facts) -> bool:
+def _was_changed_after_start(path: str, facts: ComponentFacts) -> bool:
     observed = facts.files.get(path)
     return bool(observed and observed["changed"] > facts.unit.started)
 
 
-def _list_changed_inputs(component: Component, facts: Facts) -> list[str]:
+def _list_changed_inputs(component: Component, facts: ComponentFacts) -> list[str]:
     """List the inputs that this run changes, and those that were changed after the start of the process."""
     changed = []
     for file in component.written():
@@ -216,7 +216,7 @@ def _split_unit(text: str) -> set[str]:
     return {line.strip().rstrip(" \\") for line in text.splitlines()}
 
 
-def _plan_absent(component: Component, facts: Facts) -> list[ComponentStep]:
+def _plan_absent(component: Component, facts: ComponentFacts) -> list[ComponentStep]:
     steps = []
     if facts.unit.running:
         steps.append(ComponentStep("stop", component.service))
@@ -237,22 +237,22 @@ def _compare_file(file: File, observed: _host_observation.File | None) -> str:
     return ", ".join(wrong)
 
 
-def interrupts(steps: Iterable[ComponentStep]) -> bool:
+def is_interrupting(steps: Iterable[ComponentStep]) -> bool:
     """Whether the steps stop or restart a running unit."""
     return any(step.verb in ("restart", "stop") for step in steps)
 
 
-def restart_reason(steps: Iterable[ComponentStep]) -> str:
+def get_restart_reason(steps: Iterable[ComponentStep]) -> str:
     """Return why the steps restart a running unit; empty if they do not."""
     return next((step.reason for step in steps if step.verb == RESTART), "")
 
 
-def repair_reason(steps: Iterable[ComponentStep]) -> str:
+def get_repair_reason(steps: Iterable[ComponentStep]) -> str:
     """Return what the steps repair in place; empty if nothing."""
     return next((step.reason for step in steps if step.verb == REPAIR), "")
 
 
-def actions(components: Iterable[Component], plans: Iterable[Sequence[ComponentStep]]) -> dict[str, str]:
+def summarize_actions(components: Iterable[Component], plans: Iterable[Sequence[ComponentStep]]) -> dict[str, str]:
     """Sum up the plan of each component that has steps in one word."""
     return {component.name: _choose_action(steps) for component, steps in zip(components, plans) if steps}
 
@@ -266,7 +266,7 @@ def _choose_action(steps: Iterable[ComponentStep]) -> str:
     return "update"
 
 
-def host_action(actions_by_component: Mapping[str, str]) -> str:
+def choose_host_action(actions_by_component: Mapping[str, str]) -> str:
     """Return C(restart) if a component is restarted or stopped, C(start) for any other change, or C(unchanged)."""
     if any(action in (RESTART, "stop") for action in actions_by_component.values()):
         return RESTART

@@ -39,7 +39,7 @@ def observe(root: str = "", *, components: Collection[str] = ()) -> Reboot:
     if not reasons and os.path.exists(f"{root}/run/reboot-required"):
         reasons = ["/run/reboot-required exists"]
     reasons += _find_replaced_code(components)
-    boot = _processes.boot_id()
+    boot = _processes.read_boot_id()
     recorded = (_files.read_file(f"{root}{RECORD}") or b"").decode("utf-8", "replace").strip()
     return {"reasons": reasons, "planned": recorded == boot, "rebooted": recorded not in ("", boot), "boot": boot}
 
@@ -48,11 +48,11 @@ def _find_replaced_code(components: Collection[str]) -> list[str]:
     """Return a reason if components run code that an update has replaced. needrestart leaves them alone."""
     outdated = set()
     files = set()
-    for pid in _processes.every():
-        service = _processes.service(pid)
+    for pid in _processes.list_pids():
+        service = _processes.find_service(pid)
         if service not in components:
             continue
-        for path in filter(SYSTEM_CODE.fullmatch, _processes.deleted_code(pid)):
+        for path in filter(SYSTEM_CODE.fullmatch, _processes.find_deleted_code(pid)):
             outdated.add(service)
             files.add(os.path.basename(path))
     if not outdated:

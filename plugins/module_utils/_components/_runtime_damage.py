@@ -28,9 +28,9 @@ _DAMAGE_PATTERN = "|".join(
 )
 
 
-def find_in(errors: str) -> str:
+def find_damage(errors: str) -> str:
     """Return the first line that shows damaged data; empty if there is none."""
-    if re.search(_failure_cause.OF_THE_HOST, errors):
+    if re.search(_failure_cause.HOST_ERROR_PATTERN, errors):
         return ""
     return next((line for line in errors.splitlines() if re.search(_DAMAGE_PATTERN, line)), "")
 
@@ -38,8 +38,8 @@ def find_in(errors: str) -> str:
 def observe(components: Mapping[str, Component]) -> dict[str, str]:
     """Return the section C(runtime_damage) of an observation."""
     damage = {}
-    for name in _component_table.of_role("container_runtime"):
+    for name in _component_table.list_role_components("container_runtime"):
         is_failing = name in components and components[name]["unit"]["active"] not in ("active", "inactive")
-        if is_failing and (line := find_in(_units.why_failed(f"{name}.service"))):
+        if is_failing and (line := find_damage(_units.explain_failure(f"{name}.service"))):
             damage[name] = line
     return damage

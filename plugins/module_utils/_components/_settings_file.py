@@ -20,7 +20,7 @@ YAML_KEY = re.compile(rf"( *)({QUOTED}|[^\s\"'-][^:]*):(?: (.*))?$")
 TOML_LINE = re.compile(rf"((?:{QUOTED}|[^=\"'])+)=(.*)")
 
 
-def of_yaml(text: str) -> dict[str, str]:
+def parse_yaml(text: str) -> dict[str, str]:
     """Return the settings of a YAML or JSON file, by their dotted names."""
     with contextlib.suppress(ValueError):
         return dict(_flatten("", json.loads(text)))
@@ -44,7 +44,7 @@ def of_yaml(text: str) -> dict[str, str]:
     return _normalize_values(leaves, separator=":")
 
 
-def of_toml(text: str) -> dict[str, str]:
+def parse_toml(text: str) -> dict[str, str]:
     """Return the settings of a TOML file, by their dotted names."""
     without_multiline_strings = re.sub(r"(?s)(\"{3}|'{3}).*?\1", '"text"', text)
     raw_values: dict[str, str] = {}

@@ -33,7 +33,7 @@ STOP = "stop"
 
 
 @dataclasses.dataclass(frozen=True)
-class File:
+class TimerFile:
     """Content and mode of a file that belongs to a timer."""
 
     content: str
@@ -68,16 +68,16 @@ def is_calendar(text: str) -> bool:
     return all(_ZONE.fullmatch(zone) and not _DAYS.fullmatch(zone) for zone in rest)
 
 
-def links(timer: str, text: str) -> list[str]:
+def list_links(timer: str, text: str) -> list[str]:
     """List the symbolic links that systemd creates when it enables a timer with this unit file."""
     units = [line.partition("=")[2].strip() for line in text.splitlines() if line.startswith("WantedBy=")]
     return [f"/etc/systemd/system/{unit}.wants/{timer}" for unit in units]
 
 
 def plan(
-    wanted: Mapping[str, File],
+    wanted: Mapping[str, TimerFile],
     *,
-    present: Mapping[str, Optional[File]],
+    present: Mapping[str, Optional[TimerFile]],
     timer: str,
     runs: bool,
     enabled: bool,

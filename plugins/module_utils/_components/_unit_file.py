@@ -14,7 +14,7 @@ import shlex
 from collections.abc import Iterator
 
 
-def directives(text: str) -> Iterator[tuple[str, str]]:
+def parse_directives(text: str) -> Iterator[tuple[str, str]]:
     """Yield name and value of each assignment, in their order."""
     lines = [line for line in text.splitlines() if not line.lstrip().startswith(("#", ";"))]
     section = ""
@@ -27,7 +27,7 @@ def directives(text: str) -> Iterator[tuple[str, str]]:
             yield name.strip(), value.strip()
 
 
-def words(value: str) -> list[str]:
+def split_words(value: str) -> list[str]:
     """Split a value into words. There are none if systemd would ignore it, because a quote is not closed."""
     with contextlib.suppress(ValueError):
         return shlex.split(value)
@@ -39,9 +39,9 @@ def is_literal(value: str) -> bool:
     return not re.search(r"[%\\]", re.sub(r'%%|\\[\\"]', "", value))
 
 
-def command(unit: str) -> list[str]:
+def parse_command(unit: str) -> list[str]:
     """Return the arguments that the process of a unit gets; none unless the text alone tells them."""
-    command_lines = [value for name, value in directives(unit) if name == "ExecStart"]
+    command_lines = [value for name, value in parse_directives(unit) if name == "ExecStart"]
     if len(command_lines) != 1:
         return []
     line = command_lines[0]
@@ -51,20 +51,20 @@ def command(unit: str) -> list[str]:
     # Unlike a shell, systemd reads escapes between single quotes.
     if "'" in line and "\\" in re.sub(r'"(\\.|[^"\\])*"', "", line):
         return []
-    return [word.replace("%%", "%").replace("$$", "$") for word in words(line)]
+    return [word.replace("%%", "%").replace("$$", "$") for word in split_words(line)]
 
 
-def variables(value: str) -> dict[str, str]:
+def parse_environment(value: str) -> dict[str, str]:
     """Return the variables that a directive Environment sets."""
     environment = {}
-    for word in words(value):
+    for word in split_words(value):
         name, equals, text = word.partition("=")
         if equals:
             environment[name] = text.replace("%%", "%")
     return environment
 
 
-def variables_of_file(text: str) -> dict[str, str]:
+def parse_environment_file(text: str) -> dict[str, str]:
     """Return the variables in a file that a directive EnvironmentFile names."""
     assignments = re.findall(r"(?m)^[ \t]*(\w+)[ \t]*=(.*)$", text)
     return {name: value.strip().strip("\"'") for name, value in assignments}

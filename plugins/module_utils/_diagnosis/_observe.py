@@ -83,7 +83,7 @@ def observe(names: Iterable[str], *, lines: int) -> dict[str, Any]:
 
 def _read_unit_states(runner: _CommandRunner, names: Iterable[str]) -> dict[str, str]:
     """Return the output of C(systemctl show) for each unit that exists."""
-    record_files = sorted(_files.names_in(RECORDS))
+    record_files = sorted(_files.list_directory(RECORDS))
     installed = [name.removesuffix(".json") for name in record_files if name.endswith(".json")]
     services = [f"{name}.service" for name in dict.fromkeys([*names, *installed])]
     output = runner.run("systemctl", "show", f"--property={_PROPERTIES}", "--", *services)
@@ -146,7 +146,7 @@ def _mask_directive(match: re.Match[str]) -> str:
 def find_environment_secrets(unit: str) -> Iterator[str]:
     """Yield the values in the environment of a unit that may be secret, because its process may log them."""
     for name, value in _read_environment(unit):
-        yield from _redaction.logins(value)
+        yield from _redaction.find_url_credentials(value)
         if _HARMLESS_VARIABLE.fullmatch(name):
             continue
         looks_harmless = len(value) < _redaction.MIN_SUBSTRING_LENGTH or value.startswith("/") or "://" in value

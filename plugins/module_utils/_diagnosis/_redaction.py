@@ -54,7 +54,7 @@ def is_secret_name(name: str) -> bool:
     return bool(_SECRET_NAME.search(name)) and not _HARMLESS_NAME.search(name)
 
 
-def logins(text: str) -> Iterator[str]:
+def find_url_credentials(text: str) -> Iterator[str]:
     """Yield the passwords in the URLs of a text. A user without a password may be a token."""
     for user, password in _PASSWORD_IN_URL.findall(text):
         for value in (password or user, f"{user}:{password}"):

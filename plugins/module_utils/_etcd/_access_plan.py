@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Iterable, Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import prefix_end
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import compute_prefix_end
 
 ROOT = "root"
 
@@ -22,7 +22,7 @@ class AccessError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Access:
+class AccessControl:
     """The access control of etcd, as wanted or as it is.
 
     Attributes:
@@ -57,7 +57,7 @@ class AccessStep:
         return self.description
 
 
-def parse(params: Mapping[str, Any]) -> Access:
+def parse_options(params: Mapping[str, Any]) -> AccessControl:
     """Read the wanted access control from the options of the module etcd_access."""
     roles = {}
     for role in params["roles"]:
@@ -71,7 +71,7 @@ def parse(params: Mapping[str, Any]) -> Access:
             absent_users.add(user["name"])
         else:
             users[user["name"]] = frozenset(user.get("roles") or [])
-    return Access(roles=roles, users=users, enabled=params["enabled"], absent=frozenset(absent_users))
+    return AccessControl(roles=roles, users=users, enabled=params["enabled"], absent=frozenset(absent_users))
 
 
 def _parse_permission(option: Mapping[str, Any]) -> Permission:
@@ -80,11 +80,11 @@ def _parse_permission(option: Mapping[str, Any]) -> Permission:
     if not prefix and not key:
         raise AccessError("A permission has an empty key or prefix. For access to all keys, use the role root.")
     if prefix is not None:
-        return option["access"], prefix, prefix_end(prefix)
+        return option["access"], prefix, compute_prefix_end(prefix)
     return option["access"], str(key), ""
 
 
-def plan(wanted: Access, current: Access, *, own_user: str) -> list[AccessStep]:
+def plan_access(wanted: AccessControl, current: AccessControl, *, own_user: str) -> list[AccessStep]:
     """Plan the steps from the current to the wanted access control.
 
     Roles and users that are not mentioned stay unchanged. C(own_user) is the user that the certificate of this host
@@ -157,7 +157,7 @@ def _build_range_arguments(key: str, end: str) -> list[str]:
     return [key, end] if end else [key]
 
 
-def common_name(text: str) -> str:
+def parse_common_name(text: str) -> str:
     """Read the common name from a subject that openssl has printed with one attribute in each line."""
     for line in text.splitlines():
         name, _equals, value = line.partition("=")

@@ -18,13 +18,13 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _l
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
     CORRUPT,
     Alarm,
-    Cluster,
+    EtcdCluster,
     EtcdError,
-    Health,
     Member,
+    MemberHealth,
+    MemberStatus,
     NoQuorumError,
-    Status,
-    cause_of,
+    extract_error,
     is_transient,
     parse_alarms,
     parse_members,
@@ -44,8 +44,8 @@ ETCD_ARGUMENTS: dict[str, Any] = {
 
 # A CORRUPT alarm makes this check fail on every member, even if its data is correct.
 # So the alarm is evaluated separately.
-READY = "/readyz?exclude=data_corruption"
-LIVE = "/livez"
+READINESS_PATH = "/readyz?exclude=data_corruption"
+LIVENESS_PATH = "/livez"
 
 UNKNOWN_CA = (
     "Members reject the certificate of this host, because they do not know its CA. "
@@ -57,14 +57,14 @@ PROBE_SECONDS = 2.5
 COMMAND_SECONDS = 10.0
 POLL_SECONDS = 0.25
 
-_NO_ANSWER = _http.Answer(0, "")
+_NO_ANSWER = _http.HttpResponse(0, "")
 
 _Probe = tuple[str, str]
 """A health request: the client URL of a member, and the path."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Connection:
+class EtcdConnection:
     """Addresses and credentials for a cluster.
 
     Attributes:
@@ -82,10 +82,10 @@ class Connection:
     etcdctl: str = "etcdctl"
 
     @staticmethod
-    def from_params(params: dict[str, Any]) -> Connection:
+    def from_params(params: dict[str, Any]) -> EtcdConnection:
         """Build the connection from the module options in ETCD_ARGUMENTS."""
         unique_endpoints = dict.fromkeys([params["endpoint"], *params["endpoints"]])
-        return Connection(
+        return EtcdConnection(
             endpoints=tuple(endpoint for endpoint in unique_endpoints if endpoint),
             ca=params["ca"],
             certificate=params["certificate"],
@@ -94,32 +94,32 @@ class Connection:
         )
 
     @staticmethod
-    def of_member(endpoints: Sequence[str]) -> Connection:
+    def for_local_member(endpoints: Sequence[str]) -> EtcdConnection:
         """Build the connection of an etcd host: first to its own member, with the certificate of the operator."""
         defaults = {name: option.get("default") for name, option in ETCD_ARGUMENTS.items()}
-        return Connection.from_params({**defaults, "endpoints": endpoints})
+        return EtcdConnection.from_params({**defaults, "endpoints": endpoints})
 
 
 class EtcdClient:
     """Client of one etcd cluster."""
 
-    def __init__(self, connection: Connection) -> None:
+    def __init__(self, connection: EtcdConnection) -> None:
         self.connection = connection
         self._tls_context: Any = None
 
     # --- reading ---
 
-    def cluster(self) -> Cluster:
+    def read_cluster(self) -> EtcdCluster:
         """Read the member list, the health of each member, and all alarms."""
-        endpoint = self.quorum_endpoint()
-        cluster = parse_members(self.control(["member", "list"], endpoints=[endpoint]))
-        alarms = parse_alarms(self.control(["alarm", "list"], endpoints=[endpoint]))
+        endpoint = self.find_quorum_endpoint()
+        cluster = parse_members(self.run_etcdctl(["member", "list"], endpoints=[endpoint]))
+        alarms = parse_alarms(self.run_etcdctl(["alarm", "list"], endpoints=[endpoint]))
         health = self._read_health(cluster.members)
         return dataclasses.replace(cluster, health=_mark_corrupt_members(health, alarms), alarms=alarms)
 
-    def quorum_endpoint(self) -> str:
+    def find_quorum_endpoint(self) -> str:
         """Find the first endpoint that serves linearizable reads, which shows that its cluster has quorum."""
-        answers = self._probe([(endpoint, READY) for endpoint in self.connection.endpoints])
+        answers = self._probe([(endpoint, READINESS_PATH) for endpoint in self.connection.endpoints])
         failures = []
         for endpoint, answer in zip(self.connection.endpoints, answers):
             if answer.status == 200:
@@ -132,35 +132,35 @@ class EtcdClient:
             reason = UNKNOWN_CA
         raise NoQuorumError(f"No etcd member answers through the quorum ({details}). {reason}")
 
-    def reachable(self) -> bool:
+    def is_reachable(self) -> bool:
         """Return whether the cluster answers. In check mode, new hosts have neither a cluster nor a certificate."""
         try:
-            self.quorum_endpoint()
+            self.find_quorum_endpoint()
         except (EtcdError, _host.HostError):
             return False
         return True
 
-    def _read_health(self, members: Sequence[Member]) -> dict[int, Health]:
+    def _read_health(self, members: Sequence[Member]) -> dict[int, MemberHealth]:
         """Read the health of each member that has ever started, by member ID."""
         started = [member for member in members if member.clients]
         probes = []
         for member in started:
-            path = LIVE if member.learner else READY
+            path = LIVENESS_PATH if member.learner else READINESS_PATH
             probes.append((member.clients[0], path))
         answers = dict(zip(probes, self._probe(probes)))
 
         # Only members that answered and are not ready get a second request. A healthy cluster saves a round trip.
         liveness_probes = []
         for (url, path), answer in answers.items():
-            if path == READY and answer.status not in (0, 200):
-                liveness_probes.append((url, LIVE))
+            if path == READINESS_PATH and answer.status not in (0, 200):
+                liveness_probes.append((url, LIVENESS_PATH))
         answers.update(zip(liveness_probes, self._probe(liveness_probes)))
 
         live_urls = {url for (url, _path), answer in answers.items() if answer.status == 200}
         statuses = self.read_statuses(sorted(live_urls))
         return {member.identity: _evaluate_health(member, answers, statuses) for member in started}
 
-    def read_statuses(self, endpoints: Sequence[str]) -> dict[str, Status]:
+    def read_statuses(self, endpoints: Sequence[str]) -> dict[str, MemberStatus]:
         """Read the status of each endpoint that answers."""
         if not endpoints:
             return {}
@@ -169,7 +169,7 @@ class EtcdClient:
             return {}
         return parse_statuses(result.out)
 
-    def _probe(self, probes: Sequence[_Probe]) -> Iterable[_http.Answer]:
+    def _probe(self, probes: Sequence[_Probe]) -> Iterable[_http.HttpResponse]:
         """Send all requests at once.
 
         The answers come lazily and in order, so a caller that stops early does not wait for a dead member.
@@ -178,27 +178,27 @@ class EtcdClient:
             return []
         if self._tls_context is None:
             connection = self.connection
-            self._tls_context = _http.tls_context(
+            self._tls_context = _http.create_tls_context(
                 ca=connection.ca, certificate=connection.certificate, key=connection.key
             )
 
-        def send(probe: _Probe) -> _http.Answer:
+        def send(probe: _Probe) -> _http.HttpResponse:
             url, path = probe
-            return _http.http_request(url + path, context=self._tls_context, timeout=PROBE_SECONDS)
+            return _http.send_request(url + path, context=self._tls_context, timeout=PROBE_SECONDS)
 
         pool = concurrent.futures.ThreadPoolExecutor(max_workers=len(probes))
         answers = pool.map(send, probes)
         pool.shutdown(wait=False)
         return answers
 
-    def wait_for(self, condition: Callable[[Cluster], bool], *, timeout: float) -> Optional[Cluster]:
+    def wait_for(self, condition: Callable[[EtcdCluster], bool], *, timeout: float) -> Optional[EtcdCluster]:
         """Wait until a condition holds. Return the last state of the cluster, or None if it never answered."""
-        last_state: Optional[Cluster] = None
+        last_state: Optional[EtcdCluster] = None
 
         def check_condition() -> bool:
             nonlocal last_state
             try:
-                last_state = self.cluster()
+                last_state = self.read_cluster()
             except EtcdError:
                 return False
             return condition(last_state)
@@ -208,13 +208,13 @@ class EtcdClient:
 
     # --- changing ---
 
-    def control(
+    def run_etcdctl(
         self, arguments: Sequence[str], *, endpoints: Optional[Sequence[str]] = None, timeout: float = COMMAND_SECONDS
     ) -> str:
         """Run etcdctl and return its output. Without endpoints it uses one that has quorum."""
-        result = self._run(arguments, endpoints=endpoints or [self.quorum_endpoint()], timeout=timeout)
+        result = self._run(arguments, endpoints=endpoints or [self.find_quorum_endpoint()], timeout=timeout)
         if result.code != 0:
-            raise EtcdError(f"'etcdctl {' '.join(arguments)}' failed: {cause_of(result.err)}.")
+            raise EtcdError(f"'etcdctl {' '.join(arguments)}' failed: {extract_error(result.err)}.")
         return result.out
 
     def retry(
@@ -244,9 +244,9 @@ class EtcdClient:
                 is_retry = failure is not None
                 if is_retry and done is not None and done():
                     return True
-                leader = self.cluster().leader if to_leader else None
+                leader = self.read_cluster().leader if to_leader else None
                 endpoints = leader.clients if leader else None
-                output = self.control(arguments, endpoints=endpoints)
+                output = self.run_etcdctl(arguments, endpoints=endpoints)
             except EtcdError as error:
                 if not isinstance(error, NoQuorumError) and not is_transient(str(error)):
                     raise
@@ -266,12 +266,12 @@ class EtcdClient:
 
         def try_to_move() -> bool:
             try:
-                leader = self.cluster().leader
+                leader = self.read_cluster().leader
                 if leader is None:
                     return False
                 if leader.identity == transferee:
                     return True
-                self.control(["move-leader", f"{transferee:x}"], endpoints=leader.clients)
+                self.run_etcdctl(["move-leader", f"{transferee:x}"], endpoints=leader.clients)
             except EtcdError:
                 return False
             return True
@@ -279,7 +279,7 @@ class EtcdClient:
         if not _host.wait_until(try_to_move, timeout=timeout, poll=POLL_SECONDS):
             raise EtcdError(f"Leadership could not be moved to the member {transferee:x} in {timeout:g} s.")
 
-    def _run(self, arguments: Sequence[str], *, endpoints: Sequence[str], timeout: float) -> _host.Completed:
+    def _run(self, arguments: Sequence[str], *, endpoints: Sequence[str], timeout: float) -> _host.CommandResult:
         connection = self.connection
         # Set the options in the environment, not as flags.
         # etcdctl fails if an option is set in both, and the login shell may have set some.
@@ -297,17 +297,19 @@ class EtcdClient:
         return _host.run([connection.etcdctl, *arguments], environment=environment, timeout=timeout + 5, check=False)
 
 
-def _evaluate_health(member: Member, answers: dict[_Probe, _http.Answer], statuses: dict[str, Status]) -> Health:
+def _evaluate_health(
+    member: Member, answers: dict[_Probe, _http.HttpResponse], statuses: dict[str, MemberStatus]
+) -> MemberHealth:
     url = member.clients[0]
     status = statuses.get(url)
     if status is not None and status.identity != member.identity:
-        return Health(live=False, ready=False, cause=f"another member ({status.identity:x}) answers at {url}")
+        return MemberHealth(live=False, ready=False, cause=f"another member ({status.identity:x}) answers at {url}")
 
-    readiness = answers.get((url, READY), _NO_ANSWER)
+    readiness = answers.get((url, READINESS_PATH), _NO_ANSWER)
     if readiness.status == 200:
-        return Health(live=True, ready=True, status=status)
+        return MemberHealth(live=True, ready=True, status=status)
 
-    liveness = answers.get((url, LIVE), _NO_ANSWER)
+    liveness = answers.get((url, LIVENESS_PATH), _NO_ANSWER)
     is_live = liveness.status == 200
     if not member.learner:
         cause = _describe_failure(readiness)
@@ -315,10 +317,10 @@ def _evaluate_health(member: Member, answers: dict[_Probe, _http.Answer], status
         cause = "it is a learner"
     else:
         cause = _describe_failure(liveness)
-    return Health(live=is_live, ready=False, cause=cause, status=status)
+    return MemberHealth(live=is_live, ready=False, cause=cause, status=status)
 
 
-def _mark_corrupt_members(health: dict[int, Health], alarms: Sequence[Alarm]) -> dict[int, Health]:
+def _mark_corrupt_members(health: dict[int, MemberHealth], alarms: Sequence[Alarm]) -> dict[int, MemberHealth]:
     """Mark members with a CORRUPT alarm as not ready, although they answer."""
     cause = "it has the alarm CORRUPT: its data differs from that of the others"
     marked = dict(health)
@@ -328,7 +330,7 @@ def _mark_corrupt_members(health: dict[int, Health], alarms: Sequence[Alarm]) ->
     return marked
 
 
-def _describe_failure(answer: _http.Answer) -> str:
+def _describe_failure(answer: _http.HttpResponse) -> str:
     """Describe a failed health request, without the checks that have passed or were excluded."""
     lines = answer.body.split("\n")
     failed_checks = [line for line in lines if line and "excluded" not in line and not line.startswith("[+]")]
@@ -338,21 +340,21 @@ def _describe_failure(answer: _http.Answer) -> str:
     return f"it answers {answer.status}: {details}"
 
 
-def data_of(directory: str, *, log: Optional[str] = None) -> _member_plan.Data:
+def inspect_data_directory(directory: str, *, log: Optional[str] = None) -> _member_plan.MemberData:
     """Find out which member a data directory belongs to, from the start of its write-ahead log."""
     member_directory = os.path.join(directory, "member")
-    log_files = _log.files(log or os.path.join(member_directory, "wal"))
-    ids = _log.ids(log_files)
+    log_files = _log.list_files(log or os.path.join(member_directory, "wal"))
+    ids = _log.read_ids(log_files)
     if ids:
         member_id, cluster_id = ids
-        return _member_plan.Data(filled=True, member=member_id, cluster=cluster_id)
+        return _member_plan.MemberData(filled=True, member=member_id, cluster=cluster_id)
     if log_files:
-        return _member_plan.Data(filled=True)
+        return _member_plan.MemberData(filled=True)
     # A directory without a log belongs to no member. etcd creates the database before it finds out that it cannot join.
-    return _member_plan.Data(filled=bool(_files.data_in(member_directory)), has_log=False)
+    return _member_plan.MemberData(filled=bool(_files.list_without_backups(member_directory)), has_log=False)
 
 
-def data_in_use(pid: int) -> _member_plan.Data:
+def inspect_process_data(pid: int) -> _member_plan.MemberData:
     """Inspect the directories that an etcd process was started with. They may differ from those in the inventory."""
     command_line = _files.read_file(f"/proc/{pid}/cmdline") or b""
     flags = {}
@@ -361,23 +363,23 @@ def data_in_use(pid: int) -> _member_plan.Data:
         flags[name] = value
     directory = flags.get("--data-dir")
     if not directory:
-        return _member_plan.Data()
-    return data_of(directory, log=flags.get("--wal-dir"))
+        return _member_plan.MemberData()
+    return inspect_data_directory(directory, log=flags.get("--wal-dir"))
 
 
-def state(connection: Connection) -> dict[str, Any]:
+def read_state(connection: EtcdConnection) -> dict[str, Any]:
     """Read the state of etcd, as the module etcd_info returns it. If the cluster does not respond, return the cause."""
     try:
-        cluster = EtcdClient(connection).cluster()
-        return {"reachable": True, **describe(cluster)}
+        cluster = EtcdClient(connection).read_cluster()
+        return {"reachable": True, **describe_cluster(cluster)}
     except (EtcdError, _host.HostError) as error:
         return {"reachable": False, "cause": str(error)}
 
 
-def describe(cluster: Cluster) -> dict[str, Any]:
+def describe_cluster(cluster: EtcdCluster) -> dict[str, Any]:
     """Convert a cluster to the plain data that the module etcd_info returns."""
     leader = cluster.leader
-    voters = [peer for peer in _member_plan.peers_of(cluster) if not peer.learner]
+    voters = [peer for peer in _member_plan.list_peers(cluster) if not peer.learner]
     healthy = sum(peer.healthy for peer in voters)
     return {
         "alarms": [{"alarm": alarm.kind, "member": f"{alarm.member:x}"} for alarm in cluster.alarms],
@@ -388,13 +390,13 @@ def describe(cluster: Cluster) -> dict[str, Any]:
             "voters": len(voters),
             "healthy": healthy,
             "learners": len(cluster.members) - len(voters),
-            "quorum": _quorum.quorum(len(voters)),
-            "spare": healthy - _quorum.quorum(len(voters)),
+            "quorum": _quorum.compute_quorum(len(voters)),
+            "spare": healthy - _quorum.compute_quorum(len(voters)),
         },
     }
 
 
-def _describe_member(cluster: Cluster, member: Member, leader: Optional[Member]) -> dict[str, Any]:
+def _describe_member(cluster: EtcdCluster, member: Member, leader: Optional[Member]) -> dict[str, Any]:
     health = cluster.get_health(member)
     status = health.status
     return {

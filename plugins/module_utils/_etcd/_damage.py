@@ -37,10 +37,10 @@ _DAMAGE_PATTERN = "|".join(
 MISSING_LOG = "its write-ahead log is missing"
 
 
-def among(causes: Iterable[str]) -> str:
+def find_evidence(causes: Iterable[str]) -> str:
     """Return the first cause of a failed start that shows damaged data, or an empty string."""
     lines = list(causes)
-    if any(re.search(_failure_cause.OF_THE_HOST, line) for line in lines):
+    if any(re.search(_failure_cause.HOST_ERROR_PATTERN, line) for line in lines):
         return ""
     for line in lines:
         if re.search(_DAMAGE_PATTERN, line):
@@ -60,27 +60,27 @@ def observe(unit: str, *, directory: str, log: str | None = None) -> str:
 
 
 def _read_evidence(unit: str, *, directory: str, log: str) -> str:
-    state = _units.unit_states([unit])[unit]
+    state = _units.read_unit_states([unit])[unit]
     if not state.loaded or state.active == "active":
         return ""
 
-    start = _units.last_start(unit, state)
-    log_files = _log.files(log)
+    start = _units.read_failed_invocation(unit, state)
+    log_files = _log.list_files(log)
     member = f"{directory}/member"
     data_paths = (directory, member, f"{member}/snap", f"{member}/snap/db", log, *log_files)
     if state.ended and any(_has_changed_since(path, start.ended) for path in data_paths):
         return ""
 
-    causes = _failure_cause.causes(start.lines)
+    causes = _failure_cause.find_causes(start.lines)
     if log_files:
-        return among(causes)
+        return find_evidence(causes)
 
     # Without a log, etcd tries to join. Only a host that was told to join knows other members to ask.
     has_failed_to_join = "cannot fetch cluster info" in "".join(causes)
     has_asked_members = "failed to get cluster response" in "".join(start.lines)
     if not has_failed_to_join or has_asked_members:
         return ""
-    if any(_system.folder(path, user="etcd")["unmounted"] for path in (directory, log)):
+    if any(_system.inspect_directory(path, user="etcd")["unmounted"] for path in (directory, log)):
         return ""
     return MISSING_LOG
 

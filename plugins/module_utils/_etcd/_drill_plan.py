@@ -14,22 +14,22 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _s
 
 DIRECTORY = "/var/lib/quorate/drill"
 # Names in that directory.
-SNAPSHOT = "snapshot.db"
-DATA = "data"
-LOG = "etcd.log"
+SNAPSHOT_FILE = "snapshot.db"
+DATA_DIRECTORY = "data"
+LOG_FILE = "etcd.log"
 
 
 # Unix sockets in the working directory. etcd demands a port, which becomes a part of the file name.
 CLIENT_URL = "unixs://client:0"
 PEER_URL = "unix://peer:0"
 
-NAME = "drill"
+MEMBER_NAME = "drill"
 
 RESERVE_BYTES = 1 << 30
 """The minimum disk space that stays free for the real member. With less, the playbook status warns."""
 
 
-def room_problem(directory: str, *, size: int, free: int) -> str:
+def find_space_problem(directory: str, *, size: int, free: int) -> str:
     """Explain why the drill of a snapshot of this size does not fit on a disk. Return an empty string if it fits."""
     needed = 2 * size + _snapshot_plan.SPARE_BYTES
     # The member writes a second copy of its database when it is defragmented, or saves a snapshot.
@@ -42,24 +42,24 @@ def room_problem(directory: str, *, size: int, free: int) -> str:
     )
 
 
-def restore_arguments(*, token: str) -> Sequence[str]:
+def build_restore_arguments(*, token: str) -> Sequence[str]:
     """Build the etcdutl arguments of a real restore, for a cluster whose only member is the throwaway etcd."""
     member = _snapshot_plan.RestoredMember(
-        name=NAME, initial_cluster=f"{NAME}={PEER_URL}", peer_urls=PEER_URL, token=token
+        name=MEMBER_NAME, initial_cluster=f"{MEMBER_NAME}={PEER_URL}", peer_urls=PEER_URL, token=token
     )
-    return _snapshot_plan.restore_arguments(member, path=SNAPSHOT, target=DATA)
+    return _snapshot_plan.build_restore_arguments(member, path=SNAPSHOT_FILE, target=DATA_DIRECTORY)
 
 
-def server_arguments(*, ca: str, certificate: str, key: str) -> Sequence[str]:
+def build_server_arguments(*, ca: str, certificate: str, key: str) -> Sequence[str]:
     """Build the arguments of etcd. It needs TLS, because a snapshot with users knows root only by a certificate."""
     flags = {
-        "name": NAME,
-        "data-dir": DATA,
+        "name": MEMBER_NAME,
+        "data-dir": DATA_DIRECTORY,
         "listen-client-urls": CLIENT_URL,
         "advertise-client-urls": CLIENT_URL,
         "listen-peer-urls": PEER_URL,
         "initial-advertise-peer-urls": PEER_URL,
-        "initial-cluster": f"{NAME}={PEER_URL}",
+        "initial-cluster": f"{MEMBER_NAME}={PEER_URL}",
         "client-cert-auth": "true",
         "trusted-ca-file": ca,
         "cert-file": certificate,
@@ -74,7 +74,7 @@ def server_arguments(*, ca: str, certificate: str, key: str) -> Sequence[str]:
     return [f"--{flag}={value}" for flag, value in flags.items()]
 
 
-def environment(inherited: Mapping[str, str]) -> dict[str, str]:
+def build_environment(inherited: Mapping[str, str]) -> dict[str, str]:
     """Build the environment of the etcd binaries.
 
     A variable of a login shell, such as ETCD_WAL_DIR, would lead them to the real member.

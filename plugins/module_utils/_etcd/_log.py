@@ -15,7 +15,7 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 
 # Bytes to read of each file. Both IDs are at its start.
-HEAD = 4096
+HEAD_BYTES = 4096
 
 _LENGTH_BYTES = 8
 _METADATA_RECORD = 1
@@ -31,17 +31,17 @@ _VARINT = 0
 _BYTES = 2
 
 
-def files(directory: str) -> list[str]:
+def list_files(directory: str) -> list[str]:
     """List the files of a log, the oldest first. A missing directory has none."""
     if not os.path.isdir(directory):
         return []
     return [os.path.join(directory, name) for name in sorted(os.listdir(directory)) if name.endswith(".wal")]
 
 
-def ids(paths: Iterable[str]) -> Optional[tuple[int, int]]:
+def read_ids(paths: Iterable[str]) -> Optional[tuple[int, int]]:
     """Read the member ID and the cluster ID from the first readable file of a log. Return None if there is none."""
     for path in paths:
-        head = _files.read_file(path, limit=HEAD) or b""
+        head = _files.read_file(path, limit=HEAD_BYTES) or b""
         member_and_cluster = parse_ids(head)
         if member_and_cluster:
             return member_and_cluster

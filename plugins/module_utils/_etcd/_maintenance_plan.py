@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model im
     CORRUPT,
     NOSPACE,
     UNKNOWN_MEMBER,
-    Cluster,
+    EtcdCluster,
     Member,
 )
 
@@ -47,7 +47,7 @@ class MaintenanceRefused(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Options:
+class MaintenanceOptions:
     """Conditions for each kind of maintenance.
 
     Attributes:
@@ -79,7 +79,9 @@ class MaintenanceStep:
         return self.description
 
 
-def plan(cluster: Cluster, options: Options, free: Mapping[str, int]) -> list[MaintenanceStep]:
+def plan_maintenance(
+    cluster: EtcdCluster, options: MaintenanceOptions, free: Mapping[str, int]
+) -> list[MaintenanceStep]:
     """Plan all necessary steps in their order. Raise an error if maintenance would cause damage now.
 
     C(free) has the free bytes on the data disk of each member, by name. Members with unknown disks are left out.
@@ -91,7 +93,7 @@ def plan(cluster: Cluster, options: Options, free: Mapping[str, int]) -> list[Ma
         _refuse_during_upgrade(cluster)
     # A compaction reduces the space that is needed. Then each member is checked right before its defragmentation.
     if not compaction:
-        refuse_without_room(cluster, [step.member for step in defragmentation], free)
+        check_disk_space(cluster, [step.member for step in defragmentation], free)
 
     member_ids = {member.identity for member in cluster.members}
     stale_alarms = [cluster.describe_alarm(alarm) for alarm in cluster.alarms if alarm.member not in member_ids]
@@ -112,7 +114,7 @@ def plan(cluster: Cluster, options: Options, free: Mapping[str, int]) -> list[Ma
     return steps
 
 
-def _find_unused_downgrade(cluster: Cluster) -> str:
+def _find_unused_downgrade(cluster: EtcdCluster) -> str:
     """Return the target version of a downgrade that is enabled, but that no member has started, or an empty string.
 
     A run changes the first member right after it enables a downgrade. So such a downgrade comes from a run that failed.
@@ -126,7 +128,7 @@ def _find_unused_downgrade(cluster: Cluster) -> str:
     return target
 
 
-def _is_fragmented(cluster: Cluster, member: Member, options: Options) -> bool:
+def _is_fragmented(cluster: EtcdCluster, member: Member, options: MaintenanceOptions) -> bool:
     """Return whether the unused part of a member's database has reached the threshold."""
     status = cluster.get_health(member).status
     if status is None or status.size < options.minimum:
@@ -135,7 +137,7 @@ def _is_fragmented(cluster: Cluster, member: Member, options: Options) -> bool:
     return 100 * unused_bytes >= options.threshold * status.size
 
 
-def refuse_without_room(cluster: Cluster, member_ids: Sequence[int], free: Mapping[str, int]) -> None:
+def check_disk_space(cluster: EtcdCluster, member_ids: Sequence[int], free: Mapping[str, int]) -> None:
     """Raise an error if a member has no space for the second copy of its database that defragmentation writes."""
     shortages = []
     for member, status in cluster.list_members_with_status():
@@ -151,7 +153,7 @@ def refuse_without_room(cluster: Cluster, member_ids: Sequence[int], free: Mappi
         )
 
 
-def refuse_corruption(cluster: Cluster) -> None:
+def refuse_corruption(cluster: EtcdCluster) -> None:
     """Raise an error if there is a CORRUPT alarm. Alarms of removed members do not count."""
     corrupt_ids = {alarm.member for alarm in cluster.alarms if alarm.kind == CORRUPT}
     corrupt = sorted({member.label for member in cluster.members if member.identity in corrupt_ids})
@@ -169,13 +171,13 @@ def refuse_corruption(cluster: Cluster) -> None:
         )
 
 
-def transfers_leadership(cluster: Cluster, member: Member) -> bool:
+def should_transfer_leadership(cluster: EtcdCluster, member: Member) -> bool:
     """Return whether the defragmentation of this member takes so long that it should not lead meanwhile."""
     status = cluster.get_health(member).status
     return status is not None and status.used >= TRANSFER_LEADERSHIP_BYTES
 
 
-def still_full(cluster: Cluster) -> list[str]:
+def list_full_members(cluster: EtcdCluster) -> list[str]:
     """List the members whose database is so full that a NOSPACE alarm would return at once."""
     full_members = []
     for member, status in cluster.list_members_with_status():
@@ -184,11 +186,11 @@ def still_full(cluster: Cluster) -> list[str]:
     return full_members
 
 
-def _is_full(cluster: Cluster) -> bool:
+def _is_full(cluster: EtcdCluster) -> bool:
     return any(alarm.kind == NOSPACE for alarm in cluster.alarms)
 
 
-def _plan_compaction(cluster: Cluster, options: Options) -> list[MaintenanceStep]:
+def _plan_compaction(cluster: EtcdCluster, options: MaintenanceOptions) -> list[MaintenanceStep]:
     if options.compact == NEVER:
         return []
     if options.compact == NEEDED and not _is_full(cluster):
@@ -202,19 +204,19 @@ def _plan_compaction(cluster: Cluster, options: Options) -> list[MaintenanceStep
     return [MaintenanceStep(COMPACT, f"Compact the revisions before {revision}.", revision=revision)]
 
 
-def _plan_defragmentation(cluster: Cluster, options: Options) -> list[MaintenanceStep]:
+def _plan_defragmentation(cluster: EtcdCluster, options: MaintenanceOptions) -> list[MaintenanceStep]:
     if options.defragment == NEVER:
         return []
     members = [member for member in cluster.members if member.clients]
     if options.defragment != ALWAYS and not _is_full(cluster):
         members = [member for member in members if _is_fragmented(cluster, member, options)]
-    members = _model.leader_last(members, cluster.leader)
+    members = _model.sort_leader_last(members, cluster.leader)
     return [MaintenanceStep(DEFRAGMENT, f"Defragment {member.label}.", member.identity) for member in members]
 
 
-def _refuse_during_upgrade(cluster: Cluster) -> None:
+def _refuse_during_upgrade(cluster: EtcdCluster) -> None:
     versions = {member.label: status.version for member, status in cluster.list_members_with_status()}
-    if _version_plan.is_mixed(versions):
+    if _version_plan.has_mixed_minors(versions):
         details = ", ".join(f"{name} {version}" for name, version in sorted(versions.items()))
         raise MaintenanceRefused(
             f"The etcd version is being changed ({details}), and defragmentation blocks a member. "

@@ -13,7 +13,7 @@ from collections.abc import Collection, Sequence
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, Health, Member
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import EtcdCluster, Member, MemberHealth
 
 # The verbs of a MemberStep.
 STOP = "stop"
@@ -25,16 +25,16 @@ UPDATE = "update"
 MOVE_LEADER = "move_leader"
 
 
-class Refused(Exception):
+class MemberChangeRefused(Exception):
     """The change is not possible, or could cost quorum. This may be transient."""
 
 
-class NotYet(Refused):
+class MemberNotStarted(MemberChangeRefused):
     """The member has been added, but is listed without its name until it has started."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Data:
+class MemberData:
     """The content of a host's data directory.
 
     Attributes:
@@ -49,12 +49,12 @@ class Data:
     cluster: Optional[int] = None
     has_log: bool = True
 
-    def belongs_to(self, cluster: Cluster, member: Member) -> bool:
+    def belongs_to(self, cluster: EtcdCluster, member: Member) -> bool:
         return self.filled and self.member == member.identity and self.cluster == cluster.identity
 
 
 @dataclasses.dataclass(frozen=True)
-class Host:
+class MemberHost:
     """A host that is to be a member.
 
     Attributes:
@@ -69,9 +69,9 @@ class Host:
 
     name: str
     peers: tuple[str, ...]
-    data: Data = Data()
+    data: MemberData = MemberData()
     running: bool = False
-    in_use: Data = Data()
+    in_use: MemberData = MemberData()
     damage: str = ""
     crashes: bool = False
 
@@ -88,7 +88,7 @@ class MemberStep:
         return self.description
 
 
-def entries_of(cluster: Cluster, name: str, peers: Collection[str]) -> list[Member]:
+def find_entries(cluster: EtcdCluster, name: str, peers: Collection[str]) -> list[Member]:
     """Find the entries of the member list with this name or one of these peer URLs.
 
     A member has no name before its first start.
@@ -96,17 +96,17 @@ def entries_of(cluster: Cluster, name: str, peers: Collection[str]) -> list[Memb
     return [member for member in cluster.members if member.name == name or set(member.peers) & set(peers)]
 
 
-def _find_own_entry(cluster: Cluster, host: Host) -> Optional[Member]:
+def _find_own_entry(cluster: EtcdCluster, host: MemberHost) -> Optional[Member]:
     """Find the entry that the data of this host belongs to, or that was added for its first start."""
-    for entry in entries_of(cluster, host.name, host.peers):
+    for entry in find_entries(cluster, host.name, host.peers):
         if _is_own_entry(cluster, entry, host):
             return entry
     return None
 
 
-def join(
-    cluster: Cluster,
-    host: Host,
+def plan_join(
+    cluster: EtcdCluster,
+    host: MemberHost,
     *,
     wanted: Optional[Collection[str]] = None,
     replaces: Collection[str] = (),
@@ -128,10 +128,10 @@ def join(
         removals = _plan_dead_member_removals(cluster, replaces)
         if removals:
             smaller_cluster = _drop_removed_members(cluster, removals)
-            return removals + join(smaller_cluster, host, wanted=wanted)
+            return removals + plan_join(smaller_cluster, host, wanted=wanted)
 
     steps: list[MemberStep] = []
-    entries = entries_of(cluster, host.name, host.peers)
+    entries = find_entries(cluster, host.name, host.peers)
     for entry in entries:
         if entry is not own_entry:
             steps.extend(_plan_stale_entry_removal(cluster, host, entry))
@@ -151,9 +151,9 @@ def join(
     return steps
 
 
-def rejoin(
-    cluster: Cluster,
-    host: Host,
+def plan_rejoin(
+    cluster: EtcdCluster,
+    host: MemberHost,
     *,
     wanted: Optional[Collection[str]] = None,
     replaces: Collection[str] = (),
@@ -164,32 +164,32 @@ def rejoin(
     The removal comes first. From then on the member list shows what is left to do, also if the journal no longer
     shows the damage.
     """
-    voters = [entry for entry in entries_of(cluster, host.name, host.peers) if not entry.learner]
+    voters = [entry for entry in find_entries(cluster, host.name, host.peers) if not entry.learner]
     is_live_voter = any(cluster.get_health(voter).live for voter in voters)
     has_nothing_to_discard = not host.damage and not voters
     if is_live_voter or has_nothing_to_discard:
         intact_host = dataclasses.replace(host, damage="")
-        return join(cluster, intact_host, wanted=wanted, replaces=replaces, spares=spares)
-    return join(cluster, _disown_data(host), wanted=wanted, replaces=replaces, spares=spares)
+        return plan_join(cluster, intact_host, wanted=wanted, replaces=replaces, spares=spares)
+    return plan_join(cluster, _disown_data(host), wanted=wanted, replaces=replaces, spares=spares)
 
 
-def _disown_data(host: Host) -> Host:
+def _disown_data(host: MemberHost) -> MemberHost:
     """Return the host as if its data belonged to no member. Refuse if that data may be intact."""
     if not host.damage and host.data.filled and host.data.has_log:
-        raise Refused(
+        raise MemberChangeRefused(
             f"The member {host.name} is down, but its journal shows no damaged data, so nothing was changed. "
             "Start it with systemctl or the playbook site. If it fails, its journal has the cause."
         )
-    data = Data(filled=host.data.filled, has_log=False)
-    in_use = Data() if host.damage else host.in_use
+    data = MemberData(filled=host.data.filled, has_log=False)
+    in_use = MemberData() if host.damage else host.in_use
     return dataclasses.replace(host, data=data, in_use=in_use)
 
 
-def promote(cluster: Cluster, name: str, peers: Sequence[str]) -> list[MemberStep]:
+def plan_promotion(cluster: EtcdCluster, name: str, peers: Sequence[str]) -> list[MemberStep]:
     """Plan how a started learner becomes a voter. Its peer URLs are updated too, if any are given."""
     entries = [member for member in cluster.members if member.name == name]
     if not entries:
-        entries = entries_of(cluster, name, peers)
+        entries = find_entries(cluster, name, peers)
     if not entries:
         names = ", ".join(member.label for member in cluster.members)
         message = (
@@ -197,8 +197,8 @@ def promote(cluster: Cluster, name: str, peers: Sequence[str]) -> list[MemberSte
             "Add it first, with state learner, from its own host, and start it."
         )
         if all(member.name for member in cluster.members):
-            raise Refused(message)
-        raise NotYet(message)
+            raise MemberChangeRefused(message)
+        raise MemberNotStarted(message)
 
     entry = entries[0]
     steps = _plan_peer_url_update(entry, name, peers) if peers else []
@@ -207,13 +207,13 @@ def promote(cluster: Cluster, name: str, peers: Sequence[str]) -> list[MemberSte
     return steps
 
 
-def completes_cluster(cluster: Cluster, identity: int, wanted: Optional[Collection[str]]) -> bool:
+def is_last_promotion(cluster: EtcdCluster, identity: int, wanted: Optional[Collection[str]]) -> bool:
     """Return whether the voters are exactly the wanted members after the promotion of this learner."""
     voters_after = {member.name for member in cluster.members if not member.learner or member.identity == identity}
     return wanted is not None and voters_after == set(wanted)
 
 
-def check_mode_steps(name: str, *, learner: bool, replaces: Collection[str] = ()) -> list[str]:
+def predict_steps(name: str, *, learner: bool, replaces: Collection[str] = ()) -> list[str]:
     """Predict the steps of a new host for check mode. It has no certificate yet, so it cannot ask the cluster."""
     if not learner:
         return [f"Promote {name} when it has caught up with the leader."]
@@ -222,7 +222,7 @@ def check_mode_steps(name: str, *, learner: bool, replaces: Collection[str] = ()
     return steps
 
 
-def assuming_healthy(cluster: Cluster, names: Collection[str]) -> Cluster:
+def assume_healthy(cluster: EtcdCluster, names: Collection[str]) -> EtcdCluster:
     """Return the cluster with these hosts as healthy voters. Check mode has not started or joined them."""
     missing_names = sorted(set(names) - {member.name for member in cluster.members})
     # Real IDs are never negative.
@@ -233,27 +233,32 @@ def assuming_healthy(cluster: Cluster, names: Collection[str]) -> Cluster:
     for member in (*cluster.members, *placeholders):
         if member.name in names:
             members.append(dataclasses.replace(member, learner=False))
-            health[member.identity] = Health(live=True, ready=True, status=cluster.get_health(member).status)
+            health[member.identity] = MemberHealth(live=True, ready=True, status=cluster.get_health(member).status)
         else:
             members.append(member)
     return dataclasses.replace(cluster, members=tuple(members), health=health)
 
 
-def leave(
-    cluster: Cluster, name: str, peers: Sequence[str] = (), *, force: bool = False, cleared: Optional[Host] = None
+def plan_removal(
+    cluster: EtcdCluster,
+    name: str,
+    peers: Sequence[str] = (),
+    *,
+    force: bool = False,
+    cleared: Optional[MemberHost] = None,
 ) -> list[MemberStep]:
     """Plan the removal of a member. If C(cleared) is its host, also plan to stop its process and back up its data."""
     steps: list[MemberStep] = []
-    for entry in entries_of(cluster, name, peers):
-        _require_allowed(_quorum.may_remove(peers_of(cluster), entry.label, force=force))
+    for entry in find_entries(cluster, name, peers):
+        _require_allowed(_quorum.may_remove(list_peers(cluster), entry.label, force=force))
         steps.extend(_plan_leadership_transfer(cluster, entry))
         steps.append(MemberStep(REMOVE, f"Remove the member {entry.label}.", entry.identity))
     if cleared:
-        steps.extend(clear(cleared))
+        steps.extend(plan_cleanup(cleared))
     return steps
 
 
-def clear(host: Host) -> list[MemberStep]:
+def plan_cleanup(host: MemberHost) -> list[MemberStep]:
     """Plan to stop the process of a host, and to back up its data."""
     steps = []
     if host.running:
@@ -263,7 +268,7 @@ def clear(host: Host) -> list[MemberStep]:
     return steps
 
 
-def transferee(cluster: Cluster, name: str) -> Optional[Member]:
+def choose_transferee(cluster: EtcdCluster, name: str) -> Optional[Member]:
     """Choose the member that takes over leadership from this one: the last healthy voter by name.
 
     Return None if this member does not lead, or if no other can.
@@ -275,7 +280,7 @@ def transferee(cluster: Cluster, name: str) -> Optional[Member]:
     return max(candidates, key=lambda member: member.name, default=None)
 
 
-def peers_of(cluster: Cluster) -> list[_quorum.Peer]:
+def list_peers(cluster: EtcdCluster) -> list[_quorum.Peer]:
     """List the members in the form that C(_quorum) needs."""
     peers = []
     for member in cluster.members:
@@ -292,7 +297,7 @@ def peers_of(cluster: Cluster) -> list[_quorum.Peer]:
     return peers
 
 
-def initial_cluster(cluster: Cluster, steps: Sequence[MemberStep], *, name: str, peers: Sequence[str]) -> str:
+def build_initial_cluster(cluster: EtcdCluster, steps: Sequence[MemberStep], *, name: str, peers: Sequence[str]) -> str:
     """Build the value of C(--initial-cluster) for the start of this host after these steps."""
     pairs: set[str] = set()
     if any(step.verb == ADD for step in steps):
@@ -312,20 +317,20 @@ def initial_cluster(cluster: Cluster, steps: Sequence[MemberStep], *, name: str,
     return ",".join(sorted(pairs))
 
 
-def _is_own_entry(cluster: Cluster, member: Member, host: Host) -> bool:
+def _is_own_entry(cluster: EtcdCluster, member: Member, host: MemberHost) -> bool:
     if host.data.filled and host.data.has_log and host.data.member is None:
         # The owner of the data is unknown. Accept it only if the member runs here and answers. Otherwise change
         # nothing.
         if host.running and not host.crashes and cluster.get_health(member).live:
             return True
-        raise Refused(
+        raise MemberChangeRefused(
             f"It is unknown which member the data on {host.name} belongs to: its write-ahead log is damaged, "
             "or in another directory. Start the member, or rename its data directory, and run again."
         )
     return host.data.belongs_to(cluster, member) or _is_unstarted(member, host)
 
 
-def _is_unstarted(member: Member, host: Host) -> bool:
+def _is_unstarted(member: Member, host: MemberHost) -> bool:
     """Return whether this entry was added for the host, and has not been started yet.
 
     It has to be a learner: a voter without data has lost it.
@@ -333,45 +338,45 @@ def _is_unstarted(member: Member, host: Host) -> bool:
     return member.learner and not member.clients and not host.data.filled and set(member.peers) == set(host.peers)
 
 
-def _refuse_other_directory(cluster: Cluster, host: Host) -> None:
+def _refuse_other_directory(cluster: EtcdCluster, host: MemberHost) -> None:
     """Refuse if the process still has the data of a member, whatever the directory in the inventory holds."""
     if any(host.in_use.belongs_to(cluster, member) for member in cluster.members):
-        raise Refused(
+        raise MemberChangeRefused(
             f"The member on {host.name} runs with its data, but in other directories than those in the inventory. "
             "It was not changed. Set etcd_data_directory, etcd_log_directory and etcd_events_directory back to what "
             "'systemctl cat etcd*' shows on this host."
         )
 
 
-def _refuse_voting_spares(cluster: Cluster, host: Host, spares: Collection[str]) -> None:
+def _refuse_voting_spares(cluster: EtcdCluster, host: MemberHost, spares: Collection[str]) -> None:
     """Refuse to add a host while a spare votes that counts as unused.
 
     That spare has replaced a member, and the record of it is missing. The replaced host must not join beside it.
     """
     voting = [member.name for member in cluster.list_voters() if member.name in spares]
-    if voting and not entries_of(cluster, host.name, host.peers):
-        raise Refused(
+    if voting and not find_entries(cluster, host.name, host.peers):
+        raise MemberChangeRefused(
             f"{host.name} was not added, because {', '.join(voting)} is an etcd member, "
             "but an unused spare in the inventory. Bring back the current etcd_replaced.txt beside the inventory. "
             "Or move that spare to the group etcd, and take the member that it has replaced out."
         )
 
 
-def _plan_stale_entry_removal(cluster: Cluster, host: Host, entry: Member) -> list[MemberStep]:
+def _plan_stale_entry_removal(cluster: EtcdCluster, host: MemberHost, entry: Member) -> list[MemberStep]:
     """Plan to remove an entry that has the name or address of this host, although the host lacks its data."""
     steps: list[MemberStep] = []
     if cluster.get_health(entry).live:
         if not host.running or host.crashes:
-            raise Refused(
+            raise MemberChangeRefused(
                 f"The member {entry.label} ({entry.identity:x}) answers at {', '.join(entry.clients)}, "
                 f"but this host ({host.name}) does not hold its data. "
                 "Two hosts have the same name or address: correct the inventory, or stop the other one."
             )
-        _require_allowed(_quorum.may_restart(peers_of(cluster), entry.label))
+        _require_allowed(_quorum.may_restart(list_peers(cluster), entry.label))
         steps.append(MemberStep(STOP, f"Stop the member on {host.name}: it runs without its data directory."))
 
     # The member is down by the time it is removed.
-    peers = peers_of(cluster)
+    peers = list_peers(cluster)
     for index, peer in enumerate(peers):
         if peer.name == entry.label:
             peers[index] = dataclasses.replace(peer, healthy=False)
@@ -383,14 +388,14 @@ def _plan_stale_entry_removal(cluster: Cluster, host: Host, entry: Member) -> li
     return steps
 
 
-def _plan_dead_member_removals(cluster: Cluster, names: Collection[str]) -> list[MemberStep]:
+def _plan_dead_member_removals(cluster: EtcdCluster, names: Collection[str]) -> list[MemberStep]:
     """Plan to remove the dead members that are being replaced, one after the other."""
     steps: list[MemberStep] = []
     for entry in cluster.members:
         if entry.name not in names:
             continue
         if cluster.get_health(entry).live:
-            raise Refused(
+            raise MemberChangeRefused(
                 f"{entry.name} was to be replaced, but it answers again at {', '.join(entry.clients)}. "
                 "Nothing was changed. Run the playbook heal: it cancels the replacement."
             )
@@ -400,13 +405,13 @@ def _plan_dead_member_removals(cluster: Cluster, names: Collection[str]) -> list
     return steps
 
 
-def _drop_removed_members(cluster: Cluster, removals: Sequence[MemberStep]) -> Cluster:
+def _drop_removed_members(cluster: EtcdCluster, removals: Sequence[MemberStep]) -> EtcdCluster:
     removed_ids = {step.member for step in removals}
     remaining = tuple(member for member in cluster.members if member.identity not in removed_ids)
     return dataclasses.replace(cluster, members=remaining)
 
 
-def _plan_stop(host: Host, steps: Sequence[MemberStep]) -> list[MemberStep]:
+def _plan_stop(host: MemberHost, steps: Sequence[MemberStep]) -> list[MemberStep]:
     if not host.running or any(step.verb == STOP for step in steps):
         return []
     return [MemberStep(STOP, f"Stop the process on {host.name}, which belongs to no member of this cluster.")]
@@ -420,7 +425,7 @@ def _plan_peer_url_update(entry: Member, name: str, peers: Sequence[str]) -> lis
 
 
 def _plan_leftover_learners(
-    cluster: Cluster, own_entries: Collection[Member], wanted: Optional[Collection[str]]
+    cluster: EtcdCluster, own_entries: Collection[Member], wanted: Optional[Collection[str]]
 ) -> list[MemberStep]:
     """Plan to promote or remove a learner that an interrupted run left behind, because etcd allows only one."""
     steps = []
@@ -437,26 +442,26 @@ def _plan_leftover_learners(
     return steps
 
 
-def _predict_peers(cluster: Cluster, steps: Sequence[MemberStep]) -> list[_quorum.Peer]:
+def _predict_peers(cluster: EtcdCluster, steps: Sequence[MemberStep]) -> list[_quorum.Peer]:
     """List the members as they will be after the removals and promotions among these steps."""
     removed_ids = {step.member for step in steps if step.verb == REMOVE}
     promoted_ids = {step.member for step in steps if step.verb == PROMOTE}
     peers = []
-    for member, peer in zip(cluster.members, peers_of(cluster)):
+    for member, peer in zip(cluster.members, list_peers(cluster)):
         if member.identity not in removed_ids:
             is_learner = peer.learner and member.identity not in promoted_ids
             peers.append(dataclasses.replace(peer, learner=is_learner))
     return peers
 
 
-def _plan_leadership_transfer(cluster: Cluster, entry: Member) -> list[MemberStep]:
+def _plan_leadership_transfer(cluster: EtcdCluster, entry: Member) -> list[MemberStep]:
     """Move leadership away from a member before its removal, so that no write waits for an election."""
-    next_leader = transferee(cluster, entry.name)
+    next_leader = choose_transferee(cluster, entry.name)
     if next_leader is None:
         return []
     return [MemberStep(MOVE_LEADER, f"Move leadership from {entry.label} to {next_leader.name}.", next_leader.identity)]
 
 
-def _require_allowed(decision: _quorum.Decision) -> None:
+def _require_allowed(decision: _quorum.QuorumDecision) -> None:
     if not decision.allowed:
-        raise Refused(decision.explanation)
+        raise MemberChangeRefused(decision.explanation)

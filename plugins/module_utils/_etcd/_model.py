@@ -19,14 +19,14 @@ EVENTS_DIRECTORY = "/var/lib/etcd-events"
 NOSPACE = "NOSPACE"
 CORRUPT = "CORRUPT"
 
-ALARMS = {1: NOSPACE, 2: CORRUPT}
+ALARM_NAMES = {1: NOSPACE, 2: CORRUPT}
 # Member ID of a CORRUPT alarm if etcd cannot tell which member has the wrong data.
 UNKNOWN_MEMBER = 0
-ACCESS = {0: "read", 1: "write", 2: "readwrite"}
+ACCESS_NAMES = {0: "read", 1: "write", 2: "readwrite"}
 
 # Parts of transient errors. For example, etcd adds a member only after a quorum has been connected for 5 s.
 # It promotes a learner only if that is in sync.
-TRANSIENT = (
+TRANSIENT_ERRORS = (
     "unhealthy cluster",
     "not enough started members",
     "in sync with leader",
@@ -83,7 +83,7 @@ class Member:
 
 
 @dataclasses.dataclass(frozen=True)
-class Status:
+class MemberStatus:
     """The status that one member reports.
 
     Attributes:
@@ -124,7 +124,7 @@ class Alarm:
 
 
 @dataclasses.dataclass(frozen=True)
-class Health:
+class MemberHealth:
     """Health of a member.
 
     Attributes:
@@ -137,23 +137,23 @@ class Health:
     live: bool
     ready: bool
     cause: str = ""
-    status: Optional[Status] = None
+    status: Optional[MemberStatus] = None
 
 
 @dataclasses.dataclass(frozen=True)
-class Cluster:
+class EtcdCluster:
     """The member list, with the health of each member and all alarms."""
 
     identity: int
     members: tuple[Member, ...]
-    health: Mapping[int, Health] = dataclasses.field(default_factory=dict)
+    health: Mapping[int, MemberHealth] = dataclasses.field(default_factory=dict)
     alarms: tuple[Alarm, ...] = ()
 
     def find_member(self, identity: int) -> Optional[Member]:
         return next((member for member in self.members if member.identity == identity), None)
 
-    def get_health(self, member: Member) -> Health:
-        return self.health.get(member.identity, Health(live=False, ready=False, cause="it has never started"))
+    def get_health(self, member: Member) -> MemberHealth:
+        return self.health.get(member.identity, MemberHealth(live=False, ready=False, cause="it has never started"))
 
     def is_healthy(self, member: Member) -> bool:
         """Return whether a voter is ready, or a learner is live."""
@@ -163,7 +163,7 @@ class Cluster:
     def list_voters(self) -> list[Member]:
         return [member for member in self.members if not member.learner]
 
-    def list_members_with_status(self) -> list[tuple[Member, Status]]:
+    def list_members_with_status(self) -> list[tuple[Member, MemberStatus]]:
         """List the members that have reported a status, each with that status."""
         pairs = []
         for member in self.members:
@@ -173,7 +173,7 @@ class Cluster:
         return pairs
 
     @property
-    def statuses(self) -> list[Status]:
+    def statuses(self) -> list[MemberStatus]:
         """All statuses that were reported."""
         return [health.status for health in self.health.values() if health.status]
 
@@ -202,12 +202,12 @@ class Cluster:
         return [self.describe_alarm(alarm) for alarm in self.alarms if alarm.kind not in ignore]
 
 
-def parse_members(text: str) -> Cluster:
+def parse_members(text: str) -> EtcdCluster:
     """Parse the output of C(etcdctl member list). The result has no health and no alarms yet."""
     answer = _parse_json(text)
     members = [_parse_member(entry) for entry in answer["members"]]
     members.sort(key=lambda member: (member.name, member.identity))
-    return Cluster(int(answer["header"]["cluster_id"]), tuple(members))
+    return EtcdCluster(int(answer["header"]["cluster_id"]), tuple(members))
 
 
 def _parse_member(entry: Mapping[str, Any]) -> Member:
@@ -220,14 +220,14 @@ def _parse_member(entry: Mapping[str, Any]) -> Member:
     )
 
 
-def parse_statuses(text: str) -> dict[str, Status]:
+def parse_statuses(text: str) -> dict[str, MemberStatus]:
     """Parse the output of C(etcdctl endpoint status), by endpoint. Endpoints that did not answer are missing."""
     return {entry["Endpoint"]: _parse_status(entry["Status"]) for entry in _parse_json(text) or []}
 
 
-def _parse_status(entry: Mapping[str, Any]) -> Status:
+def _parse_status(entry: Mapping[str, Any]) -> MemberStatus:
     downgrade = entry.get("downgradeInfo") or {}
-    return Status(
+    return MemberStatus(
         identity=int(entry["header"]["member_id"]),
         version=entry.get("version", ""),
         storage=entry.get("storageVersion", ""),
@@ -248,7 +248,7 @@ def parse_alarms(text: str) -> tuple[Alarm, ...]:
     alarms = []
     for entry in _parse_json(text).get("alarms", []):
         member_id = int(entry.get("memberID", 0))
-        kind = ALARMS.get(int(entry.get("alarm", 0)), "UNKNOWN")
+        kind = ALARM_NAMES.get(int(entry.get("alarm", 0)), "UNKNOWN")
         alarms.append(Alarm(member_id, kind))
     return tuple(alarms)
 
@@ -263,7 +263,7 @@ def parse_permissions(text: str) -> frozenset[tuple[str, str, str]]:
     """Parse the permissions of a role: kind of access, first key, end of the range (empty for a single key)."""
     permissions = set()
     for entry in _parse_json(text).get("perm", []):
-        access = ACCESS.get(int(entry.get("permType", 0)), "unknown")
+        access = ACCESS_NAMES.get(int(entry.get("permType", 0)), "unknown")
         key = _decode_key(entry.get("key", ""))
         range_end = _decode_key(entry.get("range_end", ""))
         permissions.add((access, key, range_end))
@@ -291,7 +291,7 @@ def _parse_json(text: str) -> Any:
         raise EtcdError(f"etcdctl's answer is not JSON ({error}): {text[:200]!r}") from None
 
 
-def cause_of(stderr: str) -> str:
+def extract_error(stderr: str) -> str:
     """Extract the error message from the output of an etcd binary. Use its JSON log only if there is nothing else."""
     lines = [line.strip() for line in stderr.splitlines() if line.strip()]
     if not lines:
@@ -312,16 +312,16 @@ def _parse_log_message(line: str) -> str:
 
 def is_transient(cause: str) -> bool:
     """Return whether an error is transient, so that the request may be retried."""
-    return any(fragment in cause.lower() for fragment in TRANSIENT)
+    return any(fragment in cause.lower() for fragment in TRANSIENT_ERRORS)
 
 
-def leader_last(members: Sequence[Member], leader: Optional[Member]) -> list[Member]:
+def sort_leader_last(members: Sequence[Member], leader: Optional[Member]) -> list[Member]:
     """Sort members into the order in which they are changed: followers by name, then the leader."""
     leader_id = leader.identity if leader else None
     return sorted(members, key=lambda member: (member.identity == leader_id, member.name, member.identity))
 
 
-def prefix_end(prefix: str) -> str:
+def compute_prefix_end(prefix: str) -> str:
     """Compute the end of the range of all keys with a prefix. For etcd, a zero byte means that there is no end."""
     data = prefix.encode("utf-8", "surrogateescape").rstrip(b"\xff")
     if not data:

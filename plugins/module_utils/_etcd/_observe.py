@@ -38,19 +38,19 @@ def observe(
     if not directory:
         return None
     log = log or f"{directory}/member/wal"
-    member_id, cluster_id = etcd_ids(log)
-    problem = etcd_trouble()
+    member_id, cluster_id = read_hex_ids(log)
+    problem = read_health_problem()
     is_down = problem is None
     quorum = _infer_quorum(problem, ETCD_HEALTH)
     return {
-        "free": _files.free_bytes(directory),
+        "free": _files.get_free_bytes(directory),
         "trouble": problem,
         "quorum": quorum,
         "member": member_id,
         "cluster": cluster_id,
-        "snapshot": newest_snapshot(snapshots),
+        "snapshot": find_newest_snapshot(snapshots),
         "sd_card": _files.is_on_sd_card(log),
-        "elsewhere": data_elsewhere(used, directory=directory, log=log),
+        "elsewhere": find_misplaced_data(used, directory=directory, log=log),
         "damage": _damage.observe("etcd.service", directory=directory, log=log) if is_down else "",
     }
 
@@ -58,16 +58,16 @@ def observe(
 def observe_events(directory: str) -> EtcdEvents:
     """Observe this host's member of the etcd for Events."""
     log = f"{directory}/member/wal"
-    problem = etcd_trouble(EVENTS_HEALTH)
+    problem = read_health_problem(EVENTS_HEALTH)
     is_down = problem is None
-    _member_id, cluster_id = etcd_ids(log)
+    _member_id, cluster_id = read_hex_ids(log)
     return {
-        "free": _files.free_bytes(directory),
+        "free": _files.get_free_bytes(directory),
         "data": _files.probe(log) == "filled",
         "cluster": cluster_id,
         "trouble": problem,
         "quorum": _infer_quorum(problem, EVENTS_HEALTH),
-        "percent": 0.0 if is_down else percent_of_quota(EVENTS_METRICS),
+        "percent": 0.0 if is_down else read_quota_usage(EVENTS_METRICS),
         "damage": _damage.observe("etcd-events.service", directory=directory) if is_down else "",
     }
 
@@ -78,10 +78,10 @@ def _infer_quorum(health_problem: str | None, url: str) -> bool:
         return False
     if not health_problem:
         return True
-    return etcd_quorum(url)
+    return has_quorum(url)
 
 
-def percent_of_quota(url: str, pki: str = ETCD_PKI) -> float:
+def read_quota_usage(url: str, pki: str = ETCD_PKI) -> float:
     """Read from the metrics of a member how full its database is. Return 0 if they do not tell."""
     answer = _request(url, pki)
     if not answer:
@@ -96,7 +96,7 @@ def _parse_metric(metrics: str, name: str) -> float:
     return float(match[1]) if match else 0.0
 
 
-def data_elsewhere(used: Sequence[str], *, directory: str, log: str) -> list[str]:
+def find_misplaced_data(used: Sequence[str], *, directory: str, log: str) -> list[str]:
     """List the used directories with a database or a log that etcd would not find in the wanted directories."""
     wanted_paths = {os.path.realpath(log), os.path.realpath(f"{directory}/member/snap")}
     directories = []
@@ -109,7 +109,7 @@ def data_elsewhere(used: Sequence[str], *, directory: str, log: str) -> list[str
     return directories
 
 
-def newest_snapshot(directory: str | None) -> str | None:
+def find_newest_snapshot(directory: str | None) -> str | None:
     """Return the name of the newest snapshot. The names are times, so it is the last one."""
     if not directory or not os.path.isdir(directory):
         return None
@@ -117,10 +117,10 @@ def newest_snapshot(directory: str | None) -> str | None:
     return max(names, default=None)
 
 
-def etcd_ids(log: str) -> tuple[str | None, str | None]:
+def read_hex_ids(log: str) -> tuple[str | None, str | None]:
     """Read the member ID and the cluster ID of a write-ahead log, in hexadecimal. Both are None if that fails."""
     try:
-        ids = _log.ids(_log.files(log))
+        ids = _log.read_ids(_log.list_files(log))
     except (_host.HostError, OSError):
         ids = None
     if not ids:
@@ -129,7 +129,7 @@ def etcd_ids(log: str) -> tuple[str | None, str | None]:
     return f"{member_id:x}", f"{cluster_id:x}"
 
 
-def etcd_trouble(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> str | None:
+def read_health_problem(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> str | None:
     """Ask a member why it is unhealthy.
 
     Return an empty string if it is healthy, which includes quorum, and None if it does not respond.
@@ -146,13 +146,15 @@ def etcd_trouble(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> str | None:
     return str(health.get("reason") or f"HTTP status {answer.status}")
 
 
-def etcd_quorum(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> bool:
+def has_quorum(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> bool:
     """Return whether a member has quorum.
 
     With an active alarm, etcd reports only the alarm, so the request excludes alarms.
     """
-    return etcd_trouble(f"{url}?{WITHOUT_ALARMS}", pki) == ""
+    return read_health_problem(f"{url}?{WITHOUT_ALARMS}", pki) == ""
 
 
-def _request(url: str, pki: str) -> _http.Answer | None:
-    return _http.ask(url, ca=f"{pki}/ca.crt", certificate=f"{pki}/operator.crt", key=f"{pki}/operator.key")
+def _request(url: str, pki: str) -> _http.HttpResponse | None:
+    return _http.get_with_certificate(
+        url, ca=f"{pki}/ca.crt", certificate=f"{pki}/operator.crt", key=f"{pki}/operator.key"
+    )

@@ -44,7 +44,7 @@ class Peer:
 
 
 @dataclasses.dataclass(frozen=True)
-class Counts:
+class MemberCounts:
     """The numbers of members behind a decision, now and after the change."""
 
     voters: int
@@ -57,15 +57,15 @@ class Counts:
 
 
 @dataclasses.dataclass(frozen=True)
-class Decision:
+class QuorumDecision:
     """Whether the change is allowed, the numbers behind that, and an explanation for the user."""
 
     allowed: bool
-    counts: Counts
+    counts: MemberCounts
     explanation: str
 
 
-def quorum(voters: int) -> int:
+def compute_quorum(voters: int) -> int:
     """Return the number of voters that must agree."""
     return voters // 2 + 1
 
@@ -74,7 +74,7 @@ def _list_voters(peers: Iterable[Peer]) -> list[Peer]:
     return [peer for peer in peers if not peer.learner]
 
 
-def may_restart(peers: Sequence[Peer], name: str, *, alarms: Sequence[str] = (), downtime: int = 0) -> Decision:
+def may_restart(peers: Sequence[Peer], name: str, *, alarms: Sequence[str] = (), downtime: int = 0) -> QuorumDecision:
     """Decide whether this member may be restarted now.
 
     Args:
@@ -86,11 +86,11 @@ def may_restart(peers: Sequence[Peer], name: str, *, alarms: Sequence[str] = (),
     """
     peer = _find_peer(peers, name)
     if peer is None:
-        return Decision(
+        return QuorumDecision(
             False, _count_members(peers), f"{name} may not be stopped as a member: {_describe_members(peers)}"
         )
     if peer.learner:
-        return Decision(True, _count_members(peers), f"{name} may be stopped: it is a learner and has no vote.")
+        return QuorumDecision(True, _count_members(peers), f"{name} may be stopped: it is a learner and has no vote.")
 
     # An unhealthy member may only be slow, or have a new address, and still be needed for quorum.
     # So the others must have quorum without it.
@@ -103,12 +103,12 @@ def may_restart(peers: Sequence[Peer], name: str, *, alarms: Sequence[str] = (),
         explanation = (
             f"{name} may not be stopped: there are alarms: {', '.join(alarms)}. Run the playbook maintain_etcd first."
         )
-        return Decision(False, counts, explanation)
+        return QuorumDecision(False, counts, explanation)
 
     health = _describe_health(peers)
     remaining = _describe_remaining(counts.healthy_after)
     if counts.healthy_after >= counts.quorum:
-        return Decision(True, counts, f"{name} may be stopped: {health}; without {name} {remaining}.")
+        return QuorumDecision(True, counts, f"{name} may be stopped: {health}; without {name} {remaining}.")
 
     is_downtime_unavoidable = counts.voters == 1 or (counts.voters == 2 and counts.healthy == 2)
     if not is_downtime_unavoidable:
@@ -119,18 +119,18 @@ def may_restart(peers: Sequence[Peer], name: str, *, alarms: Sequence[str] = (),
         )
     else:
         explanation = f"{name} may be stopped: the cluster is down during the restart, which was accepted. {health}."
-        return Decision(True, counts, explanation)
-    return Decision(False, counts, f"{name} may not be stopped: {reason}.")
+        return QuorumDecision(True, counts, explanation)
+    return QuorumDecision(False, counts, f"{name} may not be stopped: {reason}.")
 
 
-def may_remove(peers: Sequence[Peer], name: str, *, force: bool = False) -> Decision:
+def may_remove(peers: Sequence[Peer], name: str, *, force: bool = False) -> QuorumDecision:
     """Decide whether this member may be removed now. One of two members may be removed only with force."""
     peer = _find_peer(peers, name)
     health = _describe_health(peers)
     if peer is None:
-        return Decision(True, _count_members(peers), f"There is no member {name} to remove: {health}.")
+        return QuorumDecision(True, _count_members(peers), f"There is no member {name} to remove: {health}.")
     if peer.learner:
-        return Decision(True, _count_members(peers), f"{name} may be removed: it is a learner and has no vote.")
+        return QuorumDecision(True, _count_members(peers), f"{name} may be removed: it is a learner and has no vote.")
 
     other_voters = [voter for voter in _list_voters(peers) if voter is not peer]
     counts = _count_members(peers, voters_after=len(other_voters), healthy_after=_count_healthy(other_voters))
@@ -153,11 +153,11 @@ def may_remove(peers: Sequence[Peer], name: str, *, force: bool = False) -> Deci
             f"{name} may be removed: {health}; of the {counts.voters_after} left {counts.healthy_after} are healthy, "
             f"and their quorum is {counts.quorum_after}."
         )
-        return Decision(True, counts, explanation)
-    return Decision(False, counts, f"{name} may not be removed: {reason}.")
+        return QuorumDecision(True, counts, explanation)
+    return QuorumDecision(False, counts, f"{name} may not be removed: {reason}.")
 
 
-def may_remove_all(peers: Sequence[Peer], names: Sequence[str], *, force: bool = False) -> Decision:
+def may_remove_all(peers: Sequence[Peer], names: Sequence[str], *, force: bool = False) -> QuorumDecision:
     """Decide whether all these members may be removed now, one after the other. The first refusal decides."""
     decision = may_remove(peers, names[0], force=force)
     if not decision.allowed or len(names) == 1:
@@ -166,7 +166,7 @@ def may_remove_all(peers: Sequence[Peer], names: Sequence[str], *, force: bool =
     return may_remove_all(remaining_peers, names[1:], force=force)
 
 
-def may_add(peers: Sequence[Peer], name: str) -> Decision:
+def may_add(peers: Sequence[Peer], name: str) -> QuorumDecision:
     """Decide whether a member may be added now. It joins as a learner."""
     voters = _list_voters(peers)
     counts = _count_members(peers, voters_after=len(voters) + 1, healthy_after=_count_healthy(voters) + 1)
@@ -176,7 +176,7 @@ def may_add(peers: Sequence[Peer], name: str) -> Decision:
             f"{health}, and members are added only while all are. "
             f"{_suggest_repair(voters)}, or remove the members that do not come back"
         )
-        return Decision(False, counts, f"{name} may not be added: {reason}.")
+        return QuorumDecision(False, counts, f"{name} may not be added: {reason}.")
 
     learners = [peer.name for peer in peers if peer.learner and peer.name != name]
     if learners:
@@ -184,12 +184,12 @@ def may_add(peers: Sequence[Peer], name: str) -> Decision:
             f"{name} may not be added: {_join_names(learners)} is still a learner, "
             "and only one member changes at a time."
         )
-        return Decision(False, counts, explanation)
+        return QuorumDecision(False, counts, explanation)
     explanation = f"{name} may be added: {health}. It joins as a learner, and is promoted when it has caught up."
-    return Decision(True, counts, explanation)
+    return QuorumDecision(True, counts, explanation)
 
 
-def confirm(peers: Sequence[Peer], name: str, alarms: Sequence[str] = ()) -> Decision:
+def confirm_recovery(peers: Sequence[Peer], name: str, alarms: Sequence[str] = ()) -> QuorumDecision:
     """Decide whether this member is healthy again after a restart, so that the next member may be restarted."""
     peer = _find_peer(peers, name)
     healthy_voters = [voter for voter in _list_voters(peers) if voter.healthy]
@@ -210,8 +210,8 @@ def confirm(peers: Sequence[Peer], name: str, alarms: Sequence[str] = ()) -> Dec
     else:
         health = _describe_health(peers)
         explanation = f"{name} is back: {health}, and they agree on leader {peer.leader:x} in term {peer.term}."
-        return Decision(True, _count_members(peers), explanation)
-    return Decision(False, _count_members(peers), f"{name} has not come back: {reason}.")
+        return QuorumDecision(True, _count_members(peers), explanation)
+    return QuorumDecision(False, _count_members(peers), f"{name} has not come back: {reason}.")
 
 
 def _find_peer(peers: Iterable[Peer], name: str) -> Optional[Peer]:
@@ -224,7 +224,7 @@ def _count_healthy(voters: Iterable[Peer]) -> int:
 
 def _count_members(
     peers: Sequence[Peer], *, voters_after: Optional[int] = None, healthy_after: Optional[int] = None
-) -> Counts:
+) -> MemberCounts:
     """Count the members. The numbers after the change default to the current ones."""
     voters = _list_voters(peers)
     healthy = _count_healthy(voters)
@@ -232,21 +232,21 @@ def _count_members(
         voters_after = len(voters)
     if healthy_after is None:
         healthy_after = healthy
-    return Counts(
+    return MemberCounts(
         voters=len(voters),
         healthy=healthy,
         learners=len(peers) - len(voters),
-        quorum=quorum(len(voters)),
+        quorum=compute_quorum(len(voters)),
         voters_after=voters_after,
         healthy_after=healthy_after,
-        quorum_after=quorum(voters_after),
+        quorum_after=compute_quorum(voters_after),
     )
 
 
 def _describe_health(peers: Sequence[Peer]) -> str:
     voters = _list_voters(peers)
     names = _join_names([voter.name for voter in voters])
-    majority = quorum(len(voters))
+    majority = compute_quorum(len(voters))
     unhealthy = [voter for voter in voters if not voter.healthy]
     if len(voters) == 1 and not unhealthy:
         return f"the only voter ({names}) is healthy, and quorum is 1"

@@ -15,7 +15,7 @@ from typing import Any, Optional, TypedDict
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
 
 # A snapshot is named after the UTC time at which it was saved.
-NAME = re.compile(r"\d{8}T\d{6}Z\.db")
+SNAPSHOT_NAME = re.compile(r"\d{8}T\d{6}Z\.db")
 
 # A snapshot is a database, which consists of whole pages, and its SHA-256 digest, which etcdctl appends.
 DIGEST_BYTES = 32
@@ -25,7 +25,7 @@ PAGE_BYTES = 512
 # Clients then notice the restore, and list again.
 BUMP_REVISION = 1_000_000_000
 # More than etcd can write.
-REVISIONS_A_SECOND = 100_000
+MAX_REVISIONS_PER_SECOND = 100_000
 
 # Free space that a restore needs besides the size of the snapshot, also for the first writes after it.
 SPARE_BYTES = 256 << 20
@@ -36,7 +36,7 @@ class SnapshotError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Info:
+class SnapshotInfo:
     """Properties of a snapshot."""
 
     revision: int
@@ -61,11 +61,11 @@ class RestoreRecord(RestoredMember):
     sha256: str
 
 
-def parse_info(text: str) -> Info:
+def parse_info(text: str) -> SnapshotInfo:
     """Parse the JSON output of C(etcdutl snapshot status)."""
     try:
         status = json.loads(text)
-        return Info(
+        return SnapshotInfo(
             revision=int(status["revision"]),
             keys=int(status["totalKey"]),
             size=int(status["totalSize"]),
@@ -76,7 +76,7 @@ def parse_info(text: str) -> Info:
         raise SnapshotError(f"The output of etcdutl cannot be read: {text[:200]!r}") from None
 
 
-def source(cluster: _model.Cluster, *, preferred: Optional[int]) -> _model.Member:
+def choose_source_member(cluster: _model.EtcdCluster, *, preferred: Optional[int]) -> _model.Member:
     """Choose the member to save a snapshot from: a healthy voter. A member with a CORRUPT alarm is not healthy.
 
     Args:
@@ -97,7 +97,7 @@ def source(cluster: _model.Cluster, *, preferred: Optional[int]) -> _model.Membe
     return healthy[0]
 
 
-def expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]:
+def list_expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]:
     """List the snapshots to delete, so that only the newest are kept.
 
     Args:
@@ -107,7 +107,7 @@ def expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]:
     """
     if not keep:
         return []
-    snapshots = [name for name in names if NAME.fullmatch(name)]
+    snapshots = [name for name in names if SNAPSHOT_NAME.fullmatch(name)]
     snapshots.sort(key=lambda name: (name == new, name))
     return snapshots[:-keep]
 
@@ -121,14 +121,14 @@ def has_digest(size: int) -> bool:
 
 
 @dataclasses.dataclass(frozen=True)
-class Digests:
+class SnapshotDigests:
     """SHA-256 of a whole snapshot file, and whether its database matches the digest at the end of the file."""
 
     whole: str
     matches: bool
 
 
-def digests(database: Iterable[bytes], tail: bytes) -> Digests:
+def compute_digests(database: Iterable[bytes], tail: bytes) -> SnapshotDigests:
     """Compute the digests from the blocks of the database, and the digest that follows it."""
     database_digest = hashlib.sha256()
     file_digest = hashlib.sha256()
@@ -136,10 +136,10 @@ def digests(database: Iterable[bytes], tail: bytes) -> Digests:
         database_digest.update(block)
         file_digest.update(block)
     file_digest.update(tail)
-    return Digests(whole=file_digest.hexdigest(), matches=tail == database_digest.digest())
+    return SnapshotDigests(whole=file_digest.hexdigest(), matches=tail == database_digest.digest())
 
 
-def file_problem(path: str, file_digests: Optional[Digests]) -> str:
+def find_file_problem(path: str, file_digests: Optional[SnapshotDigests]) -> str:
     """Explain why a file is not a valid snapshot. Return an empty string if it is valid.
 
     C(file_digests) is None if the size of the file shows that it has no digest.
@@ -154,7 +154,7 @@ def file_problem(path: str, file_digests: Optional[Digests]) -> str:
     return ""
 
 
-def version_problem(path: str, *, storage_version: str, binary_version: str) -> str:
+def find_version_problem(path: str, *, storage_version: str, binary_version: str) -> str:
     """Explain why this version of etcd cannot read a snapshot. Return an empty string if it can.
 
     Args:
@@ -181,15 +181,15 @@ def is_restored(record: Optional[Mapping[str, Any]], wanted: RestoreRecord) -> b
     return record is not None and all(record.get(name) == value for name, value in wanted.items())
 
 
-def revision_at(seconds: float) -> int:
+def compute_minimum_revision(seconds: float) -> int:
     """Compute the lowest revision that etcd may have after a restore at this time.
 
     Clients may have seen the revisions that followed an earlier restore, which no snapshot shows.
     """
-    return int(seconds) * REVISIONS_A_SECOND
+    return int(seconds) * MAX_REVISIONS_PER_SECOND
 
 
-def restore_arguments(wanted: RestoredMember, *, path: str, target: str, bump: int = 0) -> Sequence[str]:
+def build_restore_arguments(wanted: RestoredMember, *, path: str, target: str, bump: int = 0) -> Sequence[str]:
     """Build the etcdutl arguments that restore the data of one member. They skip at least C(bump) revisions."""
     return [
         "snapshot",
@@ -216,7 +216,7 @@ def check_member(wanted: RestoredMember) -> None:
         )
 
 
-def check_restored(restored: Info, snapshot: Info) -> None:
+def check_restored(restored: SnapshotInfo, snapshot: SnapshotInfo) -> None:
     """Raise an error if the restored database has too few keys, or too low a revision."""
     if restored.revision < snapshot.revision + BUMP_REVISION or restored.keys < snapshot.keys:
         raise SnapshotError(

@@ -19,7 +19,7 @@ DOWNGRADE = "downgrade"
 
 
 @dataclasses.dataclass(frozen=True)
-class Verdict:
+class VersionChange:
     """The kind of a version change, with errors and warnings."""
 
     kind: str
@@ -34,7 +34,7 @@ class DowngradeStep(NamedTuple):
     description: str
 
 
-def judge(members: Mapping[str, str], target: str) -> Verdict:
+def check_change(members: Mapping[str, str], target: str) -> VersionChange:
     """Check a change of all members to one version. After an interrupted run some may have that version already.
 
     Args:
@@ -48,8 +48,8 @@ def judge(members: Mapping[str, str], target: str) -> Verdict:
     problem_by_member = {}
     advice_by_member = {}
     for name, version in pending.items():
-        problem_by_member[name] = _version.etcd_upgrade_problem(current=version, target=target_version)
-        advice_by_member[name] = _version.etcd_upgrade_advice(current=version, target=target_version)
+        problem_by_member[name] = _version.check_etcd_upgrade(current=version, target=target_version)
+        advice_by_member[name] = _version.advise_etcd_upgrade(current=version, target=target_version)
     problems = _group_by_reason(problem_by_member)
     warnings = _group_by_reason(advice_by_member)
 
@@ -60,10 +60,10 @@ def judge(members: Mapping[str, str], target: str) -> Verdict:
                 f"Some members have an older and some a newer minor version than {target_version}: "
                 "finish the change that was started first."
             )
-    return Verdict(_classify_change(pending.values(), target_version), tuple(problems), tuple(warnings))
+    return VersionChange(_classify_change(pending.values(), target_version), tuple(problems), tuple(warnings))
 
 
-def preparation(members: Mapping[str, str], target: str, *, current_downgrade: str) -> list[DowngradeStep]:
+def plan_downgrade(members: Mapping[str, str], target: str, *, current_downgrade: str) -> list[DowngradeStep]:
     """Plan the calls that enable or cancel a downgrade. They come before the first member gets another binary.
 
     Args:
@@ -89,7 +89,7 @@ def preparation(members: Mapping[str, str], target: str, *, current_downgrade: s
     return steps
 
 
-def is_mixed(versions: Mapping[str, str]) -> bool:
+def has_mixed_minors(versions: Mapping[str, str]) -> bool:
     """Return whether members have different minor versions, as during a version change."""
     return len({_version.parse(version).minor_version for version in versions.values()}) > 1
 

@@ -25,11 +25,11 @@ FLANNEL_IPTABLES = "flannel_iptables"
 FLANNEL_NFTABLES = "flannel_nftables"
 POLICIES = "policies"
 
-UNLOADABLE = "it cannot load "
+UNLOADABLE_PREFIX = "it cannot load "
 
 
 @dataclasses.dataclass(frozen=True)
-class Needs:
+class KernelRequirements:
     """What a component requires of the kernel.
 
     Attributes:
@@ -49,32 +49,32 @@ def _map_options_to_modules(*names: str) -> dict[str, str]:
     return {name.upper(): name for name in names}
 
 
-def _build_iptables_requirements(*matches: str, **options: str) -> Needs:
+def _build_iptables_requirements(*matches: str, **options: str) -> KernelRequirements:
     required = {"NETFILTER_XT_MARK": "xt_mark", "NETFILTER_XT_NAT": "xt_nat"}
     for name in ("addrtype", "comment", *matches):
         required[f"NETFILTER_XT_MATCH_{name.upper()}"] = f"xt_{name}"
     required.update(options)
     optional = {"NFT_COMPAT": "nft_compat", "NETFILTER_XT_TARGET_MASQUERADE": "xt_MASQUERADE"}
-    return Needs(options=required, rules="", optional_modules=optional)
+    return KernelRequirements(options=required, rules="", optional_modules=optional)
 
 
-NEEDS = {
+REQUIREMENTS = {
     IPTABLES: _build_iptables_requirements("conntrack", "statistic"),
     IPVS: _build_iptables_requirements("conntrack", IP_VS="ip_vs", IP_SET="ip_set", NETFILTER_XT_SET="xt_set"),
     # The modes of flannel are also those of the plugin portmap.
     FLANNEL_IPTABLES: _build_iptables_requirements("multiport"),
-    FLANNEL_NFTABLES: Needs(
+    FLANNEL_NFTABLES: KernelRequirements(
         _map_options_to_modules("nf_tables", "nft_ct", "nft_fib_ipv4", "nft_masq", "nft_nat"),
         "ct state new fib daddr type local masquerade",
     ),
-    NFTABLES: Needs(
+    NFTABLES: KernelRequirements(
         _map_options_to_modules(
             "nf_tables", "nft_ct", "nft_fib_ipv4", "nft_masq", "nft_nat", "nft_numgen", "nft_reject"
         ),
         "ct state new fib daddr type local numgen random mod 2 == 0 masquerade",
         version=(5, 13),
     ),
-    POLICIES: Needs(
+    POLICIES: KernelRequirements(
         {
             **_map_options_to_modules("nf_tables", "nft_ct", "nft_queue"),
             "NF_CT_NETLINK": "nf_conntrack_netlink",
@@ -86,7 +86,7 @@ NEEDS = {
     ),
 }
 
-LACKS = {
+EXPLANATIONS = {
     IPTABLES: ("run kube-proxy with iptables", "Or set workers_kube_proxy_mode: nftables for it"),
     IPVS: ("run kube-proxy with ipvs", "Or choose another mode for it"),
     NFTABLES: ("run kube-proxy with nftables", "Or set workers_kube_proxy_mode: iptables for it"),
@@ -100,14 +100,14 @@ LACKS = {
 """What a kernel cannot do without each ability, and the way around it."""
 
 
-def problem(name: str, reason: str) -> str:
+def format_problem(name: str, reason: str) -> str:
     """Return the error message for a host whose kernel lacks an ability."""
-    purpose, workaround = LACKS[name]
-    remedy = _kernel_modules.INSTALL if reason.startswith(UNLOADABLE) else "Use another kernel"
+    purpose, workaround = EXPLANATIONS[name]
+    remedy = _kernel_modules.INSTALL_ADVICE if reason.startswith(UNLOADABLE_PREFIX) else "Use another kernel"
     return f"Its kernel cannot {purpose}, because {reason}. {remedy}. {workaround}."
 
 
-def lack(requirements: Needs, *, release: str, configuration: str) -> str:
+def find_unmet_requirement(requirements: KernelRequirements, *, release: str, configuration: str) -> str:
     """Return what a kernel lacks, judged by its release and configuration. Empty if it lacks nothing."""
     version = tuple(int(number) for number in re.findall(r"\d+", release)[:2])
     if version < requirements.version:
@@ -120,10 +120,10 @@ def lack(requirements: Needs, *, release: str, configuration: str) -> str:
 
 def observe(name: str) -> str | None:
     """Return why this kernel lacks an ability: empty if it has the ability, and None if that is unknown."""
-    requirements = NEEDS[name]
+    requirements = REQUIREMENTS[name]
     release = os.uname().release
     configuration = _read_kernel_configuration(release)
-    reason = lack(requirements, release=release, configuration=configuration)
+    reason = find_unmet_requirement(requirements, release=release, configuration=configuration)
     if reason:
         return reason
 
@@ -133,9 +133,9 @@ def observe(name: str) -> str | None:
 
     options = {**requirements.options, **requirements.optional_modules}
     modules = [module for option, module in options.items() if f"\nCONFIG_{option}=m" in configuration]
-    unloadable = _system.unloadable(modules)
+    unloadable = _system.find_unloadable_modules(modules)
     if unloadable:
-        return UNLOADABLE + ", ".join(sorted(unloadable))
+        return UNLOADABLE_PREFIX + ", ".join(sorted(unloadable))
     return ""
 
 

@@ -50,7 +50,7 @@ class FileState:
     changed: float
 
 
-class Digests:
+class DigestCache:
     """Cache of the SHA-256 of files. An entry is valid while inode, size, mtime and ctime of the file are unchanged.
 
     No change can keep all four, unless the clock is set back: the kernel itself sets ctime.
@@ -61,19 +61,19 @@ class Digests:
         self._entries: dict[str, list[Any]] = {}
         self._dirty = False
 
-    def load(self) -> Digests:
+    def load(self) -> DigestCache:
         stored = read_json(self._path)
         self._entries = stored if isinstance(stored, dict) else {}
         return self
 
-    def of(self, path: str) -> str:
+    def get_digest(self, path: str) -> str:
         """Return the SHA-256 of a file, which is read only if it has changed."""
         status = os.stat(path)
         key = _build_cache_key(status)
         entry = self._entries.get(path)
         if entry and entry[:4] == key:
             return str(entry[4])
-        digest = sha256_of(path)
+        digest = hash_file(path)
         if time.time_ns() - status.st_ctime_ns > MIN_CACHEABLE_AGE_NS:
             self._entries[path] = [*key, digest]
             self._dirty = True
@@ -97,7 +97,7 @@ def _build_cache_key(status: os.stat_result) -> list[int]:
     return [status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns]
 
 
-def sha256_of(path: str) -> str:
+def hash_file(path: str) -> str:
     """Return the SHA-256 of a file in hexadecimal."""
     digest = hashlib.sha256()
     with open(path, "rb") as file:
@@ -106,7 +106,7 @@ def sha256_of(path: str) -> str:
     return digest.hexdigest()
 
 
-def file_state(path: str, digests: Digests | None = None) -> FileState | None:
+def read_file_state(path: str, digests: DigestCache | None = None) -> FileState | None:
     """Return the state of a regular file or symbolic link; None if there is none. Any other type is an error."""
     try:
         status = os.lstat(path)
@@ -116,15 +116,15 @@ def file_state(path: str, digests: Digests | None = None) -> FileState | None:
         digest = "link:" + os.readlink(path)
         mode = "0777"
     elif stat.S_ISREG(status.st_mode):
-        digest = digests.of(path) if digests else sha256_of(path)
+        digest = digests.get_digest(path) if digests else hash_file(path)
         mode = f"{stat.S_IMODE(status.st_mode):04o}"
     else:
         raise _host.HostError(f"{path} must be a regular file, but it is something else. Move it away and run again.")
     return FileState(
         digest=digest,
         mode=mode,
-        owner=_users.user_name(status.st_uid),
-        group=_users.group_name(status.st_gid),
+        owner=_users.get_user_name(status.st_uid),
+        group=_users.get_group_name(status.st_gid),
         changed=status.st_ctime,
     )
 
@@ -151,8 +151,8 @@ def write_file(
     different names.
     """
     directory = os.path.dirname(path)
-    uid = _users.user_id(owner)
-    gid = _users.group_id(group)
+    uid = _users.get_user_id(owner)
+    gid = _users.get_group_id(group)
     # The default name is always the same, so the next run overwrites a secret that a killed run left there.
     temporary = os.path.join(directory, temporary_name or f".{os.path.basename(path)}.new")
     try:
@@ -222,7 +222,7 @@ def rename_file(path: str, target: str) -> None:
         raise _host.HostError(f"Renaming {path} to {target} failed: {error.strerror}.") from error
 
 
-def link_state(path: str) -> str | None:
+def read_link_state(path: str) -> str | None:
     """Return C(link:TARGET) for a symbolic link, C(other) for any other file, and None for a missing path."""
     try:
         return f"link:{os.readlink(path)}"
@@ -247,13 +247,13 @@ def make_link(path: str, target: str) -> None:
 def set_attributes(path: str, *, mode: str, owner: str, group: str) -> None:
     """Set owner, group and mode of an existing file or directory."""
     try:
-        os.chown(path, _users.user_id(owner), _users.group_id(group))
+        os.chown(path, _users.get_user_id(owner), _users.get_group_id(group))
         os.chmod(path, int(mode, 8))
     except OSError as error:
         raise _host.HostError(f"Setting owner and mode of {path} failed: {error.strerror}.") from error
 
 
-def directory_state(path: str) -> tuple[str, str, str] | None:
+def read_directory_state(path: str) -> tuple[str, str, str] | None:
     """Return the mode, owner and group of a directory; None if there is none."""
     try:
         status = os.stat(path)
@@ -261,7 +261,11 @@ def directory_state(path: str) -> tuple[str, str, str] | None:
         return None
     if not stat.S_ISDIR(status.st_mode):
         raise _host.HostError(f"{path} must be a directory, but it is a file. Move it away and run again.")
-    return f"{stat.S_IMODE(status.st_mode):04o}", _users.user_name(status.st_uid), _users.group_name(status.st_gid)
+    return (
+        f"{stat.S_IMODE(status.st_mode):04o}",
+        _users.get_user_name(status.st_uid),
+        _users.get_group_name(status.st_gid),
+    )
 
 
 def make_directory(path: str, *, mode: str = "0755", owner: str = "root", group: str = "root") -> None:
@@ -286,7 +290,7 @@ def make_directory(path: str, *, mode: str = "0755", owner: str = "root", group:
         raise _host.HostError(f"Making the directory {path} failed: {error.strerror}.") from error
 
 
-def make_directory_of(path: str) -> None:
+def make_parent_directory(path: str) -> None:
     """Create the parent directory of a file if it is missing."""
     if not os.path.isdir(os.path.dirname(path)):
         make_directory(os.path.dirname(path))
@@ -311,7 +315,7 @@ def remove_old_files(directory: str, pattern: str, *, seconds: float) -> None:
                 os.unlink(path)
 
 
-def names_in(path: str) -> list[str]:
+def list_directory(path: str) -> list[str]:
     """Return the sorted names in a directory; empty if it does not exist.
 
     C(lost+found) belongs to the file system, and is left out.
@@ -322,12 +326,12 @@ def names_in(path: str) -> list[str]:
         return []
 
 
-def data_in(path: str) -> list[str]:
+def list_without_backups(path: str) -> list[str]:
     """Return the names in a directory, without the backup copies that L(back_up) has made inside it."""
-    return [name for name in names_in(path) if not name.startswith(f"{os.path.basename(path)}.backup-")]
+    return [name for name in list_directory(path) if not name.startswith(f"{os.path.basename(path)}.backup-")]
 
 
-def leads_elsewhere(path: str) -> bool:
+def is_link_or_mount_point(path: str) -> bool:
     """Whether a directory is a link or a mount point. It has to stay, or the next data would be on another disk."""
     return os.path.isdir(path) and (os.path.islink(path) or os.path.ismount(path))
 
@@ -342,7 +346,7 @@ def back_up(path: str) -> str | None:
     if not os.path.lexists(path):
         return None
     try:
-        return _back_up_content(path) if leads_elsewhere(path) else _back_up_beside(path)
+        return _back_up_content(path) if is_link_or_mount_point(path) else _back_up_beside(path)
     except OSError as error:
         raise _host.HostError(
             f"Renaming {path} to a backup copy failed: {error.strerror}. Nothing was deleted."
@@ -350,7 +354,7 @@ def back_up(path: str) -> str | None:
 
 
 def _back_up_beside(path: str) -> str:
-    target = backup_path(path, folder=os.path.dirname(path))
+    target = choose_backup_path(path, folder=os.path.dirname(path))
     try:
         os.rename(path, target)
     except OSError as error:
@@ -363,22 +367,22 @@ def _back_up_beside(path: str) -> str:
 
 
 def _back_up_content(path: str) -> str:
-    target = backup_path(path, folder=path)
+    target = choose_backup_path(path, folder=path)
     os.mkdir(target, 0o700)
-    for name in data_in(path):
+    for name in list_without_backups(path):
         os.rename(os.path.join(path, name), os.path.join(target, name))
     sync_directory(path)
     return target
 
 
-def time_stamp(now: float | None = None) -> str:
+def format_timestamp(now: float | None = None) -> str:
     """Format a time for the name of a file. Such names sort by their time."""
     return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
 
 
-def backup_path(path: str, *, folder: str) -> str:
+def choose_backup_path(path: str, *, folder: str) -> str:
     """Return an unused path in the directory C(folder) for a backup copy of C(path)."""
-    preferred = os.path.join(folder, f"{os.path.basename(path)}.backup-{time_stamp()}")
+    preferred = os.path.join(folder, f"{os.path.basename(path)}.backup-{format_timestamp()}")
     target = preferred
     number = 0
     while os.path.lexists(target):
@@ -414,7 +418,7 @@ def write_json(path: str, value: Any, *, mode: str = "0600", temporary_name: str
     write_file(path, text.encode(), mode=mode, temporary_name=temporary_name)
 
 
-def free_bytes(path: str) -> int:
+def get_free_bytes(path: str) -> int:
     """Return the free space of the file system of a path. The path itself need not exist."""
     return shutil.disk_usage(_find_existing_ancestor(path)).free
 
@@ -441,7 +445,7 @@ def _find_existing_ancestor(path: str) -> str:
 
 
 @contextlib.contextmanager
-def locked(name: str, *, timeout: float = 60.0) -> Iterator[None]:
+def hold_lock(name: str, *, timeout: float = 60.0) -> Iterator[None]:
     """Hold a lock of this host, so that concurrent runs do not change the same thing."""
     path = f"{LOCK_DIRECTORY}/quorate-{name}.lock"
     with open(path, "a+", encoding="utf-8") as file:
@@ -469,6 +473,6 @@ def probe(path: str) -> str:
     """Classify a path as C(absent), C(empty) or C(filled). Only a directory can be empty."""
     if not os.path.exists(path):
         return "absent"
-    if os.path.isdir(path) and not data_in(path):
+    if os.path.isdir(path) and not list_without_backups(path):
         return "empty"
     return "filled"

@@ -169,7 +169,7 @@ def encode(*fields: tuple[int, int | bytes]) -> bytes:
     return message
 
 
-def values(message: bytes, number: int) -> list[Any]:
+def decode_values(message: bytes, number: int) -> list[Any]:
     """Return all values of the field with this number, as integers or bytes."""
     decoded = []
     offset = 0
@@ -181,15 +181,15 @@ def values(message: bytes, number: int) -> list[Any]:
     return decoded
 
 
-def data(message: bytes, number: int) -> bytes:
+def decode_bytes(message: bytes, number: int) -> bytes:
     """Return the first value of a field that holds bytes, a string or a message. Empty if it is absent."""
-    decoded = values(message, number)
+    decoded = decode_values(message, number)
     return bytes(decoded[0]) if decoded else b""
 
 
-def integer(message: bytes, number: int) -> int:
+def decode_integer(message: bytes, number: int) -> int:
     """Return the first value of an integer field, or 0 if it is absent."""
-    decoded = values(message, number)
+    decoded = decode_values(message, number)
     return int(decoded[0]) if decoded else 0
 
 

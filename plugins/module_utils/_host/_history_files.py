@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 DIRECTORY = _files.STATE_DIRECTORY + "/history"
 
 
-def newest(number: int) -> list[Any]:
+def read_newest(number: int) -> list[Any]:
     """Return the newest records. A file that was cut off by a loss of power is left out."""
     records = []
     for path in sorted(glob.glob(f"{DIRECTORY}/*.json"))[-number:]:

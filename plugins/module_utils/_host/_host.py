@@ -28,7 +28,7 @@ SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
 @dataclasses.dataclass(frozen=True)
-class Completed:
+class CommandResult:
     """Exit code and decoded output of a finished process."""
 
     code: int
@@ -43,7 +43,7 @@ def run(
     timeout: float = 60.0,
     check: bool = True,
     environment: Mapping[str, str] | None = None,
-) -> Completed:
+) -> CommandResult:
     """Run a program without a shell.
 
     With check, an exit code other than 0 raises an error that quotes the program's output.
@@ -61,7 +61,7 @@ def run(
         raise HostError(f"'{command_line}' did not finish within {timeout:g} s.") from None
     except OSError as error:
         raise HostError(f"'{command_line}' cannot be run: {error.strerror}.") from error
-    result = Completed(
+    result = CommandResult(
         code=process.returncode,
         out=process.stdout.decode("utf-8", "replace"),
         err=process.stderr.decode("utf-8", "replace"),
@@ -72,7 +72,7 @@ def run(
     return result
 
 
-def say(text: str) -> None:
+def log(text: str) -> None:
     """Write a line to the journal. Only for programs that run as units, not for modules."""
     sys.stdout.write(f"{text}\n")
     sys.stdout.flush()

@@ -18,19 +18,21 @@ from collections.abc import Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import HostError
 
-ANSWER_SECONDS = 2.0
+OBSERVATION_TIMEOUT = 2.0
 """How long an observation waits for the API or for etcd. Without a response, their state is unknown."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Answer:
+class HttpResponse:
     """Response to an HTTP request. If the request failed, the status is 0 and the body says why."""
 
     status: int
     body: str
 
 
-def tls_context(*, ca: str | None = None, certificate: str | None = None, key: str | None = None) -> ssl.SSLContext:
+def create_tls_context(
+    *, ca: str | None = None, certificate: str | None = None, key: str | None = None
+) -> ssl.SSLContext:
     """Create a TLS client context from certificate files.
 
     Without a CA the server is not verified: use that only for probes on localhost.
@@ -53,7 +55,7 @@ def tls_context(*, ca: str | None = None, certificate: str | None = None, key: s
     return context
 
 
-def http_request(
+def send_request(
     url: str,
     *,
     method: str = "GET",
@@ -61,7 +63,7 @@ def http_request(
     headers: Mapping[str, str] | None = None,
     context: ssl.SSLContext | None = None,
     timeout: float = 5.0,
-) -> Answer:
+) -> HttpResponse:
     """Send an HTTP or HTTPS request. If it fails, the answer has status 0; no exception is raised."""
     try:
         parts = urllib.parse.urlsplit(url)
@@ -74,13 +76,13 @@ def http_request(
         with contextlib.closing(connection):
             connection.request(method, target, body, dict(headers or {}))
             response = connection.getresponse()
-            return Answer(response.status, response.read().decode("utf-8", "replace"))
+            return HttpResponse(response.status, response.read().decode("utf-8", "replace"))
     # ValueError: the URL is not valid. A member of etcd announces its own.
     except (OSError, ValueError, http.client.HTTPException) as error:
-        return Answer(0, f"{type(error).__name__}: {error}")
+        return HttpResponse(0, f"{type(error).__name__}: {error}")
 
 
-def ask(url: str, *, ca: str, certificate: str, key: str) -> Answer | None:
+def get_with_certificate(url: str, *, ca: str, certificate: str, key: str) -> HttpResponse | None:
     """Send a request with a client certificate.
 
     Return None if the host does not have the certificate, or cannot use it.
@@ -88,7 +90,7 @@ def ask(url: str, *, ca: str, certificate: str, key: str) -> Answer | None:
     if not os.path.exists(certificate):
         return None
     try:
-        context = tls_context(ca=ca, certificate=certificate, key=key)
+        context = create_tls_context(ca=ca, certificate=certificate, key=key)
     except HostError:
         return None
-    return http_request(url, context=context, timeout=ANSWER_SECONDS)
+    return send_request(url, context=context, timeout=OBSERVATION_TIMEOUT)

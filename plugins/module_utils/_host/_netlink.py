@@ -131,7 +131,7 @@ class Neighbour(NamedTuple):
     mac: str
 
 
-def links() -> list[Link]:
+def list_links() -> list[Link]:
     """Return all network interfaces."""
     return [_parse_link(header, attributes) for header, attributes in _dump(_RTM_GETLINK, _IFINFOMSG)]
 
@@ -163,7 +163,7 @@ def _parse_vxlan(data: bytes) -> Vxlan:
     )
 
 
-def addresses(family: int = socket.AF_UNSPEC) -> list[Address]:
+def list_addresses(family: int = socket.AF_UNSPEC) -> list[Address]:
     """Return the IP addresses of all interfaces."""
     result = []
     for header, attributes in _dump(_RTM_GETADDR, _IFADDRMSG, family):
@@ -175,7 +175,7 @@ def addresses(family: int = socket.AF_UNSPEC) -> list[Address]:
     return result
 
 
-def routes() -> list[Route]:
+def list_routes() -> list[Route]:
     """Return the routes of the main table, except the default routes."""
     result = []
     for header, attributes in _dump(_RTM_GETROUTE, _RTMSG):
@@ -187,17 +187,17 @@ def routes() -> list[Route]:
     return result
 
 
-def neighbours() -> list[Neighbour]:
+def list_neighbours() -> list[Neighbour]:
     """Return the permanent entries of the ARP table and of its counterpart for IPv6."""
     return _list_permanent_neighbours(socket.AF_UNSPEC)
 
 
-def forwarding_entries() -> list[Neighbour]:
+def list_forwarding_entries() -> list[Neighbour]:
     """Return the permanent entries in the forwarding databases of tunnels."""
     return _list_permanent_neighbours(_AF_BRIDGE)
 
 
-def known_mac(address: str) -> bytes:
+def find_neighbour_mac(address: str) -> bytes:
     """Return the MAC address that the kernel has learnt for a neighbour; empty if it has none."""
     for _header, attributes in _dump(_RTM_GETNEIGH, _NDMSG):
         if _parse_ip(attributes.get(_NDA_DST)) == address and _NDA_LLADDR in attributes:

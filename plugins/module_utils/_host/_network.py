@@ -38,16 +38,16 @@ _CLONE_NEWNET = 0x40000000
 Result = TypeVar("Result")
 
 
-def addresses() -> list[tuple[str, ipaddress.IPv4Interface]]:
+def list_ipv4_addresses() -> list[tuple[str, ipaddress.IPv4Interface]]:
     """Return all IPv4 addresses, each with the name of its interface."""
     return [
         (entry.label, entry.address)
-        for entry in _netlink.addresses(socket.AF_INET)
+        for entry in _netlink.list_addresses(socket.AF_INET)
         if isinstance(entry.address, ipaddress.IPv4Interface)
     ]
 
 
-def ipv6_addresses() -> dict[str, str]:
+def list_ipv6_addresses() -> dict[str, str]:
     """Return the IPv6 addresses of global scope, each with the name of its interface."""
     interfaces = {}
     for row in _read_proc_table("if_inet6"):
@@ -58,7 +58,7 @@ def ipv6_addresses() -> dict[str, str]:
     return interfaces
 
 
-def advertised_interfaces() -> list[str]:
+def find_advertised_interfaces() -> list[str]:
     """Return the interfaces with a route from a router advertisement, which the kernel drops if it forwards IPv6."""
     names = set()
     for row in _read_proc_table("ipv6_route"):
@@ -69,7 +69,7 @@ def advertised_interfaces() -> list[str]:
     return sorted(name for name in names if _files.read_file(f"/proc/sys/net/ipv6/conf/{name}/accept_ra") == b"1\n")
 
 
-def owner(address: str, *, interface: str) -> str:
+def find_address_owner(address: str, *, interface: str) -> str:
     """Return the MAC address of another machine on the link that has an IPv4 address; empty if none answers.
 
     This is the ARP probe of RFC 5227.
@@ -98,7 +98,7 @@ def _wait_for_packet(link: socket.socket, deadline: float) -> bool:
     return bool(readable)
 
 
-def login_address() -> str:
+def find_login_address() -> str:
     """Return the address of this host at which the SSH connection of the run has arrived; empty if it is unknown."""
     pid = os.getpid()
     # sudo removes the variable, but its parent processes still have it.
@@ -129,7 +129,7 @@ def _read_parent_pid(pid: int) -> int:
     return int(fields_after_name[1])
 
 
-def listeners(protocol: str) -> list[tuple[str, int]]:
+def list_listeners(protocol: str) -> list[tuple[str, int]]:
     """Return the address and port of each socket of C(tcp) or C(udp) that waits for clients.
 
     The address 0.0.0.0 means all.
@@ -167,7 +167,7 @@ def _read_proc_table(name: str) -> list[list[str]]:
     return [line.split() for line in content.decode("utf-8", "replace").splitlines()]
 
 
-def silent(targets: Iterable[str], *, port: int, timeout: float) -> set[str]:
+def find_unresponsive(targets: Iterable[str], *, port: int, timeout: float) -> set[str]:
     """Return those of the addresses that do not answer a TCP connection.
 
     A refusal is an answer: it has travelled both ways.
@@ -192,7 +192,7 @@ def silent(targets: Iterable[str], *, port: int, timeout: float) -> set[str]:
     return unresponsive
 
 
-def inside(namespace: str, function: Callable[[], Result]) -> Result:
+def call_in_namespace(namespace: str, function: Callable[[], Result]) -> Result:
     """Call a function in the network namespace of this file.
 
     Its sockets are in that namespace, but /proc/net is still that of the host.

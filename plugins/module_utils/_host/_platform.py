@@ -41,7 +41,7 @@ def describe() -> Platform:
     }
 
 
-def os_release() -> dict[str, str]:
+def read_os_release() -> dict[str, str]:
     """Return the variables of /etc/os-release."""
     content = _files.read_file("/etc/os-release") or b""
     variables = {}
@@ -52,11 +52,11 @@ def os_release() -> dict[str, str]:
 
 
 def _describe_distribution() -> str:
-    release = os_release()
+    release = read_os_release()
     return f"{release.get('ID', 'unknown')} {release.get('VERSION_ID', '')}".strip()
 
 
-def kernel(features: list[str]) -> Kernel:
+def describe_kernel(features: list[str]) -> Kernel:
     """Return the section C(kernel) of a host observation. Each feature is a path or the name of a file system."""
     filesystems = (_files.read_file("/proc/filesystems") or b"").decode().split()
     controllers = _files.read_file("/sys/fs/cgroup/cgroup.controllers")

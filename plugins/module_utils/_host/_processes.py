@@ -16,24 +16,24 @@ _STAT_PARENT_PID = 1
 _STAT_START_TICKS = 19  # clock ticks between the boot of the kernel and the start of the process
 
 
-def every() -> list[int]:
+def list_pids() -> list[int]:
     return [int(name) for name in os.listdir("/proc") if name.isdigit()]
 
 
-def environment(pid: int) -> dict[str, str]:
+def read_environment(pid: int) -> dict[str, str]:
     """Return the environment that a process was started with; empty if the process has ended."""
     content = _files.read_file(f"/proc/{pid}/environ") or b""
     entries = content.decode("utf-8", "replace").split("\0")
     return dict(entry.split("=", 1) for entry in entries if "=" in entry)
 
 
-def arguments(pid: int) -> list[str]:
+def read_arguments(pid: int) -> list[str]:
     """Return the command line of a process, which may have secrets; empty if the process has ended."""
     content = _files.read_file(f"/proc/{pid}/cmdline") or b""
     return content.decode("utf-8", "replace").split("\0")[:-1]
 
 
-def parent(pid: int) -> int:
+def read_parent_pid(pid: int) -> int:
     """Return the ID of the parent process, or 0 if the process has ended."""
     return _read_stat_field(pid, _STAT_PARENT_PID) or 0
 
@@ -41,10 +41,10 @@ def parent(pid: int) -> int:
 def list_cgroup(member: int) -> list[int]:
     """Return all processes in the cgroup of a process."""
     cgroup = _files.read_file(f"/proc/{member}/cgroup")
-    return [pid for pid in every() if _files.read_file(f"/proc/{pid}/cgroup") == cgroup]
+    return [pid for pid in list_pids() if _files.read_file(f"/proc/{pid}/cgroup") == cgroup]
 
 
-def program(pid: int) -> str:
+def read_binary_path(pid: int) -> str:
     """Return the path of the binary of a process, even if that file was deleted; empty if the process has ended."""
     try:
         return os.readlink(f"/proc/{pid}/exe").removesuffix(" (deleted)")
@@ -52,19 +52,19 @@ def program(pid: int) -> str:
         return ""
 
 
-def name(pid: int) -> str:
+def read_name(pid: int) -> str:
     """Return the first 15 characters of the name of the binary or script; empty if the process has ended."""
     return _read_proc_file(pid, "comm").strip()
 
 
-def service(pid: int) -> str:
+def find_service(pid: int) -> str:
     """Return the systemd service that a process belongs to, without C(.service); empty if there is none."""
     # A pod may run a systemd with services of its own. These are below a scope.
     match = re.search(r"(?m):(?:/[^/\n]+\.slice)+/([^/\n]+)\.service$", _read_proc_file(pid, "cgroup"))
     return match[1] if match else ""
 
 
-def deleted_code(pid: int) -> set[str]:
+def find_deleted_code(pid: int) -> set[str]:
     """Return the paths of the binaries and libraries that a process runs, and that were replaced or deleted since."""
     paths = re.findall(r"(?m)^\S+ ..x. \S+ \S+ \d+ +(/.+) \(deleted\)$", _read_proc_file(pid, "maps"))
     # The kernel may show the temporary name that dpkg or rpm gave the file.
@@ -79,12 +79,12 @@ def _read_proc_file(pid: int, file: str) -> str:
         return ""
 
 
-def is_replaced(pid: int, digests: _files.Digests) -> bool:
+def is_replaced(pid: int, digests: _files.DigestCache) -> bool:
     """Whether the binary of a process was replaced on disk by a file with other content."""
     running = f"/proc/{pid}/exe"
-    path = program(pid)
+    path = read_binary_path(pid)
     try:
-        return not os.path.samefile(running, path) and digests.of(running) != digests.of(path)
+        return not os.path.samefile(running, path) and digests.get_digest(running) != digests.get_digest(path)
     except OSError:
         return False
 
@@ -99,7 +99,7 @@ def _read_stat_field(pid: int, position: int) -> int | None:
     return int(fields[position])
 
 
-def boot_id() -> str:
+def read_boot_id() -> str:
     """Return a text that changes with each boot.
 
     The ID of the kernel alone stays the same if a container boots, so the start of the first process is part of it.
@@ -109,7 +109,7 @@ def boot_id() -> str:
     return f"{kernel_boot_id.decode().strip()} {init_start_ticks}"
 
 
-def started(pid: int) -> float | None:
+def read_start_time(pid: int) -> float | None:
     """Return the start time of a process, in seconds since the epoch; None if the process has ended."""
     ticks = _read_stat_field(pid, _STAT_START_TICKS)
     if ticks is None:

@@ -24,8 +24,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import (
-        Cni,
-        Folder,
+        CniConfiguration,
+        DirectoryAccess,
         Listener,
         Resolver,
         System,
@@ -39,7 +39,7 @@ UPSTREAM_RESOLVERS = ("/run/NetworkManager/no-stub-resolv.conf", "/run/dnsmasq/r
 CNI_DIRECTORY = "/etc/cni/net.d"
 UFW_SETTINGS = "/etc/ufw/ufw.conf"
 FSTAB = "/etc/fstab"
-MOST_ROUTES = 32
+MAX_ROUTES = 32
 
 SERVICE_INTERFACE = "kube-ipvs0"
 """kube-proxy puts the address of each Service on it."""
@@ -55,29 +55,33 @@ def observe(*, modules: Iterable[str], folders: Mapping[str, str], new: bool) ->
             cluster.
     """
     return {
-        "addresses": {str(address.ip): name for name, address in _network.addresses() if name != SERVICE_INTERFACE},
-        "login_address": _network.login_address(),
+        "addresses": {
+            str(address.ip): name for name, address in _network.list_ipv4_addresses() if name != SERVICE_INTERFACE
+        },
+        "login_address": _network.find_login_address(),
         "listeners": _list_listeners("tcp") + _list_listeners("udp"),
-        "resolver": resolver(),
-        "cni": first_cni_configuration(),
-        "unloadable_modules": unloadable(modules),
-        "firewall": firewall(new=new),
-        "widest_routes": widest_routes(_read_text("/proc/net/route")) if new else [],
+        "resolver": find_resolver(),
+        "cni": find_cni_configuration(),
+        "unloadable_modules": find_unloadable_modules(modules),
+        "firewall": detect_firewall(new=new),
+        "widest_routes": parse_widest_routes(_read_text("/proc/net/route")) if new else [],
         "lacks_apparmor_parser": _lacks_apparmor_parser(),
         "glibc": _read_glibc_version(),
-        "folders": {path: folder(path, user=user) for path, user in folders.items()},
+        "folders": {path: inspect_directory(path, user=user) for path, user in folders.items()},
     }
 
 
 def _list_listeners(protocol: str) -> list[Listener]:
-    return [{"protocol": protocol, "address": address, "port": port} for address, port in _network.listeners(protocol)]
+    return [
+        {"protocol": protocol, "address": address, "port": port} for address, port in _network.list_listeners(protocol)
+    ]
 
 
 def _read_text(path: str) -> str:
     return (_files.read_file(path, 1 << 20) or b"").decode("utf-8", "replace")
 
 
-def widest_routes(table: str) -> list[str]:
+def parse_widest_routes(table: str) -> list[str]:
     """Return the largest networks in the text of /proc/net/route."""
     networks = set()
     for line in table.splitlines()[1:]:
@@ -89,10 +93,12 @@ def widest_routes(table: str) -> list[str]:
         netmask = int(fields[7], 16)
         prefix_length = bin(netmask).count("1")
         networks.add((prefix_length, socket.inet_ntoa(destination)))
-    return [f"{address}/{length}" for length, address in sorted(networks)[:MOST_ROUTES]]
+    return [f"{address}/{length}" for length, address in sorted(networks)[:MAX_ROUTES]]
 
 
-def resolver(candidates: Iterable[str] = (RESOLVER, *UPSTREAM_RESOLVERS), systemd: str = SYSTEMD_RESOLVER) -> Resolver:
+def find_resolver(
+    candidates: Iterable[str] = (RESOLVER, *UPSTREAM_RESOLVERS), systemd: str = SYSTEMD_RESOLVER
+) -> Resolver:
     """Choose the resolv.conf for pods, which cannot reach a name server on a loopback address of the host.
 
     If no file is usable, the result is the first one, with its first such server.
@@ -117,7 +123,7 @@ def _find_loopback_address(addresses: Iterable[str]) -> str:
     return ""
 
 
-def first_cni_configuration(directory: str = CNI_DIRECTORY) -> Cni | None:
+def find_cni_configuration(directory: str = CNI_DIRECTORY) -> CniConfiguration | None:
     """Return the file that container runtimes use for new pods, which is the first by name, with its plugins."""
     if not os.path.isdir(directory):
         return None
@@ -137,7 +143,7 @@ def _read_cni_plugin_types(path: str) -> list[str]:
         return []
 
 
-def unloaded(modules: Iterable[str]) -> list[str]:
+def find_unloaded_modules(modules: Iterable[str]) -> list[str]:
     """Return those of the modules that are neither loaded nor a part of the kernel."""
     absent = [name for name in modules if not os.path.exists(f"/sys/module/{name.replace('-', '_')}")]
     if not absent:
@@ -146,7 +152,7 @@ def unloaded(modules: Iterable[str]) -> list[str]:
     return [name for name in absent if f"/{name.replace('-', '_')}.ko" not in built_in]
 
 
-def unloadable(modules: Iterable[str]) -> dict[str, str]:
+def find_unloadable_modules(modules: Iterable[str]) -> dict[str, str]:
     """Return the reason for each kernel module that cannot be loaded.
 
     The module is C(absent), it is C(forbidden) by modprobe.d, or the kernel is C(locked).
@@ -155,7 +161,7 @@ def unloadable(modules: Iterable[str]) -> dict[str, str]:
         return {}
     is_locked = _read_text("/proc/sys/kernel/modules_disabled").strip() == "1"
     reasons = {}
-    for name in unloaded(modules):
+    for name in find_unloaded_modules(modules):
         result = _host.run(["modprobe", "--dry-run", "--verbose", "--", name], check=False)
         if result.code:
             reasons[name] = "absent"
@@ -166,7 +172,7 @@ def unloadable(modules: Iterable[str]) -> dict[str, str]:
     return reasons
 
 
-def firewall(*, new: bool) -> str:
+def detect_firewall(*, new: bool) -> str:
     """Return the firewall that blocks connections by default, other than firewalld; empty if there is none.
 
     See C(observe) for C(new).
@@ -221,7 +227,7 @@ def _read_glibc_version() -> str:
     return ""
 
 
-def folder(path: str, *, user: str, fstab: str = FSTAB) -> Folder:
+def inspect_directory(path: str, *, user: str, fstab: str = FSTAB) -> DirectoryAccess:
     """Find what could keep a user from using a directory, which need not exist yet. The type explains each key."""
     real_path = os.path.realpath(path)
     real_prefixes = _list_path_prefixes(real_path)

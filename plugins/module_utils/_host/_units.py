@@ -21,14 +21,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 # the unit.
 _INVOCATION_FIELDS = ("INVOCATION_ID", "_SYSTEMD_INVOCATION_ID")
 
-JOURNAL_LINES = 10000
+MAX_JOURNAL_LINES = 10000
 """After a fatal error, Go prints the stacks of all goroutines."""
 YOUNG_SECONDS = 120.0
 """A process that has run for longer has got past the error of the one before."""
 
-JOURNAL = "/run/systemd/journal/socket"
+JOURNAL_SOCKET = "/run/systemd/journal/socket"
 
-ENDED = ("inactive", "failed")
+STOPPED_STATES = ("inactive", "failed")
 _STATIC_STATES = ("static", "generated", "indirect")
 _UNIT_PROPERTIES = (
     "LoadState,ActiveState,UnitFileState,MainPID,InvocationID,NeedDaemonReload,ActiveEnterTimestampMonotonic,NRestarts"
@@ -65,10 +65,10 @@ class UnitState:
     @property
     def ended(self) -> bool:
         """Whether the unit has stopped completely, and is neither starting nor stopping."""
-        return self.active in ENDED
+        return self.active in STOPPED_STATES
 
 
-def unit_states(units: Iterable[str]) -> dict[str, UnitState]:
+def read_unit_states(units: Iterable[str]) -> dict[str, UnitState]:
     """Return the states of several units by name, from one call of systemctl."""
     names = list(units)
     if not names:
@@ -93,7 +93,7 @@ def unit_states(units: Iterable[str]) -> dict[str, UnitState]:
     return states
 
 
-def running_services(names: Sequence[str]) -> list[str]:
+def find_running_services(names: Sequence[str]) -> list[str]:
     """Return the services that have not stopped. It takes a third of the time of L(read_unit_states)."""
     if not names:
         return []
@@ -102,7 +102,7 @@ def running_services(names: Sequence[str]) -> list[str]:
     states = result.out.split()
     if len(states) != len(names):
         raise _host.HostError(f"systemctl cannot read the state of services: {result.err.strip()}")
-    return [name for name, state in zip(names, states) if state not in ENDED]
+    return [name for name, state in zip(names, states) if state not in STOPPED_STATES]
 
 
 def systemctl(*arguments: str, timeout: float = 180.0) -> None:
@@ -136,11 +136,11 @@ def write_to_journal(unit: str, message: str) -> None:
     datagram = "".join(f"{name}={value}\n" for name, value in fields.items())
     with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as journal:
         journal.settimeout(1)
-        journal.sendto(datagram.encode(), JOURNAL)
+        journal.sendto(datagram.encode(), JOURNAL_SOCKET)
 
 
 @dataclasses.dataclass
-class Start:
+class InvocationLog:
     """The journal lines of one invocation (one start) of a unit.
 
     The times are those of the first and the last line, in seconds since the epoch.
@@ -151,47 +151,55 @@ class Start:
     ended: float = 0.0
 
 
-def last_start(unit: str, state: UnitState, *, since: float = 0.0) -> Start:
+def read_failed_invocation(unit: str, state: UnitState, *, since: float = 0.0) -> InvocationLog:
     """Return the log of the invocation that shows why a unit fails.
 
     If systemd has just restarted the unit, that is an earlier invocation, until the new process has failed too.
     """
     invocations = _read_invocations(unit, since)
     if not invocations:
-        return Start()
+        return InvocationLog()
     latest = invocations[-1]
     earlier = invocations[:-1]
     ran_until = latest.ended if state.ended else time.time()
     was_just_restarted = state.restarts and ran_until - latest.began < YOUNG_SECONDS
-    if not earlier or not was_just_restarted or _failure_cause.causes(latest.lines):
+    if not earlier or not was_just_restarted or _failure_cause.find_causes(latest.lines):
         return latest
 
     # The rate limit of journald drops the output of later starts, if each one prints long stack traces.
     for invocation in reversed(earlier[-state.restarts :]):
         is_recent = latest.began - invocation.ended < YOUNG_SECONDS
-        if is_recent and _failure_cause.causes(invocation.lines):
+        if is_recent and _failure_cause.find_causes(invocation.lines):
             return dataclasses.replace(invocation, ended=latest.ended)
     return dataclasses.replace(earlier[-1], ended=latest.ended)
 
 
-def why_failed(unit: str, *, since: float = 0.0) -> str:
+def explain_failure(unit: str, *, since: float = 0.0) -> str:
     """Return the lines of a unit's journal that show why it has failed. Empty without a journal."""
     try:
-        state = unit_states([unit])[unit]
-        invocation = last_start(unit, state, since=since)
+        state = read_unit_states([unit])[unit]
+        invocation = read_failed_invocation(unit, state, since=since)
     except _host.HostError:
         return ""
-    return _failure_cause.excerpt(invocation.lines)
+    return _failure_cause.build_excerpt(invocation.lines)
 
 
-def _read_invocations(unit: str, since: float) -> list[Start]:
+def _read_invocations(unit: str, since: float) -> list[InvocationLog]:
     """Read the journal of a unit, and group its lines by invocation, the oldest first."""
     fields = ",".join(("MESSAGE", "SYSLOG_IDENTIFIER", *_INVOCATION_FIELDS))
     # Without --all, journalctl leaves out long messages, such as a JSON line with a stack trace.
-    options = ["--all", "--lines", str(JOURNAL_LINES), "--no-pager", "--output", "json", f"--output-fields={fields}"]
+    options = [
+        "--all",
+        "--lines",
+        str(MAX_JOURNAL_LINES),
+        "--no-pager",
+        "--output",
+        "json",
+        f"--output-fields={fields}",
+    ]
     output = _host.run(["journalctl", "--unit", unit, *options], check=False).out
 
-    invocations: dict[str, Start] = {}
+    invocations: dict[str, InvocationLog] = {}
     invocation_id = ""
     for line in output.split("\n"):
         with contextlib.suppress(ValueError):
@@ -200,7 +208,7 @@ def _read_invocations(unit: str, since: float) -> list[Start]:
             if timestamp < since or entry.get("SYSLOG_IDENTIFIER") in ("quorate", "systemd-coredump"):
                 continue
             invocation_id = _get_invocation_id(entry, default=invocation_id)
-            invocation = invocations.setdefault(invocation_id, Start(began=timestamp))
+            invocation = invocations.setdefault(invocation_id, InvocationLog(began=timestamp))
             invocation.lines.append(_decode_message(entry))
             invocation.ended = timestamp
     return list(invocations.values())

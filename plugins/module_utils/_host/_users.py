@@ -10,7 +10,7 @@ import pwd
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
-USER_MARK = "quorate.kubernetes"
+USER_COMMENT = "quorate.kubernetes"
 """Comment of the system users that the collection created.
 
 A package of the operating system may create a user of the same name.
@@ -29,36 +29,36 @@ def make_system_user(name: str) -> None:
     """Create a system user with its own group, without shell and home, if it does not exist."""
     if not user_exists(name):
         home = ["--no-create-home", "--home-dir", "/nonexistent", "--shell", "/usr/sbin/nologin"]
-        _host.run(["useradd", "--system", "--user-group", *home, "--comment", USER_MARK, name])
+        _host.run(["useradd", "--system", "--user-group", *home, "--comment", USER_COMMENT, name])
 
 
-def made_users() -> list[str]:
+def list_created_users() -> list[str]:
     """Return the system users that the collection created."""
-    return sorted(entry.pw_name for entry in pwd.getpwall() if entry.pw_gecos == USER_MARK)
+    return sorted(entry.pw_name for entry in pwd.getpwall() if entry.pw_gecos == USER_COMMENT)
 
 
-def user_id(name: str) -> int:
+def get_user_id(name: str) -> int:
     try:
         return int(name) if name.isdigit() else pwd.getpwnam(name).pw_uid
     except KeyError:
         raise _host.HostError(f"There is no user {name} on this host.") from None
 
 
-def group_id(name: str) -> int:
+def get_group_id(name: str) -> int:
     try:
         return int(name) if name.isdigit() else grp.getgrnam(name).gr_gid
     except KeyError:
         raise _host.HostError(f"There is no group {name} on this host.") from None
 
 
-def user_name(uid: int) -> str:
+def get_user_name(uid: int) -> str:
     try:
         return pwd.getpwuid(uid).pw_name
     except KeyError:
         return str(uid)
 
 
-def group_name(gid: int) -> str:
+def get_group_name(gid: int) -> str:
     try:
         return grp.getgrgid(gid).gr_name
     except KeyError:

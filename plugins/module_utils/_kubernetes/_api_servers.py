@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 
 
-def stop_problem(causes: Mapping[str, str]) -> str:
+def find_stop_problem(causes: Mapping[str, str]) -> str:
     """Return why no further API server may be stopped; empty if one may.
 
     Args:
@@ -29,7 +29,7 @@ def stop_problem(causes: Mapping[str, str]) -> str:
     )
 
 
-def node_version_problem(versions: Mapping[str, str], *, wanted: str) -> str:
+def find_node_version_problem(versions: Mapping[str, str], *, wanted: str) -> str:
     """Return why kubelet and kube-proxy may not get the wanted version beside these API servers; empty if they may.
 
     Args:

@@ -41,7 +41,7 @@ EXEC_PROTOCOL = "v5.channel.k8s.io"
 """The WebSocket protocol of kubectl exec. The first byte of each message is its channel."""
 STDOUT = b"\x01"
 STATUS = b"\x03"
-LONGEST_MESSAGE = 2**20
+MAX_MESSAGE_BYTES = 2**20
 
 
 class KubernetesError(Exception):
@@ -76,7 +76,7 @@ class KubernetesError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Identity:
+class ClientCredentials:
     """Credentials of a client, as PEM.
 
     Attributes:
@@ -124,7 +124,7 @@ class ApiPath(str):
         return str.__new__, (ApiPath, str(self))
 
 
-def with_field(field: str, value: str) -> dict[str, str]:
+def select_by_field(field: str, value: str) -> dict[str, str]:
     """Return the query for the objects whose field has a value. The value cannot add a condition."""
     return {"fieldSelector": field + "=" + re.sub(r"([\\,=])", r"\\\1", value)}
 
@@ -167,12 +167,12 @@ SIGNING_REQUESTS = Resource("/apis/certificates.k8s.io/v1", "certificatesigningr
 READY = ApiPath("readyz")
 
 
-def group_prefix(api_version: str) -> str:
+def build_group_prefix(api_version: str) -> str:
     """Return the path of an API group and version. The core group has no name, and a path of its own."""
     return f"/apis/{api_version}" if "/" in api_version else f"/api/{api_version}"
 
 
-def encoded(body: Mapping[str, Any]) -> bytes:
+def encode_json(body: Mapping[str, Any]) -> bytes:
     """Encode an object as JSON that means the same as YAML, which server-side apply parses.
 
     YAML refuses an emoji as two escapes, and folds some characters without one.
@@ -192,7 +192,7 @@ def _open_memory_file() -> IO[bytes]:
     return tempfile.TemporaryFile(dir="/dev/shm")
 
 
-def client_context(identity: Identity) -> ssl.SSLContext:
+def build_tls_context(identity: ClientCredentials) -> ssl.SSLContext:
     """Build the TLS context with the client certificate.
 
     The key is passed in an anonymous file in memory, so it is never on a disk.
@@ -306,7 +306,7 @@ class Client:
     def resource(self, api_version: str, kind: str) -> Optional[Resource]:
         """Return the resource of a kind; None if the API does not serve it."""
         if api_version not in self._served:
-            prefix = group_prefix(api_version)
+            prefix = build_group_prefix(api_version)
             discovery = self.get(ApiPath.parse(prefix)) or {}
             self._served[api_version] = {
                 entry["kind"]: Resource(prefix, entry["name"], bool(entry.get("namespaced")))
@@ -398,7 +398,7 @@ class Client:
         All methods but POST are safe to retry, and are retried while the server is unavailable.
         """
         target = path + ("?" + urllib.parse.urlencode(query) if query else "")
-        content = encoded(body) if body is not None else None
+        content = encode_json(body) if body is not None else None
         headers = {"Accept": "application/json", "Content-Type": content_type, "User-Agent": "quorate.kubernetes"}
         deadline = time.monotonic() + (0 if method == "POST" else self._patience)
         while True:
@@ -493,7 +493,7 @@ class Client:
         )
 
 
-def pages(
+def list_pages(
     client: Client, path: ApiPath, *, size: int, query: Optional[Mapping[str, str]] = None
 ) -> Iterator[dict[str, Any]]:
     """Yield the pages of a collection, each with at most C(size) objects.
@@ -526,7 +526,7 @@ def _read_command_result(stream: IO[bytes]) -> tuple[str, dict[str, Any]]:
         channel = message[:1]
         content = message[1:]
         if channel == STDOUT:
-            output = (output + content)[:LONGEST_MESSAGE]
+            output = (output + content)[:MAX_MESSAGE_BYTES]
         elif channel == STATUS and content:
             status = json.loads(content)
             return output.decode("utf-8", "replace"), status if isinstance(status, dict) else {}
@@ -542,8 +542,8 @@ def _read_messages(stream: IO[bytes]) -> Iterator[bytes]:
         length = head[1] & 0x7F
         if length >= 126:
             length = int.from_bytes(stream.read(2 if length == 126 else 8), "big")
-        if len(message) + length > LONGEST_MESSAGE:
-            raise ValueError(f"a message has more than {LONGEST_MESSAGE} bytes")
+        if len(message) + length > MAX_MESSAGE_BYTES:
+            raise ValueError(f"a message has more than {MAX_MESSAGE_BYTES} bytes")
         payload = stream.read(length)
         if opcode == 8:
             return
@@ -590,7 +590,7 @@ API_OPTIONS: dict[str, dict[str, Any]] = {
 """Options of every module for the Kubernetes API."""
 
 
-def context_of(parameters: Mapping[str, Any]) -> ssl.SSLContext:
+def build_module_context(parameters: Mapping[str, Any]) -> ssl.SSLContext:
     """Build the TLS context for the options of a module."""
     identity = parameters["identity"]
     if not identity:
@@ -605,15 +605,15 @@ def context_of(parameters: Mapping[str, Any]) -> ssl.SSLContext:
                 trusted = file.read()
         except OSError as error:
             raise KubernetesError(f"Reading the authority {parameters['ca']} failed: {error.strerror}.") from error
-    return client_context(Identity(identity["certificate"], identity["key"], trusted))
+    return build_tls_context(ClientCredentials(identity["certificate"], identity["key"], trusted))
 
 
-def client_of(parameters: Mapping[str, Any]) -> Client:
+def build_module_client(parameters: Mapping[str, Any]) -> Client:
     """Return the client for the options of a module."""
-    return Client(parameters["server"], context=context_of(parameters))
+    return Client(parameters["server"], context=build_module_context(parameters))
 
 
-def wait_part(parameters: Mapping[str, Any]) -> tuple[float, bool]:
+def read_wait_part(parameters: Mapping[str, Any]) -> tuple[float, bool]:
     """Return the seconds that this execution of a module may wait, and whether it is the last one of the task."""
     part = parameters["wait_part"] or {"seconds": parameters["wait_timeout"], "last": True}
     return float(part["seconds"]), bool(part["last"])

@@ -14,7 +14,7 @@ from typing import Any
 
 TAINT = {"key": "node.cloudprovider.kubernetes.io/uninitialized", "value": "true", "effect": "NoSchedule"}
 
-MARK = "quorate.io/handed-to-cloud"
+HAND_OVER_ANNOTATION = "quorate.io/handed-to-cloud"
 """Annotation that tells a taint of the collection from that of a kubelet, also in a later run."""
 
 Node = Mapping[str, Any]
@@ -33,35 +33,38 @@ def _has_provider_id(node: Node) -> bool:
 
 
 def _is_marked(node: Node) -> bool:
-    return MARK in (node["metadata"].get("annotations") or {})
+    return HAND_OVER_ANNOTATION in (node["metadata"].get("annotations") or {})
 
 
-def hand_over_patch(node: Node) -> dict[str, Any]:
+def build_hand_over_patch(node: Node) -> dict[str, Any]:
     """Return the merge patch that taints a node which the cloud does not know yet, or removes the mark from one that it
     knows.
     """
     if is_tainted(_get_taints(node)):
         return {}
     if _has_provider_id(node):
-        return take_back_patch(node)
-    return {"metadata": {"annotations": {MARK: "true"}}, "spec": {"taints": [*_get_taints(node), TAINT]}}
+        return build_take_back_patch(node)
+    return {
+        "metadata": {"annotations": {HAND_OVER_ANNOTATION: "true"}},
+        "spec": {"taints": [*_get_taints(node), TAINT]},
+    }
 
 
-def take_back_patch(node: Node) -> dict[str, Any]:
+def build_take_back_patch(node: Node) -> dict[str, Any]:
     """Return the merge patch that undoes the hand-over, so that the node takes pods as before.
 
     The taint of a kubelet stays.
     """
     if not _is_marked(node):
         return {}
-    patch: dict[str, Any] = {"metadata": {"annotations": {MARK: None}}}
+    patch: dict[str, Any] = {"metadata": {"annotations": {HAND_OVER_ANNOTATION: None}}}
     other_taints = [taint for taint in _get_taints(node) if not is_tainted([taint])]
     if other_taints != _get_taints(node):
         patch["spec"] = {"taints": other_taints or None}
     return patch
 
 
-def uninitialized(names: Iterable[str], nodes: Mapping[str, Node]) -> list[str]:
+def describe_uninitialized(names: Iterable[str], nodes: Mapping[str, Node]) -> list[str]:
     """Return the nodes that the cloud controller manager has not initialized, a line each."""
     waiting = [
         name

@@ -20,7 +20,7 @@ _DEPRECATED = re.compile(r"^apiserver_requested_deprecated_apis\{(?P<labels>[^}]
 _LABEL = re.compile(r'(\w+)="([^"]*)"')
 
 
-def holders(leases: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
+def find_lease_holders(leases: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
     """Return the host of the leader of each component, from its Lease. Components without a leader are left out."""
     leaders = {}
     for name, lease in leases.items():
@@ -31,7 +31,7 @@ def holders(leases: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
     return leaders
 
 
-def deprecated_apis(metrics: str) -> list[dict[str, str]]:
+def parse_deprecated_apis(metrics: str) -> list[dict[str, str]]:
     """Return the deprecated APIs that clients have requested, from the metrics of an API server."""
     apis = []
     for match in _DEPRECATED.finditer(metrics):
@@ -43,7 +43,7 @@ def deprecated_apis(metrics: str) -> list[dict[str, str]]:
     return apis
 
 
-def fail_closed_webhooks(configurations: Iterable[Mapping[str, Any]]) -> list[str]:
+def find_fail_closed_webhooks(configurations: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return the admission webhooks with the failure policy C(Fail): API requests fail while the webhook does not
     answer.
     """
@@ -61,7 +61,7 @@ def _describe_target(client: Mapping[str, Any]) -> str:
     return f"Service {service['namespace']}/{service['name']}" if service else str(client.get("url") or "nothing")
 
 
-def exhausted_namespaces(budgets: Iterable[Mapping[str, Any]]) -> list[str]:
+def find_exhausted_namespaces(budgets: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return the namespaces where a PodDisruptionBudget may block an eviction: one has pods and allows no disruption,
     or two may cover the same pod.
     """
@@ -76,13 +76,13 @@ def exhausted_namespaces(budgets: Iterable[Mapping[str, Any]]) -> list[str]:
     return sorted(exhausted)
 
 
-def blocked_pods(pods: Iterable[Mapping[str, Any]], budgets: Iterable[Mapping[str, Any]]) -> list[dict[str, str]]:
+def find_blocked_pods(pods: Iterable[Mapping[str, Any]], budgets: Iterable[Mapping[str, Any]]) -> list[dict[str, str]]:
     """Return the pods that cannot be evicted now, each with its node and the cause."""
     all_budgets = list(budgets)
     blocked = []
     for pod in pods:
-        causes = _drain_plan.blocking_budgets(pod, all_budgets)
+        causes = _drain_plan.describe_blocking_budgets(pod, all_budgets)
         node = (pod.get("spec") or {}).get("nodeName", "")
         if causes and node and (pod.get("status") or {}).get("phase") == "Running":
-            blocked.append({"node": node, "pod": _drain_plan.pod_name(pod), "cause": "; ".join(causes)})
+            blocked.append({"node": node, "pod": _drain_plan.format_pod_name(pod), "cause": "; ".join(causes)})
     return blocked

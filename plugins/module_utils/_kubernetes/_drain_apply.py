@@ -25,10 +25,12 @@ class _Attempts:
     cause: str = ""
 
 
-class Draining:
+class Drainer:
     """Drains several nodes together."""
 
-    def __init__(self, client: _client.Client, *, options: _drain_plan.Options, grace_period: Optional[int]) -> None:
+    def __init__(
+        self, client: _client.Client, *, options: _drain_plan.DrainOptions, grace_period: Optional[int]
+    ) -> None:
         self._client = client
         self._options = options
         self._grace_period = grace_period
@@ -41,7 +43,7 @@ class Draining:
         """Pods whose eviction was accepted."""
         return sorted(self._accepted.values())
 
-    def decide(self, nodes: Sequence[Mapping[str, Any]]) -> list[_drain_plan.Decision]:
+    def decide(self, nodes: Sequence[Mapping[str, Any]]) -> list[_drain_plan.PodDecision]:
         """Decide what happens to each pod on the nodes."""
         if self._daemon_sets is None:
             self._daemon_sets = frozenset(
@@ -54,9 +56,9 @@ class Draining:
 
     def list_daemonset_pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[str]:
         """Return the ready pods of DaemonSets on the nodes. They stay there."""
-        return _drain_plan.ready_daemonset_pods(self._list_pods(nodes))
+        return _drain_plan.list_ready_daemonset_pods(self._list_pods(nodes))
 
-    def drain(self, nodes: Sequence[Mapping[str, Any]], *, timeout: float) -> list[_drain_plan.Decision]:
+    def drain(self, nodes: Sequence[Mapping[str, Any]], *, timeout: float) -> list[_drain_plan.PodDecision]:
         """Evict pods until none is left, or the time is over. Returns the pods that are left.
 
         Do not wait for evicted pods on a node that is not ready: its kubelet cannot report that they have ended.
@@ -64,7 +66,7 @@ class Draining:
         not_ready = {
             name
             for name, node in _index_by_name(nodes).items()
-            if not _readiness.readiness({**node, "kind": "Node"}).ready
+            if not _readiness.check_readiness({**node, "kind": "Node"}).ready
         }
         deadline = time.monotonic() + timeout
         pause = POLL_SECONDS
@@ -77,13 +79,15 @@ class Draining:
             # Poll less often as time goes on, since other hosts of the batch send the same requests.
             pause = min(pause * 1.5, SLOW_POLL_SECONDS)
 
-    def explain_blocked(self, nodes: Sequence[Mapping[str, Any]], planned: Sequence[_drain_plan.Decision]) -> list[str]:
+    def explain_blocked(
+        self, nodes: Sequence[Mapping[str, Any]], planned: Sequence[_drain_plan.PodDecision]
+    ) -> list[str]:
         """Return those of the planned evictions that a PodDisruptionBudget blocks now, and why, a line each."""
         causes = self._find_obstacles(nodes, planned)
-        return _drain_plan.remaining_pods([decision for decision in planned if causes[decision.pod]], causes)
+        return _drain_plan.describe_remaining([decision for decision in planned if causes[decision.pod]], causes)
 
     def explain_remaining(
-        self, nodes: Sequence[Mapping[str, Any]], remaining: Sequence[_drain_plan.Decision]
+        self, nodes: Sequence[Mapping[str, Any]], remaining: Sequence[_drain_plan.PodDecision]
     ) -> list[str]:
         """Return why pods are still on the nodes after a drain, a line each."""
         causes = self._find_obstacles(nodes, remaining)
@@ -97,10 +101,10 @@ class Draining:
                 pod_causes.insert(0, error)
             elif not pod_causes and decision.uid not in self._accepted:
                 pod_causes.append("the evictions of other pods have taken all the time")
-        return _drain_plan.remaining_pods(remaining, causes)
+        return _drain_plan.describe_remaining(remaining, causes)
 
     def _find_obstacles(
-        self, nodes: Sequence[Mapping[str, Any]], decisions: Sequence[_drain_plan.Decision]
+        self, nodes: Sequence[Mapping[str, Any]], decisions: Sequence[_drain_plan.PodDecision]
     ) -> dict[str, list[str]]:
         """Return the budgets that block the eviction of each pod, or what delays its end, by its C(namespace/name)."""
         if not decisions:
@@ -112,11 +116,11 @@ class Draining:
             causes[decision.pod] = []
             pod = pods.get((decision.namespace, decision.name))
             if pod:
-                causes[decision.pod] += _drain_plan.blocking_budgets(pod, budgets)
-                causes[decision.pod] += _drain_plan.why_terminating(pod, now=time.time())
+                causes[decision.pod] += _drain_plan.describe_blocking_budgets(pod, budgets)
+                causes[decision.pod] += _drain_plan.explain_termination(pod, now=time.time())
         return causes
 
-    def _evict_all(self, decisions: Iterable[_drain_plan.Decision], *, deadline: float) -> None:
+    def _evict_all(self, decisions: Iterable[_drain_plan.PodDecision], *, deadline: float) -> None:
         """Try each eviction that is due.
 
         A webhook that hangs costs many seconds for each pod, so such a failure after the deadline is the last.
@@ -134,35 +138,37 @@ class Draining:
             if decision.uid not in self._accepted and time.monotonic() >= max(deadline, began + SLOW_POLL_SECONDS):
                 return
 
-    def _evict(self, decision: _drain_plan.Decision) -> None:
+    def _evict(self, decision: _drain_plan.PodDecision) -> None:
         path = _client.PODS.path(name=decision.name, namespace=decision.namespace) / "eviction"
         try:
-            self._client.request("POST", path, body=_drain_plan.eviction(decision, grace_period=self._grace_period))
+            self._client.request(
+                "POST", path, body=_drain_plan.build_eviction(decision, grace_period=self._grace_period)
+            )
         except _client.KubernetesError as error:
-            if _drain_plan.after_eviction_error(error.status, error.details, str(error)) == _drain_plan.FAILED:
+            if _drain_plan.classify_eviction_error(error.status, error.details, str(error)) == _drain_plan.FAILED:
                 raise _client.KubernetesError(
                     f"Evicting the pod {decision.pod} failed: {error}", status=error.status
                 ) from error
             count = self._attempts.get(decision.uid, _Attempts()).count
-            due = time.monotonic() + _drain_plan.backoff(count)
+            due = time.monotonic() + _drain_plan.get_backoff_seconds(count)
             self._attempts[decision.uid] = _Attempts(count + 1, due, str(error))
         else:
             self._attempts.pop(decision.uid, None)
             self._accepted[decision.uid] = decision.pod
 
     def _list_pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
-        return pods_on(self._client, _index_by_name(nodes))
+        return list_pods_on_nodes(self._client, _index_by_name(nodes))
 
 
-def pods_on(client: _client.Client, names: Iterable[str]) -> list[dict[str, Any]]:
+def list_pods_on_nodes(client: _client.Client, names: Iterable[str]) -> list[dict[str, Any]]:
     """Return the pods of some nodes."""
     pods: list[dict[str, Any]] = []
     for name in names:
-        pods += client.collection(_client.PODS.path(), query=_client.with_field("spec.nodeName", name))
+        pods += client.collection(_client.PODS.path(), query=_client.select_by_field("spec.nodeName", name))
     return pods
 
 
-def _is_pending(decision: _drain_plan.Decision, not_ready: set[str]) -> bool:
+def _is_pending(decision: _drain_plan.PodDecision, not_ready: set[str]) -> bool:
     if decision.action == _drain_plan.AWAIT:
         return decision.node not in not_ready
     return decision.action != _drain_plan.LEAVE

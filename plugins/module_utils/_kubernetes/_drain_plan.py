@@ -24,7 +24,7 @@ BACKOFF_SECONDS = (0.5, 1.0, 2.0, 4.0, 5.0)
 
 
 @dataclasses.dataclass(frozen=True)
-class Options:
+class DrainOptions:
     """Which pods may be ignored or lost, as in C(kubectl drain).
 
     Attributes:
@@ -39,7 +39,7 @@ class Options:
 
 
 @dataclasses.dataclass(frozen=True)
-class Decision:
+class PodDecision:
     """What happens to one pod.
 
     Attributes:
@@ -63,7 +63,7 @@ class Decision:
         return f"{self.namespace}/{self.name}"
 
 
-def decide(pod: Mapping[str, Any], *, options: Options, daemon_sets: frozenset[tuple[str, str]]) -> Decision:
+def decide(pod: Mapping[str, Any], *, options: DrainOptions, daemon_sets: frozenset[tuple[str, str]]) -> PodDecision:
     """Decide what to do with a pod of the node.
 
     Args:
@@ -74,7 +74,7 @@ def decide(pod: Mapping[str, Any], *, options: Options, daemon_sets: frozenset[t
     metadata = pod["metadata"]
     action, reason = _choose_action(pod, options, daemon_sets)
     node = (pod.get("spec") or {}).get("nodeName", "")
-    return Decision(node, metadata["namespace"], metadata["name"], metadata.get("uid", ""), action, reason)
+    return PodDecision(node, metadata["namespace"], metadata["name"], metadata.get("uid", ""), action, reason)
 
 
 def _find_controller(pod: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -83,7 +83,7 @@ def _find_controller(pod: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 def _choose_action(
-    pod: Mapping[str, Any], options: Options, daemon_sets: frozenset[tuple[str, str]]
+    pod: Mapping[str, Any], options: DrainOptions, daemon_sets: frozenset[tuple[str, str]]
 ) -> tuple[str, str]:
     metadata = pod["metadata"]
     owner = _find_controller(pod)
@@ -117,12 +117,12 @@ def _choose_action(
     return EVICT, ""
 
 
-def refused(decisions: Iterable[Decision]) -> list[str]:
+def describe_refused(decisions: Iterable[PodDecision]) -> list[str]:
     """Return the pods that prevent the drain, and why."""
     return [f"pod {decision.pod}: {decision.reason}" for decision in decisions if decision.action == REFUSE]
 
 
-def ignored_pods(decisions: Iterable[Decision]) -> list[str]:
+def describe_ignored(decisions: Iterable[PodDecision]) -> list[str]:
     """Return the pods that stay on the node, and why."""
     return [f"pod {decision.pod}: {decision.reason}" for decision in decisions if decision.action == LEAVE]
 
@@ -130,15 +130,19 @@ def ignored_pods(decisions: Iterable[Decision]) -> list[str]:
 # --- pods that stay ---------------------------------------------------------------------------------------------------
 
 
-def ready_daemonset_pods(pods: Iterable[Mapping[str, Any]]) -> list[str]:
+def list_ready_daemonset_pods(pods: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return the ready pods of DaemonSets.
 
     They stay on a drained node, and must be ready again before the node is uncordoned.
     """
-    return sorted(pod_name(pod) for pod in pods if _find_controller(pod).get("kind") == "DaemonSet" and _is_ready(pod))
+    return sorted(
+        format_pod_name(pod) for pod in pods if _find_controller(pod).get("kind") == "DaemonSet" and _is_ready(pod)
+    )
 
 
-def not_ready_again(wanted: Iterable[str], pods: Iterable[Mapping[str, Any]], *, since: float = 0) -> list[str]:
+def describe_not_ready_again(
+    wanted: Iterable[str], pods: Iterable[Mapping[str, Any]], *, since: float = 0
+) -> list[str]:
     """Return those of some pods that still exist and are not ready, a line each.
 
     Pods that were replaced in the meantime are ignored.
@@ -149,7 +153,7 @@ def not_ready_again(wanted: Iterable[str], pods: Iterable[Mapping[str, Any]], *,
         since: when the host was rebooted, in seconds since the epoch. Until kubelet reports the new containers, the pod
             has its status from before.
     """
-    by_name = {pod_name(pod): pod for pod in pods}
+    by_name = {format_pod_name(pod): pod for pod in pods}
     rebooted = _format_api_time(since)
     lines = []
     for name in wanted:
@@ -168,10 +172,12 @@ def _list_container_starts(pod: Mapping[str, Any]) -> list[str]:
 
 
 def _is_ready(pod: Mapping[str, Any]) -> bool:
-    return not pod["metadata"].get("deletionTimestamp") and _readiness.condition(pod, "Ready").get("status") == "True"
+    return (
+        not pod["metadata"].get("deletionTimestamp") and _readiness.get_condition(pod, "Ready").get("status") == "True"
+    )
 
 
-def pod_name(pod: Mapping[str, Any]) -> str:
+def format_pod_name(pod: Mapping[str, Any]) -> str:
     """Return the namespace and name of a pod, for messages."""
     return f"{pod['metadata']['namespace']}/{pod['metadata']['name']}"
 
@@ -179,7 +185,7 @@ def pod_name(pod: Mapping[str, Any]) -> str:
 # --- disruption budgets -----------------------------------------------------------------------------------------------
 
 
-def blocking_budgets(pod: Mapping[str, Any], budgets: Iterable[Mapping[str, Any]]) -> list[str]:
+def describe_blocking_budgets(pod: Mapping[str, Any], budgets: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return why PodDisruptionBudgets block the eviction of a pod now, a line for each; empty if none does."""
     status = pod.get("status") or {}
     if status.get("phase") == "Pending" or pod["metadata"].get("deletionTimestamp"):
@@ -188,7 +194,7 @@ def blocking_budgets(pod: Mapping[str, Any], budgets: Iterable[Mapping[str, Any]
     if len(covering) > 1:
         names = ", ".join(_format_budget_name(budget) for budget in covering)
         return [f"more than one PodDisruptionBudget covers it ({names}), so the API refuses every eviction: leave one"]
-    ready = _readiness.condition(pod, "Ready").get("status") == "True"
+    ready = _readiness.get_condition(pod, "Ready").get("status") == "True"
     return [_describe_shortage(budget) for budget in covering if not _allows_eviction(budget, ready=ready)]
 
 
@@ -216,10 +222,10 @@ def _covers(budget: Mapping[str, Any], pod: Mapping[str, Any]) -> bool:
     if budget["metadata"].get("namespace") != pod["metadata"].get("namespace"):
         return False
     selector = (budget.get("spec") or {}).get("selector")
-    return selector is not None and selects(selector, pod["metadata"].get("labels") or {})
+    return selector is not None and matches_selector(selector, pod["metadata"].get("labels") or {})
 
 
-def selects(selector: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
+def matches_selector(selector: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
     """Return whether a label selector matches these labels. An empty selector matches everything."""
     match_labels = selector.get("matchLabels") or {}
     expressions = selector.get("matchExpressions") or []
@@ -247,7 +253,7 @@ def _format_budget_name(budget: Mapping[str, Any]) -> str:
 # --- evictions --------------------------------------------------------------------------------------------------------
 
 
-def eviction(decision: Decision, *, grace_period: Optional[int]) -> dict[str, Any]:
+def build_eviction(decision: PodDecision, *, grace_period: Optional[int]) -> dict[str, Any]:
     """Return the body of an eviction request. The UID in it prevents the eviction of a new pod with the same name."""
     options: dict[str, Any] = {"preconditions": {"uid": decision.uid}}
     if grace_period is not None:
@@ -256,7 +262,7 @@ def eviction(decision: Decision, *, grace_period: Optional[int]) -> dict[str, An
     return {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": metadata, "deleteOptions": options}
 
 
-def after_eviction_error(status: int, details: Mapping[str, Any], message: str = "") -> str:
+def classify_eviction_error(status: int, details: Mapping[str, Any], message: str = "") -> str:
     """Return what to conclude from a refused eviction: C(retry) later, or the eviction has C(failed).
 
     A retry is safe, because the request has the UID.
@@ -278,7 +284,7 @@ def after_eviction_error(status: int, details: Mapping[str, Any], message: str =
     return FAILED
 
 
-def why_terminating(pod: Mapping[str, Any], *, now: float) -> list[str]:
+def explain_termination(pod: Mapping[str, Any], *, now: float) -> list[str]:
     """Return what keeps a pod that is being deleted; empty for other pods."""
     metadata = pod["metadata"]
     deadline = metadata.get("deletionTimestamp")
@@ -304,12 +310,12 @@ def _format_api_time(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
-def backoff(attempt: int) -> float:
+def get_backoff_seconds(attempt: int) -> float:
     """Return the seconds until the next attempt to evict a pod. The first attempt is number 0."""
     return BACKOFF_SECONDS[min(attempt, len(BACKOFF_SECONDS) - 1)]
 
 
-def remaining_pods(remaining: Sequence[Decision], causes: Mapping[str, Sequence[str]]) -> list[str]:
+def describe_remaining(remaining: Sequence[PodDecision], causes: Mapping[str, Sequence[str]]) -> list[str]:
     """Return the pods that are still on the node, and why, a line each.
 
     Args:

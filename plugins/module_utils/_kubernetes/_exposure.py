@@ -18,7 +18,7 @@ class ExposedSecrets:
     secrets: tuple[str, ...] = ()
 
 
-def exposed_by(pods: Iterable[Mapping[str, Any]]) -> ExposedSecrets:
+def find_exposed_secrets(pods: Iterable[Mapping[str, Any]]) -> ExposedSecrets:
     """Return what some pods could read. The kubelet of their node can read the same."""
     accounts: set[str] = set()
     secrets: set[str] = set()

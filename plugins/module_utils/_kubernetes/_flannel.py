@@ -13,19 +13,23 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address, closest, network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
+    find_closest_name,
+    parse_ipv4_address,
+    parse_ipv4_network,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 
 # Settings that cannot change while pods run, because running pods keep their addresses and routes.
-FIXED = (("Network",), ("IPv6Network",), ("EnableIPv4",), ("EnableIPv6",), ("Backend", "Type"))
+IMMUTABLE_SETTINGS = (("Network",), ("IPv6Network",), ("EnableIPv4",), ("EnableIPv6",), ("Backend", "Type"))
 # More such settings if flannel assigns the subnets of nodes, which it does with etcd as its store. A node whose subnet
 # no longer fits gets a new one.
-FIXED_LEASES = (("IPv6SubnetLen",), ("IPv6SubnetMin",), ("IPv6SubnetMax",))
+IMMUTABLE_LEASE_SETTINGS = (("IPv6SubnetLen",), ("IPv6SubnetMin",), ("IPv6SubnetMax",))
 DEFAULTS = {"EnableIPv4": True, "EnableIPv6": False}
 
 BACKENDS = ("alloc", "extension", "host-gw", "ipip", "ipsec", "tencent-vpc", "udp", "vxlan", "wireguard")
 # flannel does not start if a value has the wrong type, and ignores unknown keys.
-TRUTH = "true or false"
+BOOLEAN = "true or false"
 NUMBER = "a whole number"
 TEXT = "text"
 ADDRESS = "an IPv4 address"
@@ -38,14 +42,14 @@ KEYS = {
     "IPv6SubnetLen": NUMBER,
     "IPv6SubnetMin": TEXT,
     "IPv6SubnetMax": TEXT,
-    "EnableIPv4": TRUTH,
-    "EnableIPv6": TRUTH,
-    "EnableNFTables": TRUTH,
+    "EnableIPv4": BOOLEAN,
+    "EnableIPv6": BOOLEAN,
+    "EnableNFTables": BOOLEAN,
     "Backend": "a mapping of names to values",
 }
 TLS_FLAGS = ("etcd-cafile", "etcd-certfile", "etcd-keyfile")
 # flannel needs at least four addresses in the subnet of a node, and four subnets in the network.
-LONGEST = 30
+MAX_PREFIX_LENGTH = 30
 
 
 class FlannelError(Exception):
@@ -76,7 +80,7 @@ def parse(value: Optional[bytes], *, ignore_damaged: bool = False) -> Optional[d
 # --- validation -------------------------------------------------------------------------------------------------------
 
 
-def problems(
+def check_config(
     *, backend: Mapping[str, Any], further: Mapping[str, Any], pods: str, leases: bool
 ) -> Iterator[tuple[str, str]]:
     """Yield the errors in the wanted configuration, each with a remedy.
@@ -97,7 +101,7 @@ def problems(
                 f"{name} in flannel_network is {show(value)}, but {KEYS[name]} is needed",
                 f"Correct {name} in flannel_network",
             )
-        suggestion = closest(name, KEYS)
+        suggestion = find_closest_name(name, KEYS)
         if name not in KEYS and suggestion:
             yield (
                 f"{show(name)} in flannel_network is no key that flannel knows",
@@ -112,7 +116,7 @@ def problems(
         yield from _check_subnets(wanted)
 
 
-def flag_problems(flags: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def check_flags(flags: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield the errors in the variable flannel_flags if flannel uses etcd as its store, each with a remedy.
 
     Without its certificate or key flannel uses plain HTTP, and reports that only in its log. If all TLS flags are
@@ -135,35 +139,38 @@ def _check_backend(wanted: Mapping[str, Any], *, place: str) -> Iterator[tuple[s
             f"Give {'Backend in ' if place == 'flannel_network' else ''}{place} a Type: "
             "vxlan, host-gw if all nodes are in one layer 2 network, or wireguard to encrypt the packets",
         )
-    elif kind not in BACKENDS and closest(kind.lower(), BACKENDS):
-        yield f"{show(kind)} in {place} is no flannel backend", f"Did you mean {closest(kind.lower(), BACKENDS)}?"
+    elif kind not in BACKENDS and find_closest_name(kind.lower(), BACKENDS):
+        yield (
+            f"{show(kind)} in {place} is no flannel backend",
+            f"Did you mean {find_closest_name(kind.lower(), BACKENDS)}?",
+        )
 
 
 def _has_type(value: Any, kind: str) -> bool:
     checks = {
-        TRUTH: isinstance(value, bool),
+        BOOLEAN: isinstance(value, bool),
         NUMBER: isinstance(value, int) and not isinstance(value, bool),
         TEXT: isinstance(value, str),
-        ADDRESS: address(value) is not None,
+        ADDRESS: parse_ipv4_address(value) is not None,
         KEYS["Backend"]: isinstance(value, Mapping),
     }
     return checks.get(kind, True)
 
 
 def _check_subnets(wanted: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    pods = network(wanted["Network"])
+    pods = parse_ipv4_network(wanted["Network"])
     length = _get_prefix_length(wanted)
     if pods is None or length is None:
         return
-    if not pods.prefixlen + 2 <= length <= LONGEST:
+    if not pods.prefixlen + 2 <= length <= MAX_PREFIX_LENGTH:
         yield (
             f"the subnets of nodes would be /{length}, "
-            f"but in cluster_pod_network {pods} flannel needs them from /{pods.prefixlen + 2} to /{LONGEST}",
+            f"but in cluster_pod_network {pods} flannel needs them from /{pods.prefixlen + 2} to /{MAX_PREFIX_LENGTH}",
             "Set SubnetLen in flannel_network to one of these, or choose a larger cluster_pod_network",
         )
         return
     for name in ("SubnetMin", "SubnetMax"):
-        bound = address(wanted.get(name))
+        bound = parse_ipv4_address(wanted.get(name))
         if bound and (bound not in pods or int(bound) % (1 << (32 - length))):
             yield (
                 f"{name} {bound} in flannel_network is not the beginning of a subnet /{length} inside "
@@ -175,13 +182,13 @@ def _check_subnets(wanted: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
 # --- changes while pods run -------------------------------------------------------------------------------------------
 
 
-def unsafe_changes(wanted: Mapping[str, Any], stored: Mapping[str, Any], *, leases: bool = True) -> list[str]:
+def find_unsafe_changes(wanted: Mapping[str, Any], stored: Mapping[str, Any], *, leases: bool = True) -> list[str]:
     """Return the changes that are not possible while pods run.
 
     With C(leases) flannel has assigned the subnets of nodes.
     """
     changes = []
-    paths = FIXED + FIXED_LEASES if leases else FIXED
+    paths = IMMUTABLE_SETTINGS + IMMUTABLE_LEASE_SETTINGS if leases else IMMUTABLE_SETTINGS
     for path in paths:
         before = _get_setting(stored, path)
         after = _get_setting(wanted, path)
@@ -194,11 +201,11 @@ def unsafe_changes(wanted: Mapping[str, Any], stored: Mapping[str, Any], *, leas
     return changes
 
 
-def change_problems(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> list[str]:
+def check_change(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> list[str]:
     """Return why the configuration cannot replace that of a running node, which gets its subnet from Kubernetes: one
     sentence, or none.
     """
-    changes = unsafe_changes(wanted, stored, leases=False) if wanted else []
+    changes = find_unsafe_changes(wanted, stored, leases=False) if wanted else []
     if not changes:
         return []
     return [
@@ -223,7 +230,7 @@ def _find_narrowed_bounds(wanted: Mapping[str, Any], stored: Mapping[str, Any]) 
 
 def _compute_bounds(values: Mapping[str, Any]) -> tuple[int, int]:
     """Return the addresses of the first and the last subnet that flannel may assign, as numbers."""
-    pods = network(str(values.get("Network")))
+    pods = parse_ipv4_network(str(values.get("Network")))
     length = _get_prefix_length(values)
     if pods is None or length is None or not 0 < length <= 32:
         return 0, 0
@@ -231,10 +238,12 @@ def _compute_bounds(values: Mapping[str, Any]) -> tuple[int, int]:
     # By default flannel does not use the first subnet.
     lowest = int(pods.network_address) + size
     highest = int(pods.broadcast_address) + 1 - size
-    return int(address(values.get("SubnetMin")) or lowest), int(address(values.get("SubnetMax")) or highest)
+    return int(parse_ipv4_address(values.get("SubnetMin")) or lowest), int(
+        parse_ipv4_address(values.get("SubnetMax")) or highest
+    )
 
 
-def free_subnets(values: Mapping[str, Any], taken: Collection[str]) -> Iterator[tuple[str, str]]:
+def find_free_subnets(values: Mapping[str, Any], taken: Collection[str]) -> Iterator[tuple[str, str]]:
     """Return the pairs of an IPv4 and an IPv6 subnet that flannel would accept for a node of a dual-stack cluster,
     without those that are taken.
     """
@@ -252,7 +261,7 @@ def free_subnets(values: Mapping[str, Any], taken: Collection[str]) -> Iterator[
     return zip(free_ipv4, free_ipv6)
 
 
-def default_length(pods: ipaddress.IPv4Network) -> int:
+def compute_default_prefix_length(pods: ipaddress.IPv4Network) -> int:
     """Return the prefix length of each node's subnet without SubnetLen."""
     return max(24, pods.prefixlen + 2)
 
@@ -260,17 +269,17 @@ def default_length(pods: ipaddress.IPv4Network) -> int:
 def _get_prefix_length(values: Mapping[str, Any]) -> Optional[int]:
     """Return the prefix length of each node's subnet: the configured one, or flannel's default."""
     length = values.get("SubnetLen")
-    pods = network(str(values.get("Network")))
+    pods = parse_ipv4_network(str(values.get("Network")))
     if isinstance(length, int) and length:
         return length
-    return None if pods is None else default_length(pods)
+    return None if pods is None else compute_default_prefix_length(pods)
 
 
 def _describe_change(path: tuple[str, ...], before: Any, after: Any) -> str:
     return f"{'.'.join(path)} from {json.dumps(before)} to {json.dumps(after)}"
 
 
-def refuse(changes: list[str], key: str) -> None:
+def refuse_changes(changes: list[str], key: str) -> None:
     if changes:
         raise FlannelError(
             f"{key} would change {' and '.join(changes)}. "
@@ -286,5 +295,5 @@ def _get_setting(values: Mapping[str, Any], path: tuple[str, ...]) -> Any:
     return DEFAULTS.get(path[-1]) if value is None else value
 
 
-def printed(values: Mapping[str, Any]) -> str:
+def serialize(values: Mapping[str, Any]) -> str:
     return json.dumps(values, sort_keys=True, separators=(",", ":"))

@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 
 LEASES = _client.Resource("/apis/coordination.k8s.io/v1", "leases", namespaced=True)
 
-SECONDS = 20
+DURATION_SECONDS = 20
 """Another process takes the Lease if it has not changed for so long."""
 RENEW_SECONDS = 4
 
@@ -41,7 +41,11 @@ class Lease:
             return False
         timestamp = time.strftime("%Y-%m-%dT%H:%M:%S.000000Z", time.gmtime())
         wanted = dict(live or {"metadata": {"name": self._name}})
-        wanted["spec"] = {"holderIdentity": self._holder, "leaseDurationSeconds": SECONDS, "renewTime": timestamp}
+        wanted["spec"] = {
+            "holderIdentity": self._holder,
+            "leaseDurationSeconds": DURATION_SECONDS,
+            "renewTime": timestamp,
+        }
         try:
             if live:
                 self._client.request("PUT", path, body=wanted)
@@ -52,7 +56,7 @@ class Lease:
                 return False
             raise
         self._renewed = now
-        return time.monotonic() - now < SECONDS / 2
+        return time.monotonic() - now < DURATION_SECONDS / 2
 
     def _is_available(self, live: dict[str, Any], *, now: float) -> bool:
         """Return whether this process holds the Lease, or has not seen it change for its whole duration."""
@@ -61,4 +65,4 @@ class Lease:
             self._seen_version = version
             self._seen_at = time.monotonic()
         holder = (live.get("spec") or {}).get("holderIdentity")
-        return holder == self._holder or now - self._seen_at > SECONDS
+        return holder == self._holder or now - self._seen_at > DURATION_SECONDS

@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import object_texts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import format_diff_sides
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
 
 # Order in which kinds are applied: an object comes after those that it needs. Other kinds come between this list and
@@ -63,7 +63,7 @@ class ManifestError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Identity:
+class ObjectIdentity:
     """The key of an object: its API version, kind, namespace and name."""
 
     api_version: str
@@ -92,7 +92,7 @@ class ObjectStep:
         after: the object afterwards; None if it will not exist.
     """
 
-    identity: Identity
+    identity: ObjectIdentity
     action: str
     wanted: Optional[Mapping[str, Any]] = None
     before: Optional[Mapping[str, Any]] = None
@@ -100,7 +100,7 @@ class ObjectStep:
 
 
 @dataclasses.dataclass(frozen=True)
-class Pending:
+class PendingObjects:
     """Objects that are not ready yet, or not deleted yet.
 
     Attributes:
@@ -112,15 +112,15 @@ class Pending:
     terminal: bool = False
 
 
-def identity(manifest: Mapping[str, Any]) -> Identity:
+def identify(manifest: Mapping[str, Any]) -> ObjectIdentity:
     """Return the key of an object that has been checked."""
     metadata = manifest["metadata"]
-    return Identity(
+    return ObjectIdentity(
         str(manifest["apiVersion"]), str(manifest["kind"]), str(metadata.get("namespace") or ""), str(metadata["name"])
     )
 
 
-def identity_problem(manifest: Mapping[str, Any]) -> str:
+def find_identity_problem(manifest: Mapping[str, Any]) -> str:
     """Return why an object has no key; empty if it has one."""
     metadata = manifest.get("metadata")
     parts = {
@@ -135,11 +135,11 @@ def identity_problem(manifest: Mapping[str, Any]) -> str:
     return f"{subject} has no {', '.join(missing)}"
 
 
-def checked(objects: Sequence[Mapping[str, Any]]) -> Sequence[Mapping[str, Any]]:
+def require_identities(objects: Sequence[Mapping[str, Any]]) -> Sequence[Mapping[str, Any]]:
     """Return the objects, if each has a key. The control node has checked more, and knows their files."""
     problems = []
     for number, manifest in enumerate(objects, 1):
-        problem = identity_problem(manifest)
+        problem = find_identity_problem(manifest)
         if problem:
             problems.append(f"object {number}: {problem}")
     if problems:
@@ -147,19 +147,19 @@ def checked(objects: Sequence[Mapping[str, Any]]) -> Sequence[Mapping[str, Any]]
     return objects
 
 
-def without_origin(manifest: Mapping[str, Any]) -> Mapping[str, Any]:
+def strip_export_metadata(manifest: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return an object that was exported from a cluster, without the metadata that ties it to this cluster.
 
     The API server would refuse that.
     """
     if not manifest["metadata"].get("creationTimestamp"):
         return manifest
-    return {**manifest, "metadata": essence(manifest)["metadata"]}
+    return {**manifest, "metadata": strip_server_fields(manifest)["metadata"]}
 
 
-def in_order(objects: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+def sort_by_dependencies(objects: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """Sort objects so that each comes after those that it needs. Otherwise the given order is kept."""
-    return sorted(objects, key=lambda manifest: rank(str(manifest["kind"])))
+    return sorted(objects, key=lambda manifest: rank_kind(str(manifest["kind"])))
 
 
 def plan_present(
@@ -174,45 +174,51 @@ def plan_present(
             that the object needs.
         manager: the field manager.
     """
-    name = identity(wanted)
+    name = identify(wanted)
     if live is None:
-        return ObjectStep(name, CREATE, wanted=wanted, after=essence(result if result is not None else wanted))
+        return ObjectStep(
+            name, CREATE, wanted=wanted, after=strip_server_fields(result if result is not None else wanted)
+        )
     if result is None:
         action = UNCHANGED if contains(live, wanted) else UPDATE
-        return ObjectStep(name, action, wanted=wanted, before=essence(live), after=essence(wanted))
-    before = essence(live)
-    after = essence(result)
+        return ObjectStep(
+            name, action, wanted=wanted, before=strip_server_fields(live), after=strip_server_fields(wanted)
+        )
+    before = strip_server_fields(live)
+    after = strip_server_fields(result)
     # The ownership of fields matters too: a later apply removes a field only if this manager owns it.
-    same = before == after and owned_fields(live, manager) == owned_fields(result, manager)
+    same = before == after and list_owned_fields(live, manager) == list_owned_fields(result, manager)
     return ObjectStep(name, UNCHANGED if same else UPDATE, wanted=wanted, before=before, after=after)
 
 
 def plan_replacement(wanted: Mapping[str, Any], *, live: Mapping[str, Any]) -> ObjectStep:
     """Plan to delete an object and to create it again."""
-    return ObjectStep(identity(wanted), REPLACE, wanted=wanted, before=essence(live), after=essence(wanted))
+    return ObjectStep(
+        identify(wanted), REPLACE, wanted=wanted, before=strip_server_fields(live), after=strip_server_fields(wanted)
+    )
 
 
-def plan_absent(name: Identity, *, live: Optional[Mapping[str, Any]]) -> ObjectStep:
+def plan_absent(name: ObjectIdentity, *, live: Optional[Mapping[str, Any]]) -> ObjectStep:
     """Plan how to delete an object."""
     if live is None:
         return ObjectStep(name, UNCHANGED)
-    return ObjectStep(name, DELETE, before=essence(live))
+    return ObjectStep(name, DELETE, before=strip_server_fields(live))
 
 
 def plan_without_server(objects: Iterable[Mapping[str, Any]], *, present: bool) -> list[ObjectStep]:
     """Plan for check mode, if the cluster does not run yet."""
-    manifests = in_order(objects)
+    manifests = sort_by_dependencies(objects)
     if present:
         return [plan_present(manifest, live=None, result=None, manager="") for manifest in manifests]
-    return [plan_absent(identity(manifest), live=None) for manifest in manifests]
+    return [plan_absent(identify(manifest), live=None) for manifest in manifests]
 
 
-def report(steps: Sequence[ObjectStep]) -> dict[str, Any]:
+def build_result(steps: Sequence[ObjectStep]) -> dict[str, Any]:
     """Return the result of a module for a plan: whether it changes anything, the action for each object, and the diff."""
     changes = [step for step in steps if step.action != UNCHANGED]
     diff = []
     for step in changes:
-        before, after = object_texts(step.before, step.after)
+        before, after = format_diff_sides(step.before, step.after)
         diff.append(
             {"before_header": str(step.identity), "after_header": str(step.identity), "before": before, "after": after}
         )
@@ -220,7 +226,7 @@ def report(steps: Sequence[ObjectStep]) -> dict[str, Any]:
     return {"changed": bool(changes), "objects": objects, "diff": diff}
 
 
-def waiting_failed(pending: Pending, *, present: bool, seconds: float) -> str:
+def format_wait_failure(pending: PendingObjects, *, present: bool, seconds: float) -> str:
     """Return the error message if objects did not become ready, or were not deleted, in time."""
     goal = "ready" if present else "gone"
     time_over = "and waiting longer cannot help" if pending.terminal else f"within {seconds:g} s"
@@ -228,7 +234,7 @@ def waiting_failed(pending: Pending, *, present: bool, seconds: float) -> str:
     return f"Not {goal} {time_over}: {causes}. What was applied stays; remove the cause and run again."
 
 
-def essence(manifest: Mapping[str, Any]) -> dict[str, Any]:
+def strip_server_fields(manifest: Mapping[str, Any]) -> dict[str, Any]:
     """Return an object without its status, and without metadata of the server."""
     remaining = {key: value for key, value in manifest.items() if key != "status"}
     remaining["metadata"] = {
@@ -237,7 +243,7 @@ def essence(manifest: Mapping[str, Any]) -> dict[str, Any]:
     return remaining
 
 
-def owned_fields(manifest: Mapping[str, Any], manager: str) -> list[Any]:
+def list_owned_fields(manifest: Mapping[str, Any], manager: str) -> list[Any]:
     """Return the fields of an object that this field manager has applied."""
     entries = (manifest.get("metadata") or {}).get("managedFields") or []
     return [
@@ -261,7 +267,7 @@ def contains(live: Any, wanted: Any) -> bool:
     return bool(live == wanted)
 
 
-def defined_kinds(objects: Iterable[Mapping[str, Any]]) -> dict[tuple[str, str], tuple[str, bool]]:
+def find_defined_kinds(objects: Iterable[Mapping[str, Any]]) -> dict[tuple[str, str], tuple[str, bool]]:
     """Return the kinds that CustomResourceDefinitions among the objects define: by API version and kind, the plural,
     and whether they are namespaced.
     """
@@ -276,12 +282,12 @@ def defined_kinds(objects: Iterable[Mapping[str, Any]]) -> dict[tuple[str, str],
     return kinds
 
 
-def new_namespaces(steps: Sequence[ObjectStep]) -> set[str]:
+def find_new_namespaces(steps: Sequence[ObjectStep]) -> set[str]:
     """Return the namespaces that the steps create."""
     return {step.identity.name for step in steps if step.identity.kind == "Namespace" and step.action == CREATE}
 
 
-def rank(kind: str) -> int:
+def rank_kind(kind: str) -> int:
     """Return the position of a kind in the order in which objects are applied."""
     if kind in _FIRST_KINDS:
         return _FIRST_KINDS.index(kind)

@@ -27,39 +27,42 @@ ETHERNET = b"1\n"
 def observe(asked: Mapping[str, Any], *, components: Collection[str]) -> Network:
     """Return the section C(network) of an observation. It has only the parts that are asked for."""
     # What a host uses already is not checked again, so that no finding can prevent a repair.
-    in_use = set(modes(components, read=_files.read_file))
+    in_use = set(list_needed_abilities(components, read=_files.read_file))
     if _component_table.POLICY_ENGINE in components:
         in_use.add(_abilities.POLICIES)
     abilities = {name: "" if name in in_use else _abilities.observe(name) for name in asked["abilities"]}
     section: Network = {"abilities": abilities}
     if asked["ipv6"]:
-        section["ipv6"] = {"addresses": _network.ipv6_addresses(), "advertised": _network.advertised_interfaces()}
+        section["ipv6"] = {
+            "addresses": _network.list_ipv6_addresses(),
+            "advertised": _network.find_advertised_interfaces(),
+        }
     if asked["virtual_address"]:
-        section["virtual_address"] = virtual_address(asked["virtual_address"])
+        section["virtual_address"] = observe_virtual_address(asked["virtual_address"])
     if asked["policies_server"]:
-        section["policies"] = _observe.policies(asked["policies_server"])
+        section["policies"] = _observe.list_network_policies(asked["policies_server"])
     return section
 
 
-def modes(components: Collection[str], *, read: Callable[[str], bytes | None]) -> Iterator[str]:
+def list_needed_abilities(components: Collection[str], *, read: Callable[[str], bytes | None]) -> Iterator[str]:
     """Yield the abilities that kube-proxy and flannel need with the files that C(read) returns."""
     proxy_config = read(PROXY_SETTINGS) or b""
     for mode in _abilities.PROXY_MODES:
         if f"\nmode: {mode}\n".encode() in proxy_config:
             yield mode
     if "flanneld" in components:
-        config = _model.Config.parse(read(_model.NODE_SETTINGS) or read(_model.ETCD_COPY))
+        config = _model.FlannelConfig.parse(read(_model.NODE_SETTINGS) or read(_model.ETCD_COPY))
         yield _abilities.FLANNEL_NFTABLES if config and config.nftables else _abilities.FLANNEL_IPTABLES
 
 
-def virtual_address(text: str) -> VirtualAddress:
+def observe_virtual_address(text: str) -> VirtualAddress:
     """Return the Ethernet interfaces whose network has the address, whether this host is set up for it, and otherwise
     who answers for it.
     """
     address = ipaddress.IPv4Address(text)
     in_same_network = {
         name.partition(":")[0]
-        for name, interface in _network.addresses()
+        for name, interface in _network.list_ipv4_addresses()
         if interface.network.network_address < address < interface.network.broadcast_address
     }
     links = sorted(name for name in in_same_network if _is_active_ethernet(name))
@@ -77,7 +80,7 @@ def _is_active_ethernet(name: str) -> bool:
 
 def _find_owner(address: str, links: list[str]) -> str:
     for name in links:
-        owner = _network.owner(address, interface=name)
+        owner = _network.find_address_owner(address, interface=name)
         if owner:
             return owner
     return ""

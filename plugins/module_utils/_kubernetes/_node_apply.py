@@ -13,12 +13,12 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply, _node_plan
 
 POLL_SECONDS = 0.25
-LONGEST_PAUSE = 5.0
-FEW = 3
+MAX_POLL_SECONDS = 5.0
+MAX_SINGLE_READS = 3
 """Up to so many nodes are read one by one, and more with a list."""
 
 
-class Nodes:
+class NodeEditor:
     """Node objects of a cluster, and the changes that were made to them.
 
     Attributes:
@@ -33,15 +33,15 @@ class Nodes:
     def __init__(self, client: _client.Client, options: Mapping[str, Any]) -> None:
         self.client = client
         self.options = options
-        self.wanted = _node_plan.all_wanted(options)
-        self.timeout, self.is_last_call = _client.wait_part(options)
-        self.done: list[_node_plan.Change] = []
+        self.wanted = _node_plan.parse_nodes(options)
+        self.timeout, self.is_last_call = _client.read_wait_part(options)
+        self.done: list[_node_plan.NodeChange] = []
 
-    def live(self) -> dict[str, dict[str, Any]]:
+    def read(self) -> dict[str, dict[str, Any]]:
         """Return the nodes of the task. If one is missing, all nodes, because the error names them."""
         wanted_names = {node.name for node in self.wanted}
         names = sorted(wanted_names.union(self.options["wait_ready"]))
-        if len(names) <= FEW:
+        if len(names) <= MAX_SINGLE_READS:
             existing = {}
             for name in names:
                 node = self.client.get(_client.NODES.path(name=name))
@@ -51,14 +51,14 @@ class Nodes:
                 return existing
         return {node["metadata"]["name"]: node for node in self.client.collection(_client.NODES.path())}
 
-    def changes(self, live: Mapping[str, Mapping[str, Any]], *, state: str = "") -> list[_node_plan.Change]:
+    def plan(self, live: Mapping[str, Mapping[str, Any]], *, state: str = "") -> list[_node_plan.NodeChange]:
         """Plan the changes for the state of the task, or for another state."""
         force = self.options["force"] and not state  # after a failed drain, remove only our own cordon
-        return _node_plan.changes(
+        return _node_plan.plan_changes(
             state or self.options["state"], self.wanted, live, by=self.options["cordoned_by"], force=force
         )
 
-    def apply(self, changes: Iterable[_node_plan.Change], *, state: str = "") -> None:
+    def apply(self, changes: Iterable[_node_plan.NodeChange], *, state: str = "") -> None:
         for change in changes:
             try:
                 self.client.merge(_client.NODES.path(name=change.name), change.patch, manager=_node_plan.MANAGER)
@@ -66,7 +66,7 @@ class Nodes:
                 # On a conflict, compute the change again from the current object.
                 if error.status != 409:
                     raise
-                replanned = self.changes(self.live(), state=state)
+                replanned = self.plan(self.read(), state=state)
                 retries = [retry for retry in replanned if retry.name == change.name]
                 self.apply(retries, state=state)
             else:
@@ -74,12 +74,12 @@ class Nodes:
 
     def change(self, *, state: str = "") -> None:
         """Bring the nodes into the state of the task, or into another state."""
-        self.apply(self.changes(self.live(), state=state), state=state)
+        self.apply(self.plan(self.read(), state=state), state=state)
 
     def change_registered(self) -> dict[str, dict[str, Any]]:
         """Change those nodes that exist. Return them as they were before."""
-        live = self.live()
-        self.apply(change for change in self.changes(live) if change.before is not None)
+        live = self.read()
+        self.apply(change for change in self.plan(live) if change.before is not None)
         return live
 
     def delete(self) -> None:
@@ -87,11 +87,11 @@ class Nodes:
 
         Otherwise Kubernetes replaces these pods only a minute later.
         """
-        for change in self.changes(self.live()):
+        for change in self.plan(self.read()):
             self.client.delete(_client.NODES.path(name=change.name))
             self.done.append(change)
         # After the nodes, or DaemonSets would create new pods on them.
-        for pod in _drain_apply.pods_on(self.client, [change.name for change in self.done]):
+        for pod in _drain_apply.list_pods_on_nodes(self.client, [change.name for change in self.done]):
             metadata = pod["metadata"]
             # If it fails, Kubernetes does it later.
             with contextlib.suppress(_client.KubernetesError):
@@ -118,7 +118,7 @@ class Nodes:
                 return lines
             # A list of thousands of nodes must not keep the API server busy.
             poll_duration = time.monotonic() - began
-            pause = min(2 * poll_duration, deadline - time.monotonic(), LONGEST_PAUSE)
+            pause = min(2 * poll_duration, deadline - time.monotonic(), MAX_POLL_SECONDS)
             time.sleep(max(POLL_SECONDS, pause))
 
     def _poll(self, pending: Callable[[], list[str]]) -> list[str]:
@@ -140,7 +140,7 @@ class Nodes:
             ) from error
         return pending()
 
-    def change_patiently(self, *, state: str = "", timeout: float | None = None) -> list[str]:
+    def change_with_retries(self, *, state: str = "", timeout: float | None = None) -> list[str]:
         """Like L(change), but through transient errors. Return the last one when the time is over."""
 
         def try_change() -> list[str]:
@@ -149,5 +149,5 @@ class Nodes:
 
         return self.wait(try_change, timeout=timeout)
 
-    def result(self, waiting: Iterable[str] = ()) -> dict[str, Any]:
-        return {**_node_plan.report(self.done), "waiting": list(waiting)}
+    def build_result(self, waiting: Iterable[str] = ()) -> dict[str, Any]:
+        return {**_node_plan.build_result(self.done), "waiting": list(waiting)}

@@ -28,21 +28,21 @@ UNCORDON_SECONDS = 60.0
 """For the uncordon after a drain whose own time is over."""
 
 
-def planned(nodes: _node_apply.Nodes) -> dict[str, Any]:
+def preview_drain(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
     """Return the result in check mode."""
-    live = nodes.live()
+    live = nodes.read()
     drainer = _build_drainer(nodes)
     selected, decisions = _plan_drain(nodes, live, drainer)
     evicted = [decision for decision in decisions if decision.action == _drain_plan.EVICT]
     return {
-        **_node_plan.report(nodes.changes(live), pods=[decision.pod for decision in evicted]),
-        "left": _drain_plan.ignored_pods(decisions),
+        **_node_plan.build_result(nodes.plan(live), pods=[decision.pod for decision in evicted]),
+        "left": _drain_plan.describe_ignored(decisions),
         "daemonset_pods": drainer.list_daemonset_pods(selected),
         "blocked": drainer.explain_blocked(selected, evicted),
     }
 
 
-def drained(nodes: _node_apply.Nodes) -> dict[str, Any]:
+def drain_nodes(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
     """Cordon the nodes and evict their pods."""
     _controllers.await_leader(nodes.client)
     drainer = _build_drainer(nodes)
@@ -50,12 +50,12 @@ def drained(nodes: _node_apply.Nodes) -> dict[str, Any]:
     at_start: dict[str, list[str]] = {}
 
     def drain_round() -> list[str]:
-        live = nodes.live()
+        live = nodes.read()
         if not at_start:
             selected, decisions = _plan_drain(nodes, live, drainer)
             daemonset_pods = drainer.list_daemonset_pods(selected)
-            nodes.apply(nodes.changes(live))
-            at_start.update(left=_drain_plan.ignored_pods(decisions), daemonset_pods=daemonset_pods)
+            nodes.apply(nodes.plan(live))
+            at_start.update(left=_drain_plan.describe_ignored(decisions), daemonset_pods=daemonset_pods)
         selected = _select_nodes(nodes, live)
         remaining = drainer.drain(selected, timeout=min(deadline - time.monotonic(), ROUND_SECONDS))
         return drainer.explain_remaining(selected, remaining)
@@ -72,7 +72,7 @@ def drained(nodes: _node_apply.Nodes) -> dict[str, Any]:
     if waiting and nodes.is_last_call:
         waiting = [*_uncordon_after_failure(nodes), *waiting]
     return {
-        **_node_plan.report(nodes.done, pods=drainer.evicted),
+        **_node_plan.build_result(nodes.done, pods=drainer.evicted),
         "left": [],
         "daemonset_pods": [],
         **at_start,
@@ -80,12 +80,12 @@ def drained(nodes: _node_apply.Nodes) -> dict[str, Any]:
     }
 
 
-def _uncordon_after_failure(nodes: _node_apply.Nodes) -> list[str]:
+def _uncordon_after_failure(nodes: _node_apply.NodeEditor) -> list[str]:
     """Uncordon the nodes if the task asks for that. Return why that has failed too, if it has."""
     if not nodes.options["uncordon_on_failure"]:
         return []
     try:
-        problems = nodes.change_patiently(state="uncordoned", timeout=UNCORDON_SECONDS)
+        problems = nodes.change_with_retries(state="uncordoned", timeout=UNCORDON_SECONDS)
     except _client.KubernetesError as error:
         problems = [str(error)]
     except _node_plan.NodeError:
@@ -94,25 +94,25 @@ def _uncordon_after_failure(nodes: _node_apply.Nodes) -> list[str]:
     return [f"Uncordoning failed, so the nodes may still be cordoned: {problem}" for problem in problems]
 
 
-def _select_nodes(nodes: _node_apply.Nodes, live: Mapping[str, Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+def _select_nodes(nodes: _node_apply.NodeEditor, live: Mapping[str, Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     return [live[node.name] for node in nodes.wanted if node.name in live]
 
 
-def _build_drainer(nodes: _node_apply.Nodes) -> _drain_apply.Draining:
-    values = {field.name: nodes.options[field.name] for field in dataclasses.fields(_drain_plan.Options)}
-    options = _drain_plan.Options(**values)
-    return _drain_apply.Draining(nodes.client, options=options, grace_period=nodes.options["grace_period"])
+def _build_drainer(nodes: _node_apply.NodeEditor) -> _drain_apply.Drainer:
+    values = {field.name: nodes.options[field.name] for field in dataclasses.fields(_drain_plan.DrainOptions)}
+    options = _drain_plan.DrainOptions(**values)
+    return _drain_apply.Drainer(nodes.client, options=options, grace_period=nodes.options["grace_period"])
 
 
 def _plan_drain(
-    nodes: _node_apply.Nodes, live: Mapping[str, Mapping[str, Any]], drainer: _drain_apply.Draining
-) -> tuple[list[Mapping[str, Any]], list[_drain_plan.Decision]]:
+    nodes: _node_apply.NodeEditor, live: Mapping[str, Mapping[str, Any]], drainer: _drain_apply.Drainer
+) -> tuple[list[Mapping[str, Any]], list[_drain_plan.PodDecision]]:
     """Return the nodes to drain and the decisions about their pods. Refuse if a pod prevents the drain."""
     selected = _select_nodes(nodes, live)
     decisions = drainer.decide(selected)
-    problems = _drain_plan.refused(decisions)
+    problems = _drain_plan.describe_refused(decisions)
     if problems:
         names = ", ".join(node.name for node in nodes.wanted)
-        reassurance = ", and nothing was changed" if nodes.changes(live) else ""
+        reassurance = ", and nothing was changed" if nodes.plan(live) else ""
         raise _node_plan.NodeError(f"{names} cannot be drained{reassurance}: " + "; ".join(problems) + ".")
     return selected, decisions

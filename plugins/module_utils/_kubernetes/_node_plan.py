@@ -16,7 +16,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import yaml_lines
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import format_yaml_lines
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 
 APPLIED = "quorate.io/applied"
@@ -28,7 +28,7 @@ CORDONED_BY = "quorate.io/cordoned-by"
 MANAGER = "quorate-node"
 """The field manager."""
 
-SHOWN_WAITING = 20
+MAX_SHOWN_WAITING = 20
 
 EFFECTS = ("NoSchedule", "PreferNoSchedule", "NoExecute")
 _TAINT = re.compile(rf"(?P<key>[^=:\s]+)(=(?P<value>[^=:\s]*))?:(?P<effect>{'|'.join(EFFECTS)})\Z")
@@ -39,7 +39,7 @@ class NodeError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Change:
+class NodeChange:
     """A change of one node.
 
     Attributes:
@@ -56,7 +56,7 @@ class Change:
 
 
 @dataclasses.dataclass(frozen=True)
-class Wanted:
+class WantedNode:
     """Wanted properties of a node. None leaves a property unchanged.
 
     Attributes:
@@ -72,13 +72,13 @@ class Wanted:
     taints: Optional[Mapping[tuple[str, str], str]] = None
 
 
-def wanted(entry: Mapping[str, Any]) -> Wanted:
+def parse_node(entry: Mapping[str, Any]) -> WantedNode:
     """Parse and check an entry of the option C(nodes)."""
     name = entry.get("name")
     if not name:
         raise NodeError("A node of the list has no name.")
     taints = entry.get("taints")
-    return Wanted(
+    return WantedNode(
         name=str(name),
         labels=_stringify_values(entry.get("labels")),
         annotations=_stringify_values(entry.get("annotations")),
@@ -106,14 +106,14 @@ def _parse_taint(name: str, taint: str) -> tuple[tuple[str, str], str]:
     return (match["key"], match["effect"]), match["value"] or ""
 
 
-def all_wanted(parameters: Mapping[str, Any]) -> list[Wanted]:
+def parse_nodes(parameters: Mapping[str, Any]) -> list[WantedNode]:
     """Return all nodes in the options of a module: C(name) with its properties, and C(nodes).
 
     No node may be given twice.
     """
     entries = [parameters] if parameters.get("name") else []
     entries.extend(parameters.get("nodes") or [])
-    nodes = [wanted(entry) for entry in entries]
+    nodes = [parse_node(entry) for entry in entries]
     counts = collections.Counter(node.name for node in nodes)
     duplicates = sorted(name for name, count in counts.items() if count > 1)
     if duplicates:
@@ -126,9 +126,9 @@ def all_wanted(parameters: Mapping[str, Any]) -> list[Wanted]:
 # --- changes ----------------------------------------------------------------------------------------------------------
 
 
-def changes(
-    state: str, desired_nodes: Iterable[Wanted], nodes: Mapping[str, Mapping[str, Any]], *, by: str, force: bool
-) -> list[Change]:
+def plan_changes(
+    state: str, desired_nodes: Iterable[WantedNode], nodes: Mapping[str, Mapping[str, Any]], *, by: str, force: bool
+) -> list[NodeChange]:
     """Return the changes that bring nodes into a state.
 
     Args:
@@ -144,7 +144,9 @@ def changes(
     if missing and state not in ("present", "absent", "initialized"):
         raise NodeError(f"The cluster has no node {', '.join(missing)}. Its nodes are {show_hosts(nodes) or 'none'}.")
     if state == "absent":
-        return [Change(desired.name, before=nodes[desired.name]) for desired in desired_nodes if desired.name in nodes]
+        return [
+            NodeChange(desired.name, before=nodes[desired.name]) for desired in desired_nodes if desired.name in nodes
+        ]
     planned = []
     for desired in desired_nodes:
         live = nodes.get(desired.name)
@@ -152,23 +154,26 @@ def changes(
         patch = _build_patch(state, before, desired, by=by, force=force)
         if patch or live is None:
             planned.append(
-                Change(
-                    desired.name, before=live, after=patched(before, patch), patch=_add_resource_version(patch, live)
+                NodeChange(
+                    desired.name,
+                    before=live,
+                    after=apply_merge_patch(before, patch),
+                    patch=_add_resource_version(patch, live),
                 )
             )
     return planned
 
 
-def _build_patch(state: str, node: Mapping[str, Any], desired: Wanted, *, by: str, force: bool) -> dict[str, Any]:
+def _build_patch(state: str, node: Mapping[str, Any], desired: WantedNode, *, by: str, force: bool) -> dict[str, Any]:
     if state == "present":
-        return metadata_patch(node, desired)
+        return build_metadata_patch(node, desired)
     if state == "initialized":
-        return _cloud_plan.hand_over_patch(node)
+        return _cloud_plan.build_hand_over_patch(node)
     if state == "taken_back":
-        return _cloud_plan.take_back_patch(node)
+        return _cloud_plan.build_take_back_patch(node)
     if state == "uncordoned":
-        return uncordon_patch(node, force=force)
-    return cordon_patch(node, by=by)
+        return build_uncordon_patch(node, force=force)
+    return build_cordon_patch(node, by=by)
 
 
 def _add_resource_version(patch: Mapping[str, Any], live: Optional[Mapping[str, Any]]) -> dict[str, Any]:
@@ -182,7 +187,7 @@ def _add_resource_version(patch: Mapping[str, Any], live: Optional[Mapping[str, 
     return {**patch, "metadata": {**metadata, "resourceVersion": version}}
 
 
-def report(done: Sequence[Change], *, pods: Sequence[str] = ()) -> dict[str, Any]:
+def build_result(done: Sequence[NodeChange], *, pods: Sequence[str] = ()) -> dict[str, Any]:
     """Return the result of a module for changes and evicted pods."""
     diff = []
     for change in done:
@@ -200,19 +205,19 @@ def report(done: Sequence[Change], *, pods: Sequence[str] = ()) -> dict[str, Any
 def _format_node(node: Optional[Mapping[str, Any]]) -> str:
     if not node:
         return ""
-    return "\n".join(yaml_lines(shown(node))) + "\n"
+    return "\n".join(format_yaml_lines(extract_managed_fields(node))) + "\n"
 
 
-def report_without_server(parameters: Mapping[str, Any]) -> dict[str, Any]:
+def build_result_without_server(parameters: Mapping[str, Any]) -> dict[str, Any]:
     """Return the result in check mode if the cluster does not run yet: all nodes are new."""
     state = str(parameters.get("state") or "present")
     if state != "present":
-        return report([])
-    planned = changes("present", all_wanted(parameters), {}, by="", force=False)
-    return report(planned)
+        return build_result([])
+    planned = plan_changes("present", parse_nodes(parameters), {}, by="", force=False)
+    return build_result(planned)
 
 
-def waiting_failed(state: str, lines: Sequence[str], *, seconds: float) -> str:
+def format_wait_failure(state: str, lines: Sequence[str], *, seconds: float) -> str:
     """Return the error message if nodes were not drained, or did not become ready, in time."""
     if state == "initialized":
         return (
@@ -222,9 +227,9 @@ def waiting_failed(state: str, lines: Sequence[str], *, seconds: float) -> str:
         )
     goals = {"cordoned": "The nodes could not be cordoned", "drained": "The nodes could not be drained"}
     goal = goals.get(state, "The nodes are not ready")
-    shown_lines = list(lines[:SHOWN_WAITING])
-    if len(lines) > SHOWN_WAITING:
-        shown_lines.append(f"And {len(lines) - SHOWN_WAITING} more")
+    shown_lines = list(lines[:MAX_SHOWN_WAITING])
+    if len(lines) > MAX_SHOWN_WAITING:
+        shown_lines.append(f"And {len(lines) - MAX_SHOWN_WAITING} more")
     causes = ". ".join(shown_lines)
     return f"{goal} within {seconds:g} s: {causes}. They stay as they are; remove the cause and run again."
 
@@ -232,7 +237,7 @@ def waiting_failed(state: str, lines: Sequence[str], *, seconds: float) -> str:
 # --- labels, annotations, taints --------------------------------------------------------------------------------------
 
 
-def metadata_patch(live: Mapping[str, Any], desired: Wanted) -> dict[str, Any]:
+def build_metadata_patch(live: Mapping[str, Any], desired: WantedNode) -> dict[str, Any]:
     """Return the merge patch that gives a node the wanted properties; empty if it has them.
 
     Properties that an earlier call has set, and that are no longer wanted, are removed. All others stay.
@@ -272,7 +277,7 @@ def _parse_managed_keys(annotations: Mapping[str, str]) -> dict[str, list[str]]:
     return managed_keys
 
 
-def _format_managed_keys(managed_keys: Mapping[str, list[str]], desired: Wanted) -> Optional[str]:
+def _format_managed_keys(managed_keys: Mapping[str, list[str]], desired: WantedNode) -> Optional[str]:
     """Return the new value of the annotation with the managed keys, or None if there are none."""
     given = {
         "labels": desired.labels,
@@ -325,7 +330,7 @@ def _build_taints(
 # --- scheduling -------------------------------------------------------------------------------------------------------
 
 
-def cordon_patch(live: Mapping[str, Any], *, by: str) -> dict[str, Any]:
+def build_cordon_patch(live: Mapping[str, Any], *, by: str) -> dict[str, Any]:
     """Return the patch that cordons a node and marks the cordon as ours.
 
     If a user has cordoned it, the patch only removes an outdated mark.
@@ -339,7 +344,7 @@ def cordon_patch(live: Mapping[str, Any], *, by: str) -> dict[str, Any]:
     return {"metadata": {"annotations": {CORDONED_BY: by}}, "spec": {"unschedulable": True}}
 
 
-def uncordon_patch(live: Mapping[str, Any], *, force: bool) -> dict[str, Any]:
+def build_uncordon_patch(live: Mapping[str, Any], *, force: bool) -> dict[str, Any]:
     """Return the patch that uncordons a node if the collection cordoned it, or in any case with force.
 
     Otherwise it only removes an outdated mark.
@@ -371,7 +376,7 @@ def _is_own_cordon(live: Mapping[str, Any]) -> bool:
     return _has_cordon_annotation(live) and (not owners or MANAGER in owners)
 
 
-def patched(live: Mapping[str, Any], patch: Mapping[str, Any]) -> dict[str, Any]:
+def apply_merge_patch(live: Mapping[str, Any], patch: Mapping[str, Any]) -> dict[str, Any]:
     """Return the object after a merge patch."""
     result = dict(live)
     for key, value in patch.items():
@@ -379,13 +384,13 @@ def patched(live: Mapping[str, Any], patch: Mapping[str, Any]) -> dict[str, Any]
             result.pop(key, None)
         elif isinstance(value, Mapping):
             inner = result.get(key)
-            result[key] = patched(inner if isinstance(inner, Mapping) else {}, value)
+            result[key] = apply_merge_patch(inner if isinstance(inner, Mapping) else {}, value)
         else:
             result[key] = value
     return result
 
 
-def shown(node: Mapping[str, Any]) -> dict[str, Any]:
+def extract_managed_fields(node: Mapping[str, Any]) -> dict[str, Any]:
     """Return the part of a node that this collection changes, for a diff."""
     metadata = node["metadata"]
     spec = node.get("spec") or {}
@@ -401,7 +406,7 @@ def shown(node: Mapping[str, Any]) -> dict[str, Any]:
 # --- readiness --------------------------------------------------------------------------------------------------------
 
 
-def not_ready(
+def describe_not_ready(
     names: Iterable[str], nodes: Mapping[str, Mapping[str, Any]], *, version: str = "", since: float = 0
 ) -> list[str]:
     """Return why nodes are not ready, a line each; empty if all are.
@@ -425,7 +430,7 @@ def not_ready(
 def _explain_not_ready(node: Optional[Mapping[str, Any]], version: str, since: float = 0) -> str:
     if node is None:
         return "it has not registered. Look at the journal of kubelet on it"
-    state = _readiness.readiness({**node, "kind": "Node"})
+    state = _readiness.check_readiness({**node, "kind": "Node"})
     if not state.ready:
         return state.reason
     kubelet_version = ((node.get("status") or {}).get("nodeInfo") or {}).get("kubeletVersion", "")
@@ -436,12 +441,12 @@ def _explain_not_ready(node: Optional[Mapping[str, Any]], version: str, since: f
     return ""
 
 
-def summaries(nodes: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
+def summarize_nodes(nodes: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
     """Return the summaries of nodes, sorted by name."""
-    return sorted(map(summary, nodes), key=lambda entry: str(entry["name"]))
+    return sorted(map(summarize_node, nodes), key=lambda entry: str(entry["name"]))
 
 
-def summary(node: Mapping[str, Any]) -> dict[str, Any]:
+def summarize_node(node: Mapping[str, Any]) -> dict[str, Any]:
     """Return the summary of a node, as the module nodes_info returns it."""
     metadata = node["metadata"]
     spec = node.get("spec") or {}
@@ -451,7 +456,7 @@ def summary(node: Mapping[str, Any]) -> dict[str, Any]:
         "name": metadata["name"],
         "ready": not reason,
         "reason": reason,
-        "since": _readiness.condition(node, "Ready").get("lastTransitionTime") or "",
+        "since": _readiness.get_condition(node, "Ready").get("lastTransitionTime") or "",
         "version": (status.get("nodeInfo") or {}).get("kubeletVersion", ""),
         "architecture": (status.get("nodeInfo") or {}).get("architecture", ""),
         "addresses": [entry["address"] for entry in status.get("addresses") or []],

@@ -18,21 +18,25 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 RECORD = _files.STATE_DIRECTORY + "/objects.json"
 
 
-def wanted_digest(objects: Iterable[Mapping[str, Any]], *, manager: str) -> str:
+def compute_wanted_digest(objects: Iterable[Mapping[str, Any]], *, manager: str) -> str:
     """Return the digest of the wanted objects and their field manager."""
     return _compute_digest([manager, list(objects)])
 
 
-def fingerprint(live: Mapping[str, Any], *, manager: str) -> str:
+def compute_fingerprint(live: Mapping[str, Any], *, manager: str) -> str:
     """Return the digest of an object without its status and metadata of the server, and of the fields that the manager
     owns.
     """
     # Objects in a list response lack apiVersion and kind.
-    kept = {key: value for key, value in _manifests_plan.essence(live).items() if key not in ("apiVersion", "kind")}
-    return _compute_digest([kept, _manifests_plan.owned_fields(live, manager)])
+    kept = {
+        key: value
+        for key, value in _manifests_plan.strip_server_fields(live).items()
+        if key not in ("apiVersion", "kind")
+    }
+    return _compute_digest([kept, _manifests_plan.list_owned_fields(live, manager)])
 
 
-def remember(name: str, *, wanted: str, manager: str, objects: Mapping[tuple[str, str], Mapping[str, Any]]) -> None:
+def write_record(name: str, *, wanted: str, manager: str, objects: Mapping[tuple[str, str], Mapping[str, Any]]) -> None:
     """Record a set of applied objects.
 
     Args:
@@ -42,7 +46,7 @@ def remember(name: str, *, wanted: str, manager: str, objects: Mapping[tuple[str
         objects: the current objects, by the path of their collection and their name.
     """
     rows = [
-        [collection, object_name, fingerprint(live, manager=manager)]
+        [collection, object_name, compute_fingerprint(live, manager=manager)]
         for (collection, object_name), live in sorted(objects.items())
     ]
     record = _read()
@@ -68,12 +72,14 @@ def _is_unchanged(entry: Mapping[str, Any], client: _client.Client) -> bool:
     for collection, name, digest in entry["objects"]:
         # List the collection instead of a get: the user of this client may list all objects, but get only a few.
         # The collection is gone if somebody has deleted its CustomResourceDefinition.
-        listing = client.get(_client.ApiPath.parse(collection), query=_client.with_field("metadata.name", name)) or {}
+        listing = (
+            client.get(_client.ApiPath.parse(collection), query=_client.select_by_field("metadata.name", name)) or {}
+        )
         matches = listing.get("items") or []
         if len(matches) != 1:
             return False
         live = matches[0]
-        if fingerprint(live, manager=entry["manager"]) != digest or _readiness.is_unavailable(live):
+        if compute_fingerprint(live, manager=entry["manager"]) != digest or _readiness.is_unavailable(live):
             return False
     return True
 

@@ -14,19 +14,19 @@ from typing import Any, Optional
 
 SECRET = "(secret)"
 SECRET_CHANGED = "(secret, changed)"
-SHORTEST_HIDDEN = 4
+MIN_HIDDEN_LENGTH = 4
 
 _PLAIN = re.compile(r"[A-Za-z_/][A-Za-z0-9_./:@+-]*\Z")
 # Words that YAML does not read as text.
 _KEYWORDS = frozenset(("true", "false", "yes", "no", "on", "off", "null", "y", "n"))
 
 
-def object_texts(before: Optional[Mapping[str, Any]], after: Optional[Mapping[str, Any]]) -> tuple[str, str]:
+def format_diff_sides(before: Optional[Mapping[str, Any]], after: Optional[Mapping[str, Any]]) -> tuple[str, str]:
     """Return both sides of a diff. It hides the values of Secrets, but shows which of them change."""
     return _format_object(_hide_values(before, None)), _format_object(_hide_values(after, before))
 
 
-def without_secrets(message: str, manifest: Optional[Mapping[str, Any]]) -> str:
+def redact_secret_values(message: str, manifest: Optional[Mapping[str, Any]]) -> str:
     """Return a message about an object, without its values if it is a Secret.
 
     An admission webhook or policy may quote them.
@@ -36,7 +36,7 @@ def without_secrets(message: str, manifest: Optional[Mapping[str, Any]]) -> str:
     lines: set[str] = set()
     for form in _collect_encodings(manifest):
         # Shorter lines would hide the message itself.
-        long_lines = [line for line in form.splitlines() if len(line.strip()) >= SHORTEST_HIDDEN]
+        long_lines = [line for line in form.splitlines() if len(line.strip()) >= MIN_HIDDEN_LENGTH]
         lines.update(" ".join(line.split()) for line in long_lines)
     for line in sorted(lines, key=len, reverse=True):
         escaped_line = json.dumps(line, ensure_ascii=False)[1:-1]
@@ -63,10 +63,10 @@ def _is_secret(manifest: Mapping[str, Any]) -> bool:
 
 
 def _format_object(value: Optional[Mapping[str, Any]]) -> str:
-    return "\n".join(yaml_lines(value)) + "\n" if value else ""
+    return "\n".join(format_yaml_lines(value)) + "\n" if value else ""
 
 
-def yaml_lines(value: Any) -> list[str]:
+def format_yaml_lines(value: Any) -> list[str]:
     """Format plain data as readable YAML, with sorted keys."""
     if isinstance(value, Mapping) and value:
         lines = []
@@ -87,14 +87,14 @@ def _format_entry(head: str, value: Any) -> list[str]:
         block = [f"  {line}" if line else "" for line in value.rstrip("\n").split("\n")]
         return [f"{head} {block_style}", *block]
     if (isinstance(value, Mapping) or _is_sequence(value)) and value:
-        return [head, *(f"  {line}" for line in yaml_lines(value))]
+        return [head, *(f"  {line}" for line in format_yaml_lines(value))]
     return [f"{head} {_format_scalar(value)}"]
 
 
 def _format_list_item(value: Any) -> list[str]:
     if isinstance(value, str):
         return _format_entry("-", value)
-    lines = yaml_lines(value)
+    lines = format_yaml_lines(value)
     return [f"- {lines[0]}", *(f"  {line}" for line in lines[1:])]
 
 

@@ -22,13 +22,13 @@ CONTROLLER_KEY = "/etc/kubernetes/kube-controller-manager/client.key"
 KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
 
 
-def node(name: str | None = None, server: str | None = None) -> tuple[Node | None, bool]:
+def read_node(name: str | None = None, server: str | None = None) -> tuple[Node | None, bool]:
     """Return the host's Node object with the fields that the collection needs, and whether the API says that there is
     none.
     """
     if not name or not server:
         return None, False
-    answer = _http.ask(
+    answer = _http.get_with_certificate(
         server + _client.NODES.path(name=name), ca=KUBERNETES_CA, certificate=KUBELET_CERTIFICATE, key=KUBELET_KEY
     )
     if answer is None or answer.status != 200:
@@ -54,29 +54,31 @@ def node(name: str | None = None, server: str | None = None) -> tuple[Node | Non
     }, False
 
 
-def objects(server: str | None) -> dict[str, str | None] | None:
+def read_object_digests(server: str | None) -> dict[str, str | None] | None:
     """Return the digests of the objects that were applied from this host. None if no API server responds."""
     if not server or not _object_record.exists() or not os.path.exists(CONTROLLER_CERTIFICATE):
         return None
     try:
-        return _object_record.observe(as_controller(server))
+        return _object_record.observe(connect_as_controller(server))
     except (_host.HostError, _client.KubernetesError):
         return None
 
 
-def policies(server: str) -> list[str] | None:
+def list_network_policies(server: str) -> list[str] | None:
     """Return all NetworkPolicies, as NAMESPACE/NAME. None if no API server responds."""
     try:
-        items = as_controller(server).collection(_client.NETWORK_POLICIES.path())
+        items = connect_as_controller(server).collection(_client.NETWORK_POLICIES.path())
     except (_host.HostError, _client.KubernetesError):
         return None
     return [f"{policy['metadata']['namespace']}/{policy['metadata']['name']}" for policy in items]
 
 
-def node_addresses(server: str, *, selector: str, timeout: float = _http.ANSWER_SECONDS) -> dict[str, str] | None:
+def read_node_addresses(
+    server: str, *, selector: str, timeout: float = _http.OBSERVATION_TIMEOUT
+) -> dict[str, str] | None:
     """Return the first internal address of each Node that a label selector matches. None if no API server responds."""
     try:
-        client = as_controller(server, timeout=timeout)
+        client = connect_as_controller(server, timeout=timeout)
         nodes = client.collection(_client.NODES.path(), query={"labelSelector": selector})
     except (_host.HostError, _client.KubernetesError):
         return None
@@ -88,7 +90,7 @@ def node_addresses(server: str, *, selector: str, timeout: float = _http.ANSWER_
     return by_name
 
 
-def as_controller(server: str, *, timeout: float = _http.ANSWER_SECONDS) -> _client.Client:
+def connect_as_controller(server: str, *, timeout: float = _http.OBSERVATION_TIMEOUT) -> _client.Client:
     """Return a client that has the certificate of this master's controller manager, and does not retry."""
-    context = _http.tls_context(ca=KUBERNETES_CA, certificate=CONTROLLER_CERTIFICATE, key=CONTROLLER_KEY)
+    context = _http.create_tls_context(ca=KUBERNETES_CA, certificate=CONTROLLER_CERTIFICATE, key=CONTROLLER_KEY)
     return _client.Client(server, context=context, timeout=timeout, patience=0)

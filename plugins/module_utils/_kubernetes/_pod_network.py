@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network i
     _pods,
     _reservations,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import Kernel
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import KernelNetwork
 
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Node, PodNetwork, Tunnel
@@ -29,8 +29,8 @@ if TYPE_CHECKING:
 DELETED = "its Node was deleted"
 BRIDGE = "cni0"
 
-PROBED_PEERS = 16
-PROBING_PODS = 3
+MAX_PROBED_PEERS = 16
+MAX_PROBING_PODS = 3
 PROBE_PORTS = (9, 10250)
 """First a port on which nothing listens, which no program logs. If a firewall drops that, the port of kubelet."""
 PROBE_SECONDS = 1.5
@@ -55,7 +55,7 @@ def observe(
     cni = _flanneld.read_cni()
     if subnets is None:
         return None
-    kernel = _flanneld.kernel(with_entries=probe)
+    kernel = _flanneld.read_kernel_network(with_entries=probe)
     networks = [str(gateway.network) for gateway in subnets.gateways]
     own_subnet = networks[0]
     own_ipv6 = networks[1:]
@@ -63,11 +63,11 @@ def observe(
     peers = _choose_peers(subnets, kernel) if probe else {}
     silent = _find_silent_peers(peers)
     bridges = _list_bridge_networks(subnets, cni, kernel, version=4)
-    stale = why_stale(own_subnet, assigned=assigned, bridges=bridges, deleted=deleted)
+    stale = explain_stale_subnet(own_subnet, assigned=assigned, bridges=bridges, deleted=deleted)
     for subnet in own_ipv6:
         if not stale:
             bridges = _list_bridge_networks(subnets, cni, kernel, version=6)
-            stale = why_stale(subnet, assigned=None, bridges=bridges, deleted=False)
+            stale = explain_stale_subnet(subnet, assigned=None, bridges=bridges, deleted=False)
     section: PodNetwork = {
         "subnet": own_subnet,
         "stale": stale,
@@ -83,7 +83,7 @@ def observe(
     return section
 
 
-def why_stale(own_subnet: str, *, assigned: str | None, bridges: list[str], deleted: bool) -> str:
+def explain_stale_subnet(own_subnet: str, *, assigned: str | None, bridges: list[str], deleted: bool) -> str:
     """Return why the pods of a node need new addresses; empty if they do not."""
     if deleted:
         return DELETED
@@ -93,7 +93,7 @@ def why_stale(own_subnet: str, *, assigned: str | None, bridges: list[str], dele
 
 
 def _list_bridge_networks(
-    subnets: _model.Subnets, cni: _model.Cni | None, kernel: Kernel, *, version: int
+    subnets: _model.NodeSubnets, cni: _model.CniConfig | None, kernel: KernelNetwork, *, version: int
 ) -> list[str]:
     """Return the networks of the bridge.
 
@@ -110,21 +110,23 @@ def _list_bridge_networks(
     return [str(network) for network in networks if blocks_pods or any(address in network for address in foreign)]
 
 
-def _choose_peers(subnets: _model.Subnets, kernel: Kernel) -> dict[str, str]:
+def _choose_peers(subnets: _model.NodeSubnets, kernel: KernelNetwork) -> dict[str, str]:
     """Return the address and subnet of the next nodes.
 
     So each node is probed by some others, however large the cluster is.
     """
     tunnels = {link.number for link in kernel.links.values() if link.vxlan}
     peers = {
-        route.gateway: route.network for route in _flanneld.routes_to_nodes(subnets, kernel) if route.link in tunnels
+        route.gateway: route.network
+        for route in _flanneld.find_routes_to_nodes(subnets, kernel)
+        if route.link in tunnels
     }
     start = ipaddress.IPv4Address(subnets.gateways[0].ip)
     order = sorted(peers, key=lambda peer: (ipaddress.IPv4Address(peer) < start, ipaddress.IPv4Address(peer)))
-    return {peer: peers[peer] for peer in order[:PROBED_PEERS]}
+    return {peer: peers[peer] for peer in order[:MAX_PROBED_PEERS]}
 
 
-def _describe_tunnel(subnets: _model.Subnets, kernel: Kernel, *, silent: dict[str, str]) -> Tunnel | None:
+def _describe_tunnel(subnets: _model.NodeSubnets, kernel: KernelNetwork, *, silent: dict[str, str]) -> Tunnel | None:
     """Return the tunnel of vxlan for IPv4.
 
     C(silent) has the address and the subnet of each node that does not answer.
@@ -142,7 +144,7 @@ def _describe_tunnel(subnets: _model.Subnets, kernel: Kernel, *, silent: dict[st
         "port": link.vxlan.port,
         "mac": link.mac,
         "local": link.vxlan.local,
-        "routes": sum(1 for _route in _flanneld.routes_to_nodes(subnets, kernel)),
+        "routes": sum(1 for _route in _flanneld.find_routes_to_nodes(subnets, kernel)),
         "sends_to": {
             subnet: {"mac": macs.get(peer, ""), "host": hosts.get(macs.get(peer, ""), "")}
             for peer, subnet in silent.items()
@@ -153,7 +155,7 @@ def _describe_tunnel(subnets: _model.Subnets, kernel: Kernel, *, silent: dict[st
 def _find_silent_peers(peers: Collection[str]) -> set[str]:
     unanswered = set(peers)
     for port in PROBE_PORTS:
-        unanswered = _network.silent(unanswered, port=port, timeout=PROBE_SECONDS)
+        unanswered = _network.find_unresponsive(unanswered, port=port, timeout=PROBE_SECONDS)
     return unanswered
 
 
@@ -165,11 +167,11 @@ def _are_pods_confined(own_subnet: str, peers: Collection[str]) -> bool:
     if not peers:
         return False
     tried = 0
-    for namespace in _pods.namespace_paths():
+    for namespace in _pods.list_namespace_paths():
         # A pod may end at any time.
         with contextlib.suppress(OSError, ImportError):
-            if tried < PROBING_PODS and _is_pod_namespace(namespace, own_subnet):
-                silent = _network.inside(namespace, functools.partial(_find_silent_peers, peers))
+            if tried < MAX_PROBING_PODS and _is_pod_namespace(namespace, own_subnet):
+                silent = _network.call_in_namespace(namespace, functools.partial(_find_silent_peers, peers))
                 if len(silent) < len(peers):
                     return False
                 tried += 1
@@ -177,7 +179,7 @@ def _are_pods_confined(own_subnet: str, peers: Collection[str]) -> bool:
 
 
 def _is_pod_namespace(namespace: str, own_subnet: str) -> bool:
-    addresses = dict(_network.inside(namespace, _network.addresses))
+    addresses = dict(_network.call_in_namespace(namespace, _network.list_ipv4_addresses))
     return BRIDGE not in addresses and any(
         address.ip in ipaddress.IPv4Network(own_subnet) for address in addresses.values()
     )

@@ -33,13 +33,13 @@ NO_NETWORK = "NetworkPluginNotReady"
 """Every container runtime gives this reason while a node has no CNI configuration."""
 
 
-def readiness(live: Mapping[str, Any]) -> Readiness:
+def check_readiness(live: Mapping[str, Any]) -> Readiness:
     """Return the readiness of any object. Kinds without a useful status are ready as soon as they exist."""
     predicate = _PREDICATES.get(str(live.get("kind")))
     return predicate(live) if predicate else READY
 
 
-def deletion_status(live: Optional[Mapping[str, Any]]) -> Readiness:
+def check_deletion(live: Optional[Mapping[str, Any]]) -> Readiness:
     """Return whether a deleted object is gone, and if not, which finalizers block that."""
     if live is None:
         return READY
@@ -62,7 +62,7 @@ def is_waited_for(kind: str) -> bool:
     return kind in _PREDICATES
 
 
-def condition(live: Mapping[str, Any], name: str) -> Mapping[str, Any]:
+def get_condition(live: Mapping[str, Any], name: str) -> Mapping[str, Any]:
     """Return a condition of an object's status; empty if it is not reported."""
     for entry in _get_status(live).get("conditions") or []:
         if entry.get("type") == name:
@@ -84,14 +84,14 @@ def _get_last_heartbeat(live: Mapping[str, Any], name: str) -> float:
 
     A kubelet reports it when it starts, and rarely after that.
     """
-    text = str(condition(live, name).get("lastHeartbeatTime") or "")
+    text = str(get_condition(live, name).get("lastHeartbeatTime") or "")
     try:
         return datetime.datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ").replace(tzinfo=datetime.timezone.utc).timestamp()
     except ValueError:
         return 0.0
 
 
-def condition_problem(live: Mapping[str, Any], name: str, *, since: float = 0, needs_network: bool = True) -> str:
+def find_condition_problem(live: Mapping[str, Any], name: str, *, since: float = 0, needs_network: bool = True) -> str:
     """Return why a condition is not true; empty if it is.
 
     Args:
@@ -101,10 +101,10 @@ def condition_problem(live: Mapping[str, Any], name: str, *, since: float = 0, n
             its old status.
         needs_network: whether a Node has to have its pod network.
     """
-    entry = condition(live, name)
+    entry = get_condition(live, name)
     subject = f"{live.get('kind')} {(live.get('metadata') or {}).get('name')}"
     if entry.get("status") != "True" and (needs_network or NO_NETWORK not in (entry.get("message") or "")):
-        return f"{subject} is not {name}: {explanation(entry, absent='this is not reported')}"
+        return f"{subject} is not {name}: {explain_condition(entry, absent='this is not reported')}"
     if is_outdated(live, name, since=since):
         return f"{subject} has not reported since"
     return ""
@@ -112,10 +112,10 @@ def condition_problem(live: Mapping[str, Any], name: str, *, since: float = 0, n
 
 def is_unavailable(live: Mapping[str, Any]) -> bool:
     """Return whether an object reports that it is not available, for example a Deployment whose pods do not run."""
-    return condition(live, "Available").get("status") == "False"
+    return get_condition(live, "Available").get("status") == "False"
 
 
-def lacking_pods(live: Mapping[str, Any]) -> float:
+def count_lacking_pods(live: Mapping[str, Any]) -> float:
     """Return how many pods of a Deployment or DaemonSet are not available in the newest version.
 
     Infinite if none is, and for other kinds.
@@ -134,7 +134,7 @@ def lacking_pods(live: Mapping[str, Any]) -> float:
     return wanted - up_to_date if _is_generation_observed(live) and 0 < up_to_date < wanted else math.inf
 
 
-def explanation(entry: Mapping[str, Any], *, absent: str) -> str:
+def explain_condition(entry: Mapping[str, Any], *, absent: str) -> str:
     """Return the reason and message of a condition."""
     if not entry:
         return absent
@@ -142,7 +142,7 @@ def explanation(entry: Mapping[str, Any], *, absent: str) -> str:
     return text or f"{entry.get('type')} is {entry.get('status')}"
 
 
-def pod_selector(owner: Mapping[str, Any]) -> str:
+def build_pod_selector(owner: Mapping[str, Any]) -> str:
     """Return the label selector for the pods of a workload; empty if the object is not a workload."""
     if owner.get("kind") not in ("Deployment", "DaemonSet", "StatefulSet", "Job"):
         return ""
@@ -150,7 +150,7 @@ def pod_selector(owner: Mapping[str, Any]) -> str:
     return ",".join(f"{key}={value}" for key, value in sorted(labels.items()))
 
 
-def pod_problems(pods: Iterable[Mapping[str, Any]]) -> list[str]:
+def describe_pod_problems(pods: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return why pods are not ready. Each problem is listed once, with the first pod that has it."""
     problems: dict[str, str] = {}
     for pod in pods:
@@ -162,26 +162,26 @@ def pod_problems(pods: Iterable[Mapping[str, Any]]) -> list[str]:
 
 def _find_pod_problem(pod: Mapping[str, Any]) -> Optional[str]:
     status = _get_status(pod)
-    if status.get("phase") == "Succeeded" or condition(pod, "Ready").get("status") == "True":
+    if status.get("phase") == "Succeeded" or get_condition(pod, "Ready").get("status") == "True":
         return None
     for container in (status.get("initContainerStatuses") or []) + (status.get("containerStatuses") or []):
         state = container.get("state") or {}
         last = (container.get("lastState") or {}).get("terminated") or {}
         if "waiting" in state and state["waiting"].get("reason") not in (None, "PodInitializing", "ContainerCreating"):
             exit_code = f" (last exit code {last['exitCode']})" if "exitCode" in last else ""
-            return f"container {container['name']}: {explanation(state['waiting'], absent='waiting')}{exit_code}"
+            return f"container {container['name']}: {explain_condition(state['waiting'], absent='waiting')}{exit_code}"
         if state.get("terminated", {}).get("exitCode"):
             ended = state["terminated"]
             return (
                 f"container {container['name']} ended with exit code {ended['exitCode']} "
                 f"({ended.get('reason', 'no reason')})"
             )
-    scheduled = condition(pod, "PodScheduled")
+    scheduled = get_condition(pod, "PodScheduled")
     if scheduled.get("status") == "False":
-        return explanation(scheduled, absent="not scheduled")
+        return explain_condition(scheduled, absent="not scheduled")
     if status.get("phase") == "Failed":
         return str(status.get("message") or status.get("reason") or "failed")
-    return explanation(condition(pod, "Ready"), absent=f"phase {status.get('phase', 'unknown')}")
+    return explain_condition(get_condition(pod, "Ready"), absent=f"phase {status.get('phase', 'unknown')}")
 
 
 # --- one predicate for each kind --------------------------------------------------------------------------------------
@@ -190,11 +190,11 @@ def _find_pod_problem(pod: Mapping[str, Any]) -> Optional[str]:
 def _check_deployment(live: Mapping[str, Any]) -> Readiness:
     status = _get_status(live)
     wanted = _get_replicas(live)
-    progressing = condition(live, "Progressing")
+    progressing = get_condition(live, "Progressing")
     if not _is_generation_observed(live):
         return Readiness(False, "the controller manager has not processed it yet")
     if progressing.get("reason") == "ProgressDeadlineExceeded":
-        return Readiness(False, explanation(progressing, absent=""), terminal=True)
+        return Readiness(False, explain_condition(progressing, absent=""), terminal=True)
     updated = status.get("updatedReplicas", 0)
     available = status.get("availableReplicas", 0)
     if updated < wanted or available < wanted:
@@ -233,9 +233,9 @@ def _check_stateful_set(live: Mapping[str, Any]) -> Readiness:
 
 
 def _check_job(live: Mapping[str, Any]) -> Readiness:
-    if condition(live, "Failed").get("status") == "True":
-        return Readiness(False, explanation(condition(live, "Failed"), absent=""), terminal=True)
-    if condition(live, "Complete").get("status") == "True":
+    if get_condition(live, "Failed").get("status") == "True":
+        return Readiness(False, explain_condition(get_condition(live, "Failed"), absent=""), terminal=True)
+    if get_condition(live, "Complete").get("status") == "True":
         return READY
     return Readiness(
         False, f"{_get_status(live).get('succeeded', 0)} of {_get_spec(live).get('completions', 1)} completions"
@@ -254,18 +254,18 @@ def _check_namespace(live: Mapping[str, Any]) -> Readiness:
 
 
 def _check_definition(live: Mapping[str, Any]) -> Readiness:
-    accepted = condition(live, "NamesAccepted")
+    accepted = get_condition(live, "NamesAccepted")
     if accepted.get("status") == "False":
-        return Readiness(False, explanation(accepted, absent=""), terminal=True)
+        return Readiness(False, explain_condition(accepted, absent=""), terminal=True)
     return _build_condition_check("Established")(live)
 
 
 def _build_condition_check(name: str) -> Callable[[Mapping[str, Any]], Readiness]:
     def predicate(live: Mapping[str, Any]) -> Readiness:
-        entry = condition(live, name)
+        entry = get_condition(live, name)
         if entry.get("status") == "True":
             return READY
-        return Readiness(False, explanation(entry, absent=f"{name} is not reported yet"))
+        return Readiness(False, explain_condition(entry, absent=f"{name} is not reported yet"))
 
     return predicate
 

@@ -55,7 +55,7 @@ def _is_stuck(message: str, *, kind: str) -> bool:
     return bool(_IMMUTABLE.search(message))
 
 
-def advise(name: _manifests_plan.Identity) -> str:
+def advise(name: _manifests_plan.ObjectIdentity) -> str:
     """Return what a user can do about an object that is not replaced."""
     if name.kind not in REPLACEABLE_KINDS:
         return (
@@ -88,7 +88,7 @@ def _read_manager(manifest: Mapping[str, Any]) -> str:
 
 def _find_taken_address(client: _client.Client, wanted: Mapping[str, Any]) -> str:
     """Describe the Service that has a wanted address, if there is one. A dry run does not notice that."""
-    name = _manifests_plan.identity(wanted)
+    name = _manifests_plan.identify(wanted)
     spec = wanted.get("spec") or {}
     for address in filter(None, spec.get("clusterIPs") or [spec.get("clusterIP")]):
         allocation = client.get(IP_ADDRESSES.path(name=address))
@@ -100,7 +100,7 @@ def _find_taken_address(client: _client.Client, wanted: Mapping[str, Any]) -> st
 
 def _rehearse(client: _client.Client, resource: _client.Resource, wanted: Mapping[str, Any]) -> str:
     """Delete and create the object in a dry run. Return why that fails; empty if it does not."""
-    name = _manifests_plan.identity(wanted)
+    name = _manifests_plan.identify(wanted)
     dry_run = {"dryRun": "All"}
     try:
         client.request("DELETE", resource.path(name=name.name, namespace=name.namespace), query=dry_run)
@@ -116,6 +116,6 @@ def delete_with_copy(client: _client.Client, path: _client.ApiPath, live: Mappin
     """Save the object on this host, and delete it. Returns the path of the copy."""
     metadata = live["metadata"]
     copy = f"{COPIES}/{live['kind']}-{metadata['uid']}.json"
-    _files.write_json(copy, _manifests_plan.essence(live))
+    _files.write_json(copy, _manifests_plan.strip_server_fields(live))
     client.delete(path, uid=metadata["uid"])
     return copy

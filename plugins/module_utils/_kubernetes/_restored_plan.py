@@ -16,35 +16,37 @@ import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-Object = Mapping[str, Any]
+KubernetesObject = Mapping[str, Any]
 
 CATCH_UP_SECONDS = 120
 """After so long, a program that was not restarted has listed again."""
 
 
-def is_ready(node_or_pod: Object) -> bool:
+def is_ready(node_or_pod: KubernetesObject) -> bool:
     """Return whether a Node or a pod is ready."""
     conditions = (node_or_pod.get("status") or {}).get("conditions") or ()
     return any(condition["type"] == "Ready" and condition["status"] == "True" for condition in conditions)
 
 
-def stranded(pods: Iterable[Object], *, nodes: Collection[str]) -> list[Object]:
+def find_stranded_pods(pods: Iterable[KubernetesObject], *, nodes: Collection[str]) -> list[KubernetesObject]:
     """Return the pods of Deployments on these nodes. Kubernetes would replace them only after five minutes."""
     return [pod for pod in _drop_terminating(pods) if pod["spec"].get("nodeName") in nodes and _has_replica_set(pod)]
 
 
-def _has_replica_set(pod: Object) -> bool:
+def _has_replica_set(pod: KubernetesObject) -> bool:
     owners = pod["metadata"].get("ownerReferences") or ()
     return any(owner["kind"] == "ReplicaSet" for owner in owners)
 
 
-def is_replacing(pods: Sequence[Object], *, replicas: int, since: float) -> bool:
+def is_replacing(pods: Sequence[KubernetesObject], *, replicas: int, since: float) -> bool:
     """Return whether a Deployment lacks a pod, or one that was created since a time is not ready."""
     live = _drop_terminating(pods)
     return len(live) < replicas or not all(is_ready(pod) for pod in live if _get_creation_time(pod) >= since)
 
 
-def next_restart(pods: Sequence[Object], *, lagging: Collection[str], replicas: int, since: float) -> Optional[Object]:
+def choose_next_restart(
+    pods: Sequence[KubernetesObject], *, lagging: Collection[str], replicas: int, since: float
+) -> Optional[KubernetesObject]:
     """Return the pod of a Deployment to delete now.
 
     None while the last one is being replaced, or if it is the only one of several that is ready.
@@ -67,9 +69,9 @@ def next_restart(pods: Sequence[Object], *, lagging: Collection[str], replicas: 
     return None
 
 
-def _drop_terminating(pods: Iterable[Object]) -> list[Object]:
+def _drop_terminating(pods: Iterable[KubernetesObject]) -> list[KubernetesObject]:
     return [pod for pod in pods if not pod["metadata"].get("deletionTimestamp")]
 
 
-def _get_creation_time(pod: Object) -> float:
+def _get_creation_time(pod: KubernetesObject) -> float:
     return calendar.timegm(time.strptime(pod["metadata"]["creationTimestamp"], "%Y-%m-%dT%H:%M:%SZ"))

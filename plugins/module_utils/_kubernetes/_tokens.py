@@ -13,7 +13,7 @@ import re
 SECRET_TYPE = "kubernetes.io/service-account-token"
 
 
-def key_id(token: str) -> str:
+def read_key_id(token: str) -> str:
     """Return the ID of the key that signed a token. Empty if it cannot be read."""
     header = token.partition(".")[0]
     try:
@@ -24,7 +24,7 @@ def key_id(token: str) -> str:
         return ""
 
 
-def key_ids(bundle: str) -> list[str]:
+def compute_key_ids(bundle: str) -> list[str]:
     """Return the ID of each public key in PEM: its digest, in URL-safe base64 without padding."""
     ids = []
     for encoded_key in re.findall(r"-----BEGIN PUBLIC KEY-----([^-]+)-----", bundle):

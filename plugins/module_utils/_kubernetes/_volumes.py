@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 VOLUMES = _client.Resource("/api/v1", "persistentvolumes", namespaced=False)
 HOSTNAME = "kubernetes.io/hostname"
 
-Object = Mapping[str, Any]
+KubernetesObject = Mapping[str, Any]
 
 
 class Volume(TypedDict):
@@ -23,12 +23,12 @@ class Volume(TypedDict):
     path: str  # empty if it is unknown
 
 
-def by_node(volumes: Iterable[Object], nodes: Iterable[Object]) -> dict[str, list[Volume]]:
+def group_by_node(volumes: Iterable[KubernetesObject], nodes: Iterable[KubernetesObject]) -> dict[str, list[Volume]]:
     """Return the local and hostPath volumes of each node that has some.
 
     A volume without a node affinity belongs to no node.
     """
-    by_hostname: dict[str, list[Object]] = {}
+    by_hostname: dict[str, list[KubernetesObject]] = {}
     for node in nodes:
         labels = node["metadata"].get("labels") or {}
         by_hostname.setdefault(labels.get(HOSTNAME, ""), []).append(node["metadata"])
@@ -50,7 +50,7 @@ def by_node(volumes: Iterable[Object], nodes: Iterable[Object]) -> dict[str, lis
     return volumes_by_node
 
 
-def _select_nodes(term: Object, by_hostname: Mapping[str, list[Object]]) -> Iterator[str]:
+def _select_nodes(term: KubernetesObject, by_hostname: Mapping[str, list[KubernetesObject]]) -> Iterator[str]:
     """Yield the nodes of a term.
 
     A host that the term names has the data, even if its Node is deleted or its other labels have changed.
@@ -72,7 +72,7 @@ def _select_nodes(term: Object, by_hostname: Mapping[str, list[Object]]) -> Iter
                 yield node["name"]
 
 
-def _list_required_values(requirements: Iterable[Object], key: str) -> list[str]:
+def _list_required_values(requirements: Iterable[KubernetesObject], key: str) -> list[str]:
     values = []
     for requirement in requirements:
         if requirement["key"] == key and requirement["operator"] == "In":
@@ -80,7 +80,7 @@ def _list_required_values(requirements: Iterable[Object], key: str) -> list[str]
     return values
 
 
-def _may_match(requirement: Object, value: str | None) -> bool:
+def _may_match(requirement: KubernetesObject, value: str | None) -> bool:
     """Return whether a value may meet a requirement.
 
     Gt and Lt count as Exists, because naming one volume too many does no harm.

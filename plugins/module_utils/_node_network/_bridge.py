@@ -17,7 +17,7 @@ from typing import NamedTuple
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _netlink, _network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _pods, _reservations
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import (
-    Kernel,
+    KernelNetwork,
     describe_mtu_difference,
 )
 
@@ -47,7 +47,7 @@ class PodInterface(NamedTuple):
     can_change_mtu: bool
 
 
-def list_ports(cni: _model.Cni, kernel: Kernel) -> list[_netlink.Link]:
+def list_ports(cni: _model.CniConfig, kernel: KernelNetwork) -> list[_netlink.Link]:
     """Return the host's end of the veth pair of each pod on the bridge."""
     bridge = kernel.links.get(cni.bridge)
     if bridge is None:
@@ -56,7 +56,10 @@ def list_ports(cni: _model.Cni, kernel: Kernel) -> list[_netlink.Link]:
 
 
 def plan_repairs(
-    cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel, reserved: Collection[_reservations.Address]
+    cni: _model.CniConfig,
+    subnets: _model.NodeSubnets,
+    kernel: KernelNetwork,
+    reserved: Collection[_reservations.Address],
 ) -> Iterator[Repair]:
     """Yield the repairs that the bridge and its pods need. C(reserved) has the addresses that pods were given."""
     bridge = kernel.links.get(cni.bridge)
@@ -79,7 +82,7 @@ def plan_repairs(
     yield from _plan_mtu_repairs(bridge, ports, subnets, cni.mtu or subnets.mtu)
 
 
-def describe_outdated_pods(cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel) -> str:
+def describe_outdated_pods(cni: _model.CniConfig, subnets: _model.NodeSubnets, kernel: KernelNetwork) -> str:
     """Describe the pods whose MTU is too large and cannot be changed from outside. Empty if there are none."""
     wanted = cni.mtu or subnets.mtu
     too_large = [port for port in list_ports(cni, kernel) if port.mtu > wanted]
@@ -90,7 +93,7 @@ def describe_outdated_pods(cni: _model.Cni, subnets: _model.Subnets, kernel: Ker
     return ""
 
 
-def _plan_attachments(cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel) -> Iterator[Repair]:
+def _plan_attachments(cni: _model.CniConfig, subnets: _model.NodeSubnets, kernel: KernelNetwork) -> Iterator[Repair]:
     """Yield a repair for each running pod that is not on any bridge."""
     text = f"running pods are not attached to the bridge {cni.bridge}"
     if cni.bridge not in kernel.links:
@@ -102,7 +105,10 @@ def _plan_attachments(cni: _model.Cni, subnets: _model.Subnets, kernel: Kernel) 
 
 
 def _plan_gateway_repair(
-    bridge: _netlink.Link, gateway: _netlink.Interface, kernel: Kernel, reserved: Collection[_reservations.Address]
+    bridge: _netlink.Link,
+    gateway: _netlink.Interface,
+    kernel: KernelNetwork,
+    reserved: Collection[_reservations.Address],
 ) -> Iterator[Repair]:
     """Check the address and the route of the bridge for one IP version."""
     if not any(address in gateway.network for address in reserved):
@@ -136,9 +142,9 @@ def _replace_addresses(bridge: _netlink.Link, old: Sequence[_netlink.Interface],
 
 
 def _plan_mtu_repairs(
-    bridge: _netlink.Link, ports: Sequence[_netlink.Link], subnets: _model.Subnets, wanted: int
+    bridge: _netlink.Link, ports: Sequence[_netlink.Link], subnets: _model.NodeSubnets, wanted: int
 ) -> Iterator[Repair]:
-    if len(subnets.gateways) > 1 and wanted < _model.SMALLEST_IPV6_MTU:
+    if len(subnets.gateways) > 1 and wanted < _model.MIN_IPV6_MTU:
         return  # The kernel would remove the IPv6 addresses of the pods.
     differing = [port for port in ports if port.mtu != wanted]
     pods = _find_pod_interfaces(differing, subnets)
@@ -154,7 +160,9 @@ def _plan_mtu_repairs(
         yield Repair(text, functools.partial(_netlink.set_mtu, bridge, bridge_mtu))
 
 
-def _find_pod_interfaces(links: Sequence[_netlink.Link], subnets: _model.Subnets) -> dict[_netlink.Link, PodInterface]:
+def _find_pod_interfaces(
+    links: Sequence[_netlink.Link], subnets: _model.NodeSubnets
+) -> dict[_netlink.Link, PodInterface]:
     """Return the other end of each veth interface of the host, if that end has an address of the node's subnet."""
     if not links:
         return {}
@@ -180,15 +188,17 @@ def _set_mtu(link: _netlink.Link, pod: PodInterface, mtu: int) -> None:
     if pod.link.mtu > mtu or pod.link.mtu == link.mtu:
         # The pod may have ended.
         with contextlib.suppress(FileNotFoundError):
-            _network.inside(pod.namespace, functools.partial(_netlink.set_mtu, pod.link, mtu))
+            _network.call_in_namespace(pod.namespace, functools.partial(_netlink.set_mtu, pod.link, mtu))
     _netlink.set_mtu(link, mtu)
 
 
-def _attach(cni: _model.Cni, link: _netlink.Link, pod: PodInterface, gateway: _netlink.Interface) -> None:
+def _attach(cni: _model.CniConfig, link: _netlink.Link, pod: PodInterface, gateway: _netlink.Interface) -> None:
     """Attach a pod to the bridge. Create the bridge if it is missing."""
     if _find_link(cni.bridge) is None:
         # With another MAC address, pods would not reach their gateway for up to a minute.
-        former_mac = _network.inside(pod.namespace, functools.partial(_netlink.known_mac, str(gateway.ip)))
+        former_mac = _network.call_in_namespace(
+            pod.namespace, functools.partial(_netlink.find_neighbour_mac, str(gateway.ip))
+        )
         _netlink.add_bridge(cni.bridge, mac=former_mac)
     bridge = _find_link(cni.bridge)
     if bridge is None:
@@ -197,4 +207,4 @@ def _attach(cni: _model.Cni, link: _netlink.Link, pod: PodInterface, gateway: _n
 
 
 def _find_link(name: str) -> _netlink.Link | None:
-    return next((link for link in _netlink.links() if link.name == name), None)
+    return next((link for link in _netlink.list_links() if link.name == name), None)

@@ -35,7 +35,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network i
     _tunnel_plan,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._bridge import Repair
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import Drift, Kernel
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import Drift, KernelNetwork
 
 COMPONENT = "flanneld"
 SERVICE = f"{COMPONENT}.service"
@@ -65,14 +65,14 @@ class NodeNetwork:
     """The pod network of this node."""
 
     def __init__(
-        self, subnets: _model.Subnets, flags: dict[str, str], store: _store.KubernetesStore | _store.Leases
+        self, subnets: _model.NodeSubnets, flags: dict[str, str], store: _store.KubernetesStore | _store.EtcdStore
     ) -> None:
         self.subnets = subnets
         self.flags = flags
         self.store = store
 
     @functools.cached_property
-    def config(self) -> _model.Config | None:
+    def config(self) -> _model.FlannelConfig | None:
         """The configuration of flannel. None if the store does not answer: what depends on it is not compared then."""
         return self.store.config()
 
@@ -85,15 +85,17 @@ class NodeNetwork:
         config = self.config
         if config is None or config.backend not in _tunnel_plan.OVERHEAD:
             return []
-        initial_state = kernel()
-        sampled_routes = list(itertools.islice(routes_to_nodes(self.subnets, initial_state), _store.MAX_SAMPLED_NODES))
+        initial_state = read_kernel_network()
+        sampled_routes = list(
+            itertools.islice(find_routes_to_nodes(self.subnets, initial_state), _store.MAX_SAMPLED_NODES)
+        )
         # WireGuard has one route for all nodes.
         with_others = len(sampled_routes) < _store.MAX_SAMPLED_NODES and config.backend != "wireguard"
 
         def read_store() -> _model.Announcements | None:
             return self.store.read_announcements(config, self.subnets, with_others=with_others)
 
-        def compare(state: Kernel, announced: _model.Announcements | None) -> list[Drift]:
+        def compare(state: KernelNetwork, announced: _model.Announcements | None) -> list[Drift]:
             return list(_tunnel_plan.find_drift(config, self.subnets, state, flags=self.flags, announced=announced))
 
         announced = read_store()
@@ -101,9 +103,9 @@ class NodeNetwork:
         # Once flanneld is ready, it adds only the entries for other nodes.
         lacks_entries = any(difference.item for difference in differences)
         timeout = seconds if lacks_entries else SETTLE_SECONDS
-        differences = _keep_persistent(differences, lambda: compare(kernel(), announced), seconds=timeout)
+        differences = _keep_persistent(differences, lambda: compare(read_kernel_network(), announced), seconds=timeout)
         # Read the store again, because a node may have left or changed meanwhile.
-        return _keep_persistent(differences, lambda: compare(kernel(), read_store()), seconds=0)
+        return _keep_persistent(differences, lambda: compare(read_kernel_network(), read_store()), seconds=0)
 
     def find_missing_rules(self) -> list[str]:
         if self.config is None:
@@ -119,7 +121,7 @@ class NodeNetwork:
         return needed
 
     def _find_repairs(self) -> Iterator[Repair]:
-        state = kernel(with_entries=False)
+        state = read_kernel_network(with_entries=False)
         cni = read_cni()
         if self.config:
             yield from _plan_tunnel_repairs(self.config, self.subnets, state)
@@ -134,7 +136,7 @@ class NodeNetwork:
         yield from _host_ports.plan_repairs(cni, self.subnets)
 
     def _plan_address_release(
-        self, cni: _model.Cni, state: Kernel, reserved: dict[_reservations.Address, str]
+        self, cni: _model.CniConfig, state: KernelNetwork, reserved: dict[_reservations.Address, str]
     ) -> Iterator[Repair]:
         in_subnets = {address: owner for address, owner in reserved.items() if self.subnets.contains(address)}
         versions = [address.version for address in in_subnets]
@@ -147,7 +149,9 @@ class NodeNetwork:
             yield Repair(text, functools.partial(_reservations.release, cni, leaked))
 
 
-def _plan_tunnel_repairs(config: _model.Config, subnets: _model.Subnets, state: Kernel) -> Iterator[Repair]:
+def _plan_tunnel_repairs(
+    config: _model.FlannelConfig, subnets: _model.NodeSubnets, state: KernelNetwork
+) -> Iterator[Repair]:
     wanted_mtus = _tunnel_plan.compute_tunnel_mtus(config, subnets, state)
     has_all_tunnels = len(wanted_mtus) == len(subnets.gateways)
     for name, link in state.links.items():
@@ -175,7 +179,7 @@ def _keep_persistent(
     return differences
 
 
-def routes_to_nodes(subnets: _model.Subnets, state: Kernel) -> Iterator[_netlink.Route]:
+def find_routes_to_nodes(subnets: _model.NodeSubnets, state: KernelNetwork) -> Iterator[_netlink.Route]:
     """Yield the IPv4 routes to the pods of other nodes."""
     pod_network = ipaddress.ip_network(subnets.networks[4])
     for route in state.routes:
@@ -184,24 +188,24 @@ def routes_to_nodes(subnets: _model.Subnets, state: Kernel) -> Iterator[_netlink
             yield route
 
 
-def read_subnets() -> _model.Subnets | None:
-    return _model.Subnets.parse(_files.read_file(_model.SUBNET_FILE))
+def read_subnets() -> _model.NodeSubnets | None:
+    return _model.NodeSubnets.parse(_files.read_file(_model.SUBNET_FILE))
 
 
-def read_cni() -> _model.Cni | None:
-    return _model.Cni.parse(_files.read_file(_model.CNI_FILE))
+def read_cni() -> _model.CniConfig | None:
+    return _model.CniConfig.parse(_files.read_file(_model.CNI_FILE))
 
 
-def kernel(*, with_entries: bool = True) -> Kernel:
+def read_kernel_network(*, with_entries: bool = True) -> KernelNetwork:
     """Read the interfaces, addresses and routes of the host. C(with_entries) adds the neighbour and FDB entries."""
     port = (_files.read_file("/sys/module/vxlan/parameters/udp_port") or b"").strip()
-    return Kernel(
-        links={link.name: link for link in _netlink.links()},
-        addresses=_netlink.addresses(),
-        routes=_netlink.routes(),
-        neighbours=_netlink.neighbours() if with_entries else (),
-        forwarding=_netlink.forwarding_entries() if with_entries else (),
-        vxlan_port=int(port) if port.isdigit() else Kernel.vxlan_port,
+    return KernelNetwork(
+        links={link.name: link for link in _netlink.list_links()},
+        addresses=_netlink.list_addresses(),
+        routes=_netlink.list_routes(),
+        neighbours=_netlink.list_neighbours() if with_entries else (),
+        forwarding=_netlink.list_forwarding_entries() if with_entries else (),
+        vxlan_port=int(port) if port.isdigit() else KernelNetwork.vxlan_port,
     )
 
 
@@ -210,14 +214,14 @@ def _read_network(pid: int) -> NodeNetwork | None:
     subnets = read_subnets()
     if subnets is None:
         return None
-    environment = _processes.environment(pid)
+    environment = _processes.read_environment(pid)
     command_line = _files.read_file(f"/proc/{pid}/cmdline") or b""
     arguments = command_line.decode("utf-8", "replace").split("\0")[1:-1]
     flags = _model.parse_flags(arguments, environment)
     return NodeNetwork(subnets, flags, _store.open_store(flags, environment))
 
 
-def losses(pid: int) -> list[str]:
+def describe_drift(pid: int) -> list[str]:
     """Return a sentence for each thing that is lost or wrong, and that flanneld sets up only at its start."""
     network = _read_network(pid)
     if network is None:
@@ -231,7 +235,7 @@ def losses(pid: int) -> list[str]:
     return _deduplicate(texts + network.find_missing_rules())
 
 
-def repairs(pid: int) -> list[str]:
+def describe_repairs(pid: int) -> list[str]:
     """Return a sentence for each difference that a restart of flanneld would not correct."""
     network = _read_network(pid)
     if network is None:
@@ -239,14 +243,14 @@ def repairs(pid: int) -> list[str]:
     return _deduplicate(step.text for step in network.plan_repairs())
 
 
-def outdated_pods() -> Iterator[tuple[str, str]]:
+def find_outdated_pods() -> Iterator[tuple[str, str]]:
     """Yield why pods have to be replaced. The second value is for the name of the pod, which is unknown here."""
     subnets = read_subnets()
     cni = read_cni()
     if subnets is None or cni is None:
         return
-    links = {link.name: link for link in _netlink.links()}
-    reason = _bridge.describe_outdated_pods(cni, subnets, Kernel(links))
+    links = {link.name: link for link in _netlink.list_links()}
+    reason = _bridge.describe_outdated_pods(cni, subnets, KernelNetwork(links))
     if reason:
         yield reason, ""
 
@@ -267,7 +271,7 @@ def prepare_start(pid: int) -> None:
     _units.systemctl("stop", "--no-block", SERVICE)
     _host.run(["systemctl", "kill", "--signal=KILL", SERVICE], check=False)
     _units.systemctl("stop", SERVICE)
-    for link in _netlink.links():
+    for link in _netlink.list_links():
         if link.name in damaged:
             _netlink.delete(link)
 

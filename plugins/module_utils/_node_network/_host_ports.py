@@ -39,7 +39,7 @@ class _Sandbox(NamedTuple):
 class _RuleReader:
     """Finds out which sandboxes have rules. It reads the rules of each backend and IP version at most once."""
 
-    def __init__(self, network: str, subnets: _model.Subnets) -> None:
+    def __init__(self, network: str, subnets: _model.NodeSubnets) -> None:
         self._network = network
         self._subnets = subnets
         self._owners: dict[tuple[str, int], set[str] | None] = {}
@@ -73,7 +73,7 @@ class _RuleReader:
         return self._owners[key]
 
 
-def plan_repairs(cni: _model.Cni, subnets: _model.Subnets) -> Iterator[Repair]:
+def plan_repairs(cni: _model.CniConfig, subnets: _model.NodeSubnets) -> Iterator[Repair]:
     """Yield repairs that restore missing rules, and delete those in the former backend."""
     sandboxes = list(_find_sandboxes(cni))
     reader = _RuleReader(cni.name, subnets)
@@ -100,7 +100,7 @@ def plan_repairs(cni: _model.Cni, subnets: _model.Subnets) -> Iterator[Repair]:
             yield Repair(f"a rule for hostPorts is left over in {former_backend}", delete, sandbox_id)
 
 
-def _find_sandboxes(cni: _model.Cni) -> Iterator[_Sandbox]:
+def _find_sandboxes(cni: _model.CniConfig) -> Iterator[_Sandbox]:
     for result in _pods.read_cni_results(cni.name):
         if not _find_ip_versions(result):
             continue
@@ -118,7 +118,7 @@ def _read_iptables_owners(version: int, network: str) -> set[str] | None:
     return set(re.findall(rf'name: \\?"{re.escape(network)}\\?" id: \\?"([^"\\]+)', rules))
 
 
-def _read_nftables_owners(version: int, subnets: _model.Subnets) -> set[str] | None:
+def _read_nftables_owners(version: int, subnets: _model.NodeSubnets) -> set[str] | None:
     rules = _rules.list_nftables_table(f"{_rules.FAMILIES[version]} {TABLE}")
     if rules is None:
         return None

@@ -24,13 +24,13 @@ NFTABLES_SCRIPT = "/etc/kubernetes/flanneld/nftables-mode.sh"
 """It adds the rules that flanneld lacks with flannel_mode: nftables."""
 CNI_FILE = "/etc/cni/net.d/10-flannel.conflist"
 
-SMALLEST_IPV6_MTU = 1280
+MIN_IPV6_MTU = 1280
 UNICAST_MAC = re.compile(r"(?!(00:){5}00)[0-9a-f][02468ace](:[0-9a-f]{2}){5}")
 VXLAN_TUNNEL = re.compile(r"flannel(-v6)?\.\d+")
 
 
 @dataclasses.dataclass(frozen=True)
-class Subnets:
+class NodeSubnets:
     """What flanneld has written for its CNI plugin.
 
     Attributes:
@@ -46,7 +46,7 @@ class Subnets:
     masquerades: bool
 
     @staticmethod
-    def parse(content: bytes | None) -> Subnets | None:
+    def parse(content: bytes | None) -> NodeSubnets | None:
         """Parse SUBNET_FILE. Return None if it is missing or damaged."""
         text = (content or b"").decode("utf-8", "replace")
         values = dict(re.findall(r"(?m)^FLANNEL_(\w+)=(\S+)$", text))
@@ -59,7 +59,7 @@ class Subnets:
             mtu = int(values["MTU"])
         except (KeyError, ValueError):
             return None
-        return Subnets(tuple(gateways), networks, mtu, masquerades=values.get("IPMASQ") == "true")
+        return NodeSubnets(tuple(gateways), networks, mtu, masquerades=values.get("IPMASQ") == "true")
 
     def contains(self, address: ipaddress.IPv4Address | ipaddress.IPv6Address) -> bool:
         """Whether an address is in a subnet of this node."""
@@ -67,7 +67,7 @@ class Subnets:
 
 
 @dataclasses.dataclass(frozen=True)
-class Config:
+class FlannelConfig:
     """The network configuration. flannel ignores the case of its keys, so those of C(options) are in lower case."""
 
     backend: str
@@ -75,12 +75,12 @@ class Config:
     nftables: bool = False
 
     @staticmethod
-    def parse(content: bytes | None) -> Config | None:
+    def parse(content: bytes | None) -> FlannelConfig | None:
         document = _lowercase_keys(parse_object(content))
         options = _lowercase_keys(document.get("backend"))
         if "type" not in options:
             return None
-        return Config(str(options["type"]), options, nftables=document.get("enablenftables") is True)
+        return FlannelConfig(str(options["type"]), options, nftables=document.get("enablenftables") is True)
 
     def get_number(self, name: str, default: int) -> int:
         value = self.options.get(name)
@@ -141,16 +141,16 @@ def parse_lease_endpoints(key: str, value: bytes, *, backend: str, versions: Col
     for version in versions:
         host_key, data_key = keys[version]
         announced[version] = (lease.get(host_key), lease.get(data_key))
-    return _build_endpoints(subnets_of_key(key), announced, backend)
+    return _build_endpoints(parse_lease_key(key), announced, backend)
 
 
-def subnets_of_key(key: str) -> list[str]:
+def parse_lease_key(key: str) -> list[str]:
     """Return the subnets in the key of a lease in etcd."""
     name = key.rpartition("/")[2]
     return [part.replace("-", "/") for part in name.split("&")]
 
 
-def key_of_subnets(prefix: str, subnets: Sequence[str]) -> str:
+def build_lease_key(prefix: str, subnets: Sequence[str]) -> str:
     """Return the key of a lease in etcd, such as C(PREFIX/subnets/10.244.1.0-24&fd00:1::-64)."""
     name = "&".join(subnet.replace("/", "-") for subnet in subnets)
     return f"{prefix.rstrip('/')}/subnets/{name}"
@@ -179,7 +179,7 @@ def _build_endpoints(subnets: Sequence[str], announced: Mapping[int, tuple[Any, 
 
 
 @dataclasses.dataclass(frozen=True)
-class Cni:
+class CniConfig:
     """How the CNI configuration connects pods.
 
     Attributes:
@@ -203,7 +203,7 @@ class Cni:
     portmap: Mapping[str, Any] = dataclasses.field(default_factory=dict)
 
     @staticmethod
-    def parse(content: bytes | None) -> Cni | None:
+    def parse(content: bytes | None) -> CniConfig | None:
         """Parse CNI_FILE. Return None if it is missing, damaged, or not for flannel."""
         document = parse_object(content)
         try:
@@ -214,7 +214,7 @@ class Cni:
             ipam = flannel.get("ipam") or {}
             is_host_local = ipam.get("type", "host-local") == "host-local"
             data_directory = ipam.get("dataDir") or "/var/lib/cni/networks"
-            return Cni(
+            return CniConfig(
                 name=document["name"],
                 bridge=delegate.get("bridge", "cni0"),
                 is_bridged=delegate.get("type", "bridge") == "bridge",

@@ -34,7 +34,7 @@ class NetworkNamespace(NamedTuple):
     addresses: list[_netlink.Address]
 
 
-def namespace_paths() -> list[str]:
+def list_namespace_paths() -> list[str]:
     paths = []
     for pattern in NAMESPACE_PATTERNS:
         paths.extend(glob.glob(pattern))
@@ -44,9 +44,11 @@ def namespace_paths() -> list[str]:
 def read_namespaces() -> list[NetworkNamespace] | None:
     """Read the network namespaces of all pods. Return None if one cannot be read."""
     namespaces = []
-    for path in namespace_paths():
+    for path in list_namespace_paths():
         try:
-            links, addresses = _network.inside(path, lambda: (_netlink.links(), _netlink.addresses()))
+            links, addresses = _network.call_in_namespace(
+                path, lambda: (_netlink.list_links(), _netlink.list_addresses())
+            )
             namespaces.append(NetworkNamespace(path, links, addresses))
         except ImportError:
             return None
@@ -69,9 +71,9 @@ def list_sandboxes() -> dict[str, bool] | None:
     is_ready = {}
     try:
         response = _grpc.call(endpoint[1].decode(), "runtime.v1.RuntimeService/ListPodSandbox")
-        for sandbox in _grpc.values(response, _ITEMS_FIELD):
-            sandbox_id = _grpc.data(sandbox, _ID_FIELD).decode()
-            is_ready[sandbox_id] = _grpc.integer(sandbox, _STATE_FIELD) == _SANDBOX_READY
+        for sandbox in _grpc.decode_values(response, _ITEMS_FIELD):
+            sandbox_id = _grpc.decode_bytes(sandbox, _ID_FIELD).decode()
+            is_ready[sandbox_id] = _grpc.decode_integer(sandbox, _STATE_FIELD) == _SANDBOX_READY
     except _host.HostError:
         return None
     return is_ready
@@ -80,7 +82,7 @@ def list_sandboxes() -> dict[str, bool] | None:
 def read_cni_results(network: str) -> Iterator[dict[str, Any]]:
     """Yield the cached input and result of the CNI plugins, for each sandbox of a network."""
     for directory in RESULT_DIRECTORIES:
-        for name in _files.names_in(directory):
+        for name in _files.list_directory(directory):
             if not name.startswith(f"{network}-"):
                 continue
             result = _model.parse_object(_files.read_file(f"{directory}/{name}"))

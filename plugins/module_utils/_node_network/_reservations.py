@@ -26,12 +26,12 @@ PLUGINS = (b"flannel", b"bridge", b"host-local")
 LOCK_SECONDS = 30
 
 
-def read(cni: _model.Cni) -> dict[Address, str]:
+def read(cni: _model.CniConfig) -> dict[Address, str]:
     """Return the ID of the sandbox for each reserved address. A loss of power may have left the ID empty."""
     if not cni.reservations:
         return {}
     owners = {}
-    for name in _files.names_in(cni.reservations):
+    for name in _files.list_directory(cni.reservations):
         try:
             address = ipaddress.ip_address(name)
         except ValueError:
@@ -43,7 +43,7 @@ def read(cni: _model.Cni) -> dict[Address, str]:
     return owners
 
 
-def find_leaked(cni: _model.Cni, reserved: Mapping[Address, str]) -> dict[Address, str]:
+def find_leaked(cni: _model.CniConfig, reserved: Mapping[Address, str]) -> dict[Address, str]:
     """Return the reservations that nothing uses. If a source does not answer, there are none.
 
     The sources are read in the order in which a starting pod appears in them, so that it cannot slip through.
@@ -75,7 +75,7 @@ def find_connecting_sandboxes() -> set[str]:
 
 
 def describe_leak(
-    cni: _model.Cni,
+    cni: _model.CniConfig,
     gateways: Sequence[_netlink.Interface],
     reserved: Mapping[Address, str],
     leaked: Mapping[Address, str],
@@ -93,7 +93,7 @@ def _is_subnet_full(gateway: _netlink.Interface, reserved: Mapping[Address, str]
     return sum(address in gateway.network for address in reserved) >= capacity
 
 
-def release(cni: _model.Cni, leaked: Mapping[Address, str]) -> None:
+def release(cni: _model.CniConfig, leaked: Mapping[Address, str]) -> None:
     """Delete reservations that are still leaked, while host-local waits."""
     with open(f"{cni.reservations}/lock", "ab") as lock:
         if not _host.wait_until(lambda: _files.try_lock(lock), timeout=LOCK_SECONDS):

@@ -31,14 +31,16 @@ PROXY_JUMPS = (
 )
 
 
-def find_missing_flannel_rules(config: _model.Config, subnets: _model.Subnets, *, forwards: bool) -> list[str]:
+def find_missing_flannel_rules(
+    config: _model.FlannelConfig, subnets: _model.NodeSubnets, *, forwards: bool
+) -> list[str]:
     """Describe the missing rules of flanneld. C(forwards) says whether it should have forward rules."""
     if config.nftables:
         return _wait_for_rules(lambda: _check_flannel_nftables(subnets, forwards=forwards), seconds=0)
     return _wait_for_rules(lambda: _check_flannel_iptables(subnets, forwards=forwards), seconds=RESYNC_SECONDS)
 
 
-def _check_flannel_nftables(subnets: _model.Subnets, *, forwards: bool) -> Iterator[str]:
+def _check_flannel_nftables(subnets: _model.NodeSubnets, *, forwards: bool) -> Iterator[str]:
     chains = []
     if subnets.masquerades:
         chains.append("postrtg")
@@ -48,7 +50,7 @@ def _check_flannel_nftables(subnets: _model.Subnets, *, forwards: bool) -> Itera
         yield from _check_nftables_table(f"{FAMILIES[version]} flannel-ipv{version}", chains)
 
 
-def _check_flannel_iptables(subnets: _model.Subnets, *, forwards: bool) -> Iterator[str]:
+def _check_flannel_iptables(subnets: _model.NodeSubnets, *, forwards: bool) -> Iterator[str]:
     for version in subnets.networks:
         if subnets.masquerades and lacks_jump(version, "nat", "POSTROUTING", "FLANNEL-POSTRTG"):
             yield f"the masquerade rules of flannel are missing in {IPTABLES[version]}"
@@ -56,7 +58,7 @@ def _check_flannel_iptables(subnets: _model.Subnets, *, forwards: bool) -> Itera
             yield f"the forward rules of flannel are missing in {IPTABLES[version]}"
 
 
-def find_missing_script_rules(subnets: _model.Subnets, *, forwards: bool) -> Iterator[str]:
+def find_missing_script_rules(subnets: _model.NodeSubnets, *, forwards: bool) -> Iterator[str]:
     """Describe the missing rules of NFTABLES_SCRIPT, which the unit of flanneld runs in the mode nftables."""
     if _is_chain_empty("ip flannel-ipv4", "loopback"):
         yield "the rules that keep pods from the loopback addresses are missing"
@@ -72,7 +74,7 @@ def run_script() -> None:
     _host.run(["sh", _model.NFTABLES_SCRIPT])
 
 
-def of_proxy(settings: Sequence[str]) -> list[str]:
+def find_missing_proxy_rules(settings: Sequence[str]) -> list[str]:
     """Describe the missing rules of kube-proxy. C(settings) are the lines of its configuration.
 
     With iptables, kube-proxy notices that its chains were deleted, but not that they were flushed.
@@ -105,7 +107,7 @@ def _has_started(port: str, versions: Sequence[int]) -> bool:
     It is healthy before it has written any rule. Its answer has a status for each IP version whose rules it has
     written.
     """
-    answer = _http.http_request(f"http://127.0.0.1:{port or 10256}/livez", timeout=2)
+    answer = _http.send_request(f"http://127.0.0.1:{port or 10256}/livez", timeout=2)
     return answer.status != 200 or all(f'"IPv{version}"' in answer.body for version in versions)
 
 

@@ -29,11 +29,11 @@ class KubernetesStore:
         self._flags = flags
         self._name = name
 
-    def config(self) -> _model.Config | None:
-        return _model.Config.parse(_files.read_file(self._flags.get("net-config-path", _model.NODE_SETTINGS)))
+    def config(self) -> _model.FlannelConfig | None:
+        return _model.FlannelConfig.parse(_files.read_file(self._flags.get("net-config-path", _model.NODE_SETTINGS)))
 
     def read_announcements(
-        self, config: _model.Config, subnets: _model.Subnets, *, with_others: bool
+        self, config: _model.FlannelConfig, subnets: _model.NodeSubnets, *, with_others: bool
     ) -> _model.Announcements | None:
         """Read the endpoints of this node, and optionally of some others. Return None if the API does not answer."""
         nodes = {}
@@ -75,7 +75,7 @@ class KubernetesStore:
         required = {"server", "certificate-authority", "client-certificate", "client-key"}
         if not self._name or not required.issubset(kubeconfig):
             return {}
-        response = _http.ask(
+        response = _http.get_with_certificate(
             f"{kubeconfig['server']}/api/v1/{path}",
             ca=kubeconfig["certificate-authority"],
             certificate=kubeconfig["client-certificate"],
@@ -86,38 +86,44 @@ class KubernetesStore:
         return _model.parse_object(response.body)
 
 
-class Keys(NamedTuple):
+class KeyRange(NamedTuple):
     """Keys of etcd with their values, at a revision."""
 
     values: dict[str, bytes]
     revision: int
 
 
-class Etcd:
+class EtcdGrpcClient:
     """A client of etcd. The numbers of the fields are from its rpc.proto and kv.proto."""
 
     def __init__(
-        self, endpoints: Sequence[str], *, ca: str, certificate: str, key: str, timeout: float = _http.ANSWER_SECONDS
+        self,
+        endpoints: Sequence[str],
+        *,
+        ca: str,
+        certificate: str,
+        key: str,
+        timeout: float = _http.OBSERVATION_TIMEOUT,
     ) -> None:
         self._endpoints = list(endpoints)
         self._tls = {"ca": ca, "certificate": certificate, "key": key}
         self._timeout = timeout
 
-    def read(self, key: str, *, is_prefix: bool = False, limit: int = 0) -> Keys:
+    def read(self, key: str, *, is_prefix: bool = False, limit: int = 0) -> KeyRange:
         range_end = _compute_range_end(key) if is_prefix else b""
         request = _grpc.encode((1, key.encode()), (2, range_end), (3, limit))
         response = self._call("KV/Range", request)
         values = {}
-        for pair in _grpc.values(response, 2):
-            name = _grpc.data(pair, 1).decode("utf-8", "replace")
-            values[name] = _grpc.data(pair, 5)
-        header = _grpc.data(response, 1)
-        return Keys(values, revision=_grpc.integer(header, 3))
+        for pair in _grpc.decode_values(response, 2):
+            name = _grpc.decode_bytes(pair, 1).decode("utf-8", "replace")
+            values[name] = _grpc.decode_bytes(pair, 5)
+        header = _grpc.decode_bytes(response, 1)
+        return KeyRange(values, revision=_grpc.decode_integer(header, 3))
 
     def create(self, values: Mapping[str, bytes], *, prefix: str, since: int, seconds: int) -> bool:
         """Write keys that expire, unless a key with the prefix was created after the revision C(since)."""
         grant = self._call("Lease/LeaseGrant", _grpc.encode((1, seconds)))
-        lease_id = _grpc.integer(grant, 2)
+        lease_id = _grpc.decode_integer(grant, 2)
         result_less = 2
         target_create_revision = 1
         comparison = _grpc.encode(
@@ -133,11 +139,11 @@ class Etcd:
             operation = _grpc.encode((2, put_request))
             transaction.append((2, operation))
         response = self._call("KV/Txn", _grpc.encode(*transaction))
-        succeeded = _grpc.integer(response, 2)
+        succeeded = _grpc.decode_integer(response, 2)
         return bool(succeeded)
 
     def _call(self, method: str, request: bytes) -> bytes:
-        context = _http.tls_context(**self._tls) if self._tls["ca"] else None
+        context = _http.create_tls_context(**self._tls) if self._tls["ca"] else None
         # Later calls do not wait again for a member that is down.
         while len(self._endpoints) > 1:
             with contextlib.suppress(_host.HostError):
@@ -154,11 +160,11 @@ def _compute_range_end(prefix: str) -> bytes:
     return raw[:-1] + bytes([raw[-1] + 1])
 
 
-class Leases:
+class EtcdStore:
     """Reads the subnet leases in etcd, for C(flannel_store: etcd)."""
 
     def __init__(self, flags: Mapping[str, str]) -> None:
-        self._etcd = Etcd(
+        self._etcd = EtcdGrpcClient(
             flags["etcd-endpoints"].split(","),
             ca=flags.get("etcd-cafile", ""),
             certificate=flags.get("etcd-certfile", ""),
@@ -166,22 +172,22 @@ class Leases:
         )
         self._prefix = flags.get("etcd-prefix", "/coreos.com/network").rstrip("/")
 
-    def config(self) -> _model.Config | None:
+    def config(self) -> _model.FlannelConfig | None:
         key = f"{self._prefix}/config"
         try:
-            return _model.Config.parse(self._etcd.read(key).values.get(key))
+            return _model.FlannelConfig.parse(self._etcd.read(key).values.get(key))
         except _host.HostError:
             return None
 
     def read_announcements(
-        self, config: _model.Config, subnets: _model.Subnets, *, with_others: bool
+        self, config: _model.FlannelConfig, subnets: _model.NodeSubnets, *, with_others: bool
     ) -> _model.Announcements | None:
         """Read the endpoints of this node, and optionally of some others. Return None if etcd does not answer."""
-        own_key = _model.key_of_subnets(self._prefix, [str(gateway.network) for gateway in subnets.gateways])
+        own_key = _model.build_lease_key(self._prefix, [str(gateway.network) for gateway in subnets.gateways])
         leases = {}
         try:
             if with_others:
-                lease_prefix = _model.key_of_subnets(self._prefix, [])
+                lease_prefix = _model.build_lease_key(self._prefix, [])
                 leases = self._etcd.read(lease_prefix, is_prefix=True, limit=MAX_SAMPLED_NODES + 1).values
             if own_key not in leases:
                 leases.update(self._etcd.read(own_key).values)
@@ -198,8 +204,8 @@ class Leases:
         return _model.Announcements(own=own, others=others)
 
 
-def open_store(flags: Mapping[str, str], environment: Mapping[str, str]) -> KubernetesStore | Leases:
+def open_store(flags: Mapping[str, str], environment: Mapping[str, str]) -> KubernetesStore | EtcdStore:
     """Return the store that a flanneld with these flags and this environment uses."""
     if "etcd-endpoints" in flags and not _model.is_true(flags.get("kube-subnet-mgr", "")):
-        return Leases(flags)
+        return EtcdStore(flags)
     return KubernetesStore(flags, environment.get("NODE_NAME", ""))

@@ -17,9 +17,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
     Announcements,
-    Config,
     Endpoint,
-    Subnets,
+    FlannelConfig,
+    NodeSubnets,
 )
 
 if TYPE_CHECKING:
@@ -50,7 +50,7 @@ class Drift(NamedTuple):
 
 
 @dataclasses.dataclass(frozen=True)
-class Kernel:
+class KernelNetwork:
     """The network of the host at one moment. C(vxlan_port) is the port of a tunnel that names none."""
 
     links: Mapping[str, Link]
@@ -75,7 +75,7 @@ class Kernel:
         return any(route.network == network and route.link == link.number for route in self.routes)
 
 
-def get_tunnel_name(config: Config, version: int) -> str:
+def get_tunnel_name(config: FlannelConfig, version: int) -> str:
     """Return the name of the tunnel for an IP version. Empty if the backend has no tunnel that is compared."""
     suffix = "-v6" if version == 6 else ""
     if config.backend == "wireguard":
@@ -86,12 +86,12 @@ def get_tunnel_name(config: Config, version: int) -> str:
     return ""
 
 
-def compute_pod_mtu(config: Config, uplink: Link) -> int:
+def compute_pod_mtu(config: FlannelConfig, uplink: Link) -> int:
     outer_mtu = uplink.mtu if config.backend == "host-gw" else config.get_number("mtu", uplink.mtu)
     return outer_mtu - OVERHEAD[config.backend]
 
 
-def compute_tunnel_mtus(config: Config, subnets: Subnets, kernel: Kernel) -> dict[str, int]:
+def compute_tunnel_mtus(config: FlannelConfig, subnets: NodeSubnets, kernel: KernelNetwork) -> dict[str, int]:
     """Return the MTU that each existing tunnel should have."""
     links_by_number = {link.number: link for link in kernel.links.values()}
     mtus = {}
@@ -113,7 +113,12 @@ def describe_mtu_difference(subject: str, actual: int, wanted: int) -> str:
 
 
 def find_drift(
-    config: Config, subnets: Subnets, kernel: Kernel, *, flags: Mapping[str, str], announced: Announcements | None
+    config: FlannelConfig,
+    subnets: NodeSubnets,
+    kernel: KernelNetwork,
+    *,
+    flags: Mapping[str, str],
+    announced: Announcements | None,
 ) -> Iterator[Drift]:
     """Yield the differences that need a restart of flanneld. C(announced) is None if the store has not answered."""
     uplink = kernel.find_uplink(flags.get("iface", ""))
@@ -172,7 +177,7 @@ def _list_peers(announced: Announcements, gateway: Interface) -> list[Endpoint]:
     return [peer for peer in others if max(uses[peer.subnet], uses[peer.host], uses[peer.mac]) == 1]
 
 
-def _find_tunnel_fault(link: Link, config: Config, kernel: Kernel, gateway: Interface) -> str:
+def _find_tunnel_fault(link: Link, config: FlannelConfig, kernel: KernelNetwork, gateway: Interface) -> str:
     if link.kind != config.backend:
         return f"is no tunnel of {config.backend}"
     if not link.up:
@@ -183,7 +188,9 @@ def _find_tunnel_fault(link: Link, config: Config, kernel: Kernel, gateway: Inte
     return ""
 
 
-def _find_vxlan_fault(link: Link, config: Config, kernel: Kernel, uplink: Link | None, own: Endpoint | None) -> str:
+def _find_vxlan_fault(
+    link: Link, config: FlannelConfig, kernel: KernelNetwork, uplink: Link | None, own: Endpoint | None
+) -> str:
     if link.vxlan is None:
         return ""
     settings = (
@@ -201,7 +208,7 @@ def _find_vxlan_fault(link: Link, config: Config, kernel: Kernel, uplink: Link |
     return ""
 
 
-def _check_vxlan_entries(link: Link, kernel: Kernel, peers: Sequence[Endpoint]) -> Iterator[Drift]:
+def _check_vxlan_entries(link: Link, kernel: KernelNetwork, peers: Sequence[Endpoint]) -> Iterator[Drift]:
     """Check the three entries that a packet for another node needs.
 
     A route names the gateway, a neighbour entry has its MAC address, and an FDB entry has the host with that address.
@@ -234,7 +241,7 @@ def _check_vxlan_entries(link: Link, kernel: Kernel, peers: Sequence[Endpoint]) 
             yield Drift(f"{table} of the interface {link.name} are missing", tunnel=link.name, item=gateway)
 
 
-def _check_direct_routes(kernel: Kernel, uplink: Link | None, peers: Sequence[Endpoint]) -> Iterator[Drift]:
+def _check_direct_routes(kernel: KernelNetwork, uplink: Link | None, peers: Sequence[Endpoint]) -> Iterator[Drift]:
     """Check the routes of the backend host-gw. The kernel accepts only a gateway in a network of the uplink."""
     if uplink is None:
         return

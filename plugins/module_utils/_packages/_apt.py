@@ -15,7 +15,7 @@ from pathlib import Path
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks, _model
 
-SECONDS = 1800
+COMMAND_TIMEOUT = 1800
 INDEX = "Packages"
 
 SETTINGS = """
@@ -39,7 +39,7 @@ APT::Update::Error-Mode "any";
 """
 
 # An empty system: each dependency counts as missing.
-TO_DOWNLOAD = """
+DOWNLOAD_SETTINGS = """
 Dir::State::status "{work}/status";
 Dir::State::extended_states "{work}/extended_states";
 Dir::Log "{work}";
@@ -53,7 +53,7 @@ Acquire::AllowInsecureRepositories "false";
 Acquire::Retries "3";
 """
 
-TO_INSTALL = """
+INSTALL_SETTINGS = """
 #clear APT::Default-Release;
 Dir::Etc::sourcelist "{work}/sources.list";
 Dir::Etc::sourceparts "{work}/lists/partial";
@@ -66,9 +66,9 @@ DPkg::Options {{ "--force-confdef"; "--force-confold"; }};
 def download(names: Sequence[str], *, architecture: str, repository: Path, work: Path) -> dict[str, str]:
     """Fill a repository from the sources of this machine. Returns the file of each package."""
     (work / "status").touch()
-    _prepare(work, TO_DOWNLOAD, architecture=architecture)
+    _prepare(work, DOWNLOAD_SETTINGS, architecture=architecture)
     packages = [f"{change.name}={change.version}" for change in _simulate(work, names)]
-    _host.run(["env", f"--chdir={repository}", *_build_command(work), "download", *packages], timeout=SECONDS)
+    _host.run(["env", f"--chdir={repository}", *_build_command(work), "download", *packages], timeout=COMMAND_TIMEOUT)
 
     files = {}
     index_entries = []
@@ -86,22 +86,25 @@ def download(names: Sequence[str], *, architecture: str, repository: Path, work:
 def _build_index_entry(path: Path) -> str:
     control = _host.run(["dpkg-deb", "--field", str(path)]).out.rstrip("\n")
     size = path.stat().st_size
-    digest = _files.sha256_of(str(path))
+    digest = _files.hash_file(str(path))
     return f"{control}\nFilename: ./{path.name}\nSize: {size}\nSHA256: {digest}\n"
 
 
-def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.Change]:
+def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.PackageChange]:
     """Return what an installation would change. It needs only the index."""
     # The signatures were checked when the repository was made. Since then checksums protect it.
     (work / "sources.list").write_text(f"deb [trusted=yes] file:{repository} ./\n", encoding="utf-8")
-    _prepare(work, TO_INSTALL)
+    _prepare(work, INSTALL_SETTINGS)
     return _simulate(work, names)
 
 
 def install(names: Sequence[str], *, repository: Path, work: Path) -> None:  # noqa: ARG001 - the same interface as for dnf
     """Apply the plan that was made in this directory."""
     _host.run(
-        [*_build_command(work), "install", *names], stdin=b"", timeout=SECONDS, environment=_locks.APT_ENVIRONMENT
+        [*_build_command(work), "install", *names],
+        stdin=b"",
+        timeout=COMMAND_TIMEOUT,
+        environment=_locks.APT_ENVIRONMENT,
     )
 
 
@@ -110,17 +113,17 @@ def _prepare(work: Path, settings: str, **values: str) -> None:
     for directory in ("lists/partial", "cache/archives/partial"):
         os.makedirs(work / directory)
     (work / "apt.conf").write_text((SETTINGS + settings).format(work=work, **values), encoding="utf-8")
-    _host.run([*_build_command(work), "update"], timeout=SECONDS)
+    _host.run([*_build_command(work), "update"], timeout=COMMAND_TIMEOUT)
 
 
-def _simulate(work: Path, names: Sequence[str]) -> list[_model.Change]:
-    result = _host.run([*_build_command(work), "--simulate", "install", *names], timeout=SECONDS, check=False)
+def _simulate(work: Path, names: Sequence[str]) -> list[_model.PackageChange]:
+    result = _host.run([*_build_command(work), "--simulate", "install", *names], timeout=COMMAND_TIMEOUT, check=False)
     if result.code:
         # The reason is in the output, and the verdict in the errors.
         _before, heading, reasons = result.out.partition("The following packages have unmet dependencies:")
         message = " ".join(f"{heading} {reasons} {result.err}".split())
         raise _host.HostError(f"apt says: {message[:2000]}")
-    return _model.changes_of_apt(result.out)
+    return _model.parse_apt_changes(result.out)
 
 
 def _build_command(work: Path) -> list[str]:

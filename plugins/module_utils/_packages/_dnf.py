@@ -16,12 +16,12 @@ from pathlib import Path
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _platform
 from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _model
 
-SECONDS = 1800
-VARIABLES = "/etc/dnf/vars"
+COMMAND_TIMEOUT = 1800
+VARIABLES_DIRECTORY = "/etc/dnf/vars"
 ARCHITECTURES = {name: machine for machine, name in _platform.ARCHITECTURES.items()}
 
 # Each of them lets dnf leave something out and still succeed.
-STRICT = ("--setopt=install_weak_deps=False", "--setopt=strict=True", "--setopt=skip_if_unavailable=False")
+STRICT_OPTIONS = ("--setopt=install_weak_deps=False", "--setopt=strict=True", "--setopt=skip_if_unavailable=False")
 
 
 def download(names: Sequence[str], *, architecture: str, repository: Path, work: Path) -> dict[str, str]:
@@ -32,19 +32,19 @@ def download(names: Sequence[str], *, architecture: str, repository: Path, work:
     # dnf takes the sources from the machine, but not the variables in their URLs.
     root = work / "root"
     root.mkdir()
-    if os.path.isdir(VARIABLES):
-        shutil.copytree(VARIABLES, f"{root}{VARIABLES}")
+    if os.path.isdir(VARIABLES_DIRECTORY):
+        shutil.copytree(VARIABLES_DIRECTORY, f"{root}{VARIABLES_DIRECTORY}")
 
-    release = _platform.os_release()
+    release = _platform.read_os_release()
     version = release.get("VERSION_ID", "").partition(".")[0]
-    version_file = Path(VARIABLES, "releasever")
+    version_file = Path(VARIABLES_DIRECTORY, "releasever")
     if version_file.exists():
         version = version_file.read_text(encoding="utf-8").strip()
     options = [
         f"--installroot={root}",
         f"--releasever={version}",
         f"--forcearch={ARCHITECTURES[architecture]}",
-        *STRICT,
+        *STRICT_OPTIONS,
     ]
     if "PLATFORM_ID" in release:
         options.append(f"--setopt=module_platform_id={release['PLATFORM_ID']}")
@@ -52,21 +52,21 @@ def download(names: Sequence[str], *, architecture: str, repository: Path, work:
     as_root = ["unshare", "--map-root-user"] if os.geteuid() else []
     _host.run(
         [*as_root, "dnf", "--assumeyes", *options, "install", "--downloadonly", f"--destdir={repository}", *names],
-        timeout=SECONDS,
+        timeout=COMMAND_TIMEOUT,
     )
-    _host.run(["createrepo_c", "--no-database", "--simple-md-filenames", str(repository)], timeout=SECONDS)
+    _host.run(["createrepo_c", "--no-database", "--simple-md-filenames", str(repository)], timeout=COMMAND_TIMEOUT)
     # The name of a file is PACKAGE-VERSION-RELEASE.ARCHITECTURE.rpm.
     return {path.name.rsplit("-", 2)[0]: path.name for path in sorted(repository.glob("*.rpm"))}
 
 
-def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.Change]:
+def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.PackageChange]:
     """Return what an installation would change. It needs only the index."""
     result = _host.run(
         [*_build_command(repository, work), f"--setopt=logdir={work}", "--assumeno", "install", *names],
-        timeout=SECONDS,
+        timeout=COMMAND_TIMEOUT,
         check=False,
     )
-    changes = _model.changes_of_dnf(result.out)
+    changes = _model.parse_dnf_changes(result.out)
     # With --assumeno, dnf also fails if the installation is possible.
     if result.code and not changes:
         output = result.err or result.out
@@ -78,7 +78,7 @@ def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.C
 
 def install(names: Sequence[str], *, repository: Path, work: Path) -> None:
     """Apply the plan that was made in this directory."""
-    _host.run([*_build_command(repository, work), "--assumeyes", "install", *names], stdin=b"", timeout=SECONDS)
+    _host.run([*_build_command(repository, work), "--assumeyes", "install", *names], stdin=b"", timeout=COMMAND_TIMEOUT)
 
 
 def _build_command(repository: Path, work: Path) -> list[str]:
@@ -88,10 +88,10 @@ def _build_command(repository: Path, work: Path) -> list[str]:
         "--disableplugin=subscription-manager",
         f"--setopt=reposdir={work / 'no-sources'}",
         f"--setopt=cachedir={work / 'cache'}",
-        f"--repofrompath={_model.SOURCE},{repository}",
-        f"--repo={_model.SOURCE}",
+        f"--repofrompath={_model.REPOSITORY_ID},{repository}",
+        f"--repo={_model.REPOSITORY_ID}",
         # The signatures were checked when the repository was made.
         # Since then checksums protect it. A new host has imported no key yet.
         "--nogpgcheck",
-        *STRICT,
+        *STRICT_OPTIONS,
     ]

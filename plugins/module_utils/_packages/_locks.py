@@ -21,7 +21,7 @@ TIMEOUT = 1800
 
 REPORT_SECONDS = 20
 
-ATTEMPTS = 5
+MAX_ATTEMPTS = 5
 """Another process may take a lock between the wait and the command."""
 
 FCNTL_LOCKS = (
@@ -71,17 +71,17 @@ def _query_lock(path: str) -> int | None:
 
 def _read_pid_file(path: str) -> int | None:
     content = (_files.read_file(path) or b"").strip()
-    if content.isdigit() and _processes.name(int(content)):
+    if content.isdigit() and _processes.read_name(int(content)):
         return int(content)
     return None
 
 
 def _describe_process(pid: int) -> str:
     """Name a process without its arguments, which may have the password of a proxy."""
-    name = _processes.name(pid)
+    name = _processes.read_name(pid)
     if not name:
         return "another process"
-    if service := _processes.service(pid):
+    if service := _processes.find_service(pid):
         return f"{name} (PID {pid}, {service}.service)"
     return f"{name} (PID {pid})"
 
@@ -116,12 +116,12 @@ def wait(
 
 def run(command: Sequence[str], *, timeout: float = 60, report: Callable[[str], None] | None = None) -> None:
     """Run a command of the package manager on this host, once its locks are free. C(timeout) limits the command."""
-    for attempt in range(1, ATTEMPTS + 1):
+    for attempt in range(1, MAX_ATTEMPTS + 1):
         wait(report=report)
         try:
             _host.run(command, stdin=b"", timeout=timeout, environment=APT_ENVIRONMENT)
         except _host.HostError as error:
-            if attempt == ATTEMPTS or not LOCK_ERROR.search(str(error)):
+            if attempt == MAX_ATTEMPTS or not LOCK_ERROR.search(str(error)):
                 raise
         else:
             return

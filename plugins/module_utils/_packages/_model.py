@@ -12,16 +12,16 @@ from collections.abc import Sequence
 APT = "apt"
 DNF = "dnf"
 
-DESCRIPTION = "repository.json"
+DESCRIPTION_FILE = "repository.json"
 """Describes a repository.
 
 It has the C(manager), the C(requested) names, the files of the C(index), and the file of each of the C(packages).
 """
 
-FILE = re.compile(r"(repodata/)?[A-Za-z0-9][A-Za-z0-9._+~^-]*")
+FILE_PATTERN = re.compile(r"(repodata/)?[A-Za-z0-9][A-Za-z0-9._+~^-]*")
 """The path of a file in a repository."""
 
-SOURCE = "quorate-bundle"
+REPOSITORY_ID = "quorate-bundle"
 """The name of the repository for dnf."""
 
 INSTALL = "install"
@@ -38,7 +38,7 @@ DNF_SECTIONS = {
 
 
 @dataclasses.dataclass(frozen=True)
-class Change:
+class PackageChange:
     """What happens to one package."""
 
     action: str
@@ -49,7 +49,7 @@ class Change:
         return f"{self.action} {self.name} {self.version}"
 
 
-def distribution(system: str, *, manager: str) -> str:
+def get_distribution_id(system: str, *, manager: str) -> str:
     """Return the name of the repository directory for a system, such as C(rocky-9) for C(rocky 9.6)."""
     name, _space, version = system.partition(" ")
     if manager == DNF:
@@ -58,16 +58,16 @@ def distribution(system: str, *, manager: str) -> str:
     return "-".join(part for part in (name, version) if part)
 
 
-def changes_of_apt(output: str) -> list[Change]:
+def parse_apt_changes(output: str) -> list[PackageChange]:
     """Parse the output of apt-get --simulate. apt itself refuses to downgrade or remove."""
     changes = []
     for name, installed_version, version in re.findall(r"(?m)^Inst ([^\s:]+)\S* (\[\S+\] )?\((\S+)", output):
         action = UPGRADE if installed_version else INSTALL
-        changes.append(Change(action, name, version))
+        changes.append(PackageChange(action, name, version))
     return changes
 
 
-def changes_of_dnf(output: str) -> list[Change]:
+def parse_dnf_changes(output: str) -> list[PackageChange]:
     """Parse the table of dnf --assumeno. It is read by words, because dnf wraps long rows."""
     changes = []
     table = output.partition("Transaction Summary")[0]
@@ -76,11 +76,11 @@ def changes_of_dnf(output: str) -> list[Change]:
             continue
         # The columns are name, architecture, version, repository and size.
         packages = re.findall(r"(?m)^ (\S+)\s+\S+\s+(\S+)\s+\S+\s+[\d.]+ ", rows)
-        changes += [Change(DNF_SECTIONS[heading], name, version) for name, version in packages]
+        changes += [PackageChange(DNF_SECTIONS[heading], name, version) for name, version in packages]
         replaced = re.findall(r"(?m)^ +replacing +(\S+)\.\w+\s+(\S+)", rows)
-        changes += [Change(REMOVE, name, version) for name, version in replaced]
+        changes += [PackageChange(REMOVE, name, version) for name, version in replaced]
     return changes
 
 
-def harmful(changes: Sequence[Change]) -> list[Change]:
+def find_harmful_changes(changes: Sequence[PackageChange]) -> list[PackageChange]:
     return [change for change in changes if change.action in (DOWNGRADE, REMOVE)]

@@ -18,7 +18,7 @@ from typing import Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _users
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model, _observe
 
-NEW = ".new"
+NEW_SUFFIX = ".new"
 
 _REQUEST_COMMAND = ("openssl", "req", "-new", "-sha256", "-config", "/dev/stdin")
 _KEY_END = "-----END PRIVATE KEY-----\n"
@@ -28,26 +28,26 @@ _REQUEST_CONFIGURATION = b"[req]\ndistinguished_name = none\nprompt = no\n[none]
 
 
 @dataclasses.dataclass(frozen=True)
-class Request:
+class SigningRequest:
     """A certificate signing request, and whether it is for a new key, which is not installed yet."""
 
     pem: str
     new_key: bool
 
 
-def request(certificate: _model.Certificate, *, rekey: bool) -> Request:
+def create_request(certificate: _model.Certificate, *, rekey: bool) -> SigningRequest:
     """Create a signing request for the existing key.
 
     With C(rekey), or if the key is missing or damaged, create a new key.
     """
-    _files.make_directory_of(certificate.key)
+    _files.make_parent_directory(certificate.key)
     if not rekey:
         pem = _request_for_key(certificate.key)
         if pem is not None:
-            return Request(pem, new_key=False)
+            return SigningRequest(pem, new_key=False)
     key, pem = _create_key_and_request(certificate.key_type)
-    _files.write_file(certificate.key + NEW, key.encode(), mode=_model.KEY_MODE)
-    return Request(pem, new_key=True)
+    _files.write_file(certificate.key + NEW_SUFFIX, key.encode(), mode=_model.KEY_MODE)
+    return SigningRequest(pem, new_key=True)
 
 
 def _create_key_and_request(key_type: str) -> tuple[str, str]:
@@ -80,14 +80,14 @@ def _request_for_key(key: str) -> Optional[str]:
 
 def install(certificate: _model.Certificate, *, content: str, new_key: bool) -> None:
     """Install a signed certificate, together with its key if that is new."""
-    signed_key = certificate.key + NEW if new_key else certificate.key
-    new_path = certificate.path + NEW
+    signed_key = certificate.key + NEW_SUFFIX if new_key else certificate.key
+    new_path = certificate.path + NEW_SUFFIX
     _create_owner(certificate.owner)
-    _files.make_directory_of(certificate.path)
+    _files.make_parent_directory(certificate.path)
     attributes = {"owner": certificate.owner, "group": certificate.group}
     _files.write_file(new_path, content.encode(), mode=_model.CERTIFICATE_MODE, **attributes)
     # Loading fails if certificate and key do not match, for example because a concurrent run created another key.
-    _http.tls_context(certificate=new_path, key=signed_key)
+    _http.create_tls_context(certificate=new_path, key=signed_key)
     if new_key:
         _files.set_attributes(signed_key, mode=_model.KEY_MODE, **attributes)
         # Do nothing between the two renames: a server that reloads now would read a new key with an old certificate.
@@ -107,10 +107,10 @@ def set_owner(certificate: _model.Certificate) -> None:
             _files.set_attributes(path, mode=mode, owner=certificate.owner, group=certificate.group)
 
 
-def write_trust(trust: _model.Trust, content: str) -> None:
+def write_trust(trust: _model.TrustBundle, content: str) -> None:
     """Write a CA bundle."""
     _create_owner(trust.owner)
-    _files.make_directory_of(trust.path)
+    _files.make_parent_directory(trust.path)
     _files.write_file(trust.path, content.encode(), mode=trust.mode, owner=trust.owner, group=trust.group)
 
 

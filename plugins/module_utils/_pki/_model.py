@@ -19,8 +19,8 @@ POOLS = "pools"
 ALL_AUTHORITIES = (*AUTHORITIES, POOLS)
 USAGES = ("server", "client")
 # A CA that expires within a day is refused when it has to sign. 100 years is an arbitrary upper limit.
-SHORTEST_AUTHORITY_DAYS = 2
-LONGEST_DAYS = 36500
+MIN_CA_DAYS = 2
+MAX_DAYS = 36500
 RENEW_BEFORE_DAYS = 60
 COMPONENTS = (
     "etcd",
@@ -33,7 +33,7 @@ COMPONENTS = (
     "metrics-proxy",
     "metrics-server",
     "pool-approver",
-    *(component.name for component, _identity in _component_table.identified()),
+    *(component.name for component, _identity in _component_table.list_standalone_identities()),
 )
 """Components with certificates. The names of their certificates start with them."""
 ALL = "all"
@@ -92,7 +92,7 @@ class Certificate:
 
 
 @dataclasses.dataclass(frozen=True)
-class Trust:
+class TrustBundle:
     """Definition of a CA bundle on a host.
 
     Attributes:
@@ -142,9 +142,9 @@ def parse_certificate(entry: Mapping[str, Any]) -> Certificate:
         raise CertificateError(f"Certificate {path}: {error}") from error
 
 
-def parse_trust(entry: Mapping[str, Any]) -> Trust:
+def parse_trust(entry: Mapping[str, Any]) -> TrustBundle:
     """Parse and check the definition of a CA bundle."""
-    fields = {field.name for field in dataclasses.fields(Trust)}
+    fields = {field.name for field in dataclasses.fields(TrustBundle)}
     unknown = sorted(set(entry) - fields)
     if unknown:
         raise CertificateError(f"A bundle has no {', '.join(unknown)}. It has {', '.join(sorted(fields))}.")
@@ -153,7 +153,7 @@ def parse_trust(entry: Mapping[str, Any]) -> Trust:
     authorities = tuple(_check_choice("authorities", name, AUTHORITIES) for name in entry.get("authorities") or [])
     if not authorities:
         raise CertificateError(f"Bundle {path}: authorities is empty. Name at least one authority.")
-    return Trust(
+    return TrustBundle(
         path=path,
         authorities=authorities,
         chain=_check_boolean("chain", entry.get("chain") or False),
@@ -165,7 +165,7 @@ def parse_trust(entry: Mapping[str, Any]) -> Trust:
 
 def parse(
     certificates: Iterable[Mapping[str, Any]], trust: Iterable[Mapping[str, Any]]
-) -> tuple[tuple[Certificate, ...], tuple[Trust, ...]]:
+) -> tuple[tuple[Certificate, ...], tuple[TrustBundle, ...]]:
     """Parse and check all certificates and CA bundles of a host. Each file needs a path of its own."""
     wanted = tuple(parse_certificate(entry) for entry in certificates)
     bundles = tuple(parse_trust(entry) for entry in trust)
@@ -181,7 +181,7 @@ def parse(
     return wanted, bundles
 
 
-def _check_unique_paths(certificates: Iterable[Certificate], bundles: Iterable[Trust]) -> None:
+def _check_unique_paths(certificates: Iterable[Certificate], bundles: Iterable[TrustBundle]) -> None:
     paths = []
     for certificate in certificates:
         paths += [certificate.path, certificate.key]

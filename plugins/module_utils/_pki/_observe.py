@@ -45,7 +45,7 @@ def read_record() -> CertificateRecord:
     }
 
 
-def observe_certificates(digests: Optional[_files.Digests] = None) -> dict[str, Certificate]:
+def observe_certificates(digests: Optional[_files.DigestCache] = None) -> dict[str, Certificate]:
     """Return the section C(certificates) of an observation.
 
     The record has the digest of each key, so openssl is not needed to check the pair.
@@ -53,7 +53,7 @@ def observe_certificates(digests: Optional[_files.Digests] = None) -> dict[str, 
     certificates: dict[str, Certificate] = {}
     for path, entry in read_record()["certificates"].items():
         content = _files.read_file(path)
-        key = _files.file_state(entry["key"], digests)
+        key = _files.read_file_state(entry["key"], digests)
         certificates[path] = {
             "pem": None if content is None else content.decode("utf-8", "replace"),
             "key": entry["key"],
@@ -64,17 +64,17 @@ def observe_certificates(digests: Optional[_files.Digests] = None) -> dict[str, 
     return certificates
 
 
-def observe_files(digests: Optional[_files.Digests] = None) -> dict[str, Any]:
+def observe_files(digests: Optional[_files.DigestCache] = None) -> dict[str, Any]:
     """Return the section C(files) of an observation, for certificates, keys and bundles."""
     record = read_record()
     key_paths = [entry["key"] for entry in record["certificates"].values()]
     files = {}
     for path in [*record["certificates"], *key_paths, *record["trust"], *record["retired"]]:
-        state = _files.file_state(path, digests)
+        state = _files.read_file_state(path, digests)
         files[path] = None if state is None else dataclasses.asdict(state)
     return files
 
 
-def observe(digests: Optional[_files.Digests] = None) -> Sections:
+def observe(digests: Optional[_files.DigestCache] = None) -> Sections:
     """Return the sections C(certificates) and C(files) of an observation."""
     return {"certificates": observe_certificates(digests), "files": observe_files(digests)}

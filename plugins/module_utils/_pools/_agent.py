@@ -33,10 +33,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import (
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
 
 # The user data writes the first file, and its loader the next two.
-JOIN = f"{_credentials.FOLDER}/join.json"
-PROGRAM = f"{_credentials.FOLDER}/agent.zip"
-CA = "/etc/kubernetes/pki/ca.crt"
-STATE = f"{_credentials.FOLDER}/state.json"
+JOIN_PATH = f"{_credentials.DIRECTORY}/join.json"
+AGENT_PATH = f"{_credentials.DIRECTORY}/agent.zip"
+CA_PATH = "/etc/kubernetes/pki/ca.crt"
+STATE_PATH = f"{_credentials.DIRECTORY}/state.json"
 
 INCOMPLETE = "incomplete"
 """The revision of a machine that has applied only a part of one."""
@@ -45,11 +45,11 @@ WAKE_SECONDS = 300
 RENEWAL_PAUSE = 3600
 """No certificate outlives its CA. So a new one may be due already."""
 FIRST_PAUSE = 1.0
-LONGEST_PAUSE = 30.0
+MAX_PAUSE = 30.0
 ERRORS = (_client.KubernetesError, _host.HostError, _components_model.ComponentError, _reset_plan.ResetError)
 
 
-class Agent:
+class PoolAgent:
     """The agent of this machine.
 
     Its state has C(name) and C(address), the C(uid) of its Node, the applied C(revision), C(released_at) of the last
@@ -58,8 +58,8 @@ class Agent:
     """
 
     def __init__(self) -> None:
-        self._join_settings: dict[str, Any] = _files.read_json(JOIN)
-        self._state: dict[str, Any] = _files.read_json(STATE) or {}
+        self._join_settings: dict[str, Any] = _files.read_json(JOIN_PATH)
+        self._state: dict[str, Any] = _files.read_json(STATE_PATH) or {}
         self._renewed_at: dict[str, float] = {}
 
     def step(self) -> None:
@@ -77,7 +77,7 @@ class Agent:
 
     def _reconcile(self, client: _client.Client, node: _model.Node) -> None:
         """Do what the labels of the Node ask for, report the result, and wait for the next change."""
-        if _model.label(node, _model.RELEASE) == _model.LEAVE:
+        if _model.get_label(node, _model.RELEASE) == _model.LEAVE:
             self._leave(client)
         self._follow_new_node(node)
         self._follow_restore(client, node)
@@ -90,7 +90,7 @@ class Agent:
         """Start afresh if the Node was deleted and created again."""
         uid = node["metadata"]["uid"]
         if self._state.get("uid", uid) != uid:
-            _host.say("The new Node has another subnet for pods. Ending the old pods.")
+            _host.log("The new Node has another subnet for pods. Ending the old pods.")
             _machine.reset(pods_only=True)
             _machine.restart_api_clients()
             self._update_state(revision="")
@@ -99,8 +99,8 @@ class Agent:
     def _follow_release(self, client: _client.Client, node: _model.Node) -> None:
         """Apply the first revision of a new machine, or one that a run has released. The agent then restarts."""
         applied = self._state.get("revision", "")
-        release = _model.label(node, _model.RELEASE)
-        released_at = int(_model.label(node, _model.RELEASED_AT) or 0)
+        release = _model.get_label(node, _model.RELEASE)
+        released_at = int(_model.get_label(node, _model.RELEASED_AT) or 0)
         is_new_release = release not in ("", applied) and released_at > self._state.get("released_at", 0)
         if applied and not is_new_release:
             return
@@ -123,20 +123,20 @@ class Agent:
         # The problem of a revision that was taken back stays, because the machine may still have a part of it.
         if applied != INCOMPLETE:
             annotations[_model.PROBLEM] = ""
-        annotations[_model.OUTDATED_PODS] = _machine.outdated_pods(self._state.get("versions", {}))
-        if any(_model.annotation(node, key) != value for key, value in annotations.items()):
+        annotations[_model.OUTDATED_PODS] = _machine.describe_outdated_pods(self._state.get("versions", {}))
+        if any(_model.get_annotation(node, key) != value for key, value in annotations.items()):
             self._report(client, annotations)
 
     def _follow_restore(self, client: _client.Client, node: _model.Node) -> None:
-        restored_at = _model.label(node, _model.RESTORED_AT)
-        if restored_at != _model.annotation(node, _model.REFRESHED):
+        restored_at = _model.get_label(node, _model.RESTORED_AT)
+        if restored_at != _model.get_annotation(node, _model.REFRESHED):
             # First, so that a report that keeps failing does not restart them again and again.
             self._report(client, {_model.REFRESHED: restored_at})
-            _host.say("etcd was restored. Restarting the components that have cached its former state.")
+            _host.log("etcd was restored. Restarting the components that have cached its former state.")
             _machine.restart_api_clients()
 
     def _wait_for_change(self, client: _client.Client, node: _model.Node) -> None:
-        query = _client.with_field("metadata.name", self._state["name"])
+        query = _client.select_by_field("metadata.name", self._state["name"])
         node_list = client.request("GET", _client.NODES.path(), query=query)
         current_versions = [item["metadata"]["resourceVersion"] for item in node_list["items"]]
         if current_versions == [node["metadata"]["resourceVersion"]]:
@@ -149,15 +149,15 @@ class Agent:
     def _connect(self, *, with_token: bool) -> _client.Client:
         """Connect to any API server that is ready. Those of the user data come last, because they may be gone."""
         if with_token:
-            context = _http.tls_context(ca=CA)
+            context = _http.create_tls_context(ca=CA_PATH)
         else:
-            certificate = _credentials.certificate(_request.CLIENT)
-            context = _http.tls_context(ca=CA, certificate=certificate, key=_credentials.KEY)
+            certificate = _credentials.get_certificate_path(_request.CLIENT)
+            context = _http.create_tls_context(ca=CA_PATH, certificate=certificate, key=_credentials.KEY)
         current_servers = self._state.get("definition", {}).get("servers", [])
         shuffled_servers = random.sample(current_servers, len(current_servers))
         failures = []
         for server in dict.fromkeys([*shuffled_servers, *self._join_settings["servers"]]):
-            answer = _http.http_request(f"{server}/readyz", context=_http.tls_context(ca=CA))
+            answer = _http.send_request(f"{server}/readyz", context=_http.create_tls_context(ca=CA_PATH))
             if answer.status == 200:
                 token = self._join_settings["token"] if with_token else ""
                 return _client.Client(server, context=context, token=token)
@@ -167,7 +167,7 @@ class Agent:
 
     def _find_own_node(self) -> tuple[Optional[_client.Client], Optional[_model.Node]]:
         """Return a client and the Node of this machine. There is no Node either if the certificate is refused."""
-        if "name" not in self._state or not os.path.exists(_credentials.certificate(_request.CLIENT)):
+        if "name" not in self._state or not os.path.exists(_credentials.get_certificate_path(_request.CLIENT)):
             return None, None
         client = self._connect(with_token=False)
         try:
@@ -186,12 +186,14 @@ class Agent:
         If another agent comes with it, that one replaces this process, because only it is sure to understand the
         definition.
         """
-        path = _client.SECRETS.path(name=_model.secret_name(self._join_settings["pool"]), namespace=_model.NAMESPACE)
+        path = _client.SECRETS.path(
+            name=_model.get_secret_name(self._join_settings["pool"]), namespace=_model.NAMESPACE
+        )
         secret = client.request("GET", path)
         data = {name: base64.b64decode(value) for name, value in secret["data"].items()}
-        if data["agent.zip"] != _files.read_file(PROGRAM):
-            _host.say("Starting the new version of the agent.")
-            _files.write_file(PROGRAM, data["agent.zip"], mode="0600")
+        if data["agent.zip"] != _files.read_file(AGENT_PATH):
+            _host.log("Starting the new version of the agent.")
+            _files.write_file(AGENT_PATH, data["agent.zip"], mode="0600")
             restart()
         return dict(json.loads(data["definition.json"]))
 
@@ -205,11 +207,15 @@ class Agent:
     def _update_state(self, **values: Any) -> None:
         if {**self._state, **values} != self._state:
             self._state.update(values)
-            _files.write_json(STATE, self._state)
+            _files.write_json(STATE_PATH, self._state)
 
-    def _build_claim(self, usage: str) -> _request.Claim:
-        return _request.Claim(
-            self._join_settings["pool"], self._state["name"], self._state["address"], _credentials.public_key(), usage
+    def _build_claim(self, usage: str) -> _request.NodeClaim:
+        return _request.NodeClaim(
+            self._join_settings["pool"],
+            self._state["name"],
+            self._state["address"],
+            _credentials.load_public_key(),
+            usage,
         )
 
     def _join_pool(self) -> None:
@@ -227,43 +233,43 @@ class Agent:
         # Until it has had a Node, because cloud-init may give the machine its name and address late.
         if "uid" not in self._state:
             self._update_state(name=_machine.find_name(definition), address=_machine.find_address(definition))
-        _host.say(
+        _host.log(
             f"Asking to join the pool {self._join_settings['pool']} as {self._state['name']}, "
             f"with the address {self._state['address']}."
         )
-        _credentials.obtain(client, self._build_claim(_request.CLIENT))
+        _credentials.obtain_certificate(client, self._build_claim(_request.CLIENT))
         _node_client, node = self._find_own_node()
         if node is None:
             raise _host.HostError("The API server does not accept the new certificate, or the Node is gone already.")
 
     def _renew_certificates(self, client: _client.Client, definition: _machine.Definition) -> None:
         claim = self._build_claim(_request.CLIENT)
-        if claim.address not in _machine.addresses():
+        if claim.address not in _machine.list_addresses():
             raise _host.HostError(
                 f"This machine no longer has the address {claim.address}, with which it joined. Replace it."
             )
-        _machine.write(_credentials.ISSUER, definition["issuer"].encode())
+        _machine.write_if_changed(_credentials.ISSUER, definition["issuer"].encode())
         for usage in _request.SIGNERS:
             is_new = time.monotonic() - self._renewed_at.get(usage, float("-inf")) < RENEWAL_PAUSE
             lifetime = 0 if is_new else definition["certificate_seconds"]
-            if _credentials.is_due(usage, seconds=lifetime):
-                _credentials.obtain(client, dataclasses.replace(claim, usage=usage))
+            if _credentials.is_renewal_due(usage, seconds=lifetime):
+                _credentials.obtain_certificate(client, dataclasses.replace(claim, usage=usage))
                 self._renewed_at[usage] = time.monotonic()
-                _host.say(f"Got a new {usage} certificate.")
+                _host.log(f"Got a new {usage} certificate.")
         _machine.install_certificates(definition)
-        if any(_credentials.is_due(usage, seconds=0) for usage in self._renewed_at):
+        if any(_credentials.is_renewal_due(usage, seconds=0) for usage in self._renewed_at):
             raise _host.HostError(
                 "A new certificate is from another CA than the revision has, or the clock is wrong. Run site."
             )
 
     def _apply_revision(self, client: _client.Client, definition: _machine.Definition, *, released_at: int) -> NoReturn:
-        _host.say(f"Applying the revision {definition['revision']}.")
+        _host.log(f"Applying the revision {definition['revision']}.")
         _machine.refuse_other_runtime(definition)
-        _machine.refuse_other_authority(definition, server=client.server)
+        _machine.refuse_other_ca(definition, server=client.server)
         # Not before it has a Node, because that is the only place where it can report a refusal.
         _preparation.prepare(definition["system"])
         _machine.install_packages(definition)
-        _machine.install_programs(definition)
+        _machine.install_binaries(definition)
         kept = {key: value for key, value in definition.items() if key not in ("components", "programs")}
         old_revision = self._state.get("revision")
         self._update_state(revision=INCOMPLETE if old_revision else old_revision, definition=kept)
@@ -275,30 +281,30 @@ class Agent:
             self._update_state(released_at=released_at)
             raise
         self._update_state(
-            revision=definition["revision"], released_at=released_at, versions=_machine.versions(definition)
+            revision=definition["revision"], released_at=released_at, versions=_machine.get_runtime_versions(definition)
         )
-        _host.say(f"{self._state['name']} is a ready node of the pool {self._join_settings['pool']}.")
+        _host.log(f"{self._state['name']} is a ready node of the pool {self._join_settings['pool']}.")
         # Python would keep the memory that this has taken.
         restart()
 
     def _leave(self, client: _client.Client) -> NoReturn:
-        _host.say("Leaving the cluster, as the playbook remove asks.")
+        _host.log("Leaving the cluster, as the playbook remove asks.")
         _machine.reset(pods_only=False)
         _units.systemctl("disable", "pool-agent.service")
         with contextlib.suppress(_client.KubernetesError):
             self._report(client, {_model.REVISION: _model.LEAVE})
-        for name in _files.names_in(_credentials.FOLDER):
-            _files.remove_file(f"{_credentials.FOLDER}/{name}")
+        for name in _files.list_directory(_credentials.DIRECTORY):
+            _files.remove_file(f"{_credentials.DIRECTORY}/{name}")
         raise SystemExit
 
 
 def restart() -> NoReturn:
     """Replace this process with a new start of the agent."""
-    os.execv(sys.executable, [sys.executable, "-I", PROGRAM])  # noqa: S606 - this program
+    os.execv(sys.executable, [sys.executable, "-I", AGENT_PATH])  # noqa: S606 - this program
 
 
 def main() -> None:
-    agent = Agent()
+    agent = PoolAgent()
     pause = FIRST_PAUSE
     while True:
         try:
@@ -307,8 +313,8 @@ def main() -> None:
             # A Node that changes all the time must not keep the agent busy.
             time.sleep(0.1)
         except ERRORS as error:
-            _host.say(f"{error} Trying again in {pause:.0f} s.")
+            _host.log(f"{error} Trying again in {pause:.0f} s.")
             # So that the machines of a pool do not ask together.
             jitter = random.uniform(0.8, 1.2)  # noqa: S311 - no secret
             time.sleep(pause * jitter)
-            pause = min(pause * 2, LONGEST_PAUSE)
+            pause = min(pause * 2, MAX_PAUSE)

@@ -16,11 +16,11 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model, _request
 
-WORKER = "node-role.kubernetes.io/worker"
+WORKER_LABEL = "node-role.kubernetes.io/worker"
 
 
 @dataclasses.dataclass(frozen=True)
-class Settings:
+class ApproverSettings:
     """What a run tells the approver.
 
     Attributes:
@@ -45,15 +45,15 @@ def _select_fields(record_type: Any, values: Mapping[str, Any]) -> dict[str, Any
     return {field.name: values[field.name] for field in dataclasses.fields(record_type) if field.name in values}
 
 
-def settings(text: str) -> Settings:
+def parse_settings(text: str) -> ApproverSettings:
     """Parse the settings. Those of later versions are ignored."""
-    values = _select_fields(Settings, json.loads(text))
+    values = _select_fields(ApproverSettings, json.loads(text))
     values["pools"] = {name: _model.Pool(**_select_fields(_model.Pool, pool)) for name, pool in values["pools"].items()}
-    return Settings(**values)
+    return ApproverSettings(**values)
 
 
 @dataclasses.dataclass(frozen=True)
-class Decision:
+class ApprovalDecision:
     """The answer to a signing request.
 
     C(refusal) is empty if it is approved. C(node) has to be created before the approval, which claims its name.
@@ -63,33 +63,37 @@ class Decision:
     node: Optional[Mapping[str, Any]] = None
 
 
-def decide(request: Mapping[str, Any], *, wanted: Settings, nodes: Mapping[str, _model.Node]) -> Decision:
+def decide(
+    request: Mapping[str, Any], *, wanted: ApproverSettings, nodes: Mapping[str, _model.Node]
+) -> ApprovalDecision:
     """Decide on a signing request. C(nodes) are all Nodes of the cluster, by name."""
-    claim = _request.claim_of(request)
+    claim = _request.parse_claim(request)
     if claim is None:
-        return Decision("it is not a request of an agent")
+        return ApprovalDecision("it is not a request of an agent")
     if claim.pool not in wanted.pools:
-        return Decision(f"the cluster has no pool {claim.pool}")
+        return ApprovalDecision(f"the cluster has no pool {claim.pool}")
     sender_groups = request["spec"].get("groups") or ()
-    has_token = claim.usage == _request.CLIENT and _model.token_group(claim.pool) in sender_groups
+    has_token = claim.usage == _request.CLIENT and _model.get_token_group(claim.pool) in sender_groups
     if not has_token and request["spec"].get("username") != claim.user:
-        return Decision(f"it comes neither from the node {claim.name}, nor with the token of the pool {claim.pool}")
+        return ApprovalDecision(
+            f"it comes neither from the node {claim.name}, nor with the token of the pool {claim.pool}"
+        )
     if claim.name in wanted.names:
-        return Decision(f"the name {claim.name} belongs to a host of the inventory, or to an expelled one")
+        return ApprovalDecision(f"the name {claim.name} belongs to a host of the inventory, or to an expelled one")
     if claim.name in nodes:
         if claim.owns(nodes[claim.name]):
             # The same key: a renewal, or the machine was interrupted while it joined.
-            return Decision()
-        return Decision(f"another machine has the Node {claim.name}. If it is gone, delete the Node")
+            return ApprovalDecision()
+        return ApprovalDecision(f"another machine has the Node {claim.name}. If it is gone, delete the Node")
     if not has_token:
-        return Decision(f"the Node {claim.name} was deleted")
+        return ApprovalDecision(f"the Node {claim.name} was deleted")
     refusal = _check_new_machine(claim, wanted=wanted, nodes=nodes.values())
     if refusal:
-        return Decision(refusal)
-    return Decision(node=_build_node(claim, wanted))
+        return ApprovalDecision(refusal)
+    return ApprovalDecision(node=_build_node(claim, wanted))
 
 
-def _check_new_machine(claim: _request.Claim, *, wanted: Settings, nodes: Collection[_model.Node]) -> str:
+def _check_new_machine(claim: _request.NodeClaim, *, wanted: ApproverSettings, nodes: Collection[_model.Node]) -> str:
     """Return why a new machine may not join, or an empty string."""
     pool = wanted.pools[claim.pool]
     if not pool.has_name(claim.name):
@@ -102,7 +106,7 @@ def _check_new_machine(claim: _request.Claim, *, wanted: Settings, nodes: Collec
         if claim.address in _list_addresses(node):
             owner = node["metadata"]["name"]
             return f"the Node {owner} has the address {claim.address}. If its machine is gone, delete the Node"
-    pool_nodes = [node for node in nodes if _model.label(node, _model.POOL) == claim.pool]
+    pool_nodes = [node for node in nodes if _model.get_label(node, _model.POOL) == claim.pool]
     if len(pool_nodes) >= pool.maximum:
         return f"the pool {claim.pool} has its maximum of {pool.maximum} nodes"
     return ""
@@ -111,21 +115,21 @@ def _check_new_machine(claim: _request.Claim, *, wanted: Settings, nodes: Collec
 def _list_addresses(node: _model.Node) -> list[str]:
     status = node.get("status") or {}
     reported = [entry["address"] for entry in status.get("addresses") or ()]
-    return [_model.label(node, _model.ADDRESS), *reported]
+    return [_model.get_label(node, _model.ADDRESS), *reported]
 
 
-def properties(name: str, pool: _model.Pool) -> dict[str, Any]:
+def build_node_properties(name: str, pool: _model.Pool) -> dict[str, Any]:
     """Return the labels and taints of a node, as the module node takes them."""
-    return {"name": name, "labels": {WORKER: "", **pool.labels}, "taints": list(pool.taints)}
+    return {"name": name, "labels": {WORKER_LABEL: "", **pool.labels}, "taints": list(pool.taints)}
 
 
-def _build_node(claim: _request.Claim, wanted: Settings) -> dict[str, Any]:
+def _build_node(claim: _request.NodeClaim, wanted: ApproverSettings) -> dict[str, Any]:
     """Build the Node of a new machine.
 
     It has its taints, because a kubelet adds none to a Node that exists. flannel gives its device the hardware address
     in the annotation.
     """
-    mac = _model.tunnel_mac(claim.address)
+    mac = _model.derive_tunnel_mac(claim.address)
     node = {
         "apiVersion": "v1",
         "kind": "Node",
@@ -138,12 +142,12 @@ def _build_node(claim: _request.Claim, wanted: Settings) -> dict[str, Any]:
         },
         "spec": {"taints": [_cloud_plan.TAINT] if wanted.has_cloud_provider else []},
     }
-    pool_properties = properties(claim.name, wanted.pools[claim.pool])
-    patch = _node_plan.metadata_patch(node, _node_plan.wanted(pool_properties))
-    return _node_plan.patched(node, patch)
+    pool_properties = build_node_properties(claim.name, wanted.pools[claim.pool])
+    patch = _node_plan.build_metadata_patch(node, _node_plan.parse_node(pool_properties))
+    return _node_plan.apply_merge_patch(node, patch)
 
 
-def age(stamp: str, *, now: float) -> float:
+def compute_age(stamp: str, *, now: float) -> float:
     """Return the seconds since a timestamp of the API.
 
     A node can report one that Python does not know, such as the year 0. That counts as infinitely old.
@@ -154,7 +158,7 @@ def age(stamp: str, *, now: float) -> float:
         return float("inf")
 
 
-def vanished(nodes: Iterable[_model.Node], *, wanted: Settings, now: float) -> list[_model.Node]:
+def select_silent_nodes(nodes: Iterable[_model.Node], *, wanted: ApproverSettings, now: float) -> list[_model.Node]:
     """Select the Nodes of pools that have been silent for too long.
 
     With a cloud controller manager there are none, because it knows better whether a machine exists.
@@ -164,7 +168,7 @@ def vanished(nodes: Iterable[_model.Node], *, wanted: Settings, now: float) -> l
     return [
         node
         for node in nodes
-        if _model.label(node, _model.POOL) and _measure_silence(node, now=now) > wanted.forget_after
+        if _model.get_label(node, _model.POOL) and _measure_silence(node, now=now) > wanted.forget_after
     ]
 
 
@@ -176,4 +180,4 @@ def _measure_silence(node: _model.Node, *, now: float) -> float:
     if ready["status"] != "Unknown":
         return 0
     silent_since = ready.get("lastTransitionTime") or node["metadata"]["creationTimestamp"]
-    return age(silent_since, now=now)
+    return compute_age(silent_since, now=now)

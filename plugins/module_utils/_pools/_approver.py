@@ -18,14 +18,14 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _lease
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _approval_plan, _model, _request
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name, to_one_line
 
-SETTINGS = _client.CONFIG_MAPS.path(name=_model.APPROVER_OBJECT, namespace=_model.NAMESPACE)
-REQUESTS = {"labelSelector": _request.POOL_LABEL}
+SETTINGS_PATH = _client.CONFIG_MAPS.path(name=_model.APPROVER_OBJECT, namespace=_model.NAMESPACE)
+REQUEST_QUERY = {"labelSelector": _request.POOL_LABEL}
 
-PAGE = 50
+PAGE_SIZE = 50
 """Requests in memory at once. A token can send any number, each of more than a megabyte."""
-SHARE = 50
+MAX_REQUESTS_PER_SENDER = 50
 """Requests of one sender that a round works on.
 
 The others wait for the next round, so a flood delays only its own pool.
@@ -54,7 +54,7 @@ def _skip_on_error(kind: str, api_object: Mapping[str, Any]) -> Iterator[None]:
         yield
     except Exception as error:
         name = show_name(api_object["metadata"]["name"])
-        _host.say(f"Skipped the {kind} {name}: {type(error).__name__}: {one_line(str(error))}")
+        _host.log(f"Skipped the {kind} {name}: {type(error).__name__}: {to_one_line(str(error))}")
 
 
 class Approver:
@@ -65,7 +65,7 @@ class Approver:
         self._lease = _lease.Lease(client, namespace=_model.NAMESPACE, name=_model.APPROVER_OBJECT)
         self._swept_at = float("-inf")
         self._tried_at: dict[str, float] = {}
-        self._round_cache: Optional[tuple[_approval_plan.Settings, dict[str, _model.Node]]] = None
+        self._round_cache: Optional[tuple[_approval_plan.ApproverSettings, dict[str, _model.Node]]] = None
 
     def step(self) -> None:
         """Do one round, and wait until there may be more."""
@@ -76,20 +76,20 @@ class Approver:
         self._round_cache = None
         since = ""
         requests_by_sender: collections.Counter[str] = collections.Counter()
-        for page in _client.pages(self._client, _request.PATH, size=PAGE, query=REQUESTS):
+        for page in _client.list_pages(self._client, _request.PATH, size=PAGE_SIZE, query=REQUEST_QUERY):
             since = since or page["metadata"]["resourceVersion"]
             for request in page.get("items") or ():
                 if not self._lease.is_held():
                     return
                 # The API server writes this field.
                 sender = request["spec"].get("username", "")
-                if requests_by_sender[sender] < SHARE and self._is_due(request):
+                if requests_by_sender[sender] < MAX_REQUESTS_PER_SENDER and self._is_due(request):
                     requests_by_sender[sender] += 1
                     self._process(request)
         if time.monotonic() - self._swept_at > SWEEP_SECONDS:
             self._swept_at = time.monotonic()
             self._delete_silent_nodes()
-        self._client.await_change(_request.PATH, query=REQUESTS, since=since, seconds=_lease.RENEW_SECONDS)
+        self._client.await_change(_request.PATH, query=REQUEST_QUERY, since=since, seconds=_lease.RENEW_SECONDS)
 
     def _is_due(self, request: Request) -> bool:
         """Whether a request has to be answered, or is old enough to be deleted."""
@@ -99,7 +99,7 @@ class Approver:
             return False
         if not _is_decided(request):
             return True
-        return _approval_plan.age(metadata["creationTimestamp"], now=time.time()) > KEEP_SECONDS
+        return _approval_plan.compute_age(metadata["creationTimestamp"], now=time.time()) > KEEP_SECONDS
 
     def _process(self, request: Request) -> None:
         if _is_decided(request):
@@ -115,14 +115,16 @@ class Approver:
                 self._answer(request, refusal)
         self._tried_at[request["metadata"]["uid"]] = time.monotonic()
 
-    def _read_settings(self) -> _approval_plan.Settings:
-        config_map = self._client.request("GET", SETTINGS)
-        return _approval_plan.settings(config_map["data"]["settings.json"])
+    def _read_settings(self) -> _approval_plan.ApproverSettings:
+        config_map = self._client.request("GET", SETTINGS_PATH)
+        return _approval_plan.parse_settings(config_map["data"]["settings.json"])
 
     def _read_nodes(self) -> dict[str, _model.Node]:
         return {node["metadata"]["name"]: node for node in self._client.collection(_client.NODES.path())}
 
-    def _decide(self, request: Request, *, wanted: _approval_plan.Settings, nodes: dict[str, _model.Node]) -> str:
+    def _decide(
+        self, request: Request, *, wanted: _approval_plan.ApproverSettings, nodes: dict[str, _model.Node]
+    ) -> str:
         """Return why a request is denied. If it is not, see that its Node exists, and return an empty string."""
         decision = _approval_plan.decide(request, wanted=wanted, nodes=nodes)
         # Reading the Nodes may have taken longer than the Lease lasts.
@@ -157,12 +159,12 @@ class Approver:
             if not refusal and not 400 <= error.status < 500:
                 raise
             self._delete(request)
-            _host.say(f"Deleted the request {show_name(name)}: {one_line(str(error))}")
+            _host.log(f"Deleted the request {show_name(name)}: {to_one_line(str(error))}")
             return
         if refusal:
-            _host.say(f"Denied the request {show_name(name)}: {refusal}.")
+            _host.log(f"Denied the request {show_name(name)}: {refusal}.")
         else:
-            _host.say(f"Approved the request {show_name(name)}.")
+            _host.log(f"Approved the request {show_name(name)}.")
 
     def _delete(self, request: Request) -> None:
         self._client.delete(_request.PATH / request["metadata"]["name"], uid=request["metadata"]["uid"])
@@ -175,10 +177,10 @@ class Approver:
             with _skip_on_error("Node", node):
                 name = node["metadata"]["name"]
                 uid = node["metadata"]["uid"]
-                if not _approval_plan.vanished([node], wanted=wanted, now=time.time()):
+                if not _approval_plan.select_silent_nodes([node], wanted=wanted, now=time.time()):
                     continue
                 if self._client.delete(_client.NODES.path(name=name), uid=uid):
-                    _host.say(f"Deleted the Node {name}, which has been silent for too long.")
+                    _host.log(f"Deleted the Node {name}, which has been silent for too long.")
 
 
 def _is_decided(request: Request) -> bool:
@@ -192,21 +194,21 @@ def main(arguments: Optional[Sequence[str]] = None) -> None:
     for name in ("server", "ca", "certificate", "key"):
         parser.add_argument(f"--{name}", required=True)
     options = parser.parse_args(arguments)
-    client = _client.Client(options.server, context=None, timeout=_lease.SECONDS / 4, patience=0)
+    client = _client.Client(options.server, context=None, timeout=_lease.DURATION_SECONDS / 4, patience=0)
     approver = Approver(client)
     loaded_at = float("-inf")
     last_error = ""
     while True:
         try:
             if time.monotonic() - loaded_at > CERTIFICATE_SECONDS:
-                client.use(_http.tls_context(ca=options.ca, certificate=options.certificate, key=options.key))
+                client.use(_http.create_tls_context(ca=options.ca, certificate=options.certificate, key=options.key))
                 loaded_at = time.monotonic()
             approver.step()
             last_error = ""
         except (_client.KubernetesError, _host.HostError) as error:
             # On a new cluster its rights and settings come later in the run.
             if str(error) != last_error:
-                _host.say(f"{error} Trying again.")
+                _host.log(f"{error} Trying again.")
             last_error = str(error)
             loaded_at = float("-inf")
             time.sleep(1)

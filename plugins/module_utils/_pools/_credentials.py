@@ -16,15 +16,15 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _request
 
-FOLDER = "/etc/kubernetes/pool"
-KEY = f"{FOLDER}/node.key"
-ISSUER = f"{FOLDER}/issuer.crt"
+DIRECTORY = "/etc/kubernetes/pool"
+KEY = f"{DIRECTORY}/node.key"
+ISSUER = f"{DIRECTORY}/issuer.crt"
 
 ANSWER_SECONDS = 90
 
 
-def certificate(usage: str) -> str:
-    return f"{FOLDER}/{usage}.crt"
+def get_certificate_path(usage: str) -> str:
+    return f"{DIRECTORY}/{usage}.crt"
 
 
 def _run_openssl(*arguments: str, stdin: bytes = b"") -> bytes:
@@ -32,7 +32,7 @@ def _run_openssl(*arguments: str, stdin: bytes = b"") -> bytes:
 
     That goes through a file, because it may be binary, and the pipes of C(_host.run) are text.
     """
-    output = f"{FOLDER}/.output"
+    output = f"{DIRECTORY}/.output"
     _files.write_file(output, b"", mode="0600")
     try:
         _host.run(["openssl", arguments[0], "-out", output, *arguments[1:]], stdin=stdin)
@@ -41,7 +41,7 @@ def _run_openssl(*arguments: str, stdin: bytes = b"") -> bytes:
         _files.remove_file(output)
 
 
-def public_key() -> bytes:
+def load_public_key() -> bytes:
     """Return the public key in DER. Create the private key if there is none."""
     if not os.path.exists(KEY):
         private_key = _run_openssl("genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256")
@@ -49,9 +49,9 @@ def public_key() -> bytes:
     return _run_openssl("pkey", "-in", KEY, "-pubout", "-outform", "DER")
 
 
-def is_due(usage: str, *, seconds: int) -> bool:
+def is_renewal_due(usage: str, *, seconds: int) -> bool:
     """Whether a certificate is missing, is from a former CA, or has less than half of these seconds left."""
-    path = certificate(usage)
+    path = get_certificate_path(usage)
     verification = _host.run(["openssl", "verify", "-CAfile", ISSUER, path], check=False)
     if verification.code != 0:
         return True
@@ -59,10 +59,10 @@ def is_due(usage: str, *, seconds: int) -> bool:
     return expiry_check.code != 0
 
 
-def obtain(client: _client.Client, claim: _request.Claim) -> None:
+def obtain_certificate(client: _client.Client, claim: _request.NodeClaim) -> None:
     """Ask for a certificate, wait for it, and store it."""
-    signature = _run_openssl("dgst", "-sha256", "-sign", KEY, stdin=_request.content(claim))
-    request = client.request("POST", _request.PATH, body=_request.signing_request(claim, signature))
+    signature = _run_openssl("dgst", "-sha256", "-sign", KEY, stdin=_request.encode_request_info(claim))
+    request = client.request("POST", _request.PATH, body=_request.build_signing_request(claim, signature))
     name = request["metadata"]["name"]
     deadline = time.monotonic() + ANSWER_SECONDS
     pause = 0.1
@@ -71,7 +71,7 @@ def obtain(client: _client.Client, claim: _request.Claim) -> None:
         status = client.request("GET", _request.PATH / name)["status"]
         conditions = {condition["type"]: condition.get("message", "") for condition in status.get("conditions") or ()}
         if status.get("certificate"):
-            _files.write_file(certificate(claim.usage), base64.b64decode(status["certificate"]))
+            _files.write_file(get_certificate_path(claim.usage), base64.b64decode(status["certificate"]))
             return
         if refusal := conditions.get("Denied") or conditions.get("Failed"):
             raise _host.HostError(f"The cluster has denied the request {name}: {refusal}.")

@@ -48,20 +48,20 @@ def find_name(definition: Definition) -> str:
     command = definition["name_command"]
     raw_name = _host.run(["sh", "-c", command]).out if command else socket.gethostname()
     name = raw_name.strip().lower()
-    if problem := _request.name_problem(name):
+    if problem := _request.check_node_name(name):
         raise _host.HostError(
             f"The name {name!r} of this machine {problem}. Change it, or set name_command for the pool."
         )
     return name
 
 
-def addresses() -> list[str]:
-    return [str(address.ip) for _interface, address in _network.addresses() if not address.ip.is_loopback]
+def list_addresses() -> list[str]:
+    return [str(address.ip) for _interface, address in _network.list_ipv4_addresses() if not address.ip.is_loopback]
 
 
 def find_address(definition: Definition) -> str:
     """Return the first address of this machine in the network of its pool."""
-    own_addresses = addresses()
+    own_addresses = list_addresses()
     network = ipaddress.IPv4Network(definition["network"])
     for address in own_addresses:
         if ipaddress.IPv4Address(address) in network:
@@ -78,23 +78,23 @@ def install_packages(definition: Definition) -> None:
     missing = sorted({packages[command] for command in missing_commands})
     if not missing:
         return
-    _host.say(f"Installing {', '.join(missing)}.")
+    _host.log(f"Installing {', '.join(missing)}.")
     if manager == "apt-get":
-        _locks.run([manager, "update"], timeout=PACKAGE_SECONDS, report=_host.say)
-    _locks.run([manager, "install", "-y", *missing], timeout=PACKAGE_SECONDS, report=_host.say)
+        _locks.run([manager, "update"], timeout=PACKAGE_SECONDS, report=_host.log)
+    _locks.run([manager, "install", "-y", *missing], timeout=PACKAGE_SECONDS, report=_host.log)
 
 
-def write(path: str, content: bytes, *, mode: str = "0644") -> None:
+def write_if_changed(path: str, content: bytes, *, mode: str = "0644") -> None:
     if _files.read_file(path) != content:
-        _files.make_directory_of(path)
+        _files.make_parent_directory(path)
         _files.write_file(path, content, mode=mode)
 
 
 def install_certificates(definition: Definition) -> None:
     """Copy the key and the certificates to where the components of every worker have theirs."""
     for path, usage in definition["certificates"].items():
-        write(f"{path.removesuffix('.crt')}.key", _files.read_file(_credentials.KEY) or b"", mode="0600")
-        write(path, _files.read_file(_credentials.certificate(usage)) or b"")
+        write_if_changed(f"{path.removesuffix('.crt')}.key", _files.read_file(_credentials.KEY) or b"", mode="0600")
+        write_if_changed(path, _files.read_file(_credentials.get_certificate_path(usage)) or b"")
 
 
 class _NoRedirects(urllib.request.HTTPRedirectHandler):
@@ -115,22 +115,22 @@ def open_url(url: str, *, method: str, headers: Mapping[str, str], timeout: floa
     return urllib.request.build_opener(_NoRedirects).open(request, timeout=timeout)
 
 
-def install_programs(definition: Definition) -> None:
+def install_binaries(definition: Definition) -> None:
     architecture = _platform.describe()["architecture"]
     if architecture not in definition["programs"]:
         raise _host.HostError(
             f"This machine has the architecture {architecture}. Add it to the architectures of its pool."
         )
-    with _files.locked("artifacts"):
-        digests = _files.Digests(_artifacts_observe.DIGESTS).load()
+    with _files.hold_lock("artifacts"):
+        digests = _files.DigestCache(_artifacts_observe.DIGESTS).load()
         remedy = "See that the machine reaches this server"
-        _artifacts_apply.ArtifactsOnHost(
+        _artifacts_apply.ArtifactInstaller(
             definition["programs"][architecture], digests, open_url=open_url, download_remedy=remedy
         ).apply()
         digests.save()
 
 
-def versions(definition: Definition) -> dict[str, str]:
+def get_runtime_versions(definition: Definition) -> dict[str, str]:
     """Return the version of each package of the container runtime. Binaries are at .../PACKAGE/VERSION/NAME."""
     architecture = _platform.describe()["architecture"]
     runtime_versions = {}
@@ -141,22 +141,24 @@ def versions(definition: Definition) -> dict[str, str]:
     return runtime_versions
 
 
-def outdated_pods(wanted: Mapping[str, str]) -> str:
+def describe_outdated_pods(wanted: Mapping[str, str]) -> str:
     """Say how the running pods differ from the wanted versions of the container runtime."""
-    reasons = {reason for reason, _pod in _outdated_pods.of_runtime(wanted)}
+    reasons = {reason for reason, _pod in _outdated_pods.find_runtime_reasons(wanted)}
     return " and ".join(sorted(reasons))
 
 
-def components(definition: Definition, *, name: str, address: str, resolver: str) -> list[_components_model.Component]:
+def build_components(
+    definition: Definition, *, name: str, address: str, resolver: str
+) -> list[_components_model.Component]:
     """Return the components of the definition, with the values of this machine in place of the placeholders."""
     text = json.dumps(definition["components"])
-    kernel = _platform.kernel([])
+    kernel = _platform.describe_kernel([])
     values = {
-        _model.NAME_MARK: name,
-        _model.ADDRESS_MARK: address,
-        _model.RESOLVER_MARK: resolver,
-        _model.MEBIBYTES_MARK: _reservations.reserve_mebibytes(["node"], memory_class=kernel["memory_class"]),
-        _model.MILLICORES_MARK: _reservations.reserve_millicores(["node"], cpus=kernel["cpus"]),
+        _model.NAME_PLACEHOLDER: name,
+        _model.ADDRESS_PLACEHOLDER: address,
+        _model.RESOLVER_PLACEHOLDER: resolver,
+        _model.MEBIBYTES_PLACEHOLDER: _reservations.reserve_mebibytes(["node"], memory_class=kernel["memory_class"]),
+        _model.MILLICORES_PLACEHOLDER: _reservations.reserve_millicores(["node"], cpus=kernel["cpus"]),
     }
     for placeholder, value in values.items():
         text = text.replace(placeholder, str(value))
@@ -164,21 +166,21 @@ def components(definition: Definition, *, name: str, address: str, resolver: str
 
 
 def refuse_other_runtime(definition: Definition) -> None:
-    if former := _component_table.former_runtime(definition["kinds"], _observe.read_records()):
+    if former := _component_table.select_former_runtime(definition["kinds"], _observe.read_records()):
         raise _host.HostError(
             f"This machine runs {former[0]}, but its pool now has another container runtime. Replace the machine."
         )
 
 
-def refuse_other_authority(definition: Definition, *, server: str) -> None:
+def refuse_other_ca(definition: Definition, *, server: str) -> None:
     """Fail unless the CAs of a definition verify the API server.
 
     A restore of etcd may bring back a definition with a dropped CA. With that, the agent could never reach the API
     again.
     """
-    path = f"{_credentials.FOLDER}/next-ca.crt"
-    write(path, "".join(definition["trust"].values()).encode())
-    answer = _http.http_request(f"{server}/readyz", context=_http.tls_context(ca=path))
+    path = f"{_credentials.DIRECTORY}/next-ca.crt"
+    write_if_changed(path, "".join(definition["trust"].values()).encode())
+    answer = _http.send_request(f"{server}/readyz", context=_http.create_tls_context(ca=path))
     if not answer.status:
         raise _host.HostError(
             f"With the CAs of the revision {definition['revision']}, "
@@ -186,20 +188,22 @@ def refuse_other_authority(definition: Definition, *, server: str) -> None:
         )
 
 
-def start_components(definition: Definition, claim: _request.Claim) -> None:
+def start_components(definition: Definition, claim: _request.NodeClaim) -> None:
     """Start or restart what differs, and remove what the definition no longer has."""
     for path, text in definition["trust"].items():
-        write(path, text.encode())
-    wanted = components(definition, name=claim.name, address=claim.address, resolver=_system.resolver()["path"])
+        write_if_changed(path, text.encode())
+    wanted = build_components(
+        definition, name=claim.name, address=claim.address, resolver=_system.find_resolver()["path"]
+    )
     names = {component.name for component in wanted}
     former = [
         _components_model.Component(name, state=_components_model.ABSENT)
         for name in _observe.read_records()
         if name not in names
     ]
-    with _files.locked("components"):
-        digests = _files.Digests().load()
-        applier = _apply.Applier(wait=True)
+    with _files.hold_lock("components"):
+        digests = _files.DigestCache().load()
+        applier = _apply.ComponentApplier(wait=True)
         try:
             for component in (*wanted, *former):
                 applier.add(_apply.ComponentOnHost(component, digests))
@@ -219,7 +223,7 @@ def restart_api_clients() -> None:
     They may not become ready before a revision tells them the new masters.
     """
     installed = _observe.read_records()
-    api_clients = [component.name for component in _component_table.components() if component.identity]
+    api_clients = [component.name for component in _component_table.iter_components() if component.identity]
     units = [f"{name}.service" for name in api_clients if name in installed]
     if units:
         _units.systemctl("try-restart", "--no-block", *units)

@@ -49,11 +49,11 @@ REFRESHED = "quorate.io/refreshed"
 
 # A definition is rendered once for all machines of a pool, with these in place of their own values.
 # YAML quotes a text that starts with @.
-NAME_MARK = "@NODE_NAME@"
-ADDRESS_MARK = "@NODE_ADDRESS@"
-RESOLVER_MARK = "@NODE_RESOLVER@"
-MEBIBYTES_MARK = "@RESERVED_MEBIBYTES@"
-MILLICORES_MARK = "@RESERVED_MILLICORES@"
+NAME_PLACEHOLDER = "@NODE_NAME@"
+ADDRESS_PLACEHOLDER = "@NODE_ADDRESS@"
+RESOLVER_PLACEHOLDER = "@NODE_RESOLVER@"
+MEBIBYTES_PLACEHOLDER = "@RESERVED_MEBIBYTES@"
+MILLICORES_PLACEHOLDER = "@RESERVED_MILLICORES@"
 
 Node = Mapping[str, Any]
 
@@ -72,24 +72,24 @@ class Pool:
     token_version: int = 1
 
     def has_name(self, name: str) -> bool:
-        return re.fullmatch(expression(self.names), name) is not None
+        return re.fullmatch(build_name_regex(self.names), name) is not None
 
 
-def expression(names: str) -> str:
+def build_name_regex(names: str) -> str:
     """Convert a pattern of node names, with * as its wildcard, to a regular expression."""
     return names.replace(".", "[.]").replace("*", ".*")
 
 
-def secret_name(pool: str) -> str:
+def get_secret_name(pool: str) -> str:
     """Return the name of the Secret with the agent and the definition of a pool."""
     return f"quorate-pool-{pool}"
 
 
-def token_group(pool: str) -> str:
+def get_token_group(pool: str) -> str:
     return f"system:bootstrappers:quorate-pool:{pool}"
 
 
-def tunnel_mac(address: str) -> str:
+def derive_tunnel_mac(address: str) -> str:
     """Derive the hardware address of the VXLAN device of a node.
 
     If a node could choose it, it could get the packets for the pods of another one.
@@ -97,11 +97,11 @@ def tunnel_mac(address: str) -> str:
     return ":".join(f"{part:02x}" for part in (0x02, 0x70, *ipaddress.IPv4Address(address).packed))
 
 
-def label(api_object: Mapping[str, Any], key: str) -> str:
+def get_label(api_object: Mapping[str, Any], key: str) -> str:
     labels = api_object["metadata"].get("labels") or {}
     return str(labels.get(key, ""))
 
 
-def annotation(api_object: Mapping[str, Any], key: str) -> str:
+def get_annotation(api_object: Mapping[str, Any], key: str) -> str:
     annotations_by_key = api_object["metadata"].get("annotations") or {}
     return str(annotations_by_key.get(key, ""))

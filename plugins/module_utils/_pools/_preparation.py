@@ -19,31 +19,35 @@ def prepare(system: Mapping[str, Any]) -> None:
     A machine that runs already only logs its problems, because a refusal would also keep upgrades and new CAs from it.
     """
     is_new = not _observe.read_records()
-    firewall = _firewall.FIREWALLD if _units.running_services([_firewall.FIREWALLD]) else _system.firewall(new=is_new)
+    firewall = (
+        _firewall.FIREWALLD
+        if _units.find_running_services([_firewall.FIREWALLD])
+        else _system.detect_firewall(new=is_new)
+    )
     if problems := " ".join(_find_problems(system, firewall=firewall)):
         if is_new and system["refuses"]:
             raise _host.HostError(f"This machine does not start kubelet. {problems}")
-        _host.say(f"Warning about this machine: {problems}")
+        _host.log(f"Warning about this machine: {problems}")
     if system["firewall_networks"]:
         for _network, command in _find_missing_rules(system, firewall=firewall):
-            _host.say(f"Running {' '.join(command)}.")
+            _host.log(f"Running {' '.join(command)}.")
             _host.run(command)
 
 
 def _find_problems(system: Mapping[str, Any], *, firewall: str) -> Iterator[str]:
     if firewall and system["firewall_networks"] is None and not _accepts_pods(system, firewall=firewall):
-        yield _firewall.refusal(firewall)
+        yield _firewall.format_refusal(firewall)
     selinux_files = {path: _read_text(path) for path in _selinux.FILES}
     directory = system["programs_directory"]
-    yield from _selinux.problems(selinux_files, is_allowed=system["allows_selinux"])
+    yield from _selinux.find_problems(selinux_files, is_allowed=system["allows_selinux"])
     if system["allows_selinux"]:
-        label = _system.folder(directory, user="")["label"]
-        yield from _selinux.directory_problems(selinux_files, directory=directory, label=label)
+        label = _system.inspect_directory(directory, user="")["label"]
+        yield from _selinux.find_directory_problems(selinux_files, directory=directory, label=label)
     for name in system["abilities"]:
         reason = _abilities.observe(name)
         if reason:
-            yield _abilities.problem(name, reason)
-    yield from _kernel_modules.problems(_system.unloadable(system["modules"]))
+            yield _abilities.format_problem(name, reason)
+    yield from _kernel_modules.describe_problems(_system.find_unloadable_modules(system["modules"]))
 
 
 def _accepts_pods(system: Mapping[str, Any], *, firewall: str) -> bool:
@@ -53,7 +57,7 @@ def _accepts_pods(system: Mapping[str, Any], *, firewall: str) -> bool:
 
 def _find_missing_rules(system: Mapping[str, Any], *, firewall: str) -> list[_firewall.Rule]:
     contents = {path: _read_text(path) for path in _firewall.FILES}
-    return _firewall.missing_rules(
+    return _firewall.find_missing_rules(
         firewall, hosts=system["firewall_networks"] or (), pods=system["pod_networks"], contents=contents
     )
 

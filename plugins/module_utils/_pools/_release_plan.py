@@ -10,36 +10,36 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 
 
-def patch(node: _model.Node, release: str, *, now: float) -> dict[str, Any]:
+def build_release_patch(node: _model.Node, release: str, *, now: float) -> dict[str, Any]:
     """Build the merge patch that lets the agent of a node apply a revision, or leave. It is empty if none is needed.
 
     It also removes the problem of an earlier attempt.
     """
-    current_release = _model.label(node, _model.RELEASE)
-    is_applied = _model.annotation(node, _model.REVISION) == release
+    current_release = _model.get_label(node, _model.RELEASE)
+    is_applied = _model.get_annotation(node, _model.REVISION) == release
     if current_release == release or (is_applied and not current_release):
         return {}
     labels = {_model.RELEASE: release, _model.RELEASED_AT: str(int(now * 1000))}
     return {"metadata": {"labels": labels, "annotations": {_model.PROBLEM: None}}}
 
 
-TAKE_BACK: Mapping[str, Any] = {"metadata": {"labels": {_model.RELEASE: None}}}
+WITHDRAWAL_PATCH: Mapping[str, Any] = {"metadata": {"labels": {_model.RELEASE: None}}}
 """Withdraws a release, so that the agent does not apply the revision later, when the run has ended."""
 
 
-def problem(node: _model.Node) -> str:
+def get_reported_problem(node: _model.Node) -> str:
     """Return the problem that the agent of a node reports. The text is not trusted."""
-    return one_line(_model.annotation(node, _model.PROBLEM))
+    return to_one_line(_model.get_annotation(node, _model.PROBLEM))
 
 
-def outdated_pods(nodes: Mapping[str, _model.Node]) -> list[str]:
+def describe_outdated_pods(nodes: Mapping[str, _model.Node]) -> list[str]:
     """Return a warning for each reason why agents report outdated pods."""
     names_by_reason: dict[str, list[str]] = {}
     for name, node in nodes.items():
-        reason = one_line(_model.annotation(node, _model.OUTDATED_PODS))
+        reason = to_one_line(_model.get_annotation(node, _model.OUTDATED_PODS))
         if reason:
             names_by_reason.setdefault(reason, []).append(name)
     return [
@@ -48,12 +48,12 @@ def outdated_pods(nodes: Mapping[str, _model.Node]) -> list[str]:
     ]
 
 
-def pending(node: _model.Node, release: str) -> str:
+def describe_pending(node: _model.Node, release: str) -> str:
     """Return what a run still waits for after a release, or an empty string if the node has followed it."""
-    is_applied = _model.annotation(node, _model.REVISION) == release
+    is_applied = _model.get_annotation(node, _model.REVISION) == release
     if release == _model.LEAVE:
         return "" if is_applied else "its agent has not reset the machine"
     if not is_applied:
         return f"its agent has not applied the revision {release}"
-    state = _readiness.readiness({**node, "kind": "Node"})
+    state = _readiness.check_readiness({**node, "kind": "Node"})
     return "" if state.ready else f"not ready: {state.reason}"

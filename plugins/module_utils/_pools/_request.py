@@ -55,7 +55,7 @@ _MAX_SIGNATURE_LENGTH = 72
 
 
 @dataclasses.dataclass(frozen=True)
-class Claim:
+class NodeClaim:
     """The identity that a machine asks for. C(key) is its public key in DER, and C(usage) is C(CLIENT) or C(SERVER)."""
 
     pool: str
@@ -79,7 +79,7 @@ class Claim:
 
     def owns(self, node: _model.Node) -> bool:
         """Whether a Node was created for this machine."""
-        return all(_model.label(node, key) == value for key, value in self.labels.items())
+        return all(_model.get_label(node, key) == value for key, value in self.labels.items())
 
 
 def _encode_der(tag: int, *parts: bytes) -> bytes:
@@ -101,7 +101,7 @@ def _encode_subject_part(identifier: str, text: str) -> bytes:
     return _encode_der(_SET, _encode_with_oid(identifier, value))
 
 
-def _encode_extension_request(claim: Claim) -> bytes:
+def _encode_extension_request(claim: NodeClaim) -> bytes:
     """Encode the request for the name and the address of a node as subject alternative names."""
     dns_name = _encode_der(_DNS_NAME, claim.name.encode())
     ip_address = _encode_der(_IP_ADDRESS, ipaddress.IPv4Address(claim.address).packed)
@@ -111,7 +111,7 @@ def _encode_extension_request(claim: Claim) -> bytes:
     return _encode_with_oid(_EXTENSION_REQUEST, _encode_der(_SET, extensions))
 
 
-def content(claim: Claim) -> bytes:
+def encode_request_info(claim: NodeClaim) -> bytes:
     """Encode the CertificationRequestInfo, which is the part of the request that the key signs."""
     version = _encode_der(_INTEGER, b"\0")
     organization = _encode_subject_part(_ORGANIZATION, "system:nodes")
@@ -122,9 +122,9 @@ def content(claim: Claim) -> bytes:
     return _encode_der(_SEQUENCE, version, subject, claim.key, attributes)
 
 
-def _build_spec(claim: Claim, signature: bytes) -> dict[str, Any]:
+def _build_spec(claim: NodeClaim, signature: bytes) -> dict[str, Any]:
     algorithm = _encode_with_oid(_ECDSA_WITH_SHA256)
-    der = _encode_der(_SEQUENCE, content(claim), algorithm, _encode_der(_BIT_STRING, b"\0", signature))
+    der = _encode_der(_SEQUENCE, encode_request_info(claim), algorithm, _encode_der(_BIT_STRING, b"\0", signature))
     body = textwrap.fill(_encode_base64(der), 64)
     pem = f"-----BEGIN CERTIFICATE REQUEST-----\n{body}\n-----END CERTIFICATE REQUEST-----\n"
     return {
@@ -138,7 +138,7 @@ def _encode_base64(data: bytes) -> str:
     return base64.b64encode(data).decode()
 
 
-def signing_request(claim: Claim, signature: bytes) -> dict[str, Any]:
+def build_signing_request(claim: NodeClaim, signature: bytes) -> dict[str, Any]:
     """Build the CertificateSigningRequest. C(signature) is that of L(encode_request_info)."""
     claimed = {
         "name": claim.name,
@@ -158,33 +158,33 @@ def signing_request(claim: Claim, signature: bytes) -> dict[str, Any]:
     }
 
 
-def claim_of(request: Mapping[str, Any]) -> Optional[Claim]:
+def parse_claim(request: Mapping[str, Any]) -> Optional[NodeClaim]:
     """Return what a request claims, or None unless its spec is exactly what L(build_signing_request) makes of that."""
-    name = _model.annotation(request, "quorate.io/name")
-    address = _model.annotation(request, "quorate.io/address")
+    name = _model.get_annotation(request, "quorate.io/name")
+    address = _model.get_annotation(request, "quorate.io/address")
     usages = [usage for usage, signer in SIGNERS.items() if signer == request["spec"].get("signerName")]
     try:
-        key = base64.b64decode(_model.annotation(request, "quorate.io/key"), validate=True)
-        signature = base64.b64decode(_model.annotation(request, "quorate.io/signature"), validate=True)
+        key = base64.b64decode(_model.get_annotation(request, "quorate.io/key"), validate=True)
+        signature = base64.b64decode(_model.get_annotation(request, "quorate.io/signature"), validate=True)
     except ValueError:
         return None
     is_p256_key = len(key) == _KEY_LENGTH and key.startswith(_KEY_PREFIX)
     if not usages or not is_p256_key or len(signature) > _MAX_SIGNATURE_LENGTH:
         return None
-    if name_problem(name) or _names.address_problem(address):
+    if check_node_name(name) or _names.check_host_address(address):
         return None
-    claim = Claim(_model.label(request, POOL_LABEL), name, address, key, usages[0])
+    claim = NodeClaim(_model.get_label(request, POOL_LABEL), name, address, key, usages[0])
     expected_spec = _build_spec(claim, signature)
     if any(request["spec"].get(field) != value for field, value in expected_spec.items()):
         return None
     return claim
 
 
-def name_problem(name: str) -> str:
+def check_node_name(name: str) -> str:
     """Return why a node cannot have this name, or an empty string.
 
     The ban of an expelled node would miss a name that is changed when it is converted to a node name.
     """
-    if _names.is_domain(name) and _names.node_name(name) == name:
+    if _names.is_domain(name) and _names.to_node_name(name) == name:
         return ""
-    return f"is no DNS name in lower case with at most {_names.NAME_LENGTH} characters"
+    return f"is no DNS name in lower case with at most {_names.MAX_NODE_NAME_LENGTH} characters"

@@ -24,7 +24,7 @@ class HostReset:
 
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
-        self._observed = _reset_plan.Observed()
+        self._observed = _reset_plan.ResetObservation()
         self.backed_up: dict[str, str] = {}
         self.volumes: list[Volume] = []
         self.warnings: list[str] = []
@@ -36,7 +36,7 @@ class HostReset:
         if self._params["pods_only"] and self._params.get("rebuild_runtime"):
             data = self._find_runtime_data()
             data_paths = itertools.chain.from_iterable(data.values())
-            mounts = _reset_observe.mounted(data_paths)
+            mounts = _reset_observe.find_mount_points(data_paths)
             return _reset_plan.plan_rebuild(self._observed, directories=data, mounts=mounts)
         if self._params["pods_only"]:
             return _reset_plan.plan_pods(self._observed)
@@ -49,7 +49,7 @@ class HostReset:
     @property
     def foreign(self) -> dict[str, list[str]]:
         """The files of others in each directory of the collection. They stay."""
-        return _reset_plan.foreign(self._observed)
+        return _reset_plan.find_foreign_files(self._observed)
 
     def apply(self, steps: list[_reset_plan.ResetStep]) -> None:
         for step in steps:
@@ -65,7 +65,7 @@ class HostReset:
         elif verb == "reload":
             self._reload()
         elif verb in ("clear", "delete"):
-            names = _files.names_in(target) if verb == "clear" else _files.data_in(target)
+            names = _files.list_directory(target) if verb == "clear" else _files.list_without_backups(target)
             self._clear(target, names)
         elif verb == "back up":
             self.backed_up[target] = _reset_apply.back_up_data(target)
@@ -82,7 +82,7 @@ class HostReset:
     def _move_aside(self, directory: str) -> None:
         # The runtime may have created and mounted more between the plan and its stop.
         paths = self._find_runtime_data().get(directory, [])
-        for mount in _reset_observe.mounted(paths):
+        for mount in _reset_observe.find_mount_points(paths):
             _reset_apply.unmount(mount)
         copy = _runtime_data.move_aside(directory, paths)
         self.backed_up[directory] = copy

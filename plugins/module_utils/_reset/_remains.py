@@ -42,7 +42,7 @@ class _MountInfo(NamedTuple):
     point: str
 
 
-def mounts(mountinfo: str) -> list[Mount]:
+def parse_mounts(mountinfo: str) -> list[Mount]:
     """Return the mounts in C(/proc/self/mountinfo), in the order in which they were made."""
     by_id = {mount.mount_id: mount for mount in _parse_mountinfo(mountinfo)}
     result = []
@@ -70,7 +70,7 @@ def _unescape_octal(field: str) -> str:
     return re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), field)
 
 
-def sources(mountinfo: str, points: Collection[str]) -> dict[str, str]:
+def find_bind_sources(mountinfo: str, points: Collection[str]) -> dict[str, str]:
     """Return the source directory of each of these bind mounts, by its path in the first other mount that has it."""
     entries = _parse_mountinfo(mountinfo)
     bind_mounts = [mount for mount in entries if mount.point in points]
@@ -86,7 +86,7 @@ def sources(mountinfo: str, points: Collection[str]) -> dict[str, str]:
     return source_by_point
 
 
-def to_unmount(mounted: Sequence[Mount], roots: Collection[str]) -> list[str]:
+def select_mount_points(mounted: Sequence[Mount], roots: Collection[str]) -> list[str]:
     """Return the mount points inside the roots, the last one first. A root that is itself a mounted disk stays."""
     prefixes = tuple(f"{root}/" for root in roots)
     return [
@@ -96,7 +96,7 @@ def to_unmount(mounted: Sequence[Mount], roots: Collection[str]) -> list[str]:
     ]
 
 
-def is_of_pod(cgroup: str) -> bool:
+def is_pod_cgroup(cgroup: str) -> bool:
     """Return whether a process belongs to a pod, from its C(/proc/PID/cgroup)."""
     return bool(_POD_CGROUP.search(cgroup))
 
@@ -105,14 +105,14 @@ def is_our_link(name: str) -> bool:
     return bool(_OUR_LINK.fullmatch(name))
 
 
-def pod_network(subnet_file: str, *, ipv6: bool = False) -> str:
+def parse_pod_network(subnet_file: str, *, ipv6: bool = False) -> str:
     """Return the pod network in flannel's C(subnet.env). The result is empty if it is not in there."""
     variable = "FLANNEL_IPV6_NETWORK" if ipv6 else "FLANNEL_NETWORK"
     match = re.search(rf"^{variable}=([0-9a-f:./]+)$", subnet_file, re.MULTILINE)
     return match[1] if match else ""
 
 
-def pod_routes(routes: str) -> list[str]:
+def parse_pod_routes(routes: str) -> list[str]:
     """Return the routes to the pods of other nodes, from C(ip route show root NETWORK).
 
     Routes of our interfaces are left out: they go with the interface.
@@ -125,14 +125,14 @@ def pod_routes(routes: str) -> list[str]:
     return result
 
 
-def our_tables(tables: str) -> list[str]:
+def parse_our_tables(tables: str) -> list[str]:
     """Return the tables of our components and of CNI from C(nft list tables), each as family and name."""
     lines = tables.splitlines()
-    component_tables = [table for table in _component_table.tables().values() if f"table {table}" in lines]
+    component_tables = [table for table in _component_table.get_nftables_tables().values() if f"table {table}" in lines]
     return [*_OUR_TABLE.findall(tables), *component_tables]
 
 
-def without_our_rules(saved: str) -> tuple[str, int]:
+def build_rule_removal(saved: str) -> tuple[str, int]:
     """Return input for C(iptables-restore --noflush), and the number of chains that it removes.
 
     It removes our chains and the rules that jump to them. It contains no rules of other software, so their changes

@@ -30,7 +30,7 @@ def stop(unit: str) -> None:
     """
 
     def has_ended() -> bool:
-        return _units.unit_states([unit])[unit].ended
+        return _units.read_unit_states([unit])[unit].ended
 
     _units.systemctl("stop", "--no-block", unit)
     if not _host.wait_until(has_ended, timeout=STOP_SECONDS):
@@ -47,13 +47,13 @@ def kill_leftovers(unit: str) -> None:
 def terminate_pod_processes(grace: float) -> None:
     """Terminate the processes of pods, and kill those that do not end in time."""
     for signal_number, seconds in ((signal.SIGTERM, grace), (signal.SIGKILL, GONE_SECONDS)):
-        for pid in _reset_observe.pod_processes():
+        for pid in _reset_observe.find_pod_processes():
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal_number)
-        if _host.wait_until(lambda: not _reset_observe.pod_processes(), timeout=seconds):
+        if _host.wait_until(lambda: not _reset_observe.find_pod_processes(), timeout=seconds):
             return
     remaining = ", ".join(
-        f"{pid} ({binary or 'unknown program'})" for pid, binary in _reset_observe.pod_processes().items()
+        f"{pid} ({binary or 'unknown program'})" for pid, binary in _reset_observe.find_pod_processes().items()
     )
     raise _host.HostError(
         f"Ending the processes of pods failed: {remaining} did not end. Restart the host and run again."
@@ -92,7 +92,7 @@ def remove_interface(name: str) -> None:
 
 def remove_rules(family: str) -> None:
     """Remove our chains from iptables or ip6tables."""
-    rules, _count = _remains.without_our_rules(_reset_observe.output_of(f"{family}-save"))
+    rules, _count = _remains.build_rule_removal(_reset_observe.run_if_installed(f"{family}-save"))
     if rules:
         _host.run([f"{family}-restore", "--noflush", "--wait", "30"], stdin=rules.encode())
 
@@ -102,7 +102,7 @@ def unmount(path: str) -> None:
     if _host.run(["umount", path], check=False).code == 0:
         return
     # Not os.path.ismount, which misses a bind mount within one file system, such as that of a local volume.
-    if path not in _reset_observe.mounted([os.path.dirname(path)]):
+    if path not in _reset_observe.find_mount_points([os.path.dirname(path)]):
         return
     # It is busy. A lazy unmount detaches it now, and ends when no process uses it any more.
     _host.run(["umount", "--lazy", path])
@@ -116,13 +116,13 @@ def clear(path: str, names: Sequence[str], *, volumes: Sequence[str] = ()) -> li
     Volumes whose data is inside are kept. Return where they are.
     """
     # Do not delete the content of mounts, which may be volumes with user data.
-    mounted = _reset_observe.mounted([path])
+    mounted = _reset_observe.find_mount_points([path])
     if mounted:
         raise _host.HostError(
             f"{path} was not deleted, because something is still mounted there: {', '.join(mounted)}. "
             "Unmount it and run again."
         )
-    kept = _volumes_observe.inside(path, volumes)
+    kept = _volumes_observe.find_volumes_in(path, volumes)
     _delete_entries(path, names, kept=kept)
     if _reset_observe.can_be_removed(path):
         remove_directory(path)
@@ -174,7 +174,7 @@ def remove_user(name: str) -> None:
     """Remove a system user, and its group if C(userdel) leaves that."""
     _host.run(["userdel", name])
     with contextlib.suppress(_host.HostError):
-        _users.group_id(name)
+        _users.get_group_id(name)
         _host.run(["groupdel", name])
 
 

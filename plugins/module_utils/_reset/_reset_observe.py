@@ -53,11 +53,11 @@ POD_CGROUPS = (
 )
 
 
-def observe(runtime_directories: Sequence[str]) -> _reset_plan.Observed:
+def observe(runtime_directories: Sequence[str]) -> _reset_plan.ResetObservation:
     """Observe the host. Without records of the collection, nothing on the host belongs to the cluster."""
     state = _files.STATE_DIRECTORY
     if not os.path.isdir(state):
-        return _reset_plan.Observed()
+        return _reset_plan.ResetObservation()
     records = _components_observe.read_records()
     is_node = bool(_reset_plan.NODE_COMPONENTS.intersection(records))
     runtime = []
@@ -69,45 +69,45 @@ def observe(runtime_directories: Sequence[str]) -> _reset_plan.Observed:
     for record in records.values():
         configured += [path for path in record.get("directories", []) if path not in runtime]
     files = _list_possible_files(records)
-    directories = _reset_plan.own_directories(files, configured + shared)
-    directories += without_files(directories)
+    directories = _reset_plan.list_own_directories(files, configured + shared)
+    directories += find_empty_config_directories(directories)
     data_directories = [
-        path for path in _reset_plan.outermost(configured) if _reset_plan.is_data(path, runtime=runtime)
+        path for path in _reset_plan.select_outermost(configured) if _reset_plan.is_data(path, runtime=runtime)
     ]
 
-    names = _files.data_in(state)
+    names = _files.list_without_backups(state)
     kept = [name for name in names if name not in RECORDS and not _reset_plan.is_leftover(name)]
     has_records = len(kept) < len(names)
     is_empty = not names and can_be_removed(state)
-    return _reset_plan.Observed(
+    return _reset_plan.ResetObservation(
         units=_observe_units(records),
         files=tuple(path for path in files if os.path.lexists(path)),
-        entries={path: tuple(_files.names_in(path)) for path in directories if can_be_removed(path)},
-        data=tuple(path for path in data_directories if _files.data_in(path)),
-        users=tuple(_users.made_users()),
-        runtime=_observe_pod_remains(runtime) if is_node else _reset_plan.Runtime(),
+        entries={path: tuple(_files.list_directory(path)) for path in directories if can_be_removed(path)},
+        data=tuple(path for path in data_directories if _files.list_without_backups(path)),
+        users=tuple(_users.list_created_users()),
+        runtime=_observe_pod_remains(runtime) if is_node else _reset_plan.PodRemains(),
         records=has_records or is_empty,
         kept=tuple(sorted(kept)),
         state_directory=state,
     )
 
 
-def without_files(directories: Iterable[str]) -> list[str]:
+def find_empty_config_directories(directories: Iterable[str]) -> list[str]:
     """Return the directories in C(/etc) that contain no files, among these and below them.
 
     They are left behind when the inventory drops a setting.
     """
-    tops = _reset_plan.outermost(path for path in directories if path.startswith(SETTINGS))
+    tops = _reset_plan.select_outermost(path for path in directories if path.startswith(SETTINGS))
     entries = {}
     for top in tops:
         for path, subdirectories, files in os.walk(top):
             entries[path] = subdirectories + files
-    return _reset_plan.emptied(entries, ())
+    return _reset_plan.find_emptied_directories(entries, ())
 
 
 def _find_runtime_directories(known: Sequence[str]) -> list[str]:
     """Return the directories of the installed container runtimes that are not known yet."""
-    installed = {os.path.basename(path) for path in _artifacts_observe.record()}
+    installed = {os.path.basename(path) for path in _artifacts_observe.read_record()}
     directories = []
     for binary, paths in _reset_plan.RUNTIME_DATA.items():
         if binary in installed:
@@ -118,7 +118,7 @@ def _find_runtime_directories(known: Sequence[str]) -> list[str]:
 def _list_possible_files(records: dict[str, dict[str, Any]]) -> list[str]:
     """Return the recorded files in the order of removal: those of components, keys and certificates, binaries."""
     certificates = _pki_observe.read_record()
-    artifacts = _artifacts_observe.record()
+    artifacts = _artifacts_observe.read_record()
     paths = []
     for record in records.values():
         paths += record.get("files", [])
@@ -134,7 +134,7 @@ def _list_possible_files(records: dict[str, dict[str, Any]]) -> list[str]:
     # Include the temporary files that an interrupted run may have left.
     files = []
     for path in dict.fromkeys(paths):
-        files += [path, path + _pki_apply.NEW, _get_temporary_path(path)]
+        files += [path, path + _pki_apply.NEW_SUFFIX, _get_temporary_path(path)]
     return files
 
 
@@ -144,18 +144,18 @@ def _get_temporary_path(path: str) -> str:
 
 
 def _is_our_link(path: str, artifacts: dict[str, str]) -> bool:
-    state = _files.link_state(path) or ""
+    state = _files.read_link_state(path) or ""
     return state.startswith("link:") and state.partition(":")[2] in artifacts
 
 
-def _observe_units(records: dict[str, dict[str, Any]]) -> tuple[_reset_plan.Unit, ...]:
+def _observe_units(records: dict[str, dict[str, Any]]) -> tuple[_reset_plan.ComponentUnit, ...]:
     components = {name: _components_model.Component(name=name) for name in records}
-    states = _units.unit_states(component.service for component in components.values())
+    states = _units.read_unit_states(component.service for component in components.values())
     units = []
     for name, component in components.items():
         state = states[component.service]
         units.append(
-            _reset_plan.Unit(
+            _reset_plan.ComponentUnit(
                 name,
                 own=component.unit_path in records[name].get("files", []),
                 running=not state.ended,
@@ -168,34 +168,34 @@ def _observe_units(records: dict[str, dict[str, Any]]) -> tuple[_reset_plan.Unit
 
 def can_be_removed(path: str) -> bool:
     """Return whether a path is a directory, and neither a mount point nor a link."""
-    return os.path.isdir(path) and not _files.leads_elsewhere(path)
+    return os.path.isdir(path) and not _files.is_link_or_mount_point(path)
 
 
-def _observe_pod_remains(directories: Sequence[str]) -> _reset_plan.Runtime:
+def _observe_pod_remains(directories: Sequence[str]) -> _reset_plan.PodRemains:
     routes = _find_pod_routes()
-    pod_slice = _units.unit_states(["kubepods.slice"])["kubepods.slice"]
-    return _reset_plan.Runtime(
-        processes=len(pod_processes()),
+    pod_slice = _units.read_unit_states(["kubepods.slice"])["kubepods.slice"]
+    return _reset_plan.PodRemains(
+        processes=len(find_pod_processes()),
         slice=pod_slice.active == "active",
         cgroups=tuple(_find_pod_cgroups()),
-        mounts=tuple(mounted(directories)),
+        mounts=tuple(find_mount_points(directories)),
         links=tuple(_find_interfaces()),
         routes=tuple(routes),
         namespaces=tuple(_find_pod_namespaces()),
         chains={family: _count_our_chains(family) for family in FAMILIES},
-        tables=tuple(_remains.our_tables(output_of("nft", "list", "tables"))),
-        directories=tuple(path for path in directories if can_be_removed(path) or _files.names_in(path)),
+        tables=tuple(_remains.parse_our_tables(run_if_installed("nft", "list", "tables"))),
+        directories=tuple(path for path in directories if can_be_removed(path) or _files.list_directory(path)),
     )
 
 
 def _find_pod_routes() -> list[str]:
     subnets = (_files.read_file(SUBNET_FILE) or b"").decode("utf-8", "replace")
-    networks = {"-4": _remains.pod_network(subnets), "-6": _remains.pod_network(subnets, ipv6=True)}
+    networks = {"-4": _remains.parse_pod_network(subnets), "-6": _remains.parse_pod_network(subnets, ipv6=True)}
     routes = []
     for family, network in networks.items():
         if network:
-            output = output_of("ip", family, "route", "show", "root", network)
-            routes += _remains.pod_routes(output)
+            output = run_if_installed("ip", family, "route", "show", "root", network)
+            routes += _remains.parse_pod_routes(output)
     return routes
 
 
@@ -207,12 +207,12 @@ def _find_pod_cgroups() -> list[str]:
 
 
 def _find_pod_namespaces() -> list[str]:
-    names = _files.names_in(_reset_plan.NAMESPACES)
+    names = _files.list_directory(_reset_plan.NAMESPACES)
     return [os.path.join(_reset_plan.NAMESPACES, name) for name in names if name.startswith("cni-")]
 
 
 def _count_our_chains(family: str) -> int:
-    _rules, count = _remains.without_our_rules(output_of(f"{family}-save"))
+    _rules, count = _remains.build_rule_removal(run_if_installed(f"{family}-save"))
     return count
 
 
@@ -221,12 +221,12 @@ def _find_interfaces() -> list[str]:
     ours = sorted(name for name in os.listdir(INTERFACES) if _remains.is_our_link(name))
     veths = []
     for interface in ours:
-        names = _files.names_in(f"{INTERFACES}/{interface}")
+        names = _files.list_directory(f"{INTERFACES}/{interface}")
         veths += [name.removeprefix("lower_") for name in names if name.startswith("lower_veth")]
     return veths + ours
 
 
-def output_of(*arguments: str) -> str:
+def run_if_installed(*arguments: str) -> str:
     """Return the output of a program.
 
     The result is empty if it is not installed, since nothing can have used it then.
@@ -236,24 +236,24 @@ def output_of(*arguments: str) -> str:
     return _host.run(arguments).out
 
 
-def mountinfo() -> str:
+def read_mountinfo() -> str:
     return (_files.read_file("/proc/self/mountinfo") or b"").decode("utf-8", "replace")
 
 
-def mounted(directories: Iterable[str]) -> list[str]:
+def find_mount_points(directories: Iterable[str]) -> list[str]:
     """Return the mount points below these directories, the last one first."""
     roots = {os.path.realpath(path) for path in directories}
-    return _remains.to_unmount(_remains.mounts(mountinfo()), roots)
+    return _remains.select_mount_points(_remains.parse_mounts(read_mountinfo()), roots)
 
 
-def pod_processes() -> dict[int, str]:
+def find_pod_processes() -> dict[int, str]:
     """Return the processes of pods and of container shims, each with the path of its program."""
     processes = {}
-    for pid in _processes.every():
+    for pid in _processes.list_pids():
         cgroup = (_files.read_file(f"/proc/{pid}/cgroup") or b"").decode("utf-8", "replace")
-        binary = _processes.program(pid)
+        binary = _processes.read_binary_path(pid)
         is_shim = os.path.basename(binary).startswith(_outdated_pods.SHIMS)
         # A containerd of another product, such as Docker, has its own shim, which must not be killed.
-        if _remains.is_of_pod(cgroup) or (is_shim and binary in _artifacts_observe.record()):
+        if _remains.is_pod_cgroup(cgroup) or (is_shim and binary in _artifacts_observe.read_record()):
             processes[pid] = binary
     return processes

@@ -16,10 +16,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 
-RUNTIMES = tuple(reversed(_component_table.of_role("container_runtime")))
+RUNTIMES = tuple(reversed(_component_table.list_role_components("container_runtime")))
 """Components of container runtimes, in the order in which they are stopped: each before those that it needs."""
 
-NODE_COMPONENTS = frozenset({*RUNTIMES, *_component_table.with_packet_rules(), "kubelet"})
+NODE_COMPONENTS = frozenset({*RUNTIMES, *_component_table.list_packet_filter_components(), "kubelet"})
 """Components that leave more than files on a host: processes, mounts, network interfaces, and packet filter rules."""
 
 RUNTIME_DIRECTORIES = (
@@ -101,7 +101,7 @@ class ResetError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Unit:
+class ComponentUnit:
     """The systemd unit of a component.
 
     Attributes:
@@ -125,7 +125,7 @@ class Unit:
 
 
 @dataclasses.dataclass(frozen=True)
-class Runtime:
+class PodRemains:
     """What pods and the pod network have left on a node.
 
     Attributes:
@@ -155,7 +155,7 @@ class Runtime:
 
 
 @dataclasses.dataclass(frozen=True)
-class Observed:
+class ResetObservation:
     """Everything of the collection that is on a host.
 
     Attributes:
@@ -170,12 +170,12 @@ class Observed:
         state_directory: the directory with the records of the collection.
     """
 
-    units: tuple[Unit, ...] = ()
+    units: tuple[ComponentUnit, ...] = ()
     files: tuple[str, ...] = ()
     entries: Mapping[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
     data: tuple[str, ...] = ()
     users: tuple[str, ...] = ()
-    runtime: Runtime = Runtime()
+    runtime: PodRemains = PodRemains()
     records: bool = False
     kept: tuple[str, ...] = ()
     state_directory: str = "/var/lib/quorate"
@@ -195,9 +195,9 @@ class ResetStep:
         return f"{self.verb} {self.target}"
 
 
-def plan(observed: Observed, *, delete_data: bool) -> list[ResetStep]:
+def plan(observed: ResetObservation, *, delete_data: bool) -> list[ResetStep]:
     """Return all steps in their order. The result is empty if nothing of the collection is left."""
-    files = [*observed.files, *leftovers(observed.entries, observed.files)]
+    files = [*observed.files, *find_leftovers(observed.entries, observed.files)]
     steps = [*_plan_stop_and_disable(observed.units), *_plan_pod_cleanup(observed.runtime)]
     steps += [ResetStep("remove", path) for path in files]
     has_loaded_units = any(unit.stale or unit.running or unit.enabled for unit in observed.units if unit.own)
@@ -207,7 +207,7 @@ def plan(observed: Observed, *, delete_data: bool) -> list[ResetStep]:
     data_verb = "delete" if delete_data else "back up"
     steps += [ResetStep(data_verb, path) for path in observed.data]
     removed = _list_removed_paths(observed, delete_data=delete_data)
-    steps += [ResetStep("remove directory", path) for path in emptied(observed.entries, removed)]
+    steps += [ResetStep("remove directory", path) for path in find_emptied_directories(observed.entries, removed)]
     steps += [ResetStep("remove user", name) for name in observed.users]
     if observed.records:
         steps.append(ResetStep("remove records in", observed.state_directory))
@@ -216,7 +216,7 @@ def plan(observed: Observed, *, delete_data: bool) -> list[ResetStep]:
     return steps
 
 
-def plan_pods(observed: Observed) -> list[ResetStep]:
+def plan_pods(observed: ResetObservation) -> list[ResetStep]:
     """Return the steps that end all pods of a node, so that they start again with another container runtime or subnet.
 
     Volumes and images stay.
@@ -225,7 +225,7 @@ def plan_pods(observed: Observed) -> list[ResetStep]:
     these steps.
     """
     running = [unit for unit in observed.units if unit.own and unit.running and unit.name in NODE_COMPONENTS]
-    running.sort(key=stop_rank)
+    running.sort(key=get_stop_rank)
     # kubelet uses the volumes again that it has mounted.
     mounts = tuple(path for path in observed.runtime.mounts if not path.startswith("/var/lib/kubelet/"))
 
@@ -236,14 +236,14 @@ def plan_pods(observed: Observed) -> list[ResetStep]:
     return steps
 
 
-def plan_rebuild(observed: Observed, *, directories: Iterable[str], mounts: Sequence[str]) -> list[ResetStep]:
+def plan_rebuild(observed: ResetObservation, *, directories: Iterable[str], mounts: Sequence[str]) -> list[ResetStep]:
     """Return the steps after which the container runtime starts without data.
 
     C(mounts) are those inside its data, so volumes stay mounted.
     """
     # Once it is stopped, container-images imports the archives again with the next start of the node.
     units = [unit for unit in observed.units if unit.own and unit.name in (*NODE_COMPONENTS, "container-images")]
-    steps = [ResetStep("stop", unit.service) for unit in sorted(units, key=stop_rank) if unit.running]
+    steps = [ResetStep("stop", unit.service) for unit in sorted(units, key=get_stop_rank) if unit.running]
     steps += _plan_pod_cleanup(dataclasses.replace(observed.runtime, mounts=tuple(mounts)))
     # A Docker that has crashed leaves its containerd running, with the old database open.
     steps += [ResetStep("kill what is left of", unit.service) for unit in units if unit.name in RUNTIMES]
@@ -252,11 +252,11 @@ def plan_rebuild(observed: Observed, *, directories: Iterable[str], mounts: Sequ
     return steps
 
 
-def _plan_network_cleanup(runtime: Runtime) -> list[ResetStep]:
+def _plan_network_cleanup(runtime: PodRemains) -> list[ResetStep]:
     return [ResetStep("clear", path) for path in runtime.directories if path in (NETWORK_DATA, SUBNET_DATA)]
 
 
-def foreign(observed: Observed) -> dict[str, list[str]]:
+def find_foreign_files(observed: ResetObservation) -> dict[str, list[str]]:
     """Return the names in each directory of the collection that do not belong to it. They stay."""
     ours = {*_list_removed_paths(observed, delete_data=True), *observed.entries}
     names_by_directory = {}
@@ -269,9 +269,9 @@ def foreign(observed: Observed) -> dict[str, list[str]]:
     return names_by_directory
 
 
-def _list_removed_paths(observed: Observed, *, delete_data: bool) -> list[str]:
+def _list_removed_paths(observed: ResetObservation, *, delete_data: bool) -> list[str]:
     paths = list(observed.files)
-    paths += leftovers(observed.entries, observed.files)
+    paths += find_leftovers(observed.entries, observed.files)
     paths += observed.runtime.namespaces
     paths += observed.runtime.directories
     if delete_data:
@@ -279,10 +279,10 @@ def _list_removed_paths(observed: Observed, *, delete_data: bool) -> list[str]:
     return paths
 
 
-def _plan_stop_and_disable(units: Sequence[Unit]) -> list[ResetStep]:
+def _plan_stop_and_disable(units: Sequence[ComponentUnit]) -> list[ResetStep]:
     steps = []
     own_units = [unit for unit in units if unit.own]
-    for unit in sorted(own_units, key=stop_rank):
+    for unit in sorted(own_units, key=get_stop_rank):
         if unit.running:
             steps.append(ResetStep("stop", unit.service))
         if unit.enabled:
@@ -290,7 +290,7 @@ def _plan_stop_and_disable(units: Sequence[Unit]) -> list[ResetStep]:
     return steps
 
 
-def stop_rank(unit: Unit) -> tuple[int, str]:
+def get_stop_rank(unit: ComponentUnit) -> tuple[int, str]:
     """Return the key that sorts units into the order in which they are stopped."""
     if unit.name in _STOP_FIRST:
         return 0, unit.name
@@ -299,7 +299,7 @@ def stop_rank(unit: Unit) -> tuple[int, str]:
     return 1, unit.name
 
 
-def _plan_pod_cleanup(runtime: Runtime) -> list[ResetStep]:
+def _plan_pod_cleanup(runtime: PodRemains) -> list[ResetStep]:
     """Remove what pods have left.
 
     The order matters: a process keeps its mounts and cgroup busy, and a route needs its interface.
@@ -325,7 +325,7 @@ def _touches_systemd(files: Iterable[str]) -> bool:
 # --- files and directories --------------------------------------------------------------------------------------------
 
 
-def own_directories(files: Iterable[str], directories: Iterable[str]) -> list[str]:
+def list_own_directories(files: Iterable[str], directories: Iterable[str]) -> list[str]:
     """Return these directories, those of these files, and all their parents, but no standard directory of Linux."""
     found: dict[str, None] = {}
     parents = [posixpath.dirname(path) for path in files]
@@ -340,7 +340,7 @@ def _is_standard(path: str) -> bool:
     return path.count("/") < 2 or path in _STANDARD_DIRECTORIES
 
 
-def leftovers(entries: Mapping[str, Sequence[str]], files: Collection[str]) -> list[str]:
+def find_leftovers(entries: Mapping[str, Sequence[str]], files: Collection[str]) -> list[str]:
     """Return the temporary files of a run that was interrupted while it wrote them."""
     paths = []
     for directory, names in entries.items():
@@ -352,7 +352,7 @@ def is_leftover(name: str) -> bool:
     return bool(_LEFTOVER.fullmatch(name))
 
 
-def emptied(entries: Mapping[str, Sequence[str]], gone: Iterable[str]) -> list[str]:
+def find_emptied_directories(entries: Mapping[str, Sequence[str]], gone: Iterable[str]) -> list[str]:
     """Return the directories that are empty once some paths are removed, the deepest first."""
     removed = set(gone)
     empty = []
@@ -363,7 +363,7 @@ def emptied(entries: Mapping[str, Sequence[str]], gone: Iterable[str]) -> list[s
     return empty
 
 
-def outermost(paths: Iterable[str]) -> list[str]:
+def select_outermost(paths: Iterable[str]) -> list[str]:
     """Return the paths that are not inside one of the others."""
     chosen: list[str] = []
     for path in sorted(set(paths)):

@@ -36,16 +36,16 @@ def find(components: Collection[str]) -> dict[str, list[str]]:
     """Return the paths with data of these runtimes, by their directory."""
     patterns: dict[str, Sequence[str]] = {}
     if "containerd" in components:
-        settings = _settings_file.of_toml(_read("/etc/containerd/config.toml"))
+        settings = _settings_file.parse_toml(_read("/etc/containerd/config.toml"))
         patterns[settings.get("state") or "/run/containerd"] = _CONTAINERD_ENTRIES
         patterns[settings.get("root") or "/var/lib/containerd"] = _CONTAINERD_ENTRIES
     if "crio" in components:
-        settings = _settings_file.of_toml(_read("/etc/crio/crio.conf"))
+        settings = _settings_file.parse_toml(_read("/etc/crio/crio.conf"))
         patterns["/run/crio"] = ("exits", "namespaces")
         patterns[settings.get("crio.runroot") or "/run/crio/storage"] = _CRIO_ENTRIES
         patterns[settings.get("crio.root") or "/var/lib/crio/storage"] = _CRIO_ENTRIES
     if "docker" in components:
-        settings = _settings_file.of_yaml(_read("/etc/docker/daemon.json"))
+        settings = _settings_file.parse_yaml(_read("/etc/docker/daemon.json"))
         patterns["/var/lib/cri-dockerd"] = ("sandbox",)
         patterns[settings.get("exec-root") or "/run/docker"] = ("containerd", "netns", "runtime-*")
         patterns[settings.get("data-root") or "/var/lib/docker"] = _DOCKER_ENTRIES
@@ -66,11 +66,11 @@ def _match(directory: str, patterns: Sequence[str]) -> list[str]:
 
 def move_aside(directory: str, paths: Sequence[str]) -> str:
     """Move paths to a backup copy inside their directory, which may be a mount point. Return the path of the copy."""
-    copy = _files.backup_path(directory, folder=directory)
+    copy = _files.choose_backup_path(directory, folder=directory)
     try:
         os.mkdir(copy, 0o700)
         for path in paths:
-            if _files.leads_elsewhere(path):
+            if _files.is_link_or_mount_point(path):
                 _files.back_up(path)
             else:
                 os.rename(path, os.path.join(copy, os.path.basename(path)))

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import Volume
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _remains, _reset_observe
 
-OF_PODS = "pods/*/volumes/kubernetes.io~local-volume/*"
+LOCAL_VOLUME_PATTERN = "pods/*/volumes/kubernetes.io~local-volume/*"
 
 
 def observe(runtime_directories: Iterable[str], storage_directory: str | None) -> list[Volume]:
@@ -25,22 +25,22 @@ def observe(runtime_directories: Iterable[str], storage_directory: str | None) -
     points = []
     for path in runtime_directories:
         directory = glob.escape(os.path.realpath(path))
-        points += glob.glob(f"{directory}/{OF_PODS}")
-    sources = _remains.sources(_reset_observe.mountinfo(), points) if points else {}
+        points += glob.glob(f"{directory}/{LOCAL_VOLUME_PATTERN}")
+    sources = _remains.find_bind_sources(_reset_observe.read_mountinfo(), points) if points else {}
     volumes = {}
     # Mounted ones come last, because only they have a path.
     for point in sorted(points, key=lambda point: point in sources):
         name = os.path.basename(point)
         volumes[name] = Volume(name=name, claim="", path=sources.get(point, ""))
     if storage_directory:
-        for entry in _files.names_in(storage_directory):
+        for entry in _files.list_directory(storage_directory):
             name, *claim = entry.split("_")
             if len(claim) == 2:
                 volumes[name] = Volume(name=name, claim="/".join(claim), path=os.path.join(storage_directory, entry))
     return [volumes[name] for name in sorted(volumes)]
 
 
-def inside(directory: str, volumes: Collection[str]) -> list[str]:
+def find_volumes_in(directory: str, volumes: Collection[str]) -> list[str]:
     """Return the paths below a directory that are one of these volumes.
 
     It compares inodes, because a link or a bind mount gives a volume another path.

@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Callable, Collection, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import (
     _cluster,
     _dns,
@@ -17,27 +17,27 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import (
     _objects,
     _web,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import Finding, Outcome
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CheckOutcome, SmokeFinding
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import BALANCED, READER, WRITER
 
-PROVISIONER = (
+PROVISIONER_CAUSE = (
     "The provisioner is down, or its helper pod fails. "
     "Read kubectl logs -n kube-system -l k8s-app=local-path-provisioner."
 )
-DISK = "The disk of addons_storage_directory is full or read-only, or SELinux denies the access."
-CONTROLLER = (
+DISK_CAUSE = "The disk of addons_storage_directory is full or read-only, or SELinux denies the access."
+CONTROLLER_CAUSE = (
     "MetalLB's controller is down, or has no IPAddressPool. "
     "Read kubectl logs -n metallb-system -l k8s-app=metallb-controller."
 )
-SPEAKER = (
+SPEAKER_CAUSE = (
     "No speaker of MetalLB runs, or there is no L2Advertisement. "
     "Read kubectl logs -n metallb-system -l k8s-app=metallb-speaker."
 )
-ADDRESS = (
+ADDRESS_CAUSE = (
     "The master has no route to this address, or its kube-proxy is down. "
     "Compare addons_load_balancer_addresses with its network."
 )
-TRAEFIK = (
+TRAEFIK_CAUSE = (
     "Traefik is down, has not accepted the route, or does not reach the pods. "
     "Read kubectl logs -n kube-system -l k8s-app=traefik."
 )
@@ -54,12 +54,12 @@ class AddonChecks:
         seconds: how long to wait for a pod. A controller gets half of this time.
     """
 
-    cluster: _cluster.Cluster
-    objects: _objects.Objects
+    cluster: _cluster.SmokeTestClient
+    objects: _objects.SmokeTestObjects
     nodes: Sequence[str]
     seconds: float
 
-    def check_storage(self, *, image: str, masters: Collection[str]) -> Outcome:
+    def check_storage(self, *, image: str, masters: Collection[str]) -> CheckOutcome:
         """Write to a new volume with one pod, and read it with another. Workers are preferred."""
         workers = [node for node in self.nodes if node not in masters]
         nodes = workers or self.nodes
@@ -69,33 +69,35 @@ class AddonChecks:
             # At once, so that deleting the namespace of a killed run is enough.
             self.cluster.discard_volumes()
             if pod["status"]["phase"] != "Succeeded":
-                return Outcome(
+                return CheckOutcome(
                     self.nodes, f"a claim of the class {_objects.STORAGE_CLASS}", [self._explain_storage_failure(pod)]
                 )
-        return Outcome(self.nodes, f"a claim is bound, written and read on {pod['spec']['nodeName']}")
+        return CheckOutcome(self.nodes, f"a claim is bound, written and read on {pod['spec']['nodeName']}")
 
-    def _run_pod(self, pod: _objects.Object) -> _objects.Object:
+    def _run_pod(self, pod: _objects.KubernetesObject) -> _objects.KubernetesObject:
         name = self.cluster.apply(pod)["metadata"]["name"]
         _cluster.wait(lambda: _node_verdict.has_ended(self.cluster.read("Pod", name)), seconds=self.seconds)
         return self.cluster.read("Pod", name)
 
-    def _explain_storage_failure(self, pod: _objects.Object) -> Finding:
+    def _explain_storage_failure(self, pod: _objects.KubernetesObject) -> SmokeFinding:
         name = pod["metadata"]["name"]
         claim = self.objects.namespace
         if self.cluster.read("PersistentVolumeClaim", claim)["status"].get("phase") != "Bound":
             reason = self.cluster.read_events(claim).get("ProvisioningFailed")
             if not reason:
                 reason = self.cluster.read_events(name).get("FailedScheduling")
-            return Finding((), f"a claim is not bound: {one_line(reason or 'no volume was created')}", PROVISIONER)
+            return SmokeFinding(
+                (), f"a claim is not bound: {to_one_line(reason or 'no volume was created')}", PROVISIONER_CAUSE
+            )
         for container in pod["status"].get("containerStatuses") or ():
             ended = container["state"].get("terminated")
             if ended:
-                reason = one_line(ended.get("message") or f"exit code {ended['exitCode']}")
+                reason = to_one_line(ended.get("message") or f"exit code {ended['exitCode']}")
                 verb = "write to a volume" if name == WRITER else "read what another pod has written"
-                return Finding((pod["spec"]["nodeName"],), f"a pod cannot {verb}: {reason}", DISK)
-        return _node_verdict.pod_finding(pod, events=self.cluster.list_warnings())
+                return SmokeFinding((pod["spec"]["nodeName"],), f"a pod cannot {verb}: {reason}", DISK_CAUSE)
+        return _node_verdict.explain_pod_failure(pod, events=self.cluster.list_warnings())
 
-    def await_volume_deletion(self) -> list[Finding]:
+    def await_volume_deletion(self) -> list[SmokeFinding]:
         """Wait until the provisioner has deleted the volumes of ended tests. It deletes the directory first."""
 
         def list_remaining() -> list[str]:
@@ -105,24 +107,22 @@ class AddonChecks:
 
         _cluster.wait(lambda: not list_remaining(), seconds=self.seconds)
         return [
-            Finding((), f"the PersistentVolume {name} of a test is not deleted", PROVISIONER)
+            SmokeFinding((), f"the PersistentVolume {name} of a test is not deleted", PROVISIONER_CAUSE)
             for name in list_remaining()
         ]
 
-    def check_load_balancer(self, ask: Callable[[_dns.Query], str]) -> Outcome:
+    def check_load_balancer(self, ask: Callable[[_dns.DnsQuery], str]) -> CheckOutcome:
         """Check that a Service of the type LoadBalancer gets an address, and answers there."""
         self.cluster.apply(self.objects.build_load_balancer())
         _cluster.wait(lambda: bool(self._read_address()) or self._is_exhausted(), seconds=self.seconds / 2)
         address = self._read_address()
         if address:
-            outcome = Outcome(self.nodes, f"a Service at {address}", self._check_address(address, ask))
+            outcome = CheckOutcome(self.nodes, f"a Service at {address}", self._check_address(address, ask))
         elif self._is_exhausted():
-            outcome = Outcome(self.nodes, "addons_load_balancer_addresses has no free IPv4 address", skipped=True)
+            outcome = CheckOutcome(self.nodes, "addons_load_balancer_addresses has no free IPv4 address", skipped=True)
         else:
-            what = (
-                f"a Service gets no address: {one_line(self._read_allocation_error() or 'no controller has answered')}"
-            )
-            outcome = Outcome(self.nodes, "a Service of this type", [Finding((), what, CONTROLLER)])
+            what = f"a Service gets no address: {to_one_line(self._read_allocation_error() or 'no controller has answered')}"
+            outcome = CheckOutcome(self.nodes, "a Service of this type", [SmokeFinding((), what, CONTROLLER_CAUSE)])
         # A Service of the user may wait for the address.
         self.cluster.delete("Service", BALANCED)
         return outcome
@@ -139,15 +139,17 @@ class AddonChecks:
         """Return whether all addresses are in use. MetalLB gives the same reason if it has no pool at all."""
         return "no available IPs" in self._read_allocation_error() and self.cluster.has_address_pool()
 
-    def _check_address(self, address: str, ask: Callable[[_dns.Query], str]) -> list[Finding]:
+    def _check_address(self, address: str, ask: Callable[[_dns.DnsQuery], str]) -> list[SmokeFinding]:
         # On a node, kube-proxy serves the address even if nobody announces it to other machines.
         if not _cluster.wait(lambda: "nodeAssigned" in self.cluster.read_events(BALANCED), seconds=self.seconds / 2):
-            return [Finding((), f"no node announces {address}", SPEAKER)]
-        query = _dns.Query(address, _objects.SERVICE_PORT, _objects.question(), tcp=True, expected=_objects.SERVER)
+            return [SmokeFinding((), f"no node announces {address}", SPEAKER_CAUSE)]
+        query = _dns.DnsQuery(
+            address, _objects.SERVICE_PORT, _objects.build_query_name(), tcp=True, expected=_objects.SERVER
+        )
         error = self._retry(lambda: ask(query))
-        return [Finding((), f"a request to {address} fails: {error}", ADDRESS)] if error else []
+        return [SmokeFinding((), f"a request to {address} fails: {error}", ADDRESS_CAUSE)] if error else []
 
-    def check_ingress(self) -> Outcome:
+    def check_ingress(self) -> CheckOutcome:
         """Check that Traefik serves an Ingress and an HTTPRoute."""
         address = self.cluster.read_traefik_address()
         routes = self.objects.build_routes()
@@ -156,11 +158,11 @@ class AddonChecks:
         findings = []
         for route in routes:
             findings += self._check_route(route["kind"], address)
-        return Outcome(self.nodes, "an Ingress and an HTTPRoute, through Traefik", findings)
+        return CheckOutcome(self.nodes, "an Ingress and an HTTPRoute, through Traefik", findings)
 
-    def _check_route(self, kind: str, address: str) -> list[Finding]:
-        error = self._retry(lambda: _web.problem(address, self.objects.build_host_name(kind)))
-        return [Finding((), f"a request to an {kind} fails: {one_line(error)}", TRAEFIK)] if error else []
+    def _check_route(self, kind: str, address: str) -> list[SmokeFinding]:
+        error = self._retry(lambda: _web.check_request(address, self.objects.build_host_name(kind)))
+        return [SmokeFinding((), f"a request to an {kind} fails: {to_one_line(error)}", TRAEFIK_CAUSE)] if error else []
 
     def _retry(self, send: Callable[[], str]) -> str:
         """Repeat a request until it succeeds. Return its error if it still fails when the time is over."""

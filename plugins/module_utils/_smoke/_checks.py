@@ -17,7 +17,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple, TypeVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import (
     _addon_checks,
     _cluster,
@@ -31,33 +31,33 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model i
     LARGE,
     TCP,
     UDP,
-    Finding,
-    Outcome,
-    count,
-    merged,
+    CheckOutcome,
+    SmokeFinding,
+    format_count,
+    merge_findings,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._network_verdict import Path
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._network_verdict import NetworkPath
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import (
     CLIENT,
     ROLLING,
     SERVER,
-    pod_name,
+    build_pod_name,
 )
 
 Key = TypeVar("Key")
 Request = TypeVar("Request")
 
-THREADS = 32
+MAX_THREADS = 32
 # The controller manager works on a deleted namespace only every few seconds, however fast the cluster is.
 NAMESPACE_SECONDS = 30
-CONTROLLERS = (
+CONTROLLERS_CAUSE = (
     "No kube-controller-manager runs or holds the lease, or admission refuses the pods. "
     "Read its journal on the masters."
 )
 
 
 @dataclasses.dataclass(frozen=True)
-class Settings:
+class SmokeTestSettings:
     """The options of the module, which documents them."""
 
     server: str
@@ -87,7 +87,7 @@ class _Probe(NamedTuple):
     expected_answer: str
 
 
-class Checks:
+class SmokeTest:
     """The checks of the smoke test. Each one leaves out the nodes that it finds broken.
 
     Args:
@@ -97,25 +97,29 @@ class Checks:
     """
 
     def __init__(
-        self, settings: Settings, *, connect: Callable[[str], _client.Client], ask: Callable[[_dns.Query], str]
+        self,
+        settings: SmokeTestSettings,
+        *,
+        connect: Callable[[str], _client.Client],
+        ask: Callable[[_dns.DnsQuery], str],
     ) -> None:
         self._settings = settings
         self._nodes = list(settings.nodes)
         self._connect = connect
         self._ask = ask
-        self._cluster = _cluster.Cluster(connect(settings.server), settings.namespace)
-        self._objects = _objects.Objects(
+        self._cluster = _cluster.SmokeTestClient(connect(settings.server), settings.namespace)
+        self._objects = _objects.SmokeTestObjects(
             settings.namespace, settings.image, lifetime=int(1800 + 15 * settings.wait_timeout)
         )
         self._addons = _addon_checks.AddonChecks(
             self._cluster, self._objects, self._nodes, seconds=settings.wait_timeout
         )
 
-    def run(self, check: str, *, preview: bool) -> Outcome:
+    def run(self, check: str, *, preview: bool) -> CheckOutcome:
         """Run a check. The action plugin runs only the first one in a preview, and the others only with nodes."""
         if check == "nodes":
             return self._select_nodes(preview=preview)
-        checks: dict[str, Callable[[], Outcome]] = {
+        checks: dict[str, Callable[[], CheckOutcome]] = {
             "pods": self._start_pods,
             "logs": self._check_logs,
             "scheduler": self._check_scheduler,
@@ -134,11 +138,11 @@ class Checks:
 
     # --- nodes and pods -----------------------------------------------------------------------------------------------
 
-    def _select_nodes(self, *, preview: bool) -> Outcome:
+    def _select_nodes(self, *, preview: bool) -> CheckOutcome:
         """Choose the nodes for the test, and remove what earlier tests have left."""
         settings = self._settings
         cluster = self._cluster
-        outcome = _node_verdict.select(
+        outcome = _node_verdict.select_nodes(
             cluster.list_nodes(),
             wanted=self._nodes,
             runner=settings.runner,
@@ -156,7 +160,7 @@ class Checks:
         summary = f"{outcome.summary}; {verb} {show_hosts(leftovers)} of an earlier test"
         return dataclasses.replace(outcome, summary=summary, changed=True)
 
-    def _start_pods(self) -> Outcome:
+    def _start_pods(self) -> CheckOutcome:
         """Start a server and a client on each node."""
         for manifest in self._objects.build_prerequisites():
             self._cluster.apply(manifest)
@@ -168,20 +172,24 @@ class Checks:
         # Clients come second, because their configuration has the addresses of the servers.
         servers = self._create_pods(SERVER, {node: self._objects.build_server(node) for node in self._nodes})
         ready = {node: pod for node, pod in servers.items() if _node_verdict.is_ready(pod)}
-        targets |= {pod_name(SERVER, node): f"{pod['status']['podIP']}:{_objects.PORT}" for node, pod in ready.items()}
+        targets |= {
+            build_pod_name(SERVER, node): f"{pod['status']['podIP']}:{_objects.PORT}" for node, pod in ready.items()
+        }
         domain = self._settings.domain
         wanted_clients = {node: self._objects.build_client(node, targets=targets, domain=domain) for node in ready}
         clients = self._create_pods(CLIENT, wanted_clients)
         pods = {**servers, **clients}
         working = [node for node, pod in pods.items() if _node_verdict.is_ready(pod)]
-        full = [node for node, pod in pods.items() if _node_verdict.found_no_room(pod) and working]
+        full = [node for node, pod in pods.items() if _node_verdict.is_node_full(pod) and working]
         findings = self._explain_pod_failures([pod for node, pod in pods.items() if node not in working + full])
         summary = f"on {show_hosts(working) or 'no node'}"
         if full:
             summary += f"; full and left out: {show_hosts(full)}"
-        return Outcome(working, summary, findings)
+        return CheckOutcome(working, summary, findings)
 
-    def _create_pods(self, role: str, wanted: Mapping[str, _objects.Object]) -> dict[str, _objects.Object]:
+    def _create_pods(
+        self, role: str, wanted: Mapping[str, _objects.KubernetesObject]
+    ) -> dict[str, _objects.KubernetesObject]:
         """Create a pod on each node, and return them when they are ready, have ended, or the time is over."""
         for pod in wanted.values():
             self._cluster.apply(pod)
@@ -193,32 +201,36 @@ class Checks:
         _cluster.wait(have_settled, seconds=self._settings.wait_timeout)
         return self._read_pods(role, list(wanted))
 
-    def _read_pods(self, role: str, nodes: Sequence[str]) -> dict[str, _objects.Object]:
-        names = {node: pod_name(role, node) for node in nodes}
+    def _read_pods(self, role: str, nodes: Sequence[str]) -> dict[str, _objects.KubernetesObject]:
+        names = {node: build_pod_name(role, node) for node in nodes}
         pods = self._cluster.list_pods(role, names=names.values())
         return {node: pods[name] for node, name in names.items()}
 
-    def _explain_pod_failures(self, pods: Sequence[_objects.Object]) -> list[Finding]:
+    def _explain_pod_failures(self, pods: Sequence[_objects.KubernetesObject]) -> list[SmokeFinding]:
         events = self._cluster.list_warnings() if pods else []
-        return merged(_node_verdict.pod_finding(pod, events=events) for pod in pods)
+        return merge_findings(_node_verdict.explain_pod_failure(pod, events=events) for pod in pods)
 
-    def _check_logs(self) -> Outcome:
+    def _check_logs(self) -> CheckOutcome:
         """Check that the API server reaches each kubelet, as kubectl logs and kubectl exec need."""
         requests = itertools.product(self._nodes, ("logs", "exec"))
         errors = self._send_with_retries({request: request for request in requests}, self._access_pod)
         findings = []
         for node in self._nodes:
-            findings += _node_verdict.access_finding(node, logs=errors[node, "logs"], execute=errors[node, "exec"])
-        return Outcome(self._nodes, f"on {count(len(self._nodes), 'node')}", merged(findings))
+            findings += _node_verdict.judge_kubelet_access(
+                node, logs=errors[node, "logs"], execute=errors[node, "exec"]
+            )
+        return CheckOutcome(self._nodes, f"on {format_count(len(self._nodes), 'node')}", merge_findings(findings))
 
     def _access_pod(self, request: tuple[str, str]) -> str:
         """Read the log of a node's server, or run a command in it. Return the error; empty if there is none."""
         node, command = request
         is_log = command == "logs"
-        path = self._cluster.build_path("Pod", pod_name(SERVER, node))
+        path = self._cluster.build_path("Pod", build_pod_name(SERVER, node))
         with contextlib.closing(self._connect(self._settings.server)) as client:
             try:
-                text = client.text(path / "log") if is_log else client.execute(path, [_objects.PROGRAM, "-version"])
+                text = (
+                    client.text(path / "log") if is_log else client.execute(path, [_objects.COREDNS_BINARY, "-version"])
+                )
             except _client.KubernetesError as error:
                 if is_log and not error.status:
                     return "no answer"
@@ -226,18 +238,18 @@ class Checks:
                 return str(error).split(" failed: ", 1)[-1]
         return "" if "CoreDNS-" in text else f"the output is {text[:60]!r}"
 
-    def _check_scheduler(self) -> Outcome:
+    def _check_scheduler(self) -> CheckOutcome:
         """Check that the scheduler places pods by resources, affinity and taints."""
         nodes = {
             node["metadata"]["name"]: node
             for node in self._cluster.list_nodes()
             if node["metadata"]["name"] in self._nodes
         }
-        cases = {case.name: case for case in _scheduler_verdict.cases(nodes)}
+        cases = {case.name: case for case in _scheduler_verdict.build_cases(nodes)}
         for case in cases.values():
             self._cluster.apply(self._objects.build_scheduler_pod(case.name, spec=case.spec, requests=case.requests))
 
-        def read_pods() -> list[tuple[_scheduler_verdict.Case, _objects.Object]]:
+        def read_pods() -> list[tuple[_scheduler_verdict.SchedulingCase, _objects.KubernetesObject]]:
             pods = self._cluster.list_pods(_objects.PLACEMENT, names=cases)
             return [(case, pods[name]) for name, case in cases.items()]
 
@@ -247,58 +259,58 @@ class Checks:
         )
         findings = []
         for case, pod in read_pods():
-            findings += _scheduler_verdict.findings(case, pod)
+            findings += _scheduler_verdict.judge_placement(case, pod)
         # Make room for the rolling update.
         for name in cases:
             self._cluster.delete("Pod", name)
         summary = "resources, affinity"
-        if _scheduler_verdict.tainted(nodes):
+        if _scheduler_verdict.list_tainted_nodes(nodes):
             summary += " and taints"
         else:
             summary += "; taints are not tested, because none of these nodes has one"
-        return Outcome(self._nodes, summary, merged(findings))
+        return CheckOutcome(self._nodes, summary, merge_findings(findings))
 
     # --- network ------------------------------------------------------------------------------------------------------
 
-    def _check_network(self) -> Outcome:
+    def _check_network(self) -> CheckOutcome:
         """Check the paths from this master to each client, and from the clients to the servers."""
         clients = self._read_client_addresses()
         runner = self._settings.runner
         host_probes = {}
         for node, address in clients.items():
-            host_probes[Path(runner, node, from_host=True)] = _Probe(address, "", pod_name(CLIENT, node))
+            host_probes[NetworkPath(runner, node, from_host=True)] = _Probe(address, "", build_pod_name(CLIENT, node))
         results = self._send_probes(host_probes)
         remote_failures = [kinds for path, kinds in results.items() if path.target != runner]
 
         # A client can only be asked if this master reaches it.
         reached = [path.target for path, kinds in results.items() if not kinds]
-        paths = _network_verdict.paths(reached, self._nodes)
+        paths = _network_verdict.plan_paths(reached, self._nodes)
         pod_probes = {}
         for path in paths:
-            server = pod_name(SERVER, path.target)
+            server = build_pod_name(SERVER, path.target)
             pod_probes[path] = _Probe(clients[path.source], server, server)
         results |= self._send_probes(pod_probes)
         if remote_failures and all(TCP in kinds and UDP in kinds for kinds in remote_failures):
             results |= self._probe_from_other_masters()
-        findings, broken = _network_verdict.network(results)
+        findings, broken = _network_verdict.judge_network(results)
         # Later checks also need the way from this master to the client.
         broken |= {path.target for path, kinds in results.items() if path.from_host and kinds}
         between = sum(path.source != path.target for path in paths)
-        summary = f"{count(between, 'path')} between nodes" if len(self._nodes) > 1 else "on one node"
-        return Outcome(
+        summary = f"{format_count(between, 'path')} between nodes" if len(self._nodes) > 1 else "on one node"
+        return CheckOutcome(
             [node for node in self._nodes if node not in broken],
             f"{summary}, with TCP, UDP and large packets",
             findings,
         )
 
-    def _probe_from_other_masters(self) -> dict[Path, list[str]]:
+    def _probe_from_other_masters(self) -> dict[NetworkPath, list[str]]:
         """Return the paths that work from other masters.
 
         They show that this master is broken, and not the whole network.
         """
 
-        def send(path: Path) -> str:
-            pod_and_port = f"{pod_name(SERVER, path.target)}:{_objects.HEALTH_PORT}"
+        def send(path: NetworkPath) -> str:
+            pod_and_port = f"{build_pod_name(SERVER, path.target)}:{_objects.HEALTH_PORT}"
             url = self._cluster.build_path("Pod", pod_and_port) / "proxy" / "health"
             with contextlib.closing(self._connect(self._settings.api_servers[path.source])) as client:
                 try:
@@ -310,43 +322,43 @@ class Checks:
         masters = [name for name in self._settings.api_servers if name != self._settings.runner][:2]
         targets = [node for node in self._nodes if node != self._settings.runner]
         pairs = itertools.product(masters, targets)
-        paths = [Path(master, node, from_host=True) for master, node in pairs if node != master]
+        paths = [NetworkPath(master, node, from_host=True) for master, node in pairs if node != master]
         errors = _send_in_parallel({path: path for path in paths}, send)
         return {path: [] for path, error in errors.items() if not error}
 
-    def _check_services(self) -> Outcome:
+    def _check_services(self) -> CheckOutcome:
         """Check that each client reaches a Service with endpoints on all nodes, and one with a local endpoint."""
         clients = self._read_client_addresses()
         for node in self._nodes:
-            self._cluster.label(pod_name(SERVER, node), _objects.ENDPOINT)
+            self._cluster.label(build_pod_name(SERVER, node), _objects.ENDPOINT)
         probes = {}
         for node, address in clients.items():
             probes[_objects.ANY_NODE, node] = _Probe(address, _objects.ANY_NODE, SERVER)
         for node, address in clients.items():
-            probes[_objects.SAME_NODE, node] = _Probe(address, _objects.SAME_NODE, pod_name(SERVER, node))
+            probes[_objects.SAME_NODE, node] = _Probe(address, _objects.SAME_NODE, build_pod_name(SERVER, node))
         failed = self._send_probes(probes, kinds=(TCP, UDP))
-        findings = _network_verdict.services(
+        findings = _network_verdict.judge_services(
             any_node={node: failed[_objects.ANY_NODE, node] for node in clients},
             same_node={node: failed[_objects.SAME_NODE, node] for node in clients},
         )
         working = [node for node in self._nodes if not any(node in finding.nodes for finding in findings)]
         if not findings:
             findings = self._check_service_from_host()
-        return Outcome(working, f"from {count(len(clients), 'node')}, with TCP and UDP", findings)
+        return CheckOutcome(working, f"from {format_count(len(clients), 'node')}, with TCP and UDP", findings)
 
-    def _check_service_from_host(self) -> list[Finding]:
+    def _check_service_from_host(self) -> list[SmokeFinding]:
         """Check that this master reaches a Service. Pods always have a default route, but a host may have none."""
         runner = self._settings.runner
         address = self._cluster.read("Service", _objects.ANY_NODE)["spec"]["clusterIP"]
-        query = _dns.Query(address, _objects.SERVICE_PORT, _objects.question(), tcp=True, expected=SERVER)
+        query = _dns.DnsQuery(address, _objects.SERVICE_PORT, _objects.build_query_name(), tcp=True, expected=SERVER)
         errors = self._send_with_retries({runner: query}, self._ask)
-        return _network_verdict.service_from_host(runner, errors[runner])
+        return _network_verdict.judge_service_from_host(runner, errors[runner])
 
-    def _check_dns(self) -> Outcome:
+    def _check_dns(self) -> CheckOutcome:
         """Check that each DNS server, and each client, resolves the name of a new Service."""
         servers = self._cluster.list_dns_servers()
         if not servers and not self._settings.dns_required:
-            return Outcome(
+            return CheckOutcome(
                 self._nodes, "addons_coredns is off, and there is no Service kube-dns with endpoints", skipped=True
             )
         name = f"{_objects.ANY_NODE}.{self._settings.namespace}.svc.{self._settings.domain}"
@@ -354,11 +366,11 @@ class Checks:
         # A client would repeat its query until another server answers, so each server is also asked directly.
         direct = {}
         for node, ip, port in servers:
-            direct[node, ip] = _dns.Query(ip, port, name, tcp=False, expected=address, record=_dns.A)
+            direct[node, ip] = _dns.DnsQuery(ip, port, name, tcp=False, expected=address, record=_dns.A)
         indirect = {}
         for node, ip in self._read_client_addresses().items():
             for kind in (TCP, UDP):
-                indirect[node, kind] = _dns.Query(
+                indirect[node, kind] = _dns.DnsQuery(
                     ip, _objects.PORT, name, tcp=kind == TCP, expected=address, record=_dns.A
                 )
         errors = self._send_with_retries({**direct, **indirect}, self._ask)
@@ -368,10 +380,10 @@ class Checks:
             client_errors[node] = {kind: errors[node, kind] for kind in (TCP, UDP) if errors[node, kind]}
         # Errors sort last, so a failing server wins over a working one on the same node.
         server_errors = {node: errors[node, ip] for node, ip in sorted(direct, key=lambda key: errors[key])}
-        findings = _network_verdict.dns(clients=client_errors, servers=server_errors)
-        return Outcome(
+        findings = _network_verdict.judge_dns(clients=client_errors, servers=server_errors)
+        return CheckOutcome(
             self._nodes,
-            f"from {count(len(self._nodes), 'node')} with TCP and UDP, and at {count(len(direct), 'server')}",
+            f"from {format_count(len(self._nodes), 'node')} with TCP and UDP, and at {format_count(len(direct), 'server')}",
             findings,
         )
 
@@ -416,7 +428,7 @@ class Checks:
 
     # --- rolling update and cleanup -----------------------------------------------------------------------------------
 
-    def _check_rolling_update(self) -> Outcome:
+    def _check_rolling_update(self) -> CheckOutcome:
         """Check that a Service keeps answering while the pods of its Deployment are replaced."""
         summary = "2 replicas behind a Service"
         clients = self._read_client_addresses()
@@ -434,47 +446,51 @@ class Checks:
         for version, done in (("version-1", self._is_rolled_out), ("version-2", observe_update)):
             self._cluster.apply(self._objects.build_deployment(version, nodes=self._nodes))
             if not _cluster.wait(done, seconds=self._settings.wait_timeout):
-                return Outcome(self._nodes, summary, self._explain_rollout_failure())
+                return CheckOutcome(self._nodes, summary, self._explain_rollout_failure())
             probes = {node: _Probe(address, ROLLING, version) for node, address in clients.items()}
             failed = self._send_probes(probes, kinds=(TCP,))
             stale = tuple(node for node, kinds in failed.items() if kinds)
             if stale:
                 cause = "kube-proxy there does not follow changes of endpoints. Read journalctl -u kube-proxy."
-                return Outcome(
-                    self._nodes, summary, [Finding(stale, "its pods do not reach the new pods of a Deployment", cause)]
+                return CheckOutcome(
+                    self._nodes,
+                    summary,
+                    [SmokeFinding(stale, "its pods do not reach the new pods of a Deployment", cause)],
                 )
         if not all(answered):
             what = (
-                f"{answered.count(False)} of {count(len(answered), 'request')} to a Service failed during "
+                f"{answered.count(False)} of {format_count(len(answered), 'request')} to a Service failed during "
                 "a rolling update"
             )
             cause = (
                 f"kube-proxy there needs more than {_objects.DRAIN_SECONDS} s to follow changes of endpoints. "
                 "Check its load, and that of the masters."
             )
-            return Outcome(self._nodes, summary, [Finding((self._nodes[0],), what, cause)])
-        return Outcome(self._nodes, f"{summary}, which answered {count(len(answered), 'request')} meanwhile")
+            return CheckOutcome(self._nodes, summary, [SmokeFinding((self._nodes[0],), what, cause)])
+        return CheckOutcome(
+            self._nodes, f"{summary}, which answered {format_count(len(answered), 'request')} meanwhile"
+        )
 
     def _read_rollout(self) -> _readiness.Readiness:
-        return _readiness.readiness(self._cluster.read("Deployment", ROLLING))
+        return _readiness.check_readiness(self._cluster.read("Deployment", ROLLING))
 
     def _is_rolled_out(self) -> bool:
         return self._read_rollout().ready
 
-    def _explain_rollout_failure(self) -> list[Finding]:
+    def _explain_rollout_failure(self) -> list[SmokeFinding]:
         pods = [pod for pod in self._cluster.list_pods(ROLLING).values() if not _node_verdict.is_ready(pod)]
         findings = self._explain_pod_failures(pods)
         if findings:
             return findings
-        what = f"a Deployment is not rolled out: {one_line(self._read_rollout().reason)}"
-        return [Finding((), what, CONTROLLERS)]
+        what = f"a Deployment is not rolled out: {to_one_line(self._read_rollout().reason)}"
+        return [SmokeFinding((), what, CONTROLLERS_CAUSE)]
 
-    def _clean_up(self) -> Outcome:
+    def _clean_up(self) -> CheckOutcome:
         """Remove the objects of the test, and report what stays."""
         cluster = self._cluster
         own_namespace = self._settings.namespace
 
-        def list_remaining() -> dict[str, _objects.Object]:
+        def list_remaining() -> dict[str, _objects.KubernetesObject]:
             # Another namespace that is not terminating belongs to a test that has begun meanwhile.
             namespaces = cluster.list_tests(_client.NAMESPACES)
             return {
@@ -494,20 +510,22 @@ class Checks:
         )
         findings = []
         for name, namespace in list_remaining().items():
-            state = _readiness.deletion_status({**namespace, "kind": "Namespace"})
-            findings.append(Finding((), f"the namespace {name} stays Terminating: {one_line(state.reason)}", cause))
+            state = _readiness.check_deletion({**namespace, "kind": "Namespace"})
+            findings.append(
+                SmokeFinding((), f"the namespace {name} stays Terminating: {to_one_line(state.reason)}", cause)
+            )
         if self._settings.volume_image:
             volume_findings = self._addons.await_volume_deletion()
             if volume_findings:
-                return Outcome(self._nodes, "a volume is left", findings + volume_findings)
-        return Outcome(self._nodes, "a namespace is left" if findings else "nothing is left", findings)
+                return CheckOutcome(self._nodes, "a volume is left", findings + volume_findings)
+        return CheckOutcome(self._nodes, "a namespace is left" if findings else "nothing is left", findings)
 
 
-def _build_query(probe: _Probe, *, kind: str) -> _dns.Query:
-    name = _objects.question(probe.target, large=kind == LARGE)
-    return _dns.Query(probe.client_address, _objects.PORT, name, tcp=kind != UDP, expected=probe.expected_answer)
+def _build_query(probe: _Probe, *, kind: str) -> _dns.DnsQuery:
+    name = _objects.build_query_name(probe.target, large=kind == LARGE)
+    return _dns.DnsQuery(probe.client_address, _objects.PORT, name, tcp=kind != UDP, expected=probe.expected_answer)
 
 
 def _send_in_parallel(requests: Mapping[Key, Request], send: Callable[[Request], str]) -> dict[Key, str]:
-    with concurrent.futures.ThreadPoolExecutor(THREADS) as pool:
+    with concurrent.futures.ThreadPoolExecutor(MAX_THREADS) as pool:
         return dict(zip(requests, pool.map(send, requests.values())))

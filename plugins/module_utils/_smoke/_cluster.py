@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import VOLUMES
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns, _objects
 
-Object = dict[str, Any]
+KubernetesObject = dict[str, Any]
 
 MANAGER = "quorate-smoke-test"
 POLL_SECONDS = 0.5
@@ -46,7 +46,7 @@ def wait(done: Callable[[], bool], *, seconds: float) -> bool:
     return True
 
 
-class Cluster:
+class SmokeTestClient:
     """The API, as one run of the smoke test uses it."""
 
     def __init__(self, client: _client.Client, namespace: str) -> None:
@@ -56,7 +56,7 @@ class Cluster:
     def build_path(self, kind: str, name: str = "") -> _client.ApiPath:
         return RESOURCES[kind].path(name=name, namespace=self._namespace)
 
-    def apply(self, manifest: Mapping[str, Any]) -> Object:
+    def apply(self, manifest: Mapping[str, Any]) -> KubernetesObject:
         """Create or change an object.
 
         Admission forbids a pod until its caches have the new PriorityClass and ServiceAccount.
@@ -78,13 +78,13 @@ class Cluster:
     def delete(self, kind: str, name: str) -> None:
         self._client.delete(self.build_path(kind, name))
 
-    def read(self, kind: str, name: str) -> Object:
+    def read(self, kind: str, name: str) -> KubernetesObject:
         return self._client.request("GET", self.build_path(kind, name))
 
-    def list_nodes(self) -> list[Object]:
+    def list_nodes(self) -> list[KubernetesObject]:
         return self._client.collection(_client.NODES.path())
 
-    def list_pods(self, role: str, *, names: Iterable[str] = ()) -> dict[str, Object]:
+    def list_pods(self, role: str, *, names: Iterable[str] = ()) -> dict[str, KubernetesObject]:
         """Return the pods with a role in the test, by name. Those in C(names) have to exist."""
         listed = self._client.collection(self.build_path("Pod"), query={"labelSelector": f"{_objects.LABEL}={role}"})
         by_name = {pod["metadata"]["name"]: pod for pod in listed}
@@ -96,13 +96,13 @@ class Cluster:
             )
         return by_name
 
-    def list_warnings(self) -> list[Object]:
-        return self._client.collection(self.build_path("Event"), query=_client.with_field("type", "Warning"))
+    def list_warnings(self) -> list[KubernetesObject]:
+        return self._client.collection(self.build_path("Event"), query=_client.select_by_field("type", "Warning"))
 
     def read_events(self, name: str) -> dict[str, str]:
         """Return the last message for each reason in the Events of an object."""
         listed = self._client.collection(
-            self.build_path("Event"), query=_client.with_field("involvedObject.name", name)
+            self.build_path("Event"), query=_client.select_by_field("involvedObject.name", name)
         )
         return {event.get("reason", ""): event.get("message", "") for event in listed}
 
@@ -135,9 +135,9 @@ class Cluster:
     def list_dns_servers(self) -> list[tuple[str, str, int]]:
         """Return the node, address and UDP port of each ready endpoint of the cluster's DNS."""
         slices = self._client.collection(DNS_ENDPOINTS, query={"labelSelector": "kubernetes.io/service-name=kube-dns"})
-        return [(server.node, server.address, server.port) for server in _dns.servers(slices)]
+        return [(server.node, server.address, server.port) for server in _dns.list_servers(slices)]
 
-    def list_tests(self, resource: _client.Resource) -> dict[str, Object]:
+    def list_tests(self, resource: _client.Resource) -> dict[str, KubernetesObject]:
         """Return the namespaces or PriorityClasses of all smoke tests.
 
         An object needs both the label and the name, because it will be deleted.

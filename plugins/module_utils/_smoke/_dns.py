@@ -15,12 +15,12 @@ from typing import Any
 A = 1
 TXT = 16
 PORT = 53
-SECONDS = 3.0
-CODES = {2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"}
+TIMEOUT_SECONDS = 3.0
+RESPONSE_CODES = {2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"}
 
 
 @dataclasses.dataclass(frozen=True)
-class Server:
+class DnsServer:
     """A ready endpoint of a Service for DNS, with its UDP port.
 
     Its address stands for a pod or node that the endpoint does not name.
@@ -32,7 +32,7 @@ class Server:
     port: int
 
 
-def servers(slices: Iterable[Mapping[str, Any]]) -> list[Server]:
+def list_servers(slices: Iterable[Mapping[str, Any]]) -> list[DnsServer]:
     """Return the servers in the EndpointSlices of a Service."""
     dns_servers = []
     for endpoint_slice in slices:
@@ -42,7 +42,7 @@ def servers(slices: Iterable[Mapping[str, Any]]) -> list[Server]:
     return dns_servers
 
 
-def _list_ready_servers(endpoint_slice: Mapping[str, Any], port: Mapping[str, Any]) -> list[Server]:
+def _list_ready_servers(endpoint_slice: Mapping[str, Any], port: Mapping[str, Any]) -> list[DnsServer]:
     ready_servers = []
     for endpoint in endpoint_slice.get("endpoints") or []:
         conditions = endpoint.get("conditions") or {}
@@ -52,12 +52,12 @@ def _list_ready_servers(endpoint_slice: Mapping[str, Any], port: Mapping[str, An
         target = endpoint.get("targetRef") or {}
         pod = target.get("name") or address
         node = endpoint.get("nodeName") or address
-        ready_servers.append(Server(pod, node, address, port["port"]))
+        ready_servers.append(DnsServer(pod, node, address, port["port"]))
     return ready_servers
 
 
 @dataclasses.dataclass(frozen=True)
-class Query:
+class DnsQuery:
     """A question to a server, and the answer that it should get.
 
     Attributes:
@@ -77,14 +77,14 @@ class Query:
     record: int = TXT
 
 
-def problem(query: Query) -> str:
+def check_query(query: DnsQuery) -> str:
     """Send a query, and return why it does not get its expected answer; empty if it does."""
     request = _encode_query(query)
     try:
         response = _exchange(query, request)
         code = response[3] & 0x0F
         if code:
-            return CODES.get(code, f"DNS error {code}")
+            return RESPONSE_CODES.get(code, f"DNS error {code}")
         answer = _parse_first_answer(response, start=len(request))
     except socket.timeout:
         return "no answer"
@@ -98,10 +98,10 @@ def problem(query: Query) -> str:
 
 def has_answered(error: str) -> bool:
     """Return whether a result of L(check_query) comes from the server, and not from the way to it."""
-    return error in CODES.values() or error.startswith(("DNS error", "the answer"))
+    return error in RESPONSE_CODES.values() or error.startswith(("DNS error", "the answer"))
 
 
-def _encode_query(query: Query) -> bytes:
+def _encode_query(query: DnsQuery) -> bytes:
     # A random ID, the flag that asks for recursion, and one question.
     header = os.urandom(2) + struct.pack("!5H", 0x0100, 1, 0, 0, 0)
     labels = b"".join(bytes([len(label)]) + label.encode() for label in query.name.split("."))
@@ -109,11 +109,11 @@ def _encode_query(query: Query) -> bytes:
     return header + labels + struct.pack("!BHH", 0, query.record, 1)
 
 
-def _exchange(query: Query, request: bytes) -> bytes:
+def _exchange(query: DnsQuery, request: bytes) -> bytes:
     family = socket.AF_INET6 if ":" in query.address else socket.AF_INET
     socket_type = socket.SOCK_STREAM if query.tcp else socket.SOCK_DGRAM
     with socket.socket(family, socket_type) as connection:
-        connection.settimeout(SECONDS)
+        connection.settimeout(TIMEOUT_SECONDS)
         connection.connect((query.address, query.port))
         if not query.tcp:
             connection.send(request)

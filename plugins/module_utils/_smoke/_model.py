@@ -37,7 +37,7 @@ LARGE = "large TCP packets"
 
 
 @dataclasses.dataclass(frozen=True)
-class Finding:
+class SmokeFinding:
     """Something that does not work.
 
     Attributes:
@@ -52,7 +52,7 @@ class Finding:
 
 
 @dataclasses.dataclass(frozen=True)
-class Outcome:
+class CheckOutcome:
     """The result of a check.
 
     Attributes:
@@ -65,7 +65,7 @@ class Outcome:
 
     nodes: Sequence[str]
     summary: str
-    findings: Sequence[Finding] = ()
+    findings: Sequence[SmokeFinding] = ()
     skipped: bool = False
     changed: bool = False
 
@@ -76,18 +76,18 @@ class Outcome:
         return SKIPPED if self.skipped else PASSED
 
 
-def checks(kinds: Collection[str]) -> dict[str, str]:
+def select_checks(kinds: Collection[str]) -> dict[str, str]:
     """Return the checks for a cluster whose nodes have these kinds."""
     return {check: title for check, title in CHECKS.items() if check in kinds or check not in ADDONS}
 
 
-def merged(findings: Iterable[Finding]) -> list[Finding]:
+def merge_findings(findings: Iterable[SmokeFinding]) -> list[SmokeFinding]:
     """Merge the findings of all nodes with the same observation and cause."""
     nodes: dict[tuple[str, str], set[str]] = {}
     for finding in findings:
         nodes.setdefault((finding.what, finding.cause), set()).update(finding.nodes)
-    return [Finding(tuple(sorted(names)), what, cause) for (what, cause), names in nodes.items()]
+    return [SmokeFinding(tuple(sorted(names)), what, cause) for (what, cause), names in nodes.items()]
 
 
-def count(number: int, noun: str) -> str:
+def format_count(number: int, noun: str) -> str:
     return f"{number} {noun}" + ("" if number == 1 else "s")

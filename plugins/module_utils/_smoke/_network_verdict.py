@@ -9,34 +9,40 @@ import dataclasses
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import LARGE, TCP, UDP, Finding, merged
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import (
+    LARGE,
+    TCP,
+    UDP,
+    SmokeFinding,
+    merge_findings,
+)
 
-PEERS = 9
+MAX_PEERS = 9
 """Number of other nodes that each client sends to. So the requests grow with the nodes, and not with their square."""
 
-NODE = (
+NODE_CAUSE = (
     "The node does not forward packets (net.ipv4.ip_forward, or the chain FORWARD of its firewall), "
     "its CNI is down, or its pod subnet has "
     "changed. The playbook site repairs what it manages. "
     "Then check that firewalls allow the traffic of the CNI, by default UDP port 8472."
 )
-BETWEEN = (
+FIREWALL_CAUSE = (
     "A firewall between these hosts blocks the traffic of the CNI, by default UDP port 8472, or a node lacks a route. "
     "See docs/reference/ports.md."
 )
-BRIDGE = "The firewall of the host drops packets on the bridge cni0. Check its chain FORWARD."
-MTU = (
+BRIDGE_CAUSE = "The firewall of the host drops packets on the bridge cni0. Check its chain FORWARD."
+MTU_CAUSE = (
     "The MTU of the pods is too large for the network between the hosts. "
     "Compare the MTU of the tunnel, such as flannel.1, with what this network carries."
 )
-PROTOCOL = (
+PROTOCOL_CAUSE = (
     "A firewall filters this protocol, or checksum offloading corrupts packets: "
     "try ethtool -K TUNNEL tx-checksum-ip-generic off."
 )
 
 
 @dataclasses.dataclass(frozen=True)
-class Path:
+class NetworkPath:
     """The way to a pod.
 
     Attributes:
@@ -50,23 +56,23 @@ class Path:
     from_host: bool = False
 
 
-Results = Mapping[Path, Collection[str]]
+PathFailures = Mapping[NetworkPath, Collection[str]]
 """The kinds of requests that have failed on each path that was tried."""
 
 
-def paths(sources: Collection[str], targets: Sequence[str]) -> list[Path]:
+def plan_paths(sources: Collection[str], targets: Sequence[str]) -> list[NetworkPath]:
     """Return the paths from the pod of each source to its own node, and to the next ones in a ring."""
     planned = []
     for index, source in enumerate(targets):
         if source not in sources:
             continue
-        for step in range(min(len(targets), PEERS + 1)):
+        for step in range(min(len(targets), MAX_PEERS + 1)):
             target = targets[(index + step) % len(targets)]
-            planned.append(Path(source, target))
+            planned.append(NetworkPath(source, target))
     return planned
 
 
-def network(results: Results) -> tuple[list[Finding], set[str]]:
+def judge_network(results: PathFailures) -> tuple[list[SmokeFinding], set[str]]:
     """Return the findings, and the nodes that later checks must leave out.
 
     A node is blamed only if a path without it works.
@@ -81,24 +87,24 @@ def network(results: Results) -> tuple[list[Finding], set[str]]:
             f"no request from {show_hosts(sources)} reaches a pod on another "
             f"node{_describe_kinds(between_nodes.values())}"
         )
-        cause = _choose_cause(between_nodes.values(), f"{BETWEEN} Or: {NODE}")
-        findings.append(Finding(tuple(sorted(sources | blamed)), what, cause))
+        cause = _choose_cause(between_nodes.values(), f"{FIREWALL_CAUSE} Or: {NODE_CAUSE}")
+        findings.append(SmokeFinding(tuple(sorted(sources | blamed)), what, cause))
     else:
         for node, (what, failed) in _find_broken_nodes(between_nodes).items():
             blamed.add(node)
-            findings.append(Finding((node,), what + _describe_kinds(failed), _choose_cause(failed, NODE)))
+            findings.append(SmokeFinding((node,), what + _describe_kinds(failed), _choose_cause(failed, NODE_CAUSE)))
     unexplained = {path: kinds for path, kinds in results.items() if kinds and not {path.source, path.target} & blamed}
     for path, kinds in unexplained.items():
         if path.source != path.target:
             what = f"requests from {path.source} do not reach a pod on {path.target}{_describe_kinds([kinds])}"
-            findings.append(Finding((path.source, path.target), what, _choose_cause([kinds], BETWEEN)))
+            findings.append(SmokeFinding((path.source, path.target), what, _choose_cause([kinds], FIREWALL_CAUSE)))
         else:
             what = f"requests do not reach a pod on the same node{_describe_kinds([kinds])}"
-            findings.append(Finding((path.source,), what, BRIDGE))
-    return merged(findings), blamed | {path.target for path in unexplained}
+            findings.append(SmokeFinding((path.source,), what, BRIDGE_CAUSE))
+    return merge_findings(findings), blamed | {path.target for path in unexplained}
 
 
-def _find_broken_nodes(between_nodes: Results) -> dict[str, tuple[str, list[Collection[str]]]]:
+def _find_broken_nodes(between_nodes: PathFailures) -> dict[str, tuple[str, list[Collection[str]]]]:
     """Return what each broken node does not do, and the failed kinds of each of its paths."""
     reached = {path.target for path, kinds in between_nodes.items() if not kinds}
     outgoing: dict[str, list[Collection[str]]] = {}
@@ -137,11 +143,13 @@ def _describe_kinds(failed: Iterable[Collection[str]]) -> str:
 def _choose_cause(failed: Iterable[Collection[str]], otherwise: str) -> str:
     kinds = _collect_kinds(failed)
     if kinds == {LARGE}:
-        return MTU
-    return otherwise if {TCP, UDP} <= kinds else PROTOCOL
+        return MTU_CAUSE
+    return otherwise if {TCP, UDP} <= kinds else PROTOCOL_CAUSE
 
 
-def services(*, any_node: Mapping[str, Collection[str]], same_node: Mapping[str, Collection[str]]) -> list[Finding]:
+def judge_services(
+    *, any_node: Mapping[str, Collection[str]], same_node: Mapping[str, Collection[str]]
+) -> list[SmokeFinding]:
     """Return the findings for the failed kinds of requests of each node, to a Service with endpoints on all nodes, and
     to one with a local endpoint.
     """
@@ -155,14 +163,14 @@ def services(*, any_node: Mapping[str, Collection[str]], same_node: Mapping[str,
         if kinds:
             # With one node, every endpoint is local.
             cause = proxy_cause if len(any_node) > 1 else f"{proxy_cause} Or: {bridge_cause}"
-            findings.append(Finding((node,), f"its pods do not reach a Service{_describe_kinds([kinds])}", cause))
+            findings.append(SmokeFinding((node,), f"its pods do not reach a Service{_describe_kinds([kinds])}", cause))
         elif same_node[node]:
             what = f"its pods do not reach a Service's endpoint on the same node{_describe_kinds([same_node[node]])}"
-            findings.append(Finding((node,), what, bridge_cause))
-    return merged(findings)
+            findings.append(SmokeFinding((node,), what, bridge_cause))
+    return merge_findings(findings)
 
 
-def service_from_host(master: str, error: str) -> list[Finding]:
+def judge_service_from_host(master: str, error: str) -> list[SmokeFinding]:
     """Return the findings for the error of a master's own request to a Service that pods reach."""
     if not error:
         return []
@@ -171,10 +179,10 @@ def service_from_host(master: str, error: str) -> list[Finding]:
         "It has no route to the Service network, or its firewall drops the packets. "
         "See docs/downloads.md#route-the-service-network."
     )
-    return [Finding((master,), what, cause)]
+    return [SmokeFinding((master,), what, cause)]
 
 
-def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str]) -> list[Finding]:
+def judge_dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str]) -> list[SmokeFinding]:
     """Return the findings for look-ups.
 
     Args:
@@ -182,7 +190,7 @@ def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str])
         servers: for each node with a ready DNS server, the error if this server is asked directly, or an empty text.
     """
     findings = [
-        Finding(
+        SmokeFinding(
             (node,),
             f"the DNS server on this node does not resolve a new Service: {error}",
             "The network of the node is broken, or CoreDNS does not reach the API. "
@@ -193,7 +201,7 @@ def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str])
     ]
     if findings:
         # Any client may have got the broken server, so their failures say nothing about their nodes.
-        return merged(findings)
+        return merge_findings(findings)
     if not servers:
         cause = (
             "No CoreDNS pod is ready. "
@@ -205,8 +213,10 @@ def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str])
             "Check clusterDNS of the kubelet, the Service kube-dns, and NetworkPolicies in kube-system."
         )
     findings = [
-        Finding((node,), f"its pods do not resolve a Service{_describe_kinds([errors])}: {min(errors.values())}", cause)
+        SmokeFinding(
+            (node,), f"its pods do not resolve a Service{_describe_kinds([errors])}: {min(errors.values())}", cause
+        )
         for node, errors in clients.items()
         if errors
     ]
-    return merged(findings)
+    return merge_findings(findings)

@@ -11,10 +11,15 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import Finding, Outcome, count, merged
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import (
+    CheckOutcome,
+    SmokeFinding,
+    format_count,
+    merge_findings,
+)
 
-Object = Mapping[str, Any]
+KubernetesObject = Mapping[str, Any]
 
 # Words in the message of a kubelet, and the cause that they point to. The first match counts.
 POD_CAUSES = (
@@ -37,12 +42,14 @@ POD_CAUSES = (
         "The kubelet does not reach a pod on its own node. Check the firewall of the host, and the bridge cni0.",
     ),
 )
-POD_CAUSE = "The kubelet or the container runtime does not start the pod, or is slow. Read journalctl -u kubelet there."
+DEFAULT_POD_CAUSE = (
+    "The kubelet or the container runtime does not start the pod, or is slow. Read journalctl -u kubelet there."
+)
 
 
-def select(
-    nodes: Iterable[Object], *, wanted: Collection[str], runner: str, size: int, cordoned: bool, seed: str
-) -> Outcome:
+def select_nodes(
+    nodes: Iterable[KubernetesObject], *, wanted: Collection[str], runner: str, size: int, cordoned: bool, seed: str
+) -> CheckOutcome:
     """Judge the Node objects, and choose the nodes for the test.
 
     Args:
@@ -55,30 +62,30 @@ def select(
     """
     known = {node["metadata"]["name"]: node for node in nodes}
     problems = {name: _judge_node(name, known.get(name)) for name in sorted(wanted)}
-    findings = merged(finding for finding in problems.values() if finding)
+    findings = merge_findings(finding for finding in problems.values() if finding)
     ready = [name for name, finding in problems.items() if not finding]
     left_out = [name for name in ready if not cordoned and (known[name].get("spec") or {}).get("unschedulable")]
     usable = {name: known[name] for name in sorted(set(ready).difference(left_out))}
     chosen = _choose_sample(usable, runner=runner, size=size, seed=seed)
-    summary = f"{len(ready)} of {count(len(wanted), 'node')}"
+    summary = f"{len(ready)} of {format_count(len(wanted), 'node')}"
     if left_out:
         summary += f"; cordoned and left out: {show_hosts(left_out)}"
     if len(chosen) < len(usable):
         summary += f"; the test uses a sample of {len(chosen)}"
     if left_out and not chosen:
         remedy = "Uncordon a node, or add -e smoke_test_cordoned=true."
-        findings.append(Finding(tuple(left_out), "every Ready node is cordoned", remedy))
-    return Outcome(chosen, summary, findings)
+        findings.append(SmokeFinding(tuple(left_out), "every Ready node is cordoned", remedy))
+    return CheckOutcome(chosen, summary, findings)
 
 
-def _judge_node(name: str, node: Object | None) -> Finding | None:
+def _judge_node(name: str, node: KubernetesObject | None) -> SmokeFinding | None:
     if node is None:
         cause = "The Node was deleted, or the host has never joined. Run the playbook site."
-        return Finding((name,), "the cluster has no such Node", cause)
-    ready = _readiness.condition(node, "Ready")
+        return SmokeFinding((name,), "the cluster has no such Node", cause)
+    ready = _readiness.get_condition(node, "Ready")
     if ready.get("status") == "True":
         return None
-    reason = _readiness.explanation(ready, absent="the kubelet has never reported")
+    reason = _readiness.explain_condition(ready, absent="the kubelet has never reported")
     if ready.get("status") == "False":
         cause = (
             "The container runtime or the network of the node is down. See docs/troubleshooting.md#a-node-is-notready."
@@ -88,10 +95,10 @@ def _judge_node(name: str, node: Object | None) -> Finding | None:
             "The host or its kubelet is down, or does not reach the API. "
             "See docs/troubleshooting.md#a-node-is-notready."
         )
-    return Finding((name,), f"NotReady: {one_line(reason)}", cause)
+    return SmokeFinding((name,), f"NotReady: {to_one_line(reason)}", cause)
 
 
-def _choose_sample(nodes: Mapping[str, Object], *, runner: str, size: int, seed: str) -> list[str]:
+def _choose_sample(nodes: Mapping[str, KubernetesObject], *, runner: str, size: int, seed: str) -> list[str]:
     """Take nodes from each zone, architecture and container runtime in turn."""
     kinds: dict[tuple[Any, ...], list[str]] = {}
     shuffled = sorted(nodes, key=lambda name: (name != runner, hashlib.sha256(f"{seed} {name}".encode()).digest()))
@@ -110,39 +117,39 @@ def _choose_sample(nodes: Mapping[str, Object], *, runner: str, size: int, seed:
     return sorted(in_turn[:size])
 
 
-def is_ready(pod: Object) -> bool:
-    return _readiness.condition(pod, "Ready").get("status") == "True"
+def is_ready(pod: KubernetesObject) -> bool:
+    return _readiness.get_condition(pod, "Ready").get("status") == "True"
 
 
-def has_ended(pod: Object) -> bool:
+def has_ended(pod: KubernetesObject) -> bool:
     return (pod.get("status") or {}).get("phase") in ("Failed", "Succeeded")
 
 
-def found_no_room(pod: Object) -> bool:
+def is_node_full(pod: KubernetesObject) -> bool:
     """Return whether the kubelet has refused a pod because the node runs as many as it may. This is no fault."""
     return (pod.get("status") or {}).get("reason") == "OutOfpods"
 
 
-def pod_finding(pod: Object, *, events: Iterable[Object]) -> Finding:
+def explain_pod_failure(pod: KubernetesObject, *, events: Iterable[KubernetesObject]) -> SmokeFinding:
     """Return why a pod is not ready. Only its warning events say why a sandbox cannot be created."""
     name = pod["metadata"]["name"]
     node = pod["spec"].get("nodeName")
     warnings = [
         str(event.get("message")) for event in events if (event.get("involvedObject") or {}).get("name") == name
     ]
-    state = "".join(_readiness.pod_problems([pod])).removeprefix(f"pod {name}: ") or "it has ended"
+    state = "".join(_readiness.describe_pod_problems([pod])).removeprefix(f"pod {name}: ") or "it has ended"
     text = f"{(pod.get('status') or {}).get('reason', '')} {state} {' '.join(warnings)}"
-    what = f"a pod does not start: {one_line(warnings[-1] if warnings else state)}"
+    what = f"a pod does not start: {to_one_line(warnings[-1] if warnings else state)}"
     if not node:
         cause = "The scheduler finds no node, or does not run. Read journalctl -u kube-scheduler on the masters."
-        return Finding((), what, cause)
+        return SmokeFinding((), what, cause)
     for keywords, cause in POD_CAUSES:
         if any(keyword in text for keyword in keywords):
-            return Finding((node,), what, cause)
-    return Finding((node,), what, POD_CAUSE)
+            return SmokeFinding((node,), what, cause)
+    return SmokeFinding((node,), what, DEFAULT_POD_CAUSE)
 
 
-def access_finding(node: str, *, logs: str, execute: str) -> list[Finding]:
+def judge_kubelet_access(node: str, *, logs: str, execute: str) -> list[SmokeFinding]:
     """Return the findings for the errors of logs and exec on a node."""
     if not logs and not execute:
         return []
@@ -151,7 +158,7 @@ def access_finding(node: str, *, logs: str, execute: str) -> list[Finding]:
             "The streaming server of the container runtime fails, or a policy forbids exec. "
             "Read the journal of the runtime there."
         )
-        return [Finding((node,), f"exec fails: {one_line(execute)}", cause)]
+        return [SmokeFinding((node,), f"exec fails: {to_one_line(execute)}", cause)]
     if "x509" in logs or "tls:" in logs:
         cause = "The API server and the kubelet do not accept each other's certificate. Run the playbook site."
     elif "Forbidden" in logs or "Unauthorized" in logs:
@@ -159,4 +166,4 @@ def access_finding(node: str, *, logs: str, execute: str) -> list[Finding]:
     else:
         cause = "The API server does not reach the kubelet. Check that firewalls allow TCP port 10250 from the masters."
     commands = "logs and exec" if execute else "logs"
-    return [Finding((node,), f"{commands} fail: {one_line(logs)}", cause)]
+    return [SmokeFinding((node,), f"{commands} fail: {to_one_line(logs)}", cause)]

@@ -29,7 +29,7 @@ Servers on a broken node do not get it, or Services would fail from all nodes.
 """
 HOSTNAME = "kubernetes.io/hostname"
 
-PROGRAM = "/coredns"
+COREDNS_BINARY = "/coredns"
 ZONE = "smoke.test"
 PORT = 1053
 HEALTH_PORT = 8080
@@ -58,10 +58,10 @@ PRIORITY = -1000
 DRAIN_SECONDS = 5
 TOLERATE_ALL = ({"operator": "Exists"},)
 
-Object = dict[str, Any]
+KubernetesObject = dict[str, Any]
 
 
-def pod_name(role: str, node: str) -> str:
+def build_pod_name(role: str, node: str) -> str:
     """Return the name of the server or client of a node. The name of a node may be too long for a label."""
     return f"{role}-{hashlib.sha256(node.encode()).hexdigest()[:10]}"
 
@@ -73,13 +73,13 @@ def is_own_claim(reference: Mapping[str, Any]) -> bool:
     return bool(re.fullmatch(f"{PREFIX}[0-9a-f]+", reference.get("name", "")))
 
 
-def question(target: str = "", *, large: bool = False) -> str:
+def build_query_name(target: str = "", *, large: bool = False) -> str:
     """Return the DNS name that a client forwards to a target. Without a target, the pod answers itself."""
     size = "large" if large else "small"
     return f"{size}.{target}.{ZONE}" if target else f"{size}.{ZONE}"
 
 
-def server_corefile(answer: str) -> str:
+def build_server_corefile(answer: str) -> str:
     """Return the configuration of a pod that answers with this text."""
     padding = " ".join(["x" * 250] * 16)
     return f"""{ZONE}:{PORT} {{
@@ -96,7 +96,7 @@ def server_corefile(answer: str) -> str:
 """
 
 
-def client_corefile(answer: str, *, targets: Mapping[str, str], domain: str) -> str:
+def build_client_corefile(answer: str, *, targets: Mapping[str, str], domain: str) -> str:
     """Return the configuration of a pod that also forwards to targets, given as ADDRESS:PORT, and to the DNS server
     that its kubelet has set.
     """
@@ -107,32 +107,32 @@ def client_corefile(answer: str, *, targets: Mapping[str, str], domain: str) -> 
         f"{zone}:{PORT} {{\n    forward . {upstream} {{\n        expire 1ns\n        max_fails 0\n    }}\n}}\n"
         for zone, upstream in upstreams.items()
     ]
-    return server_corefile(answer) + "".join(blocks)
+    return build_server_corefile(answer) + "".join(blocks)
 
 
-def on_nodes(names: Iterable[str]) -> Object:
+def build_node_affinity(names: Iterable[str]) -> KubernetesObject:
     """Return the affinity to any of these nodes. A term may name only one."""
     terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [name]}]} for name in names]
     return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}}
 
 
-def on_hostname(value: str) -> Object:
+def build_hostname_affinity(value: str) -> KubernetesObject:
     """Return the affinity to the node with this label."""
     terms = [{"matchExpressions": [{"key": HOSTNAME, "operator": "In", "values": [value]}]}]
     return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}}
 
 
-def beside_server(node: str) -> Object:
+def build_server_affinity(node: str) -> KubernetesObject:
     """Return the value of podAffinity or podAntiAffinity for the server of a node.
 
     It applies only to the namespace of the test.
     """
-    term = {"topologyKey": HOSTNAME, "labelSelector": {"matchLabels": {"name": pod_name(SERVER, node)}}}
+    term = {"topologyKey": HOSTNAME, "labelSelector": {"matchLabels": {"name": build_pod_name(SERVER, node)}}}
     return {"requiredDuringSchedulingIgnoredDuringExecution": [term]}
 
 
 @dataclasses.dataclass(frozen=True)
-class Objects:
+class SmokeTestObjects:
     """The objects of one run.
 
     Attributes:
@@ -145,7 +145,7 @@ class Objects:
     image: str
     lifetime: int
 
-    def build_prerequisites(self) -> list[Object]:
+    def build_prerequisites(self) -> list[KubernetesObject]:
         """Return what has to exist before the first pod."""
         labels = {LABEL: "true"}
         return [
@@ -168,27 +168,31 @@ class Objects:
             {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": self._build_metadata("smoke-test")},
         ]
 
-    def build_services(self) -> list[Object]:
+    def build_services(self) -> list[KubernetesObject]:
         return [
             self._build_service(ANY_NODE, selector={ENDPOINT: "true"}),
             self._build_service(SAME_NODE, selector={ENDPOINT: "true"}, internalTrafficPolicy="Local"),
             self._build_service(ROLLING, selector={LABEL: ROLLING}),
         ]
 
-    def build_server(self, node: str) -> Object:
-        name = pod_name(SERVER, node)
-        return self._build_pod(name, role=SERVER, corefile=server_corefile(name), spec={"nodeName": node}, requests={})
+    def build_server(self, node: str) -> KubernetesObject:
+        name = build_pod_name(SERVER, node)
+        return self._build_pod(
+            name, role=SERVER, corefile=build_server_corefile(name), spec={"nodeName": node}, requests={}
+        )
 
-    def build_client(self, node: str, *, targets: Mapping[str, str], domain: str) -> Object:
-        name = pod_name(CLIENT, node)
-        corefile = client_corefile(name, targets=targets, domain=domain)
+    def build_client(self, node: str, *, targets: Mapping[str, str], domain: str) -> KubernetesObject:
+        name = build_pod_name(CLIENT, node)
+        corefile = build_client_corefile(name, targets=targets, domain=domain)
         return self._build_pod(name, role=CLIENT, corefile=corefile, spec={"nodeName": node}, requests={})
 
-    def build_scheduler_pod(self, name: str, *, spec: Mapping[str, Any], requests: Mapping[str, str]) -> Object:
+    def build_scheduler_pod(
+        self, name: str, *, spec: Mapping[str, Any], requests: Mapping[str, str]
+    ) -> KubernetesObject:
         """Return a pod for the scheduler."""
-        return self._build_pod(name, role=PLACEMENT, corefile=server_corefile(name), spec=spec, requests=requests)
+        return self._build_pod(name, role=PLACEMENT, corefile=build_server_corefile(name), spec=spec, requests=requests)
 
-    def build_deployment(self, version: str, *, nodes: Sequence[str]) -> Object:
+    def build_deployment(self, version: str, *, nodes: Sequence[str]) -> KubernetesObject:
         """Return a Deployment with two pods on these nodes that answer with their version."""
         spec = self._build_pod_spec(requests={}, lifecycle={"preStop": {"sleep": {"seconds": DRAIN_SECONDS}}})
         return {
@@ -200,13 +204,20 @@ class Objects:
                 "selector": {"matchLabels": {LABEL: ROLLING}},
                 "strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}},
                 "template": {
-                    "metadata": {"labels": {LABEL: ROLLING}, "annotations": {"corefile": server_corefile(version)}},
-                    "spec": {**spec, "affinity": on_nodes(nodes), "terminationGracePeriodSeconds": DRAIN_SECONDS + 2},
+                    "metadata": {
+                        "labels": {LABEL: ROLLING},
+                        "annotations": {"corefile": build_server_corefile(version)},
+                    },
+                    "spec": {
+                        **spec,
+                        "affinity": build_node_affinity(nodes),
+                        "terminationGracePeriodSeconds": DRAIN_SECONDS + 2,
+                    },
                 },
             },
         }
 
-    def build_claim(self) -> Object:
+    def build_claim(self) -> KubernetesObject:
         """Return the PersistentVolumeClaim.
 
         It is named like its namespace. That identifies its volume after a killed run, because a volume gets no labels
@@ -224,7 +235,7 @@ class Objects:
             "spec": spec,
         }
 
-    def build_volume_pod(self, role: str, *, image: str, nodes: Sequence[str]) -> Object:
+    def build_volume_pod(self, role: str, *, image: str, nodes: Sequence[str]) -> KubernetesObject:
         """Return the pod that writes to the volume, or the one that reads it.
 
         The scheduler has to place it, or the claim is not bound.
@@ -243,17 +254,17 @@ class Objects:
         del spec["containers"][0]["readinessProbe"]
         spec["securityContext"]["fsGroup"] = spec["securityContext"]["runAsGroup"]
         spec |= {
-            "affinity": on_nodes(nodes),
+            "affinity": build_node_affinity(nodes),
             "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": self.namespace}}],
         }
         return self._build_pod(role, role=role, corefile="", spec=spec, requests={})
 
-    def build_load_balancer(self) -> Object:
+    def build_load_balancer(self) -> KubernetesObject:
         return self._build_service(
             BALANCED, selector={ENDPOINT: "true"}, type="LoadBalancer", allocateLoadBalancerNodePorts=False
         )
 
-    def build_web_service(self) -> Object:
+    def build_web_service(self) -> KubernetesObject:
         return self._build_service(
             WEB, selector={ENDPOINT: "true"}, ports=[{"name": "http", "protocol": "TCP", "port": HEALTH_PORT}]
         )
@@ -262,7 +273,7 @@ class Objects:
         """Return the host name of a route. It is unique, so that the route takes no request from the user's."""
         return f"{kind.lower()}.{self.namespace}.{ZONE}"
 
-    def build_routes(self) -> list[Object]:
+    def build_routes(self) -> list[KubernetesObject]:
         path = {
             "path": "/",
             "pathType": "Prefix",
@@ -289,10 +300,10 @@ class Objects:
             },
         ]
 
-    def _build_metadata(self, name: str) -> Object:
+    def _build_metadata(self, name: str) -> KubernetesObject:
         return {"name": name, "namespace": self.namespace}
 
-    def _build_service(self, name: str, *, selector: Mapping[str, str], **spec: Any) -> Object:
+    def _build_service(self, name: str, *, selector: Mapping[str, str], **spec: Any) -> KubernetesObject:
         ports = [
             {"name": kind.lower(), "protocol": kind, "port": SERVICE_PORT, "targetPort": PORT}
             for kind in ("TCP", "UDP")
@@ -306,7 +317,7 @@ class Objects:
 
     def _build_pod(
         self, name: str, *, role: str, corefile: str, spec: Mapping[str, Any], requests: Mapping[str, str]
-    ) -> Object:
+    ) -> KubernetesObject:
         return {
             "apiVersion": "v1",
             "kind": "Pod",
@@ -324,7 +335,7 @@ class Objects:
             },
         }
 
-    def _build_pod_spec(self, *, requests: Mapping[str, str], **container: Any) -> Object:
+    def _build_pod_spec(self, *, requests: Mapping[str, str], **container: Any) -> KubernetesObject:
         corefile = {"path": "Corefile", "fieldRef": {"fieldPath": "metadata.annotations['corefile']"}}
         return {
             "priorityClassName": self.namespace,

@@ -14,17 +14,17 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _objects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import Finding
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import SmokeFinding
 
-Object = Mapping[str, Any]
+KubernetesObject = Mapping[str, Any]
 
-CONFIGURATION = "The configuration of the scheduler turns this rule off, or an admission webhook changes pods."
+CONFIGURATION_CAUSE = "The configuration of the scheduler turns this rule off, or an admission webhook changes pods."
 
 
 @dataclasses.dataclass(frozen=True)
-class Case:
+class SchedulingCase:
     """A pod for the scheduler.
 
     Attributes:
@@ -42,7 +42,7 @@ class Case:
     requests: Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 
-def tainted(nodes: Mapping[str, Object]) -> list[str]:
+def list_tainted_nodes(nodes: Mapping[str, KubernetesObject]) -> list[str]:
     """Return the nodes with a taint that keeps pods away.
 
     Taints of Kubernetes itself come and go, and pods tolerate some by default.
@@ -59,43 +59,52 @@ def _keeps_pods_away(taint: Mapping[str, str]) -> bool:
     return taint["effect"] != "PreferNoSchedule" and not taint["key"].startswith("node.kubernetes.io/")
 
 
-def cases(nodes: Mapping[str, Object]) -> list[Case]:
+def build_cases(nodes: Mapping[str, KubernetesObject]) -> list[SchedulingCase]:
     """Return the pods for these nodes, each of which runs a server."""
     first = min(nodes)
     last = max(nodes)
-    anywhere = {"affinity": _objects.on_nodes(nodes)}
+    anywhere = {"affinity": _objects.build_node_affinity(nodes)}
     hostname = (nodes[last]["metadata"].get("labels") or {}).get(_objects.HOSTNAME, last)
-    apart = {**_objects.on_nodes([last]), "podAntiAffinity": _objects.beside_server(last)}
+    apart = {**_objects.build_node_affinity([last]), "podAntiAffinity": _objects.build_server_affinity(last)}
     all_cases = [
-        Case("fits", "requests 1 MiB of memory", list(nodes), anywhere, {"memory": "1Mi"}),
-        Case("too-large", "requests a million CPUs", [], anywhere, {"cpu": "1000000"}),
-        Case("node-affinity", f"has a node affinity to {last}", [last], {"affinity": _objects.on_hostname(hostname)}),
-        Case(
+        SchedulingCase("fits", "requests 1 MiB of memory", list(nodes), anywhere, {"memory": "1Mi"}),
+        SchedulingCase("too-large", "requests a million CPUs", [], anywhere, {"cpu": "1000000"}),
+        SchedulingCase(
+            "node-affinity",
+            f"has a node affinity to {last}",
+            [last],
+            {"affinity": _objects.build_hostname_affinity(hostname)},
+        ),
+        SchedulingCase(
             "no-such-node",
             "has a node affinity to a label that no node has",
             [],
-            {"affinity": _objects.on_hostname("no_such_node")},
+            {"affinity": _objects.build_hostname_affinity("no_such_node")},
         ),
-        Case(
+        SchedulingCase(
             "pod-affinity",
             f"has an affinity to a pod on {first}",
             [first],
-            {"affinity": {"podAffinity": _objects.beside_server(first)}},
+            {"affinity": {"podAffinity": _objects.build_server_affinity(first)}},
         ),
-        Case("anti-affinity", f"has an anti-affinity to a pod on {last}, and no other node", [], {"affinity": apart}),
+        SchedulingCase(
+            "anti-affinity", f"has an anti-affinity to a pod on {last}, and no other node", [], {"affinity": apart}
+        ),
     ]
-    tainted_nodes = tainted(nodes)
+    tainted_nodes = list_tainted_nodes(nodes)
     if tainted_nodes:
         name = tainted_nodes[0]
-        on_tainted_node = {"affinity": _objects.on_nodes([name])}
+        on_tainted_node = {"affinity": _objects.build_node_affinity([name])}
         all_cases += [
-            Case("tolerant", f"tolerates the taints of {name}", [name], on_tainted_node),
-            Case("intolerant", f"does not tolerate the taints of {name}", [], {**on_tainted_node, "tolerations": []}),
+            SchedulingCase("tolerant", f"tolerates the taints of {name}", [name], on_tainted_node),
+            SchedulingCase(
+                "intolerant", f"does not tolerate the taints of {name}", [], {**on_tainted_node, "tolerations": []}
+            ),
         ]
     return all_cases
 
 
-def is_decided(case: Case, pod: Object) -> bool:
+def is_decided(case: SchedulingCase, pod: KubernetesObject) -> bool:
     """Return whether waiting can change the verdict no more.
 
     The scheduler tries again after a refusal, so that is final only where it is right.
@@ -103,22 +112,24 @@ def is_decided(case: Case, pod: Object) -> bool:
     return bool(pod["spec"].get("nodeName")) or (not case.allowed and _is_refused(pod))
 
 
-def findings(case: Case, pod: Object) -> list[Finding]:
+def judge_placement(case: SchedulingCase, pod: KubernetesObject) -> list[SmokeFinding]:
     """Return what is wrong with the place of a pod."""
     node = pod["spec"].get("nodeName")
     if node:
         return (
-            [] if node in case.allowed else [Finding((node,), f"it got a pod that {case.description}", CONFIGURATION)]
+            []
+            if node in case.allowed
+            else [SmokeFinding((node,), f"it got a pod that {case.description}", CONFIGURATION_CAUSE)]
         )
-    scheduled = _readiness.condition(pod, "PodScheduled")
+    scheduled = _readiness.get_condition(pod, "PodScheduled")
     if not scheduled:
         cause = "No kube-scheduler runs or holds the lease. Read its journal on the masters."
-        return [Finding((), "no scheduler looks at new pods", cause)]
+        return [SmokeFinding((), "no scheduler looks at new pods", cause)]
     if not case.allowed and _is_refused(pod):
         return []
-    what = f"a pod that {case.description} stays Pending: {one_line(_readiness.explanation(scheduled, absent=''))}"
-    return [Finding(tuple(case.allowed), what, f"The node is full. If not: {CONFIGURATION}")]
+    what = f"a pod that {case.description} stays Pending: {to_one_line(_readiness.explain_condition(scheduled, absent=''))}"
+    return [SmokeFinding(tuple(case.allowed), what, f"The node is full. If not: {CONFIGURATION_CAUSE}")]
 
 
-def _is_refused(pod: Object) -> bool:
-    return _readiness.condition(pod, "PodScheduled").get("reason") == "Unschedulable"
+def _is_refused(pod: KubernetesObject) -> bool:
+    return _readiness.get_condition(pod, "PodScheduled").get("reason") == "Unschedulable"

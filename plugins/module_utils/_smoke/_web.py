@@ -10,12 +10,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 PORTS = {"http": 80, "https": 443}
 
 
-def problem(address: str, host: str) -> str:
+def check_request(address: str, host: str) -> str:
     """Return why a request for a host name does not get the answer of CoreDNS; empty if it does."""
     for scheme, port in PORTS.items():
         # No certificate is valid for the host name of the test, and the request has no secret.
-        answer = _http.http_request(
-            f"{scheme}://{address}:{port}/health", headers={"Host": host}, context=_http.tls_context()
+        answer = _http.send_request(
+            f"{scheme}://{address}:{port}/health", headers={"Host": host}, context=_http.create_tls_context()
         )
         # Users may redirect all requests to HTTPS.
         if not 300 <= answer.status < 400:

@@ -21,9 +21,9 @@ MAX_ADDONS = 200
 def probe_addons(context: ProbeContext) -> Iterator[Symptom]:
     """Check the workloads, health conditions and Helm releases of each add-on. The subject is the add-on."""
     with context.reader.connect() as client:
-        records = _observe.records(client)
+        records = _observe.read_records(client)
         for name, text in context.take_first(MAX_ADDONS, records.items(), noun="add-ons"):
-            record = _model.parse(text)
+            record = _model.parse_record(text)
             if not record:
                 yield Symptom(
                     name,
@@ -33,17 +33,17 @@ def probe_addons(context: ProbeContext) -> Iterator[Symptom]:
                     name=_model.PREFIX + name,
                 )
                 continue
-            workloads = [_model.Sign(identity) for identity in record.objects if identity.kind in WORKLOADS]
+            workloads = [_model.HealthCondition(identity) for identity in record.objects if identity.kind in WORKLOADS]
             for health in dict.fromkeys([*workloads, *record.health]):
-                live = _observe.find(client, health.identity)
+                live = _observe.find_object(client, health.identity)
                 yield from _check_object(name, health, live)
             for release in record.releases:
                 yield from _check_release_status(context, name, release)
                 yield from _check_release_workloads(context, name, release)
 
 
-def _check_object(addon: str, health: _model.Sign, live: Optional[dict[str, Any]]) -> Iterator[Symptom]:
-    problem = _observe.problem(health, live)
+def _check_object(addon: str, health: _model.HealthCondition, live: Optional[dict[str, Any]]) -> Iterator[Symptom]:
+    problem = _observe.explain_unhealthy(health, live)
     if not problem:
         return
     cause = f"{health.identity}: {problem}"
@@ -86,5 +86,5 @@ def _check_release_workloads(context: ProbeContext, addon: str, release: str) ->
             for workload in client.collection(listing.path(namespace=namespace), query=query):
                 if get_field(workload, "metadata", "annotations", "meta.helm.sh/release-name") == name:
                     live = {**workload, "apiVersion": "apps/v1", "kind": kind}
-                    health = _model.Sign(_manifests_plan.identity(live))
+                    health = _model.HealthCondition(_manifests_plan.identify(live))
                     yield from _check_object(addon, health, live)

@@ -49,7 +49,7 @@ def probe_dns(context: ProbeContext) -> Iterator[Symptom]:
         entry for entry in slices if entry["metadata"]["namespace"] == NAMESPACE and entry["addressType"] == "IPv4"
     ]
     yield from _check_service(service["spec"], slices, address=context.dns_address)
-    servers = _dns.servers(slices)
+    servers = _dns.list_servers(slices)
     if not servers:
         return
     newest_service = _find_newest_service(context)
@@ -71,15 +71,16 @@ def _find_newest_service(context: ProbeContext) -> KubernetesObject | None:
 
 
 def _query_servers(
-    context: ProbeContext, servers: Sequence[_dns.Server], service: KubernetesObject
+    context: ProbeContext, servers: Sequence[_dns.DnsServer], service: KubernetesObject
 ) -> Iterator[Symptom]:
     name = f"{service['metadata']['name']}.{service['metadata']['namespace']}.svc.{context.domain}"
     expected = service["spec"]["clusterIP"]
     queries = [
-        _dns.Query(server.address, server.port, name, tcp=False, expected=expected, record=_dns.A) for server in servers
+        _dns.DnsQuery(server.address, server.port, name, tcp=False, expected=expected, record=_dns.A)
+        for server in servers
     ]
     with ThreadPoolExecutor(len(queries)) as pool:
-        problems = list(pool.map(_dns.problem, queries))
+        problems = list(pool.map(_dns.check_query, queries))
     # A silent server is not serious while another one answers, because resolvers try again.
     # And a NetworkPolicy may keep hosts away from servers that pods reach.
     is_down = all(problems) and not context.list_objects(POLICIES)
@@ -92,7 +93,7 @@ def _query_servers(
             yield _build_server_symptom(server, cause, is_serious=is_down)
 
 
-def _build_server_symptom(server: _dns.Server, cause: str, *, is_serious: bool, since: float = 0.0) -> Symptom:
+def _build_server_symptom(server: _dns.DnsServer, cause: str, *, is_serious: bool, since: float = 0.0) -> Symptom:
     return Symptom(
         server.pod, cause, is_serious, kind="pod", namespace=NAMESPACE, name=server.pod, node=server.node, since=since
     )
@@ -118,7 +119,7 @@ def _check_service(spec: KubernetesObject, slices: Sequence[KubernetesObject], *
         yield Symptom(
             SUBJECT, f"has the targetPort {ports['UDP'].get('targetPort')}, which its pods lack", is_serious=True
         )
-    elif not _dns.servers(slices):
+    elif not _dns.list_servers(slices):
         yield Symptom(
             SUBJECT, "has no ready endpoint", is_serious=True, kind="service", namespace=NAMESPACE, name=SERVICE
         )

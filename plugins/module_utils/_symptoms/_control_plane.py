@@ -30,7 +30,7 @@ START_SECONDS = 60
 def probe_leaders(context: ProbeContext) -> Iterator[Symptom]:
     """Find leader Leases that nobody renews. Those of other software are left out: they stay when it is removed."""
     leases = {lease["metadata"]["name"]: lease for lease in context.list_objects(LEASES)}
-    holders = _cluster_state.holders(leases)
+    holders = _cluster_state.find_lease_holders(leases)
     for name in (*_cluster_state.CONTROLLERS, CLOUD_CONTROLLER):
         lease = leases.get(name)
         if lease is None:
@@ -51,12 +51,12 @@ def probe_leaders(context: ProbeContext) -> Iterator[Symptom]:
 def probe_aggregated_apis(context: ProbeContext) -> Iterator[Symptom]:
     """Find APIServices that the API servers cannot reach. One whose pods may still be starting is not serious."""
     for api_service in context.list_objects(API_SERVICES):
-        available = _readiness.condition(api_service, "Available")
+        available = _readiness.get_condition(api_service, "Available")
         if not get_field(api_service, "spec", "service") or available.get("status") != "False":
             continue
         since = parse_timestamp(available.get("lastTransitionTime"))
         is_misconfigured = available.get("reason") in ("ServiceNotFound", "ServicePortError")
         is_serious = is_misconfigured or context.now - since > START_SECONDS
-        cause = _readiness.explanation(available, absent="")
+        cause = _readiness.explain_condition(available, absent="")
         symptom = Symptom(api_service["metadata"]["name"], cause, is_serious, since=since)
         yield attach_object(symptom, "apiservice", api_service)

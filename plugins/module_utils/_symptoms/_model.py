@@ -29,7 +29,7 @@ SANDBOXES = "sandboxes"
 TERMINATING = "terminating"
 DNS = "dns"
 ADDONS = "addons"
-QUESTIONS = (
+PROBE_NAMES = (
     CONDITIONS,
     TAINTS,
     LEADERS,

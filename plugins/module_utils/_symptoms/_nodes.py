@@ -39,7 +39,7 @@ GOOD_IF_TRUE = re.compile(r"(?<!Not)(Ready|Healthy|Available|Reachable|Running|S
 
 def _list_ready_nodes(context: ProbeContext) -> Iterator[KubernetesObject]:
     """Return the nodes that are Ready. The conditions of the others are out of date."""
-    return (node for node in context.nodes if _readiness.condition(node, "Ready").get("status") == "True")
+    return (node for node in context.nodes if _readiness.get_condition(node, "Ready").get("status") == "True")
 
 
 def probe_conditions(context: ProbeContext) -> Iterator[Symptom]:
@@ -51,7 +51,7 @@ def probe_conditions(context: ProbeContext) -> Iterator[Symptom]:
             if condition.get("status") == bad_status:
                 yield Symptom(
                     subject=name if bad_status == "True" else f"{name}=False",
-                    cause=_readiness.explanation(condition, absent=""),
+                    cause=_readiness.explain_condition(condition, absent=""),
                     is_serious=name in CONDITION_TAINTS.values(),
                     node=node["metadata"]["name"],
                     since=parse_timestamp(condition.get("lastTransitionTime")),
@@ -64,10 +64,10 @@ def probe_taints(context: ProbeContext) -> Iterator[Symptom]:
         for taint in get_field(node, "spec", "taints") or []:
             key = taint["key"]
             if key in OUTAGE_TAINTS:
-                condition = _readiness.condition(node, "Ready")
+                condition = _readiness.get_condition(node, "Ready")
                 cause = "the node is Ready"
             elif key in CONDITION_TAINTS:
-                condition = _readiness.condition(node, CONDITION_TAINTS[key])
+                condition = _readiness.get_condition(node, CONDITION_TAINTS[key])
                 if condition.get("status") == "True":
                     continue
                 cause = f"{CONDITION_TAINTS[key]} is over"

@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network i
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Dns, Lookup
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Dns, DnsLookup
 
 MAX_SERVERS = 3
 """A resolver ignores further ones."""
@@ -37,16 +37,16 @@ def observe(*, expected: str) -> Dns | None:
     # Not at the top, because a run without changes does not get here.
     import concurrent.futures
 
-    pid = _units.unit_states(["kubelet.service"])["kubelet.service"].pid
+    pid = _units.read_unit_states(["kubelet.service"])["kubelet.service"].pid
     command_line = _read_text(f"/proc/{pid}/cmdline")
     if "--config" not in command_line:
         return None
     servers, domain = read_settings(command_line.split("\0"))
     name = f"kubernetes.default.svc.{domain}".rstrip(".")
     resolve = functools.partial(look_up, servers, name=name, expected=expected)
-    namespaces = itertools.islice(filter(_is_pod_namespace, _pods.namespace_paths()), MAX_PODS)
+    namespaces = itertools.islice(filter(_is_pod_namespace, _pods.list_namespace_paths()), MAX_PODS)
     with concurrent.futures.ThreadPoolExecutor(MAX_PODS) as threads:
-        futures = [threads.submit(_network.inside, namespace, resolve) for namespace in namespaces]
+        futures = [threads.submit(_network.call_in_namespace, namespace, resolve) for namespace in namespaces]
         host_lookup = resolve()
     # A pod may end at any time.
     pod_lookups = [future.result() for future in futures if not isinstance(future.exception(), OSError)]
@@ -68,17 +68,17 @@ def read_settings(arguments: Sequence[str]) -> tuple[list[str], str]:
         paths += sorted(glob.glob(f"{glob.escape(flags['config-dir'])}/**/*.conf", recursive=True))
     settings: dict[str, str] = {}
     for path in paths:
-        settings.update(_settings_file.of_yaml(_read_text(path)))
+        settings.update(_settings_file.parse_yaml(_read_text(path)))
     servers = flags.get("cluster-dns", settings.get("clusterDNS", ""))
     domain = flags.get("cluster-domain", settings.get("clusterDomain", ""))
     return [server for server in servers.split(",") if server][:MAX_SERVERS], domain
 
 
-def look_up(servers: Sequence[str], *, name: str, expected: str) -> Lookup:
+def look_up(servers: Sequence[str], *, name: str, expected: str) -> DnsLookup:
     """Resolve a name, and return the problem for UDP and TCP. Like a resolver, take the first server that answers."""
-    result: Lookup = {"udp": "no server", "tcp": ""}
+    result: DnsLookup = {"udp": "no server", "tcp": ""}
     for server in servers:
-        query = functools.partial(_dns.Query, server, _dns.PORT, name, expected=expected, record=_dns.A)
+        query = functools.partial(_dns.DnsQuery, server, _dns.PORT, name, expected=expected, record=_dns.A)
         result["udp"] = _ask_twice(query(tcp=False))
         if not result["udp"]:
             return {"udp": "", "tcp": _ask_twice(query(tcp=True))}
@@ -87,12 +87,12 @@ def look_up(servers: Sequence[str], *, name: str, expected: str) -> Lookup:
     return result
 
 
-def _ask_twice(query: _dns.Query) -> str:
+def _ask_twice(query: _dns.DnsQuery) -> str:
     """Return the problem of a query that fails twice. Empty if it succeeds."""
-    if not _dns.problem(query):
+    if not _dns.check_query(query):
         return ""
     time.sleep(RETRY_SECONDS)
-    return _dns.problem(query)
+    return _dns.check_query(query)
 
 
 def _is_pod_namespace(namespace: str) -> bool:
@@ -103,7 +103,7 @@ def _is_pod_namespace(namespace: str) -> bool:
     if not re.fullmatch(r"(cni-)?[0-9a-f-]{12,}", os.path.basename(namespace)):
         return False
     try:
-        addresses = _network.inside(namespace, _network.addresses)
+        addresses = _network.call_in_namespace(namespace, _network.list_ipv4_addresses)
         return any(not address.ip.is_loopback for _interface, address in addresses)
     except (OSError, ImportError):
         return False

@@ -105,7 +105,7 @@ class ApiReader:
             query["labelSelector"] = listing.labels
         objects: list[KubernetesObject] = []
         with self.connect(headers=METADATA_ONLY if listing.metadata_only else None) as client:
-            pages = _client.pages(client, listing.path(), size=listing.page, query=query)
+            pages = _client.list_pages(client, listing.path(), size=listing.page, query=query)
             for _number in range(MAX_PAGES):
                 if time.monotonic() > self._deadline:
                     raise _client.KubernetesError(

@@ -87,7 +87,7 @@ def probe_controllers(context: ProbeContext) -> Iterator[Symptom]:
 def _check_deployments(context: ProbeContext) -> Iterator[Symptom]:
     for deployment in _list_active(context, _reader.DEPLOYMENTS):
         subject = f"Deployment {format_name(deployment)}"
-        failure = _readiness.condition(deployment, "ReplicaFailure")
+        failure = _readiness.get_condition(deployment, "ReplicaFailure")
         is_refused = failure.get("status") == "True" and failure.get("reason") == "FailedCreate"
         failed_at = parse_timestamp(failure.get("lastTransitionTime"))
         created_at = get_creation_time(deployment)
@@ -138,7 +138,7 @@ def _is_processed(workload: KubernetesObject) -> bool:
 def probe_scheduling(context: ProbeContext) -> Iterator[Symptom]:
     """Find pods for which no node has room. It is serious if the scheduler has not even processed one."""
     for pod in _list_active(context, UNSCHEDULED):
-        scheduled = _readiness.condition(pod, "PodScheduled")
+        scheduled = _readiness.get_condition(pod, "PodScheduled")
         since = parse_timestamp(scheduled.get("lastTransitionTime")) or get_creation_time(pod)
         if context.now - since <= QUEUE_SECONDS:
             continue
@@ -179,6 +179,6 @@ def probe_sandboxes(context: ProbeContext) -> Iterator[Symptom]:
 
 
 def _is_sandbox_overdue(context: ProbeContext, pod: KubernetesObject) -> bool:
-    if _readiness.condition(pod, "PodReadyToStartContainers").get("status") == "True":
+    if _readiness.get_condition(pod, "PodReadyToStartContainers").get("status") == "True":
         return False
     return context.now - get_creation_time(pod) >= SANDBOX_SECONDS

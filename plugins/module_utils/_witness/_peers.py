@@ -11,12 +11,12 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Member
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
 
 MASTER_LABEL = "node-role.kubernetes.io/control-plane"
-SERVER = re.compile(r"(?m)^ *server (\S+) ([\d.]+):(\d+)")
+SERVER_PATTERN = re.compile(r"(?m)^ *server (\S+) ([\d.]+):(\d+)")
 """An API server in the configuration of the load balancer."""
-ENDPOINT = re.compile(r"\b(?!127\.)(\d+\.\d+\.\d+\.\d+):(2379)\b")
+ENDPOINT_PATTERN = re.compile(r"\b(?!127\.)(\d+\.\d+\.\d+\.\d+):(2379)\b")
 """A member of etcd in the unit of the API server, or in the configuration of its load balancer."""
 
 Target = tuple[str, int]
@@ -32,7 +32,9 @@ class UnexpectedPeer(TypedDict):
     runs: bool  # whether its port is open
 
 
-def members(listed: Iterable[Member], *, expected: Mapping[str, str], probe: Probe) -> list[UnexpectedPeer]:
+def find_unexpected_members(
+    listed: Iterable[Member], *, expected: Mapping[str, str], probe: Probe
+) -> list[UnexpectedPeer]:
     """Return the voters that are not among the expected ones, which are addresses by name.
 
     Learners are left out. They have no vote, and the next run removes one whose join was interrupted.
@@ -46,7 +48,7 @@ def members(listed: Iterable[Member], *, expected: Mapping[str, str], probe: Pro
     return _probe_unexpected(targets, expected=expected, probe=probe)
 
 
-def masters(
+def find_unexpected_masters(
     nodes: Mapping[str, Target], *, balancer: str, expected: Mapping[str, str], probe: Probe
 ) -> list[UnexpectedPeer]:
     """Return the unexpected masters among the Nodes, and in the configuration of the load balancer.
@@ -54,16 +56,16 @@ def masters(
     The API may have the Node of a master that a restore has left behind, and the load balancer a master that was reset.
     So a master that does not run counts only if both know it.
     """
-    backends = {node_name(name): (address, int(port)) for name, address, port in SERVER.findall(balancer)}
+    backends = {to_node_name(name): (address, int(port)) for name, address, port in SERVER_PATTERN.findall(balancer)}
     known_to_both = backends.keys() & nodes.keys()
     peers = _probe_unexpected({**backends, **nodes}, expected=expected, probe=probe)
     return [peer for peer in peers if peer["runs"] or peer["name"] in known_to_both]
 
 
-def endpoints(configuration: str, *, expected: Collection[str], probe: Probe) -> list[UnexpectedPeer]:
+def find_unexpected_endpoints(configuration: str, *, expected: Collection[str], probe: Probe) -> list[UnexpectedPeer]:
     """Return the running members that an API server uses at unexpected addresses. Their names are not known."""
     targets = {}
-    for address, port in ENDPOINT.findall(configuration):
+    for address, port in ENDPOINT_PATTERN.findall(configuration):
         if address not in expected:
             targets[address] = (address, int(port))
     peers = _probe_unexpected(targets, expected={}, probe=probe)

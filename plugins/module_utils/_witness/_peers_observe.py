@@ -26,36 +26,38 @@ class PeerObservation(TypedDict):
     others: list[_peers.UnexpectedPeer]
 
 
-def members(connection: _client.Connection, *, expected: Mapping[str, str]) -> PeerObservation | None:
+def observe_members(connection: _client.EtcdConnection, *, expected: Mapping[str, str]) -> PeerObservation | None:
     """Ask etcd for its members, or only the local member if there is no quorum. Return None if none answers."""
     client = _client.EtcdClient(connection)
     is_current = True
     try:
         try:
-            text = client.control(["member", "list"])
+            text = client.run_etcdctl(["member", "list"])
         except _model.NoQuorumError:
             is_current = False
             local = connection.endpoints[:1]
-            text = client.control(["member", "list", "--consistency=s"], endpoints=local, timeout=_client.PROBE_SECONDS)
+            text = client.run_etcdctl(
+                ["member", "list", "--consistency=s"], endpoints=local, timeout=_client.PROBE_SECONDS
+            )
         listed = _model.parse_members(text).members
     except (_model.EtcdError, _host.HostError):
         return None
-    return {"is_current": is_current, "others": _peers.members(listed, expected=expected, probe=_probe)}
+    return {"is_current": is_current, "others": _peers.find_unexpected_members(listed, expected=expected, probe=_probe)}
 
 
-def masters(*, port: int, balancer: str, expected: Mapping[str, str]) -> PeerObservation:
+def observe_masters(*, port: int, balancer: str, expected: Mapping[str, str]) -> PeerObservation:
     """Ask the local API server for the masters. C(balancer) is the configuration of the load balancer."""
-    addresses = _observe.node_addresses(f"https://127.0.0.1:{port}", selector=_peers.MASTER_LABEL)
+    addresses = _observe.read_node_addresses(f"https://127.0.0.1:{port}", selector=_peers.MASTER_LABEL)
     nodes = {name: (address, port) for name, address in (addresses or {}).items()}
     return {
         "is_current": addresses is not None,
-        "others": _peers.masters(nodes, balancer=balancer, expected=expected, probe=_probe),
+        "others": _peers.find_unexpected_masters(nodes, balancer=balancer, expected=expected, probe=_probe),
     }
 
 
-def endpoints(configuration: str, *, expected: Collection[str]) -> list[_peers.UnexpectedPeer]:
+def observe_endpoints(configuration: str, *, expected: Collection[str]) -> list[_peers.UnexpectedPeer]:
     """Probe the unexpected etcd endpoints in the configuration of an API server."""
-    return _peers.endpoints(configuration, expected=expected, probe=_probe)
+    return _peers.find_unexpected_endpoints(configuration, expected=expected, probe=_probe)
 
 
 def _probe(targets: Sequence[_peers.Target]) -> list[bool]:
@@ -68,7 +70,7 @@ def _is_listening(target: _peers.Target) -> bool:
     if not address:
         return False
     try:
-        with socket.create_connection(target, timeout=_http.ANSWER_SECONDS):
+        with socket.create_connection(target, timeout=_http.OBSERVATION_TIMEOUT):
             return True
     except OSError:
         return False

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 
 
-def named(text: str, *, directory: str) -> list[str]:
+def find_versions(text: str, *, directory: str) -> list[str]:
     """Return PACKAGE/VERSION of each directory of binaries that a unit or a configuration names.
 
     Former versions stay on the disk, but not in these files.

@@ -99,7 +99,7 @@ class ApiAction(_host_action.HostAction):
     def identity(self, task_vars: Mapping[str, Any]) -> dict[str, str]:
         """Issue the short-lived client certificate for the module, unless the task brings its own."""
         host = str(self._task.delegate_to or task_vars.get("inventory_hostname", ""))
-        if reason := find_identity_problem(host, _cluster_topology.find(task_vars)):
+        if reason := find_identity_problem(host, _cluster_topology.find_topology(task_vars)):
             raise AnsibleActionFail(reason)
         if self._task.args.get("identity"):
             return dict(self._task.args["identity"])

@@ -16,6 +16,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _plain
 def validate(action: ActionBase, specification: Mapping[str, Any]) -> dict[str, Any]:
     """Return the arguments of the task with their defaults. An invalid argument fails the task."""
     # Ansible copies them to validate them. With its own type of strings, that takes a sixth of the time of some tasks.
-    action._task.args = _plain.plain(action._task.args)
+    action._task.args = _plain.to_plain(action._task.args)
     _validation, arguments = action.validate_argument_spec(specification)
     return dict(arguments)

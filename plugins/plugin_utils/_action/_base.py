@@ -63,7 +63,7 @@ class Action(ActionBase):
             self._task.check_mode = True
             self._task.diff = False
         result: dict[str, Any] = super().run(tmp, task_vars)
-        self.notes = _journal.Notes(self._describe_task(phase, task_vars), run=_observation.run_of(task_vars))
+        self.notes = _journal.Notes(self._describe_task(phase, task_vars), run=_observation.get_run_id(task_vars))
 
         expected_errors: tuple[type[Exception], ...] = (Refused, *self.ERRORS)
         try:
@@ -80,12 +80,12 @@ class Action(ActionBase):
             result.pop("diff", None)
             result["changed"] = False
         elif self._task.diff and result.get("diff") and self._should_shorten_diff(task_vars):
-            result["diff"] = _short_diff.shorten(result["diff"], self.notes, _cluster_topology.of(task_vars))
+            result["diff"] = _short_diff.shorten(result["diff"], self.notes, _cluster_topology.get_topology(task_vars))
         return result
 
     def perform_other(self, module: str, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run another action of the collection as a part of this task, and return its result."""
-        other: Action = _ansible.other_action(self, module, module=module, arguments=arguments)
+        other: Action = _ansible.load_action(self, module, module=module, arguments=arguments)
         other.notes = self.notes
         return other.perform(task_vars)
 
@@ -93,7 +93,7 @@ class Action(ActionBase):
         """Diffs stay complete with -v, and in the tasks of users, who may read them from the result."""
         if task_vars.get("ansible_collection_name") != "quorate.kubernetes" or self.notes.task.is_hook:
             return False
-        if not _cluster_topology.find(task_vars) or not _new_hosts.are_known():
+        if not _cluster_topology.find_topology(task_vars) or not _new_hosts.are_known():
             return False
         return not self._display.verbosity
 

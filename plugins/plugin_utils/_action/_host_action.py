@@ -73,7 +73,7 @@ class HostAction(_base.Action):
         if result.get("changed") and not self._task.check_mode:
             # At once, because the run may be interrupted before the task ends.
             self.notes.save(has_changed=True)
-        if problem := _observation.problem(result):
+        if problem := _observation.find_problem(result):
             message = f"This host returned invalid data ({problem}). The data is ignored. The host may be compromised."
             return {"failed": True, "msg": message}
         return result
@@ -84,11 +84,11 @@ class HostAction(_base.Action):
 
     def _use_pipelining(self) -> None:
         """Turn on pipelining. Without it, Ansible writes the module and its arguments to a file on the host."""
-        if _ansible.pipelines(self):
+        if _ansible.is_pipelining_enabled(self):
             return
         with contextlib.suppress(AnsibleError):  # the connection may not have this option
             self._connection.set_option("pipelining", True)
-        if _ansible.pipelines(self):
+        if _ansible.is_pipelining_enabled(self):
             return
         connection = self._connection.transport
         if self._connection.become:
@@ -160,7 +160,7 @@ def with_silent_discovery(variables: dict[str, Any], *, delegate: str | None = N
     if delegate and delegate in delegated:
         delegate_variables = with_silent_discovery(delegated[delegate])
         return {**variables, "ansible_delegated_vars": {**delegated, delegate: delegate_variables}}
-    if INTERPRETER in variables or _ansible.setting("INTERPRETER_PYTHON") != "auto":
+    if INTERPRETER in variables or _ansible.get_setting("INTERPRETER_PYTHON") != "auto":
         return variables
     return {**variables, INTERPRETER: "auto_silent"}
 

@@ -45,6 +45,6 @@ def find_served_by_pool_nodes(topology: Topology | None) -> list[Key]:
     A machine may join between the preview and the new revision.
     """
     pools = topology.get("pools", {}) if topology else {}
-    objects = [f"Secret {_pools.NAMESPACE}/{_pools.secret_name(pool)}" for pool in pools]
+    objects = [f"Secret {_pools.NAMESPACE}/{_pools.get_secret_name(pool)}" for pool in pools]
     objects.append(f"ConfigMap {_pools.NAMESPACE}/{_pools.APPROVER_OBJECT}")
     return [(CLUSTER, "object", name) for name in objects]

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 # The phases of a run. In the first and the last one, tasks only compare.
 PREVIEW = "preview"
@@ -134,7 +134,7 @@ class Notes:
 
         C(content) is all that decides the result of the change.
         """
-        content_digest = digest(plain(content), run=self._run) if self.task.phase == PREVIEW else ""
+        content_digest = digest(to_plain(content), run=self._run) if self.task.phase == PREVIEW else ""
         change = Change(
             host=self.task.host if host is None else host,
             kind=kind,

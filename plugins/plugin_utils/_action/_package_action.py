@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import HostError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _executions, _host_action
 
 MODULE = "quorate.kubernetes.package_locks_info"
@@ -26,7 +26,7 @@ class PackageAction(_host_action.HostAction):
         if self._task.check_mode:
             return work()
         result: dict[str, Any] = {}
-        for _attempt in range(_locks.ATTEMPTS):
+        for _attempt in range(_locks.MAX_ATTEMPTS):
             self._wait_for_locks(task_vars)
             result = work()
             errors = f"{result.get('msg')} {result.get('stderr')}"
@@ -40,12 +40,12 @@ class PackageAction(_host_action.HostAction):
                 _host_action.count_execution(self, kind=_executions.REPEAT, name=MODULE)
             answer = self._execute_module(MODULE, module_args={"wait": seconds}, task_vars=task_vars)
             if answer.get("failed"):
-                cause = one_line(str(answer.get("msg")))
+                cause = to_one_line(str(answer.get("msg")))
                 raise _base.Refused(f"Reading the locks of the package manager failed: {cause}")
             holders = answer.get("holders")
             if not isinstance(holders, list):
                 return []
-            return [one_line(str(holder)) for holder in holders[:MAX_HOLDERS]]
+            return [to_one_line(str(holder)) for holder in holders[:MAX_HOLDERS]]
 
         def report(line: str) -> None:
             self._display.display(f"{self.notes.task.host}: {line}")

@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 
 def path(name: str) -> Path:
     """Return the path of a shared file or directory, and create its parents unless the run has ended."""
-    location = Path(_ansible.setting("DEFAULT_LOCAL_TMP"), "quorate")
+    location = Path(_ansible.get_setting("DEFAULT_LOCAL_TMP"), "quorate")
     for part in name.split("/"):
         with contextlib.suppress(FileExistsError, FileNotFoundError):
             location.mkdir(mode=0o700)

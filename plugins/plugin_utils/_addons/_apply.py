@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Addons
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
@@ -22,17 +22,17 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._add
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Manifest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
-KIND = "add-on"
+JOURNAL_KIND = "add-on"
 """The kind of the journal entries for changed records."""
 
 
-class Cluster:
+class AddonInstaller:
     """Installs and removes the add-ons of a cluster.
 
     Each method raises L(_base.Refused) if its step fails. C(result) has what all steps so far have changed.
     """
 
-    def __init__(self, action: _base.Action, task_vars: dict[str, Any], variables: _wanted.Variables) -> None:
+    def __init__(self, action: _base.Action, task_vars: dict[str, Any], variables: _wanted.AddonVariables) -> None:
         self._action = action
         self._task_vars = task_vars
         self._variables = variables
@@ -45,9 +45,9 @@ class Cluster:
     def observe(self) -> Addons | None:
         """Read the records and the health of the add-ons. Return None if no API server responds."""
         result = self._run_on_master("addon_records", {})
-        return _observation.returned(result).get("addons")
+        return _observation.get_returned_sections(result).get("addons")
 
-    def fetch(self, addons: Iterable[Addon], removals: Sequence[_plan.Removal]) -> None:
+    def fetch(self, addons: Iterable[Addon], removals: Sequence[_plan.AddonRemoval]) -> None:
         """Download the charts, and refuse now what Helm would refuse later."""
         self._has_removed = any(removal.is_early for removal in removals)
         for removal in removals:
@@ -56,14 +56,14 @@ class Cluster:
             if addon.chart:
                 self._run_helm_release(addon, state="fetched")
 
-    def write_records(self, records: Mapping[str, _model.Record]) -> None:
+    def write_records(self, records: Mapping[str, _model.AddonRecord]) -> None:
         if records and not self._check_mode:
-            texts = {name: _model.text_of(record) for name, record in records.items()}
+            texts = {name: _model.serialize_record(record) for name, record in records.items()}
             self._run_on_master("addon_records", {"records": texts})
         for name, record in records.items():
             self._add_to_journal(name, record)
 
-    def remove(self, removal: _plan.Removal, *, applied: Iterable[Identity]) -> None:
+    def remove(self, removal: _plan.AddonRemoval, *, applied: Iterable[ObjectIdentity]) -> None:
         """Uninstall releases and delete objects, then update the record.
 
         C(applied) are all objects of the inventory.
@@ -74,7 +74,7 @@ class Cluster:
         arguments = {
             "delete": [dataclasses.asdict(identity) for identity in removal.objects],
             "spare": [dataclasses.asdict(identity) for identity in applied if (identity.kind, identity.name) in names],
-            "records": {removal.name: _model.text_of(removal.record) if removal.record else ""},
+            "records": {removal.name: _model.serialize_record(removal.record) if removal.record else ""},
         }
         self._run_on_master("addon_records", arguments, addon=Addon(removal.name))
         self._add_to_journal(removal.name, removal.record)
@@ -132,7 +132,7 @@ class Cluster:
                 self.apply(objects, record=record)
         return changed
 
-    def _uninstall(self, removal: _plan.Removal, *, state: str) -> None:
+    def _uninstall(self, removal: _plan.AddonRemoval, *, state: str) -> None:
         for release in removal.releases:
             namespace, _slash, name = release.partition("/")
             addon = Addon(removal.name, chart={"namespace": namespace, "release": name})
@@ -157,17 +157,17 @@ class Cluster:
         """Return whether check mode has skipped a step that would create kinds or namespaces."""
         return self._check_mode and self._may_have_new_kinds
 
-    def _add_to_journal(self, name: str, record: _model.Record | None) -> None:
+    def _add_to_journal(self, name: str, record: _model.AddonRecord | None) -> None:
         # The origin is left out, because another machine may apply an approved plan.
-        content = _model.text_of(dataclasses.replace(record, origin="")) if record else None
+        content = _model.serialize_record(dataclasses.replace(record, origin="")) if record else None
         action = "record" if record else "remove"
-        self._action.notes.add(kind=KIND, name=name, action=action, content=content, host=_journal.CLUSTER)
+        self._action.notes.add(kind=JOURNAL_KIND, name=name, action=action, content=content, host=_journal.CLUSTER)
         self.result["changed"] = True
 
     def _run_on_master(
         self, module: str, arguments: Mapping[str, Any], *, addon: Addon | None = None
     ) -> dict[str, Any]:
-        server = f"https://127.0.0.1:{_cluster_topology.of(self._task_vars)['api']['port']}"
+        server = f"https://127.0.0.1:{_cluster_topology.get_topology(self._task_vars)['api']['port']}"
         return self._run_action(module, {**arguments, "server": server}, addon=addon)
 
     def _run_action(self, module: str, arguments: Mapping[str, Any], *, addon: Addon | None) -> dict[str, Any]:

@@ -21,7 +21,7 @@ def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Pr
     if not inventory.masters:
         return [], []
     master = inventory.masters[0]
-    extra = inventory.of(master, EXTRA, {})
+    extra = inventory.get_variable(master, EXTRA, {})
     problems = list(_check_masters_agree(inventory))
     if extra == {}:
         return problems, []
@@ -30,7 +30,7 @@ def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Pr
     from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _extra_checks
 
     built_in = [addon.name for addon in BUILT_IN.values() if inventory.option(master, addon.switch)]
-    problems += _extra_checks.problems(extra, built_in=built_in, directory=directory)
+    problems += _extra_checks.check_addons(extra, built_in=built_in, directory=directory)
     if problems:
         return problems, []
     return _extra_checks.check_manifests(extra, directory=directory, loader=loader)
@@ -42,8 +42,8 @@ def _check_masters_agree(inventory: Inventory) -> Iterator[Problem]:
     Any master may be the one that applies the add-ons. It would delete those that only another one has.
     """
     first, *others = inventory.masters
-    expected = inventory.of(first, EXTRA, {})
-    hosts = tuple(master for master in others if inventory.of(master, EXTRA, {}) != expected)
+    expected = inventory.get_variable(first, EXTRA, {})
+    hosts = tuple(master for master in others if inventory.get_variable(master, EXTRA, {}) != expected)
     if hosts:
         yield Problem(
             f"{EXTRA} differs from that of {show_name(first)}, but add-ons belong to the cluster",

@@ -27,17 +27,17 @@ def check_manifests(extra: Mapping[str, Any], *, directory: str, loader: Any) ->
     """Read the manifests of valid add-ons, and return their problems and warnings."""
     errors: list[Problem] = []
     warnings: list[str] = []
-    for addon in _rows.of_user(extra):
-        result = _reader.read(_rows.given(addon, directory=directory), loader=loader)
+    for addon in _rows.parse_extra_addons(extra):
+        result = _reader.read(_rows.build_manifest_input(addon, directory=directory), loader=loader)
         errors += result.problems
         warnings += result.warnings
     return errors, warnings
 
 
-def problems(extra: Mapping[Any, Any], *, built_in: Collection[str], directory: str) -> list[Problem]:
+def check_addons(extra: Mapping[Any, Any], *, built_in: Collection[str], directory: str) -> list[Problem]:
     """Return the problems in the value of addons_extra. C(built_in) are the add-ons of the collection that are on."""
     try:
-        extra = _expressions.known().read_structure(EXTRA, extra)
+        extra = _expressions.load_declared_variables().read_structure(EXTRA, extra)
     except VariableError as error:
         return list(error.problems)
     errors: list[Problem] = []
@@ -45,7 +45,7 @@ def problems(extra: Mapping[Any, Any], *, built_in: Collection[str], directory: 
         errors.extend(_check_addon(str(name), settings, directory=directory))
     if errors:
         return errors
-    return list(_check_relations(_rows.of_user(extra), built_in=built_in))
+    return list(_check_relations(_rows.parse_extra_addons(extra), built_in=built_in))
 
 
 def _check_addon(name: str, settings: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
@@ -76,7 +76,7 @@ def _check_source(name: str, settings: Mapping[str, Any], *, directory: str) -> 
             remedy = "Make two add-ons of it"
         yield Problem(f"{place} has {manifest_keys[0]}, and {chart_keys[0]}, which is only for a chart", remedy)
     elif chart_keys:
-        yield from _charts.problems(name, settings, directory=directory)
+        yield from _charts.check_chart(name, settings, directory=directory)
     elif not any(settings[key] for key in manifest_keys):
         # An empty lookup must not delete an application.
         yield Problem(
@@ -96,7 +96,7 @@ def _check_relations(addons: Sequence[Addon], *, built_in: Collection[str]) -> I
                 f"{EXTRA}.{addon.name} needs {show_name(name)}, which is not enabled",
                 f"{remedy}, or take it out of needs",
             )
-        for release in _rows.releases(addon):
+        for release in _rows.list_releases(addon):
             if owners.setdefault(release, addon.name) != addon.name:
                 yield Problem(
                     f"{EXTRA}.{addon.name} has the release {release}, as {owners[release]} does",

@@ -13,17 +13,17 @@ import dataclasses
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import KEPT, Record
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import KEPT_KINDS, AddonRecord
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _rows
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, Addon
 
-SHOWN = 5
+MAX_SHOWN_PARTS = 5
 
 
 @dataclasses.dataclass(frozen=True)
-class Removal:
+class AddonRemoval:
     """What an add-on no longer has.
 
     Attributes:
@@ -37,9 +37,9 @@ class Removal:
     """
 
     name: str
-    objects: tuple[Identity, ...]
+    objects: tuple[ObjectIdentity, ...]
     releases: tuple[str, ...]
-    record: Record | None
+    record: AddonRecord | None
     origin: str = ""
     version: str = ""
     is_early: bool = False
@@ -50,13 +50,13 @@ class Removal:
             parts.append(f"the newer version {self.version} of its chart")
         parts += [f"the release {release}" for release in self.releases]
         parts += [str(identity) for identity in self.objects]
-        more = f" and {len(parts) - SHOWN} more" if len(parts) > SHOWN else ""
-        origin = f" (applied from {one_line(self.origin)})" if self.origin else ""
-        return f"{show_name(self.name)}{origin}: {one_line(', '.join(parts[:SHOWN]))}{more}"
+        more = f" and {len(parts) - MAX_SHOWN_PARTS} more" if len(parts) > MAX_SHOWN_PARTS else ""
+        origin = f" (applied from {to_one_line(self.origin)})" if self.origin else ""
+        return f"{show_name(self.name)}{origin}: {to_one_line(', '.join(parts[:MAX_SHOWN_PARTS]))}{more}"
 
 
 @dataclasses.dataclass(frozen=True)
-class Plan:
+class AddonPlan:
     """How a run changes the records, and what it deletes.
 
     Attributes:
@@ -66,18 +66,18 @@ class Plan:
         left_alone: the add-ons that differ, but that this playbook does not change.
     """
 
-    records: Mapping[str, Record]
-    removals: Sequence[Removal]
-    withheld: Sequence[Removal]
+    records: Mapping[str, AddonRecord]
+    removals: Sequence[AddonRemoval]
+    withheld: Sequence[AddonRemoval]
     left_alone: Sequence[str] = ()
 
 
-def record_of(addon: Addon, objects: Iterable[Identity], *, origin: str) -> Record:
+def build_record(addon: Addon, objects: Iterable[ObjectIdentity], *, origin: str) -> AddonRecord:
     """Build the record of an add-on with these objects."""
-    deletable = _sort_by_key(identity for identity in objects if identity.kind not in KEPT)
-    return Record(
+    deletable = _sort_by_key(identity for identity in objects if identity.kind not in KEPT_KINDS)
+    return AddonRecord(
         objects=deletable,
-        releases=_rows.releases(addon),
+        releases=_rows.list_releases(addon),
         health=addon.health,
         needs=addon.needs,
         prune=addon.prune,
@@ -86,25 +86,25 @@ def record_of(addon: Addon, objects: Iterable[Identity], *, origin: str) -> Reco
     )
 
 
-def _sort_by_key(objects: Iterable[Identity]) -> tuple[Identity, ...]:
+def _sort_by_key(objects: Iterable[ObjectIdentity]) -> tuple[ObjectIdentity, ...]:
     return tuple(sorted(objects, key=lambda identity: identity.key))
 
 
-def plan(
-    wanted: Mapping[str, Record],
-    recorded: Mapping[str, Record],
+def plan_addons(
+    wanted: Mapping[str, AddonRecord],
+    recorded: Mapping[str, AddonRecord],
     *,
-    applied: Iterable[Identity],
+    applied: Iterable[ObjectIdentity],
     allowed: Collection[str],
-) -> Plan:
+) -> AddonPlan:
     """Compare the records of the inventory with those of the cluster.
 
     C(applied) are all objects of the inventory, because one may have moved. C(allowed) are the add-ons of which
     something may be deleted.
     """
     records = dict(wanted)
-    removals: list[Removal] = []
-    withheld: list[Removal] = []
+    removals: list[AddonRemoval] = []
+    withheld: list[AddonRemoval] = []
     for removal in _find_removals(wanted, recorded, applied=applied):
         old = recorded[removal.name]
         new = removal.record
@@ -128,12 +128,12 @@ def plan(
                 origin=origin,
             )
     changed_records = {name: record for name, record in records.items() if record != recorded.get(name)}
-    return Plan(changed_records, removals, withheld)
+    return AddonPlan(changed_records, removals, withheld)
 
 
 def _find_removals(
-    wanted: Mapping[str, Record], recorded: Mapping[str, Record], *, applied: Iterable[Identity]
-) -> Iterator[Removal]:
+    wanted: Mapping[str, AddonRecord], recorded: Mapping[str, AddonRecord], *, applied: Iterable[ObjectIdentity]
+) -> Iterator[AddonRemoval]:
     """Yield what each recorded add-on loses, which may be nothing. An add-on comes before those that it needs."""
     wanted_objects = {identity.key for identity in applied}
     wanted_releases: set[str] = set()
@@ -144,7 +144,7 @@ def _find_removals(
     }
     needs = {name: record.needs for name, record in recorded.items()}
     charts = {name for name, record in recorded.items() if record.releases}
-    for name in reversed(_rows.order(needs, charts=charts)):
+    for name in reversed(_rows.sort_names(needs, charts=charts)):
         old = recorded[name]
         new = wanted.get(name)
         prunes = new.prune if new else old.prune
@@ -153,7 +153,7 @@ def _find_removals(
         # A successor may need its names and ports, and a finalizer its controller.
         # Other objects serve until their successors run.
         is_early = not new or bool(new.releases) or not leaving.isdisjoint((name, *old.needs))
-        yield Removal(
+        yield AddonRemoval(
             name,
             objects=objects if prunes else (),
             releases=releases if prunes else (),
@@ -164,7 +164,7 @@ def _find_removals(
         )
 
 
-def _is_downgrade(old: Record, new: Record) -> bool:
+def _is_downgrade(old: AddonRecord, new: AddonRecord) -> bool:
     new_version = _parse_version(new.version)
     return bool(new_version) and new_version < _parse_version(old.version)
 
@@ -174,20 +174,22 @@ def _parse_version(version: str) -> list[int]:
     return [int(number) for number in numbers[:3]]
 
 
-def of_built_in(wanted: Mapping[str, Record], recorded: Mapping[str, Record], *, applied: Iterable[Identity]) -> Plan:
+def plan_built_in_addons(
+    wanted: Mapping[str, AddonRecord], recorded: Mapping[str, AddonRecord], *, applied: Iterable[ObjectIdentity]
+) -> AddonPlan:
     """Plan only the add-ons of the collection, for playbooks without a preview.
 
     They delete nothing, and no application may hold up a restore or a rotation.
     """
-    full_plan = plan(wanted, recorded, applied=applied, allowed=())
+    full_plan = plan_addons(wanted, recorded, applied=applied, allowed=())
     records = {name: record for name, record in full_plan.records.items() if name in BUILT_IN}
     others = full_plan.records.keys() - records.keys()
     others.update(removal.name for removal in full_plan.removals)
     others.update(removal.name for removal in full_plan.withheld)
-    return Plan(records, (), (), left_alone=sorted(others))
+    return AddonPlan(records, (), (), left_alone=sorted(others))
 
 
-def own(recorded: Mapping[str, Record], *, origin: str) -> set[str]:
+def find_own_addons(recorded: Mapping[str, AddonRecord], *, origin: str) -> set[str]:
     """Return the add-ons that this checkout has applied in full.
 
     What it lacks of them was removed from its inventory, and not added by a colleague.
@@ -195,7 +197,7 @@ def own(recorded: Mapping[str, Record], *, origin: str) -> set[str]:
     return {name for name, record in recorded.items() if record.origin == origin}
 
 
-def stops_run(removal: Removal) -> bool:
+def is_blocking(removal: AddonRemoval) -> bool:
     """Return whether a withheld removal fails the run.
 
     Turning off an add-on that predates the records has never failed a run.
@@ -203,7 +205,7 @@ def stops_run(removal: Removal) -> bool:
     return not (removal.name in BUILT_IN and BUILT_IN[removal.name].predates_records)
 
 
-def explanation(withheld: Sequence[Removal]) -> str:
+def explain_withheld(withheld: Sequence[AddonRemoval]) -> str:
     """Tell the user which removals need a confirmation, and how to give it."""
     names = ",".join(sorted(show_name(removal.name) for removal in withheld))
     return "\n".join(

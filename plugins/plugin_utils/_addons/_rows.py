@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import Sign
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import HealthCondition
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, EXTRA, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._mod
 MANIFEST_KEYS = ("objects", "text", "files")
 
 
-def of_user(extra: Mapping[str, Any]) -> list[Addon]:
+def parse_extra_addons(extra: Mapping[str, Any]) -> list[Addon]:
     """Return the enabled add-ons of addons_extra, which has passed its checks."""
     return [_parse_addon(str(name), settings) for name, settings in extra.items() if _addon_table.is_enabled(settings)]
 
@@ -41,32 +41,32 @@ def _parse_addon(name: str, settings: Mapping[str, Any]) -> Addon:
     )
 
 
-def _parse_health_condition(entry: Mapping[str, str]) -> Sign:
-    identity = Identity(entry["apiVersion"], entry["kind"], entry.get("namespace", ""), entry["name"])
-    return Sign(identity, entry.get("condition", ""))
+def _parse_health_condition(entry: Mapping[str, str]) -> HealthCondition:
+    identity = ObjectIdentity(entry["apiVersion"], entry["kind"], entry.get("namespace", ""), entry["name"])
+    return HealthCondition(identity, entry.get("condition", ""))
 
 
-def given(addon: Addon, *, directory: str) -> _reader.Given:
+def build_manifest_input(addon: Addon, *, directory: str) -> _reader.ManifestInput:
     """Describe the objects, text and files of an add-on for the manifest reader."""
     prefix = f"{EXTRA}.{addon.name}"
     names = InputNames(objects=f"{prefix}.objects", text=f"{prefix}.text", files=f"{prefix}.files")
     manifests = addon.manifests
-    return _reader.Given.from_variables(
+    return _reader.ManifestInput.from_variables(
         manifests.get("objects"), manifests.get("text"), manifests.get("files"), directory=directory, names=names
     )
 
 
-def releases(addon: Addon) -> tuple[str, ...]:
+def list_releases(addon: Addon) -> tuple[str, ...]:
     """Return the Helm release of an add-on as NAMESPACE/NAME, or nothing if it has no chart."""
     if not addon.chart:
         return ()
 
     from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
 
-    return (_charts.Chart.of(addon.name, addon.chart).title,)
+    return (_charts.Chart.from_settings(addon.name, addon.chart).title,)
 
 
-def order(needs: Mapping[str, Iterable[str]], *, charts: Collection[str]) -> list[str]:
+def sort_names(needs: Mapping[str, Iterable[str]], *, charts: Collection[str]) -> list[str]:
     """Sort the names of add-ons so that each comes after those that it needs.
 
     Otherwise the built-in add-ons come first, then those with manifests, then charts. A cycle is broken at its first
@@ -85,9 +85,9 @@ def order(needs: Mapping[str, Iterable[str]], *, charts: Collection[str]) -> lis
     return ordered
 
 
-def in_order(addons: Iterable[Addon]) -> list[Addon]:
+def sort_addons(addons: Iterable[Addon]) -> list[Addon]:
     """Sort add-ons into the order in which they are applied."""
     by_name = {addon.name: addon for addon in addons}
     charts = {name for name, addon in by_name.items() if addon.chart}
     needs = {name: addon.needs for name, addon in by_name.items()}
-    return [by_name[name] for name in order(needs, charts=charts)]
+    return [by_name[name] for name in sort_names(needs, charts=charts)]

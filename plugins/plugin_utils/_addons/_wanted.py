@@ -12,23 +12,30 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity, identity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
+    ObjectIdentity,
+    identify,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _rows
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, EXTRA, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._value_reader import VariableError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check, _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import InputNames, Manifest, Source
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
+    InputNames,
+    Manifest,
+    ManifestSource,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
 
-DEFINITION = "CustomResourceDefinition"
-SHARED = (DEFINITION, "Namespace")
+CRD_KIND = "CustomResourceDefinition"
+SHARED_KINDS = (CRD_KIND, "Namespace")
 """Objects of any add-on may need these kinds."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Wanted:
+class WantedAddons:
     """What the inventory has, in the order in which it is applied.
 
     C(others) are the objects of addons_files, addons_objects and addons_text.
@@ -50,52 +57,54 @@ class Wanted:
             packages.update(addon.definitions)
         # The place of such a definition is "PACKAGE, line N".
         return [
-            identity(manifest).name for manifest in self.definitions if manifest.place.partition(",")[0] in packages
+            identify(manifest).name for manifest in self.definitions if manifest.place.partition(",")[0] in packages
         ]
 
 
-def arranged(addons: Sequence[Addon], objects: Mapping[str, list[Manifest]], others: list[Manifest]) -> Wanted:
+def arrange_objects(
+    addons: Sequence[Addon], objects: Mapping[str, list[Manifest]], others: list[Manifest]
+) -> WantedAddons:
     """Put definitions and namespaces first.
 
     Of two with the same name, the later one counts, with the labels of both.
     """
     if not any(addon.definitions or addon.manifests or addon.chart for addon in addons):
         # Nothing needs them earlier, so the API server checks them together with the other objects.
-        return Wanted([], addons, objects, others)
+        return WantedAddons([], addons, objects, others)
     shared: dict[tuple[str, ...], Manifest] = {}
     for manifest in itertools.chain(*objects.values(), others):
-        if manifest["kind"] not in SHARED:
+        if manifest["kind"] not in SHARED_KINDS:
             continue
-        key = identity(manifest).key
+        key = identify(manifest).key
         earlier_labels = shared.get(key, manifest)["metadata"].get("labels")
         if earlier_labels:
             own_labels = manifest["metadata"].get("labels") or {}
             manifest["metadata"]["labels"] = {**earlier_labels, **own_labels}
         shared[key] = manifest
     remaining = {name: _drop_shared_kinds(manifests) for name, manifests in objects.items()}
-    return Wanted(list(shared.values()), addons, remaining, _drop_shared_kinds(others))
+    return WantedAddons(list(shared.values()), addons, remaining, _drop_shared_kinds(others))
 
 
 def _drop_shared_kinds(manifests: Iterable[Manifest]) -> list[Manifest]:
-    return [manifest for manifest in manifests if manifest["kind"] not in SHARED]
+    return [manifest for manifest in manifests if manifest["kind"] not in SHARED_KINDS]
 
 
-def conflicts(wanted: Wanted) -> Iterator[str]:
+def find_conflicts(wanted: WantedAddons) -> Iterator[str]:
     """Yield a message for each object that two places define in different ways. Each run would change it twice."""
     # Inventories may have their own copies of objects of the oldest add-ons, which has always been accepted.
     accepted: set[tuple[str, ...]] = set()
     for addon in BUILT_IN.values():
         if addon.predates_records or not addon.is_recorded:
-            accepted.update(identity(manifest).key for manifest in wanted.objects.get(addon.name, ()))
-    others = [manifest for manifest in wanted.others if identity(manifest).key not in accepted]
+            accepted.update(identify(manifest).key for manifest in wanted.objects.get(addon.name, ()))
+    others = [manifest for manifest in wanted.others if identify(manifest).key not in accepted]
     seen: dict[tuple[str, ...], Manifest] = {}
     for manifest in itertools.chain(*wanted.objects.values(), others):
-        first = seen.setdefault(identity(manifest).key, manifest)
+        first = seen.setdefault(identify(manifest).key, manifest)
         if first != manifest:
-            yield f"{identity(manifest)} is in {first.place}, and in {manifest.place}. Keep one of them."
+            yield f"{identify(manifest)} is in {first.place}, and in {manifest.place}. Keep one of them."
 
 
-class Variables:
+class AddonVariables:
     """Evaluates the variables of the role addons for a task, and reads the manifests that they name."""
 
     def __init__(self, action: _base.Action, task_vars: dict[str, Any]) -> None:
@@ -107,14 +116,14 @@ class Variables:
     def __getitem__(self, name: str) -> Any:
         return self._action._templar.template(self._task_vars[name])
 
-    def read_addons(self) -> Wanted:
+    def read_addons(self) -> WantedAddons:
         """Read all enabled add-ons and their objects. Refuse if two of them have the same object."""
         built_in = [addon for addon in BUILT_IN.values() if self._is_on(addon.switch)]
-        extra = _rows.of_user(self._read_structure(EXTRA))
-        addons = _rows.in_order(built_in + extra)
+        extra = _rows.parse_extra_addons(self._read_structure(EXTRA))
+        addons = _rows.sort_addons(built_in + extra)
         objects = {addon.name: self._fetch_definitions(addon) + self.read_objects(addon) for addon in addons}
-        wanted = arranged(addons, objects, self._read_variables(_inventory_check.GENERAL_VARIABLES))
-        lines = list(conflicts(wanted))
+        wanted = arrange_objects(addons, objects, self._read_variables(_inventory_check.GENERAL_VARIABLES))
+        lines = list(find_conflicts(wanted))
         if lines:
             raise _base.Refused("\n".join(["No add-on was changed, because two of them have the same object:", *lines]))
         return wanted
@@ -122,25 +131,25 @@ class Variables:
     def read_objects(self, addon: Addon) -> list[Manifest]:
         """Render the template of a built-in add-on, or read the manifests of one from addons_extra."""
         if not addon.template:
-            return self._read(_rows.given(addon, directory=self.directory))
+            return self._read(_rows.build_manifest_input(addon, directory=self.directory))
         name = str(self[addon.template])
-        source = Source.from_text(f"the result of {name}", self._templates.text(name))
-        return self._read(_reader.Given(rendered=[source]))
+        source = ManifestSource.from_text(f"the result of {name}", self._templates.text(name))
+        return self._read(_reader.ManifestInput(rendered=[source]))
 
-    def list_network_and_cloud_objects(self) -> list[Identity]:
+    def list_network_and_cloud_objects(self) -> list[ObjectIdentity]:
         """Return the objects of the CNI and of the cloud controller manager."""
         network_objects = self._read_variables(_inventory_check.NETWORK_VARIABLES)
         cloud_objects = self._read_variables(_inventory_check.CLOUD_VARIABLES)
-        return [identity(manifest) for manifest in network_objects + cloud_objects]
+        return [identify(manifest) for manifest in network_objects + cloud_objects]
 
     def _read_structure(self, name: str) -> Any:
         try:
-            return _expressions.known().read_structure(name, self[name])
+            return _expressions.load_declared_variables().read_structure(name, self[name])
         except VariableError as error:
             raise _base.Refused(str(error)) from None
 
     def _is_on(self, switch: str) -> bool:
-        if isinstance(_expressions.role_defaults()[switch], list):
+        if isinstance(_expressions.load_role_defaults()[switch], list):
             return bool(_text_values.as_list(self[switch]))
         return bool(boolean(self[switch], strict=False))
 
@@ -154,19 +163,19 @@ class Variables:
         sources = []
         for package in addon.definitions:
             path = _crd_files.fetch(self._action, self._task_vars, package)
-            sources.append(Source(package, path.read_bytes()))
-        manifests = self._read(_reader.Given(rendered=sources))
-        return [manifest for manifest in manifests if manifest["kind"] == DEFINITION]
+            sources.append(ManifestSource(package, path.read_bytes()))
+        manifests = self._read(_reader.ManifestInput(rendered=sources))
+        return [manifest for manifest in manifests if manifest["kind"] == CRD_KIND]
 
     def _read_variables(self, names: InputNames) -> list[Manifest]:
         objects = self._read_structure(names.objects)
         return self._read(
-            _reader.Given.from_variables(
+            _reader.ManifestInput.from_variables(
                 objects, self[names.text], self[names.files], directory=self.directory, names=names
             )
         )
 
-    def _read(self, manifest_input: _reader.Given) -> list[Manifest]:
+    def _read(self, manifest_input: _reader.ManifestInput) -> list[Manifest]:
         result = _reader.read(manifest_input, loader=self._action._loader)
         if result.problems:
             raise _base.Refused(result.format_problems())

@@ -18,7 +18,7 @@ REPLACED_COMPONENTS = frozenset({*_model.SERVICES, *_STATIC_PODS, "flanneld", "k
 
 def without_kubeadm(observation: Observation, *, host: Host, api: Api) -> Observation:
     """Return the observation without kubeadm's ports, services and drop-ins, which would count as conflicts."""
-    ports = _ports.of_host(host, api)
+    ports = _ports.list_host_ports(host, api)
     freed_ports = {(port.protocol, port.number) for port in ports if port.component in REPLACED_COMPONENTS}
     system = observation["system"]
     listeners = [

@@ -17,10 +17,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._mode
     NODE,
     PARTS,
     RETURNING,
-    Observed,
-    Record,
+    AdoptionObservation,
+    AdoptionRecord,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records._document import Document
 
 
@@ -68,13 +68,13 @@ class AdoptionState:
         lost: the hosts that the user has declared lost.
     """
 
-    hosts: Mapping[str, Observed]
+    hosts: Mapping[str, AdoptionObservation]
     masters: Sequence[str]
     absent: Sequence[str] = ()
     lost: Sequence[str] = ()
 
     @property
-    def records(self) -> dict[str, Record]:
+    def records(self) -> dict[str, AdoptionRecord]:
         return {name: host["record"] for name, host in self.hosts.items() if host["record"]}
 
     @property
@@ -119,13 +119,13 @@ def plan_rollback(state: AdoptionState) -> AdoptionPlan:
     for name, host in state.hosts.items():
         if host["expired"]:
             raise AdoptionError(
-                f"certificates of kubeadm have expired, such as {one_line(host['expired'][0])} on {name}. "
+                f"certificates of kubeadm have expired, such as {to_one_line(host['expired'][0])} on {name}. "
                 "Replace each by a new one for the same key, or run adopt_finish."
             )
     for name, host in state.hosts.items():
         if host["missing"]:
             raise AdoptionError(
-                f"copies of kubeadm's files are missing, such as {one_line(host['missing'][0])} on {name}. "
+                f"copies of kubeadm's files are missing, such as {to_one_line(host['missing'][0])} on {name}. "
                 "Bring them back from a backup of the host."
             )
     return _plan_moves(state, new_owner=KUBEADM)
@@ -151,13 +151,13 @@ def plan_finish(state: AdoptionState, records: Document) -> AdoptionPlan:
     return AdoptionPlan(recorded=list(state.records), is_final=is_final, daemon_sets=_get_daemon_sets(state))
 
 
-def _is_finished(host: Observed) -> bool:
+def _is_finished(host: AdoptionObservation) -> bool:
     if host["record"]:
         return host["record"]["stage"] == FINISHING
     return host["has_components"]
 
 
-def _is_adopted(host: Observed) -> bool:
+def _is_adopted(host: AdoptionObservation) -> bool:
     if host["record"]:
         return host["record"]["stage"] in (ADOPTED, FINISHING)
     return host["has_components"]

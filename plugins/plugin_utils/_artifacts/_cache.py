@@ -27,10 +27,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
-BLOCK = 1 << 20
+BLOCK_SIZE = 1 << 20
 
 
-class _LocalDigestCache(_files.Digests):
+class _LocalDigestCache(_files.DigestCache):
     """Digests of files on the control node, where Ansible does not run as root."""
 
     def save(self) -> None:
@@ -40,7 +40,7 @@ class _LocalDigestCache(_files.Digests):
 
 
 @dataclass(frozen=True)
-class Part:
+class BundlePart:
     """Position of a file in a bundle."""
 
     digest: str
@@ -48,7 +48,7 @@ class Part:
     length: int
 
 
-class Cache:
+class ArtifactCache:
     """A cache directory that several processes can use at the same time."""
 
     def __init__(self, root: str) -> None:
@@ -73,7 +73,7 @@ class Cache:
             by_path = {}
             for path in paths:
                 with _translate_os_errors(f"Reading {path}", "Check that you may read this file."):
-                    by_path[path] = digests.of(path)
+                    by_path[path] = digests.get_digest(path)
             digests.save()
         return by_path
 
@@ -105,7 +105,7 @@ class Cache:
         with self.locked(target):
             if os.path.exists(target):
                 return
-            with temporary(target) as file, open(source, "rb") as content:
+            with open_atomically(target) as file, open(source, "rb") as content:
                 hasher = hashlib.sha256()
                 for part in _compression.compress(_read_and_hash(content, hasher)):
                     file.write(part)
@@ -115,7 +115,7 @@ class Cache:
                     )
 
     @contextlib.contextmanager
-    def open_bundle(self, sources: Mapping[str, str]) -> Iterator[tuple[str, list[Part]]]:
+    def open_bundle(self, sources: Mapping[str, str]) -> Iterator[tuple[str, list[BundlePart]]]:
         """Create one file with the compressed content of several files, given as path by digest.
 
         Hosts that lack the same files share it. The last process that uses it deletes it.
@@ -139,24 +139,24 @@ class Cache:
 
 def _read_and_hash(content: IO[bytes], hasher: Any) -> Iterator[bytes]:
     """Read a file in blocks and update the digest on the way."""
-    for block in iter(lambda: content.read(BLOCK), b""):
+    for block in iter(lambda: content.read(BLOCK_SIZE), b""):
         hasher.update(block)
         yield block
 
 
 def _concatenate(paths: Sequence[str], target: str) -> None:
-    with temporary(target) as file:
+    with open_atomically(target) as file:
         for path in paths:
             with open(path, "rb") as content:
-                shutil.copyfileobj(content, file, BLOCK)
+                shutil.copyfileobj(content, file, BLOCK_SIZE)
 
 
-def _locate_parts(packed_paths: Mapping[str, str]) -> list[Part]:
+def _locate_parts(packed_paths: Mapping[str, str]) -> list[BundlePart]:
     parts = []
     offset = 0
     for digest, path in packed_paths.items():
         length = os.path.getsize(path)
-        parts.append(Part(digest, offset, length))
+        parts.append(BundlePart(digest, offset, length))
         offset += length
     return parts
 
@@ -178,7 +178,7 @@ def _make_parent_directory(path: str) -> None:
 
 
 @contextlib.contextmanager
-def temporary(path: str, *, mode: int = 0o600) -> Iterator[IO[bytes]]:
+def open_atomically(path: str, *, mode: int = 0o600) -> Iterator[IO[bytes]]:
     """Write a file under a temporary name, and rename it to `path` when it is complete. The caller must hold a lock.
 
     The temporary name is constant, so the next run overwrites what a killed run left behind.
@@ -202,7 +202,7 @@ def temporary(path: str, *, mode: int = 0o600) -> Iterator[IO[bytes]]:
 
 
 def write_text(path: str, text: str, *, mode: int = 0o600) -> None:
-    with temporary(path, mode=mode) as file:
+    with open_atomically(path, mode=mode) as file:
         file.write(text.encode())
 
 
@@ -216,10 +216,10 @@ def _translate_os_errors(operation: str, remedy: str) -> Iterator[None]:
         ) from error
 
 
-class LockFile:
+class ChecksumFile:
     """The checksum file of a cluster (C(artifacts_lock_file)). Without a path, nothing is pinned."""
 
-    def __init__(self, path: str, cache: Cache) -> None:
+    def __init__(self, path: str, cache: ArtifactCache) -> None:
         self.path = path
         self._cache = cache
 
@@ -236,13 +236,13 @@ class LockFile:
             pins = _pins.Pins(official={}, lock=pinned, lock_file=self.path, accepted=())
             if not pins.select_new_digests(additions, where="the source"):
                 return
-            text = _pins.lock_text({**pinned, **additions})
-            text = _record.with_comments(text, of=self._read_text())
+            text = _pins.format_lock({**pinned, **additions})
+            text = _record.preserve_comments(text, of=self._read_text())
             write_text(self.path, text, mode=0o644)
 
     def _read_text(self) -> str:
         try:
             with open(self.path, "rb") as file:
-                return _local.text(file.read())
+                return _local.decode_text(file.read())
         except FileNotFoundError:
             return ""

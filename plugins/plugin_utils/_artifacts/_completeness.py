@@ -18,7 +18,7 @@ _ELF_SECTION = struct.Struct("<4xI16xQQ24x")
 _SHT_NOBITS = 8  # the type of a section that takes no space in the file
 
 
-def is_whole(file: IO[bytes]) -> bool | None:
+def is_complete(file: IO[bytes]) -> bool | None:
     """Whether a file is as long as its headers say; None if the file does not show it."""
     size = file.seek(0, io.SEEK_END)
     file.seek(0)

@@ -23,7 +23,7 @@ AVAILABLE = "available"
 REQUIRED = "required"
 SKIP = "skip"
 
-CHECKSUMS = {
+CHECKSUM_SOURCES = {
     "collection": "checksum is that of the collection",
     "upstream": "checksum from upstream",
     "github": "checksum from GitHub",
@@ -41,7 +41,7 @@ SKIPPED = "skipped"
 
 
 @dataclasses.dataclass(frozen=True)
-class Release:
+class PackageRelease:
     """A version of a package.
 
     Attributes:
@@ -65,7 +65,7 @@ class Release:
         signs_images = not signer.files
         return signer if signs_images == _download.is_image(artifact.url) else None
 
-    def signature(self, policy: str, tools: Collection[str]) -> str:
+    def decide_signature(self, policy: str, tools: Collection[str]) -> str:
         """Decide whether the signature is verified, given pin_signatures and the installed tools."""
         if not self.signer:
             return UNSIGNED
@@ -75,7 +75,7 @@ class Release:
             return NO_TOOL
         return VERIFIED
 
-    def about_signature(self, signature: str) -> str:
+    def describe_signature(self, signature: str) -> str:
         if not self.signer:
             return "no signature is known"
         return {
@@ -85,23 +85,25 @@ class Release:
         }[signature]
 
 
-def release(package: str, version: str, *, catalogue: Mapping[str, Any], architectures: Iterable[str]) -> Release:
+def build_release(
+    package: str, version: str, *, catalogue: Mapping[str, Any], architectures: Iterable[str]
+) -> PackageRelease:
     """Collect the downloads of a version. There are none if the package has no URL."""
     if is_known_image(package, catalogue):
         download = (_build_manifest_artifact(package, version),)
-        return Release(package, version, downloads=(download,))
+        return PackageRelease(package, version, downloads=(download,))
 
     entry = {**catalogue[package], "version": version}
     downloads: dict[tuple[str, str], list[Artifact]] = {}
     for artifact in _list_artifacts({package: entry}, {}, architectures=architectures, kinds=None):
         if artifact.url:
             downloads.setdefault((artifact.url, artifact.architecture), []).append(artifact)
-    return Release(package, version, downloads=tuple(tuple(artifacts) for artifacts in downloads.values()))
+    return PackageRelease(package, version, downloads=tuple(tuple(artifacts) for artifacts in downloads.values()))
 
 
-def named(
+def parse_releases(
     names: Iterable[str], *, catalogue: Mapping[str, Any], versions: Mapping[str, str], architectures: Sequence[str]
-) -> list[Release]:
+) -> list[PackageRelease]:
     """Return the releases for PACKAGE=VERSION, or for PACKAGE in the version of the inventory.
 
     One exception reports all mistakes.
@@ -117,8 +119,10 @@ def named(
                 f"{name!r} has no complete version. Write it as {package}={versions.get(package, '1.2.3')}."
             )
         else:
-            version = version or _plan.version_of(package, catalogue[package], versions)
-            releases[package, version] = release(package, version, catalogue=catalogue, architectures=architectures)
+            version = version or _plan.get_version(package, catalogue[package], versions)
+            releases[package, version] = build_release(
+                package, version, catalogue=catalogue, architectures=architectures
+            )
     problems += [
         f"{requested.package} has no address. Give it a url in artifacts_extra."
         for requested in releases.values()
@@ -129,7 +133,7 @@ def named(
     return list(releases.values())
 
 
-def missing(
+def find_unpinned_releases(
     pins: Pins,
     *,
     catalogue: Mapping[str, Any],
@@ -137,18 +141,20 @@ def missing(
     architectures: Sequence[str],
     kinds: Collection[str],
     source: str,
-) -> list[Release]:
+) -> list[PackageRelease]:
     """Return the releases that hosts of these kinds need, and that have a file without a checksum in this source."""
     needed = _list_artifacts(catalogue, versions, architectures=architectures, kinds=frozenset(kinds))
     unpinned = [artifact for artifact in needed if _needs_pin(artifact, pins, catalogue=catalogue, source=source)]
     unique = dict.fromkeys((artifact.package, artifact.version) for artifact in unpinned)
-    return [release(package, version, catalogue=catalogue, architectures=architectures) for package, version in unique]
+    return [
+        build_release(package, version, catalogue=catalogue, architectures=architectures) for package, version in unique
+    ]
 
 
 def _needs_pin(artifact: Artifact, pins: Pins, *, catalogue: Mapping[str, Any], source: str) -> bool:
     if is_known_image(artifact.package, catalogue):
         manifest = _build_manifest_artifact(artifact.package, artifact.version)
-        return manifest.key not in pins.lock and not shipped_image(artifact)
+        return manifest.key not in pins.lock and not get_shipped_image_digest(artifact)
     # A mirror has the extracted files of an archive, and a directory may have other builds.
     serves_official_file = source == "official" or (source == "mirror" and not artifact.member)
     if serves_official_file and pins.get_official_pin(artifact):
@@ -161,22 +167,22 @@ def is_known_image(package: str, catalogue: Mapping[str, Any]) -> bool:
     return (
         package in _version.IMAGES
         and bool(catalogue[package].get("image"))
-        and not catalogue[package].get(_plan.OF_USER)
+        and not catalogue[package].get(_plan.USER_DEFINED)
     )
 
 
-def shipped_image(artifact: Artifact) -> str:
+def get_shipped_image_digest(artifact: Artifact) -> str:
     """Return the digest that the collection ships for an image; empty if it has none."""
     image = _version.IMAGES.get(artifact.package)
     return image.digests.get(artifact.version, "").removeprefix("sha256:") if image else ""
 
 
-def refusals(releases: Iterable[Release], *, policy: str, tools: Collection[str]) -> Iterator[str]:
+def find_problems(releases: Iterable[PackageRelease], *, policy: str, tools: Collection[str]) -> Iterator[str]:
     """Yield the reasons to refuse releases that are known before the first request."""
     for requested in releases:
-        signature = requested.signature(policy, tools)
+        signature = requested.decide_signature(policy, tools)
         if policy == REQUIRED and signature != VERIFIED:
-            reason = requested.about_signature(signature).removeprefix("signature NOT verified, because ")
+            reason = requested.describe_signature(signature).removeprefix("signature NOT verified, because ")
             remedy = "Pin it with -e pin_signatures=available"
             if requested.signer:
                 remedy = f"Install {requested.signer.tool} on the control node"
@@ -184,12 +190,12 @@ def refusals(releases: Iterable[Release], *, policy: str, tools: Collection[str]
         url = _find_insecure_url(requested)
         if url:
             yield (
-                f"{requested}: {_download.shown(url)} does not use HTTPS. "
+                f"{requested}: {_download.redact_url(url)} does not use HTTPS. "
                 "Correct artifacts_extra, or add the checksums yourself."
             )
 
 
-def _find_insecure_url(requested: Release) -> str | None:
+def _find_insecure_url(requested: PackageRelease) -> str | None:
     for artifacts in requested.downloads:
         for url in (artifacts[0].url, artifacts[0].checksum):
             if url and not url.startswith("https://"):
@@ -218,14 +224,14 @@ def _list_artifacts(
 ) -> list[Artifact]:
     artifacts: list[Artifact] = []
     for architecture in architectures:
-        target = _plan.Target(kinds, versions, architecture, destination="/", images=True, control_node=True)
-        artifacts.extend(_plan.expand(catalogue, target))
+        target = _plan.ArtifactTarget(kinds, versions, architecture, destination="/", images=True, control_node=True)
+        artifacts.extend(_plan.expand_catalogue(catalogue, target))
     return list(dict.fromkeys(artifacts))
 
 
 def _build_manifest_artifact(package: str, version: str) -> Artifact:
     """Describe the manifest of an image as an artifact, so that it can be pinned like a file."""
-    url = _registry.manifest_url(_version.IMAGES[package], version)
+    url = _registry.build_manifest_url(_version.IMAGES[package], version)
     architecture, file = _pins.MANIFEST
     return Artifact(
         package, version, architecture, file, folder="", mode="", url=url, member="", checksum="", linked=False

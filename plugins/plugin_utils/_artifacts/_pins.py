@@ -20,8 +20,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 _SHA256 = re.compile(r"[0-9a-f]{64}\Z")
 _ALGORITHMS = {64: "sha256", 128: "sha512"}
 
-OFFICIAL = "the list of official files in this collection"
-OWN_BUILD = "For a build of your own, set official: false for its package in artifacts_extra."
+OFFICIAL_LIST = "the list of official files in this collection"
+OWN_BUILD_ADVICE = "For a build of your own, set official: false for its package in artifacts_extra."
 
 MANIFEST = ("registry", "manifest")
 """Architecture and file in the key of an image's digest.
@@ -30,7 +30,7 @@ With them its line has the form of all others, which each version of the collect
 """
 
 
-def algorithm(digest: str) -> str:
+def get_algorithm(digest: str) -> str:
     """Return the algorithm of a digest, as hashlib names it."""
     return _ALGORITHMS[len(digest)]
 
@@ -49,13 +49,13 @@ class Pin:
     source: str
     remedy: str
 
-    def mismatch(self, name: str, *, found: str, where: str) -> str:
+    def describe_mismatch(self, name: str, *, found: str, where: str) -> str:
         """Return the error for a file with another digest."""
-        kind = algorithm(self.digest).replace("sha", "SHA-")
+        kind = get_algorithm(self.digest).replace("sha", "SHA-")
         return f"{name}: {self.source} expects {kind} {self.digest}, but {where} has {found}. {self.remedy}"
 
 
-def official_name(artifact: Artifact) -> str:
+def get_official_key(artifact: Artifact) -> str:
     """Return the key of the official file in the shipped list of digests: PACKAGE/VERSION/ARCHITECTURE/NAME."""
     return posixpath.join(posixpath.dirname(artifact.key), posixpath.basename(artifact.url))
 
@@ -68,7 +68,7 @@ def parse_release(text: str) -> tuple[str, str | None]:
     return package.strip(), re.sub(r"\Av(?=\d)", "", version.strip())
 
 
-def image_digests(lock: Mapping[str, str]) -> dict[tuple[str, str], str]:
+def select_image_digests(lock: Mapping[str, str]) -> dict[tuple[str, str], str]:
     """Return the digests of images in a checksum file, by package and version."""
     digests = {}
     for key, digest in lock.items():
@@ -79,7 +79,7 @@ def image_digests(lock: Mapping[str, str]) -> dict[tuple[str, str], str]:
     return digests
 
 
-def lock_pin(digest: str, lock_file: str) -> Pin:
+def make_lock_pin(digest: str, lock_file: str) -> Pin:
     """Make the pin for an entry of a lock file."""
     remedy = (
         f"If the new file is what you want, remove the entry from {lock_file} and run again; otherwise put the right "
@@ -89,7 +89,7 @@ def lock_pin(digest: str, lock_file: str) -> Pin:
 
 
 @dataclasses.dataclass(frozen=True)
-class Origin:
+class DownloadOrigin:
     """Where a file is downloaded from.
 
     Attributes:
@@ -130,10 +130,10 @@ class Pins:
 
     def get_official_pin(self, artifact: Artifact) -> Pin | None:
         """Return the pin of the official file: the artifact itself, or the archive that contains it."""
-        digest = self.official.get(official_name(artifact)) if artifact.official else None
-        return Pin(digest, OFFICIAL, f"Do not use this file. {OWN_BUILD}") if digest else None
+        digest = self.official.get(get_official_key(artifact)) if artifact.official else None
+        return Pin(digest, OFFICIAL_LIST, f"Do not use this file. {OWN_BUILD_ADVICE}") if digest else None
 
-    def get_download_pin(self, artifact: Artifact, origin: Origin) -> Pin | None:
+    def get_download_pin(self, artifact: Artifact, origin: DownloadOrigin) -> Pin | None:
         """Return the pin of the file at the URL."""
         # A mirror may serve the extracted file. The digest of the official archive does not apply to it.
         return self.get_official_pin(artifact) if origin.member == artifact.member else None
@@ -141,7 +141,7 @@ class Pins:
     def get_locked_pin(self, artifact: Artifact) -> Pin | None:
         """Return the pin of the artifact itself in the lock file."""
         digest = self.lock.get(artifact.key)
-        return lock_pin(digest, self.lock_file) if digest else None
+        return make_lock_pin(digest, self.lock_file) if digest else None
 
     def get_expected_digest(self, artifact: Artifact) -> str:
         """Return the SHA-256 that the artifact must have; empty if it is unknown before the download."""
@@ -149,7 +149,7 @@ class Pins:
 
     def _get_official_sha256(self, artifact: Artifact) -> str:
         pin = None if artifact.member else self.get_official_pin(artifact)
-        return pin.digest if pin and algorithm(pin.digest) == "sha256" else ""
+        return pin.digest if pin and get_algorithm(pin.digest) == "sha256" else ""
 
     def find_conflicts(self, artifacts: Iterable[Artifact]) -> Iterator[str]:
         """Yield errors for files whose digest in the lock file differs from that of the official file."""
@@ -158,11 +158,11 @@ class Pins:
             official = self._get_official_sha256(artifact)
             if locked and official and locked != official:
                 yield (
-                    f"{artifact.key}: {self.lock_file} pins SHA-256 {locked}, but {OFFICIAL} has {official}. "
-                    f"Remove the entry from {self.lock_file} to install the official file. {OWN_BUILD}"
+                    f"{artifact.key}: {self.lock_file} pins SHA-256 {locked}, but {OFFICIAL_LIST} has {official}. "
+                    f"Remove the entry from {self.lock_file} to install the official file. {OWN_BUILD_ADVICE}"
                 )
 
-    def find_download_errors(self, origins: Mapping[Artifact, Origin]) -> Iterator[str]:
+    def find_download_errors(self, origins: Mapping[Artifact, DownloadOrigin]) -> Iterator[str]:
         """Yield errors for files that may not be downloaded. Files with the same reason share one message."""
         unpinned = [
             artifact
@@ -191,8 +191,8 @@ class Pins:
         """Return the digests that the lock file lacks. Raise an error if it contradicts one of the others."""
         for key, digest in digests.items():
             if self.lock.get(key, digest) != digest:
-                pin = lock_pin(self.lock[key], self.lock_file)
-                raise ArtifactError(pin.mismatch(key, found=digest, where=where))
+                pin = make_lock_pin(self.lock[key], self.lock_file)
+                raise ArtifactError(pin.describe_mismatch(key, found=digest, where=where))
         return {key: digest for key, digest in digests.items() if key not in self.lock}
 
     def _is_accepted(self, artifact: Artifact) -> bool:
@@ -255,12 +255,12 @@ def parse_lock(text: str, path: str) -> dict[str, str]:
     return lock
 
 
-def lock_text(lock: Mapping[str, str]) -> str:
+def format_lock(lock: Mapping[str, str]) -> str:
     """Format a lock file for C(sha256sum --check). It is sorted, so that its diffs are easy to read."""
     return "".join(f"{lock[key]}  {key}\n" for key in sorted(lock))
 
 
-def published_digest(text: str, name: str) -> str | None:
+def parse_published_digest(text: str, name: str) -> str | None:
     """Return the SHA-256 of a file from a published checksum file, or None if it is not listed.
 
     The text has only the digest, or the format of sha256sum.

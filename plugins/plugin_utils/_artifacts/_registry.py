@@ -12,7 +12,7 @@ import urllib.parse
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import BLOCK, is_image
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import BLOCK_SIZE, is_image
 from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Image
 
 _SERVERS = {"docker.io": "registry-1.docker.io"}
@@ -20,7 +20,7 @@ _DOCKER_OFFICIAL_PREFIX = "docker.io/library/"
 """Docker builds its official images again under the same tag, so a known one is asked for by its digest."""
 
 
-def manifest_url(image: Image, version: str) -> str:
+def build_manifest_url(image: Image, version: str) -> str:
     repository, _colon, tag = image.tagged.format(version=version).rpartition(":")
     registry, name = repository.split("/", 1)
     reference = image.digests.get(version, tag) if repository.startswith(_DOCKER_OFFICIAL_PREFIX) else tag
@@ -44,7 +44,7 @@ def open_with_token(open_url: Callable[..., Any], url: str, **options: Any) -> A
     token_options = {**options, "method": "GET", "headers": {}}
     with open_url(token_url, **token_options) as response:
         try:
-            token = json.loads(response.read(BLOCK))["token"]
+            token = json.loads(response.read(BLOCK_SIZE))["token"]
         except (LookupError, TypeError, ValueError) as error:
             raise ValueError(f"{token_url} has given no token") from error
     options["headers"] = {**options["headers"], "Authorization": f"Bearer {token}"}

@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts impo
 Result = TypeVar("Result")
 
 
-class RunMemory:
+class RequestCache:
     """Caches the results and the failures of requests for the duration of one run.
 
     Args:
@@ -29,7 +29,7 @@ class RunMemory:
     """
 
     def __init__(self, directory: str, *, host: str) -> None:
-        self._store = _cache.Cache(directory)
+        self._store = _cache.ArtifactCache(directory)
         self._host = host
 
     def fetch_once(self, key: str, fetch: Callable[[], Result]) -> Result:

@@ -19,16 +19,16 @@ import subprocess
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import shown
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import redact_url
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
 COSIGN = "cosign"
 GPGV = "gpgv"
-GOOGLE = "https://accounts.google.com"
-GITHUB = "https://token.actions.githubusercontent.com"
-SECONDS = 300
-WAY_OUT = "To rely on HTTPS alone, pin this version with -e pin_signatures=skip."
+GOOGLE_ISSUER = "https://accounts.google.com"
+GITHUB_ISSUER = "https://token.actions.githubusercontent.com"
+COMMAND_TIMEOUT = 300
+SKIP_ADVICE = "To rely on HTTPS alone, pin this version with -e pin_signatures=skip."
 
 
 @dataclasses.dataclass(frozen=True)
@@ -60,37 +60,37 @@ _NEW_BUNDLE_FIELDS = ("mediaType", "verificationMaterial", "messageSignature", "
 _OLD_BUNDLE_FIELDS = ("base64Signature", "cert", "rekorBundle")
 
 # It signs each image that enters registry.k8s.io.
-_IMAGE_PROMOTER = Signer("krel-trust@k8s-releng-prod.iam.gserviceaccount.com", GOOGLE)
+_IMAGE_PROMOTER = Signer("krel-trust@k8s-releng-prod.iam.gserviceaccount.com", GOOGLE_ISSUER)
 
 SIGNERS: Mapping[str, Signer] = {
     # https://kubernetes.io/docs/tasks/administer-cluster/verify-signed-artifacts/
     "kubernetes": Signer(
         "krel-staging@k8s-releng-prod.iam.gserviceaccount.com",
-        GOOGLE,
+        GOOGLE_ISSUER,
         {"signature": "{url}.sig", "certificate": "{url}.cert"},
     ),
     # One attestation has the digests of all archives.
     "containerd": Signer(
         "https://github.com/containerd/containerd/.github/workflows/release.yml@refs/tags/v{version}",
-        GITHUB,
+        GITHUB_ISSUER,
         {"bundle": "{directory}/containerd-{version}-attestation.intoto.jsonl"},
     ),
     "runc": Signer("runc.asc", files={"signature": "{url}.asc"}),
     "crio": Signer(
         "https://github.com/cri-o/packaging/.github/workflows/obs.yml@refs/heads/main",
-        GITHUB,
+        GITHUB_ISSUER,
         {"bundle": "{url}.bundle"},
     ),
     "otelcol_contrib": Signer(
         "https://github.com/open-telemetry/opentelemetry-collector-releases/.github/workflows/base-release.yaml@refs/tags/v{version}",
-        GITHUB,
+        GITHUB_ISSUER,
         {"bundle": "{url}.sigstore.json"},
     ),
     **dict.fromkeys(("coredns", "kube_network_policies", "metrics_server", "pause"), _IMAGE_PROMOTER),
 }
 
 
-def installed_tools() -> list[str]:
+def find_installed_tools() -> list[str]:
     return [tool for tool in (COSIGN, GPGV) if shutil.which(tool)]
 
 
@@ -110,7 +110,7 @@ def verify_file(signer: Signer, artifact: Artifact, path: Path, *, read: Callabl
         content = read(url)
         if not content:
             raise ArtifactError(
-                f"Upstream signs {artifact.package}, but {shown(url)} is missing. Try again later. {WAY_OUT}"
+                f"Upstream signs {artifact.package}, but {redact_url(url)} is missing. Try again later. {SKIP_ADVICE}"
             )
         files[option] = path.with_name(option)
         files[option].write_bytes(content)
@@ -121,7 +121,7 @@ def verify_file(signer: Signer, artifact: Artifact, path: Path, *, read: Callabl
         if "bundle" in files:
             options += _sanitize_bundle(files["bundle"], artifact)
         reason = _run_cosign(["verify-blob", *options, str(path)], signer, version=artifact.version)
-    _raise_if_invalid(reason, shown(artifact.url), signer, version=artifact.version)
+    _raise_if_invalid(reason, redact_url(artifact.url), signer, version=artifact.version)
 
 
 def verify_image(signer: Signer, reference: str, *, version: str) -> None:
@@ -139,7 +139,7 @@ def _raise_if_invalid(reason: str, subject: str, signer: Signer, *, version: str
         advice = "If the key is new or has expired, update the collection"
     raise ArtifactError(
         f"{subject} has no valid signature of {signer.format_identity(version)}. "
-        f"{signer.tool} says: {reason.rstrip('.')}.\n{advice}. Otherwise do not use this file. {WAY_OUT}"
+        f"{signer.tool} says: {reason.rstrip('.')}.\n{advice}. Otherwise do not use this file. {SKIP_ADVICE}"
     )
 
 
@@ -158,7 +158,7 @@ def _sanitize_bundle(path: Path, artifact: Artifact) -> list[str]:
         path.write_text(json.dumps(sanitized), encoding="utf-8")
     except (LookupError, TypeError, ValueError, _x509.X509Error) as error:
         raise ArtifactError(
-            f"The signature of {shown(artifact.url)} is no Sigstore bundle with a certificate. Do not use this file."
+            f"The signature of {redact_url(artifact.url)} is no Sigstore bundle with a certificate. Do not use this file."
         ) from error
     return ["--new-bundle-format"] if is_new_format else []
 
@@ -168,7 +168,7 @@ def _extract_certificate(encoded: str) -> str:
     if not _x509.HAS_LIBRARY:
         raise ArtifactError(_x509.MISSING_LIBRARY)
     certificates = _x509.read_bundle(base64.b64decode(encoded, validate=True))
-    return base64.b64encode(_x509.bundle_pem(certificates[:1]).encode()).decode()
+    return base64.b64encode(_x509.dump_bundle(certificates[:1]).encode()).decode()
 
 
 def _run_cosign(arguments: Sequence[str], signer: Signer, *, version: str) -> str:
@@ -217,12 +217,12 @@ def _run(command: Sequence[str]) -> subprocess.CompletedProcess[str]:
             capture_output=True,
             text=True,
             errors="replace",
-            timeout=SECONDS,
+            timeout=COMMAND_TIMEOUT,
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         raise ArtifactError(
-            f"{command[0]} did not finish: {error}. Check its installation, and run again. {WAY_OUT}"
+            f"{command[0]} did not finish: {error}. Check its installation, and run again. {SKIP_ADVICE}"
         ) from error
 
 

@@ -19,21 +19,31 @@ import tarfile
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError, Pinned
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
+    Artifact,
+    ArtifactError,
+    PinnedArtifact,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import Cache, LockFile
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import ArtifactCache, ChecksumFile
 
 
-def require() -> None:
+def require_installed() -> None:
     if not shutil.which("skopeo"):
         raise ArtifactError(
             "Images are downloaded with skopeo, but this machine has none. Install it, as with 'apt install skopeo'."
         )
 
 
-def archive(
-    artifact: Artifact, *, pulled: str, tagged: str, lock_file: LockFile, cache: Cache, progress: Callable[[str], None]
-) -> Pinned:
+def fetch_archive(
+    artifact: Artifact,
+    *,
+    pulled: str,
+    tagged: str,
+    lock_file: ChecksumFile,
+    cache: ArtifactCache,
+    progress: Callable[[str], None],
+) -> PinnedArtifact:
     """Download the image C(pulled) into the cache, as an archive that a runtime imports under the name C(tagged).
 
     The archive is pinned like a binary.
@@ -49,13 +59,13 @@ def archive(
         cache.record_complete(digest)
 
     if pinned_digest and pinned_digest != digest:
-        pin = _pins.lock_pin(pinned_digest, lock_file.path)
-        raise ArtifactError(pin.mismatch(artifact.key, found=digest, where=f"the archive of {pulled}"))
+        pin = _pins.make_lock_pin(pinned_digest, lock_file.path)
+        raise ArtifactError(pin.describe_mismatch(artifact.key, found=digest, where=f"the archive of {pulled}"))
     lock_file.add({artifact.key: digest})
-    return Pinned(artifact, digest, path, os.path.getsize(path))
+    return PinnedArtifact(artifact, digest, path, os.path.getsize(path))
 
 
-def _is_cached(cache: Cache, path: str, *, pinned_digest: str | None) -> bool:
+def _is_cached(cache: ArtifactCache, path: str, *, pinned_digest: str | None) -> bool:
     if not os.path.isfile(path):
         return False
     digest = cache.hash_file(path)
@@ -92,7 +102,7 @@ def _read_json_member(image: tarfile.TarFile, name: str) -> Any:
     return json.load(image.extractfile(name) or io.BytesIO())
 
 
-def for_registry(pulled: str, *, directory: str, progress: Callable[[str], None]) -> None:
+def copy_for_registry(pulled: str, *, directory: str, progress: Callable[[str], None]) -> None:
     """Copy an image with all its architectures, so that it keeps its digest in another registry."""
     progress(f"download {pulled} for a registry")
     os.makedirs(directory)

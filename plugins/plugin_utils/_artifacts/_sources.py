@@ -13,32 +13,36 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import is_image, shown
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError, Pinned
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import is_image, redact_url
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
+    Artifact,
+    ArtifactError,
+    PinnedArtifact,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _completeness, _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import Cache, LockFile
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Origin, Pin, Pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._web import Wanted, Web
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import ArtifactCache, ChecksumFile
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import DownloadOrigin, Pin, Pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RequestCache
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._web import DownloadTarget, WebClient
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import ARTIFACTS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpacked import Bundle
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpacked import UnpackedBundle
 
-PARALLEL = 4
+MAX_PARALLEL_DOWNLOADS = 4
 
 
-class Unresolved(ArtifactError):
+class UnresolvedArtifactsError(ArtifactError):
     """Some files are missing in the source, or differ from their pinned digests.
 
     Attributes:
         found: the files without problems.
     """
 
-    def __init__(self, problems: Sequence[str], found: Sequence[Pinned]) -> None:
+    def __init__(self, problems: Sequence[str], found: Sequence[PinnedArtifact]) -> None:
         super().__init__("\n".join(problems))
         self.found = list(found)
 
 
-class Resolver:
+class ArtifactResolver:
     """Finds and verifies the files of one host, and pins new ones.
 
     Args:
@@ -55,12 +59,12 @@ class Resolver:
         *,
         check: bool,
         progress: Callable[[str], None],
-        memory: RunMemory,
+        memory: RequestCache,
         inventory: str = "",
     ) -> None:
         self._settings = settings
         self._source = settings["source"]
-        self._bundle = Bundle(settings["unpacked_bundle"]) if settings.get("unpacked_bundle") else None
+        self._bundle = UnpackedBundle(settings["unpacked_bundle"]) if settings.get("unpacked_bundle") else None
         if self._bundle:
             self._directory = os.path.join(self._bundle.directory, ARTIFACTS)
         else:
@@ -68,11 +72,11 @@ class Resolver:
         self._mirror = (settings["mirror"] or "").rstrip("/")
         self._hosts_download = settings["delivery"] == "pull"
         self._check_mode = check
-        self._web = Web(progress)
+        self._web = WebClient(progress)
         self._progress = progress
         self._requests = memory
-        self.cache = Cache(settings["cache"])
-        self._lock_file = LockFile(settings["lock_file"] or "", self.cache)
+        self.cache = ArtifactCache(settings["cache"])
+        self._lock_file = ChecksumFile(settings["lock_file"] or "", self.cache)
         self._pins = Pins(
             official={},
             lock={},
@@ -83,7 +87,7 @@ class Resolver:
 
     def resolve(
         self, wanted: Sequence[Artifact], *, everything: Sequence[Artifact], observed: Mapping[str, Any]
-    ) -> list[Pinned]:
+    ) -> list[PinnedArtifact]:
         """Find and verify the files.
 
         Files that the host already has are skipped, except with a local directory as the source.
@@ -97,7 +101,7 @@ class Resolver:
         if not self._bundle:
             self._validate_settings()
         # A local directory may contain the user's own builds, so official digests do not apply.
-        official = {} if self._source == "directory" else official_digests(self._settings["digests"])
+        official = {} if self._source == "directory" else read_official_digests(self._settings["digests"])
         self._pins = dataclasses.replace(self._pins, lock=self._lock_file.read(), official=official)
 
         wanted = [artifact for artifact in wanted if not artifact.optional or self._is_offered(artifact, observed)]
@@ -108,19 +112,19 @@ class Resolver:
         if problems:
             resolved = {entry.artifact for entry in pinned}
             unresolved = [artifact for artifact in wanted if artifact not in resolved]
-            raise Unresolved(problems + _plan.version_advice(unresolved, observed), pinned)
+            raise UnresolvedArtifactsError(problems + _plan.suggest_installed_versions(unresolved, observed), pinned)
 
         if not self._check_mode:
             new_entries = [entry for entry in pinned if entry.artifact.key not in self._pins.lock]
             self._lock_file.add({entry.artifact.key: entry.digest for entry in new_entries})
         return pinned
 
-    def url(self, artifact: Artifact) -> str:
+    def get_mirror_url(self, artifact: Artifact) -> str:
         """Return the URL from which a host downloads the file itself."""
         return f"{self._mirror}/{artifact.key}"
 
     def _validate_settings(self) -> None:
-        problems = _plan.source_problems(self._settings, is_folder=os.path.isdir(self._directory))
+        problems = _plan.find_source_problems(self._settings, is_folder=os.path.isdir(self._directory))
         messages = [f"{problem}. {remedy}." for problem, remedy in problems]
         if messages:
             raise ArtifactError("\n".join(messages))
@@ -140,7 +144,7 @@ class Resolver:
             return True
         return self._requests.fetch_once(f"existence of {origin.url}", lambda: self._exists(artifact, origin))
 
-    def _exists(self, artifact: Artifact, origin: Origin) -> bool:
+    def _exists(self, artifact: Artifact, origin: DownloadOrigin) -> bool:
         try:
             self._fetch_size(origin)
         except ArtifactError as error:
@@ -148,14 +152,14 @@ class Resolver:
             return False
         return True
 
-    def _fetch_size(self, origin: Origin) -> int:
+    def _fetch_size(self, origin: DownloadOrigin) -> int:
         return self._requests.fetch_once(f"size of {origin.url}", lambda: self._web.fetch_size(origin.url))
 
     # --- local directory
 
     def _resolve_directory(
         self, wanted: Sequence[Artifact], observed: Mapping[str, Any]
-    ) -> tuple[list[Pinned], list[str]]:
+    ) -> tuple[list[PinnedArtifact], list[str]]:
         """Return the usable files of a local directory or a bundle, and an error message for each other file."""
         paths = {artifact: os.path.join(self._directory, artifact.key) for artifact in wanted}
         digests = self.cache.hash_files(path for path in paths.values() if os.path.isfile(path))
@@ -165,7 +169,7 @@ class Resolver:
             pin = self._pins.get_locked_pin(artifact)
             digest = digests.get(path)
             if digest is None and pin and observed.get(artifact.path) == pin.digest:
-                pinned.append(Pinned(artifact, pin.digest, source="", size=0))
+                pinned.append(PinnedArtifact(artifact, pin.digest, source="", size=0))
             elif self._bundle and (problem := self._bundle.find_problem(ARTIFACTS + artifact.key, found=digest)):
                 problems.append(problem)
             elif digest is None:
@@ -174,32 +178,32 @@ class Resolver:
                     "Put it there, or choose another artifacts_source."
                 )
             elif pin and pin.digest != digest:
-                problems.append(pin.mismatch(artifact.key, found=digest, where=path))
+                problems.append(pin.describe_mismatch(artifact.key, found=digest, where=path))
             elif observed.get(artifact.path) != digest and _is_truncated(path):
                 problems.append(
                     f"{path} lacks its end. Put the whole file there, and remove its line from the checksum file if "
                     "it has one."
                 )
             else:
-                pinned.append(Pinned(artifact, digest, path, os.path.getsize(path)))
+                pinned.append(PinnedArtifact(artifact, digest, path, os.path.getsize(path)))
         return pinned, problems
 
     # --- official releases and mirrors
 
     def _resolve_web(
         self, wanted: Sequence[Artifact], everything: Sequence[Artifact], observed: Mapping[str, Any]
-    ) -> tuple[list[Pinned], list[str]]:
+    ) -> tuple[list[PinnedArtifact], list[str]]:
         """Return the usable files of upstream or a mirror, and the error messages for the others."""
         problems = list(self._find_truncated_downloads(wanted))
         if problems:
             return [], problems
 
         pinned = []
-        origins: dict[Artifact, Origin] = {}
+        origins: dict[Artifact, DownloadOrigin] = {}
         for artifact in wanted:
             digest = self._pins.get_expected_digest(artifact)
             if digest and observed.get(artifact.path) == digest:
-                pinned.append(Pinned(artifact, digest, source="", size=0))
+                pinned.append(PinnedArtifact(artifact, digest, source="", size=0))
                 continue
             try:
                 origins[artifact] = self._get_origin(artifact)
@@ -216,13 +220,13 @@ class Resolver:
         return pinned, problems + download_problems
 
     def _resolve_in_parallel(
-        self, origins: Mapping[Artifact, Origin], everything: Sequence[Artifact]
-    ) -> tuple[list[Pinned], list[str]]:
+        self, origins: Mapping[Artifact, DownloadOrigin], everything: Sequence[Artifact]
+    ) -> tuple[list[PinnedArtifact], list[str]]:
         artifacts_by_url: dict[str, list[Artifact]] = {}
         for artifact, origin in origins.items():
             artifacts_by_url.setdefault(origin.url, []).append(artifact)
 
-        def try_url(url: str) -> tuple[list[Pinned], str]:
+        def try_url(url: str) -> tuple[list[PinnedArtifact], str]:
             archive_members = [artifact for artifact in everything if artifact.member and artifact.url == url]
             try:
                 return self._resolve_url(artifacts_by_url[url], archive_members), ""
@@ -231,7 +235,7 @@ class Resolver:
 
         pinned = []
         problems = []
-        with ThreadPoolExecutor(PARALLEL) as executor:
+        with ThreadPoolExecutor(MAX_PARALLEL_DOWNLOADS) as executor:
             for entries, problem in executor.map(try_url, artifacts_by_url):
                 pinned += entries
                 if problem:
@@ -250,16 +254,18 @@ class Resolver:
                     "artifacts_accept_unpinned."
                 )
 
-    def _get_origin(self, artifact: Artifact) -> Origin:
+    def _get_origin(self, artifact: Artifact) -> DownloadOrigin:
         if self._source == "mirror":
-            return Origin(self.url(artifact), "", self.url(artifact) + ".sha256", checksum_needed=False)
+            return DownloadOrigin(
+                self.get_mirror_url(artifact), "", self.get_mirror_url(artifact) + ".sha256", checksum_needed=False
+            )
         if not artifact.url:
             raise ArtifactError(
                 f"{artifact.key} has no official address. "
                 "Set artifacts_source to mirror or directory, give the package a url in artifacts_extra, or, "
                 "for container images, set artifacts_images to registry."
             )
-        return Origin(artifact.url, artifact.member, artifact.checksum, checksum_needed=True)
+        return DownloadOrigin(artifact.url, artifact.member, artifact.checksum, checksum_needed=True)
 
     def _get_cache_path(self, artifact: Artifact) -> str:
         # A cached file counts as official only if it was downloaded with the official digest.
@@ -268,25 +274,27 @@ class Resolver:
             name = "mirror-" + hashlib.sha256(self._mirror.encode()).hexdigest()[:12]
         return self.cache.path(name, artifact.key)
 
-    def _resolve_url(self, artifacts: Sequence[Artifact], archive_members: Sequence[Artifact]) -> list[Pinned]:
+    def _resolve_url(self, artifacts: Sequence[Artifact], archive_members: Sequence[Artifact]) -> list[PinnedArtifact]:
         """Resolve all files that are downloaded from one URL."""
         origin = self._get_origin(artifacts[0])
         if self._hosts_download:
             digest = self._find_digest_without_download(artifacts[0], origin)
             if digest:
-                return [Pinned(artifacts[0], digest, source="", size=0)]
+                return [PinnedArtifact(artifacts[0], digest, source="", size=0)]
         paths = {artifact: self._get_cache_path(artifact) for artifact in artifacts}
         with self.cache.locked(origin.url):
             if not all(map(self._is_cached, artifacts)):
                 # A preview needs the content of the files that the control node reads itself.
-                if self._check_mode and artifacts[0].architecture != _plan.ANY:
+                if self._check_mode and artifacts[0].architecture != _plan.ANY_ARCHITECTURE:
                     return self._resolve_in_check_mode(artifacts, origin)
                 with self._requests.share_failure(f"download {origin.url} for {self._lock_file.path}"):
                     self._download(origin, archive_members or artifacts)
         digests = self.cache.hash_files(paths.values())
-        return [Pinned(artifact, digests[path], path, os.path.getsize(path)) for artifact, path in paths.items()]
+        return [
+            PinnedArtifact(artifact, digests[path], path, os.path.getsize(path)) for artifact, path in paths.items()
+        ]
 
-    def _find_digest_without_download(self, artifact: Artifact, origin: Origin) -> str:
+    def _find_digest_without_download(self, artifact: Artifact, origin: DownloadOrigin) -> str:
         digest = self._pins.get_expected_digest(artifact)
         if digest:
             return digest
@@ -308,14 +316,16 @@ class Resolver:
         # No version of the collection has cached a truncated member of an archive.
         return bool(self._get_origin(artifact).member) or self.cache.is_complete(digest)
 
-    def _resolve_in_check_mode(self, artifacts: Sequence[Artifact], origin: Origin) -> list[Pinned]:
+    def _resolve_in_check_mode(self, artifacts: Sequence[Artifact], origin: DownloadOrigin) -> list[PinnedArtifact]:
         """Resolve files without a download, for check mode.
 
         Only check that the URL exists, and read published digests.
         """
         size = self._fetch_size(origin)
         size = 0 if origin.member else size
-        entries = [Pinned(artifact, self._pins.get_expected_digest(artifact), "", size) for artifact in artifacts]
+        entries = [
+            PinnedArtifact(artifact, self._pins.get_expected_digest(artifact), "", size) for artifact in artifacts
+        ]
         if origin.member or self._pins.get_download_pin(artifacts[0], origin):
             return entries
         published = self._fetch_published_pin(origin)
@@ -324,10 +334,12 @@ class Resolver:
         for entry in entries:
             locked = self._pins.get_locked_pin(entry.artifact)
             if locked and published.digest != locked.digest:
-                raise ArtifactError(locked.mismatch(entry.artifact.key, found=published.digest, where=published.source))
+                raise ArtifactError(
+                    locked.describe_mismatch(entry.artifact.key, found=published.digest, where=published.source)
+                )
         return [dataclasses.replace(entry, digest=entry.digest or published.digest) for entry in entries]
 
-    def _fetch_published_pin(self, origin: Origin) -> Pin | None:
+    def _fetch_published_pin(self, origin: DownloadOrigin) -> Pin | None:
         """Return the published SHA-256 of a file. None if there is none."""
         if not origin.checksum:
             return None
@@ -335,9 +347,9 @@ class Resolver:
             f"digest of {origin.url} in {origin.checksum}", lambda: self._web.fetch_published_digest(origin)
         )
         remedy = "Nothing was kept. Run again. If the problem persists, do not use this source."
-        return Pin(digest, shown(origin.checksum), remedy) if digest else None
+        return Pin(digest, redact_url(origin.checksum), remedy) if digest else None
 
-    def _download(self, origin: Origin, artifacts: Sequence[Artifact]) -> None:
+    def _download(self, origin: DownloadOrigin, artifacts: Sequence[Artifact]) -> None:
         """Download one URL into the cache: a single artifact, or an archive or image that contains several."""
         first = artifacts[0]
         path = self._get_cache_path(first)
@@ -345,26 +357,26 @@ class Resolver:
         if not pin:
             pin = self._fetch_published_pin(origin)
         if not origin.member:
-            self._web.store(origin.url, Wanted(first.key, path, pins=[pin, self._pins.get_locked_pin(first)]))
+            self._web.store(origin.url, DownloadTarget(first.key, path, pins=[pin, self._pins.get_locked_pin(first)]))
             self.cache.record_complete(self.cache.hash_file(path))
             return
 
         members = {}
         for artifact in artifacts:
             member_pin = self._pins.get_locked_pin(artifact)
-            members[artifact.member] = Wanted(artifact.key, self._get_cache_path(artifact), pins=[member_pin])
+            members[artifact.member] = DownloadTarget(artifact.key, self._get_cache_path(artifact), pins=[member_pin])
         url = origin.url
         if is_image(url):
             url, pin = self._web.find_top_layer(url, architecture=first.architecture, pin=pin)
-        self._web.unpack(url, Wanted(first.key, f"{path}.archive", pins=[pin]), members)
+        self._web.unpack(url, DownloadTarget(first.key, f"{path}.archive", pins=[pin]), members)
 
 
 def _is_truncated(path: str) -> bool:
     with open(path, "rb") as file:
-        return _completeness.is_whole(file) is False
+        return _completeness.is_complete(file) is False
 
 
-def official_digests(path: str | None) -> dict[str, str]:
+def read_official_digests(path: str | None) -> dict[str, str]:
     """Read the digests of official files, from the list in the collection."""
     if not path:
         return {}

@@ -17,18 +17,20 @@ import tempfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import is_image, shown
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import is_image, redact_url
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pin_plan, _pins, _signatures, _web
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Pin
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._web import Wanted
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._web import DownloadTarget
 
-GITHUB = re.compile(r"https://github\.com/(?P<repository>[^/]+/[^/]+)/releases/download/(?P<tag>[^/]+)/(?P<name>[^/]+)")
-DO_NOT_USE = "Run again. If the problem persists, do not use this file."
+GITHUB_RELEASE_URL = re.compile(
+    r"https://github\.com/(?P<repository>[^/]+/[^/]+)/releases/download/(?P<tag>[^/]+)/(?P<name>[^/]+)"
+)
+MISMATCH_REMEDY = "Run again. If the problem persists, do not use this file."
 
 
 @dataclasses.dataclass(frozen=True)
-class Examined:
+class ReleaseChecksums:
     """What upstream has for a release.
 
     Attributes:
@@ -51,17 +53,17 @@ class _DownloadChecksums:
     members: Mapping[str, str]
 
 
-def in_checksum_file(artifact: Artifact, read: Callable[[str], bytes]) -> Iterator[tuple[str, str]]:
+def find_in_checksum_file(artifact: Artifact, read: Callable[[str], bytes]) -> Iterator[tuple[str, str]]:
     """Yield the URL of upstream's checksum file and the SHA-256 of the download, if it is in there."""
     text = read(artifact.checksum).decode("utf-8", "replace") if artifact.checksum else ""
-    digest = _pins.published_digest(text, posixpath.basename(artifact.url))
+    digest = _pins.parse_published_digest(text, posixpath.basename(artifact.url))
     if digest:
         yield artifact.checksum, digest
 
 
-def at_github(artifact: Artifact, read: Callable[[str], bytes]) -> Iterator[tuple[str, str]]:
+def find_at_github(artifact: Artifact, read: Callable[[str], bytes]) -> Iterator[tuple[str, str]]:
     """Yield the URL of the release in GitHub's API, and the SHA-256 that GitHub computed at the upload, if any."""
-    match = GITHUB.fullmatch(artifact.url)
+    match = GITHUB_RELEASE_URL.fullmatch(artifact.url)
     if not match:
         return
     url = f"https://api.github.com/repos/{match['repository']}/releases/tags/{match['tag']}"
@@ -74,7 +76,7 @@ def at_github(artifact: Artifact, read: Callable[[str], bytes]) -> Iterator[tupl
         yield url, digest
 
 
-class Upstream:
+class UpstreamClient:
     """Asks the servers of upstream projects for checksums and signatures.
 
     Args:
@@ -91,7 +93,7 @@ class Upstream:
         self._keys = keys
         self._progress = progress
         self._scratch = scratch
-        self._web = _web.Web(progress)
+        self._web = _web.WebClient(progress)
         self._responses: dict[str, bytes] = {}
 
     def read(self, url: str) -> bytes:
@@ -100,7 +102,7 @@ class Upstream:
             self._responses[url] = self._web.read(url)
         return self._responses[url]
 
-    def examine(self, release: _pin_plan.Release, *, verify: bool) -> Examined:
+    def examine(self, release: _pin_plan.PackageRelease, *, verify: bool) -> ReleaseChecksums:
         """Find the checksums of all files. With `verify`, each download must have the signature of its signer."""
         downloads = {}
         files = {}
@@ -112,12 +114,12 @@ class Upstream:
                 examine_download = self._examine_image if is_image(artifacts[0].url) else self._examine_file
                 checksums = examine_download(artifacts, path, signer)
             sources.add(checksums.source)
-            downloads[_pins.official_name(artifacts[0])] = checksums.digest
+            downloads[_pins.get_official_key(artifacts[0])] = checksums.digest
             for artifact in artifacts:
                 files[artifact.key] = checksums.members.get(artifact.member, checksums.digest)
-        strongest_first = list(_pin_plan.CHECKSUMS)
+        strongest_first = list(_pin_plan.CHECKSUM_SOURCES)
         weakest_source = max(sources, key=strongest_first.index)
-        return Examined(downloads, files, checksum=weakest_source)
+        return ReleaseChecksums(downloads, files, checksum=weakest_source)
 
     def _examine_file(
         self, artifacts: Sequence[Artifact], path: Path, signer: _signatures.Signer | None
@@ -131,7 +133,7 @@ class Upstream:
         needs_content = signer or first.member or digests_disagree
         if published and not needs_content:
             return _DownloadChecksums(source, published.digest, members={})
-        self._web.store(first.url, Wanted(first.key, str(path), [shipped, published]))
+        self._web.store(first.url, DownloadTarget(first.key, str(path), [shipped, published]))
         if signer:
             self._progress(f"artifacts: verify the signature with {signer.tool}")
             _signatures.verify_file(signer, first, path, read=self.read, keys=self._keys)
@@ -141,7 +143,7 @@ class Upstream:
         self, artifacts: Sequence[Artifact], path: Path, signer: _signatures.Signer | None
     ) -> _DownloadChecksums:
         first = artifacts[0]
-        redacted_url = shown(first.url)
+        redacted_url = redact_url(first.url)
         manifest = self.read(first.url)
         if not manifest:
             raise _build_missing_error(first, first.url)
@@ -150,33 +152,33 @@ class Upstream:
 
         digest = hashlib.sha256(manifest).hexdigest()
         official_pin = self._pins.get_official_pin(first)
-        shipped_digest = official_pin.digest if official_pin else _pin_plan.shipped_image(first)
+        shipped_digest = official_pin.digest if official_pin else _pin_plan.get_shipped_image_digest(first)
         if shipped_digest and shipped_digest != digest:
-            shipped_pin = Pin(shipped_digest, "this collection", DO_NOT_USE)
-            raise ArtifactError(shipped_pin.mismatch(first.key, found=digest, where=redacted_url))
+            shipped_pin = Pin(shipped_digest, "this collection", MISMATCH_REMEDY)
+            raise ArtifactError(shipped_pin.describe_mismatch(first.key, found=digest, where=redacted_url))
 
         if signer:
             repository = redacted_url.removeprefix("https://").replace("/v2/", "/", 1).rpartition("/manifests/")[0]
             self._progress(f"artifacts: verify the signature of {repository} with {signer.tool}")
             _signatures.verify_image(signer, f"{repository}@sha256:{digest}", version=first.version)
         if first.member:
-            manifest_pin = Pin(digest, redacted_url, DO_NOT_USE)
+            manifest_pin = Pin(digest, redacted_url, MISMATCH_REMEDY)
             layer_url, layer_pin = self._web.find_top_layer(
                 first.url, architecture=first.architecture, pin=manifest_pin
             )
-            self._web.store(layer_url, Wanted(first.key, str(path), [layer_pin]))
+            self._web.store(layer_url, DownloadTarget(first.key, str(path), [layer_pin]))
         source = "collection" if shipped_digest else "registry"
         return _DownloadChecksums(source, digest, _hash_members(artifacts, path))
 
     def _fetch_published_pin(self, artifact: Artifact) -> tuple[str, Pin | None]:
         """Return who publishes the checksum of a download, as a key of C(CHECKSUM_SOURCES), and the checksum."""
         if artifact.checksum:
-            for url, digest in in_checksum_file(artifact, self.read):
-                return "upstream", Pin(digest, shown(url), DO_NOT_USE)
+            for url, digest in find_in_checksum_file(artifact, self.read):
+                return "upstream", Pin(digest, redact_url(url), MISMATCH_REMEDY)
             raise _build_missing_error(artifact, artifact.checksum)
         try:
-            for url, digest in at_github(artifact, self.read):
-                return "github", Pin(digest, url, DO_NOT_USE)
+            for url, digest in find_at_github(artifact, self.read):
+                return "github", Pin(digest, url, MISMATCH_REMEDY)
         except ArtifactError as error:
             # GitHub limits anonymous requests to its API.
             # Its digest has the same origin as the file, so a run can do without it.
@@ -186,7 +188,7 @@ class Upstream:
 
 def _build_missing_error(artifact: Artifact, url: str) -> ArtifactError:
     return ArtifactError(
-        f"{shown(url)} is missing, or lacks {posixpath.basename(artifact.url)}. "
+        f"{redact_url(url)} is missing, or lacks {posixpath.basename(artifact.url)}. "
         f"Check that upstream has released {artifact.package} {artifact.version}, and for which architectures."
     )
 
@@ -194,12 +196,12 @@ def _build_missing_error(artifact: Artifact, url: str) -> ArtifactError:
 def _hash_members(artifacts: Sequence[Artifact], archive: Path) -> dict[str, str]:
     """Return the SHA-256 of the files in an archive, by their paths in it."""
     wanted = {
-        artifact.member: Wanted(artifact.key, f"{archive}.{number}", [])
+        artifact.member: DownloadTarget(artifact.key, f"{archive}.{number}", [])
         for number, artifact in enumerate(artifacts)
         if artifact.member
     }
     if wanted:
-        _web.unpack_archive(str(archive), wanted, where=shown(artifacts[0].url))
+        _web.unpack_archive(str(archive), wanted, where=redact_url(artifacts[0].url))
     return {member: _hash_file(Path(file.path)) for member, file in wanted.items()}
 
 

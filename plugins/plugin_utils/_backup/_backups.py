@@ -29,7 +29,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 
 @dataclasses.dataclass(frozen=True)
-class Backups:
+class BackupLocations:
     """The locations to which the playbook backup saves.
 
     C(directory) is the directory of the cluster, and C(storage) its backup storage, if it has one. The other
@@ -45,16 +45,20 @@ class Backups:
     pki_passphrase: str = dataclasses.field(repr=False)
 
     @classmethod
-    def from_task(cls, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Backups:
-        topology = _cluster_topology.of(task_vars)
+    def from_task(cls, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> BackupLocations:
+        topology = _cluster_topology.get_topology(task_vars)
         inventory_sources = task_vars.get("ansible_inventory_sources") or []
         storage = None
         if topology["remote"]:
             storage = _client.BackupStorage(topology["remote"]["path"], arguments["remote_settings"])
         return cls(
             directory=topology["directory"],
-            snapshot_directory=_snapshot_files.safe_folder(arguments["snapshot_directory"], sources=inventory_sources),
-            archive_directory=_snapshot_files.safe_folder(arguments["archive_directory"], sources=inventory_sources),
+            snapshot_directory=_snapshot_files.choose_safe_directory(
+                arguments["snapshot_directory"], sources=inventory_sources
+            ),
+            archive_directory=_snapshot_files.choose_safe_directory(
+                arguments["archive_directory"], sources=inventory_sources
+            ),
             pki_directory=arguments["pki_directory"],
             storage=storage,
             archive_passphrase=arguments["archive_passphrase"],
@@ -84,21 +88,21 @@ class Backups:
 
     def find_newest_local_snapshot(self) -> Path | None:
         paths = Path(self.snapshot_directory).glob("*")
-        snapshots = [path for path in paths if _snapshot_plan.NAME.fullmatch(path.name)]
+        snapshots = [path for path in paths if _snapshot_plan.SNAPSHOT_NAME.fullmatch(path.name)]
         return max(snapshots, default=None)
 
-    def find_keys(self, required_keys: Sequence[_snapshot.Need], *, snapshot: Path) -> _keys.Search:
+    def find_keys(self, required_keys: Sequence[_snapshot.RequiredKey], *, snapshot: Path) -> _keys.KeySearch:
         """Search pki, then the archives on the control node, and then those in the backup storage."""
         sources = self._iter_key_sources(snapshot)
-        return _keys.find(required_keys, sources, passphrases=[self.pki_passphrase, self.archive_passphrase])
+        return _keys.find_keys(required_keys, sources, passphrases=[self.pki_passphrase, self.archive_passphrase])
 
-    def _iter_key_sources(self, snapshot: Path) -> Iterator[_keys.Place]:
-        yield from _keys.in_directory(self.pki_directory)
+    def _iter_key_sources(self, snapshot: Path) -> Iterator[_keys.KeySource]:
+        yield from _keys.iter_pki_directory(self.pki_directory)
         replaced_copies = os.path.join(self.directory, _state.REPLACED_DIRECTORY)
         directories = [self.archive_directory, str(snapshot.parent), replaced_copies]
-        yield from _keys.in_archives(directories, passphrase=self.archive_passphrase)
+        yield from _keys.iter_local_archives(directories, passphrase=self.archive_passphrase)
         if self.storage:
-            yield from _keys.in_remote(self.storage, passphrase=self.archive_passphrase)
+            yield from _keys.iter_storage_archives(self.storage, passphrase=self.archive_passphrase)
 
 
 def fetch_latest(storage: _client.BackupStorage, directory: str, *, apply: bool) -> tuple[Path, bool]:
@@ -120,7 +124,7 @@ def _download(storage: _client.BackupStorage, path: Path) -> None:
     partial = path.with_name(f".{path.name}.part")
     try:
         storage.download(_remote_state.SNAPSHOTS + path.name, partial)
-        problem = _snapshot_files.facts(partial)["problem"]
+        problem = _snapshot_files.read_facts(partial)["problem"]
         if problem:
             raise _client.StorageError(
                 f"The latest snapshot in {storage.path} is damaged. Download an older one, and name it. {problem}"

@@ -21,7 +21,7 @@ _PREFIX = re.compile(rb"k8s:enc:([a-z0-9]+):v\d+:([^:]{1,256}):")
 
 
 @dataclasses.dataclass(frozen=True)
-class Key:
+class EncryptionKey:
     """A key of the provider secretbox. Other clusters may have another key with the same name."""
 
     name: str
@@ -29,12 +29,12 @@ class Key:
     created: float = dataclasses.field(default=0.0, compare=False)
 
     @classmethod
-    def of(cls, entry: Mapping[str, Any]) -> Key:
+    def from_entry(cls, entry: Mapping[str, Any]) -> EncryptionKey:
         """Read an entry of C(keys.json)."""
         return cls(str(entry["name"]), base64.b64decode(entry["secret"]), float(entry.get("created", 0)))
 
 
-def encrypted_by(content: bytes) -> tuple[str, str] | None:
+def parse_prefix(content: bytes) -> tuple[str, str] | None:
     """Return the provider and the name of the key that encrypt a value, or None if it is not encrypted."""
     match = _PREFIX.match(content)
     if not match:
@@ -43,7 +43,7 @@ def encrypted_by(content: bytes) -> tuple[str, str] | None:
     return provider.decode(), key_name.decode(errors="replace")
 
 
-def decrypt(content: bytes, key: Key) -> bytes | None:
+def decrypt(content: bytes, key: EncryptionKey) -> bytes | None:
     """Return the object in a value, or None if this key does not decrypt it."""
     prefix = _build_prefix(key)
     if not content.startswith(prefix):
@@ -53,7 +53,7 @@ def decrypt(content: bytes, key: Key) -> bytes | None:
     return _secretbox.unseal(content[nonce_end:], key=key.secret, nonce=nonce)
 
 
-def encrypt(plain: bytes, key: Key) -> bytes:
+def encrypt(plain: bytes, key: EncryptionKey) -> bytes:
     """Return the value to store for an object.
 
     The nonce is derived from the object and the key. So the result is always the same, and other objects get other
@@ -64,5 +64,5 @@ def encrypt(plain: bytes, key: Key) -> bytes:
     return _build_prefix(key) + nonce + _secretbox.seal(plain, key=key.secret, nonce=nonce)
 
 
-def _build_prefix(key: Key) -> bytes:
+def _build_prefix(key: EncryptionKey) -> bytes:
     return f"k8s:enc:{SECRETBOX}:v1:{key.name}:".encode()

@@ -22,20 +22,20 @@ _KEY_FILES = (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS)
 _ARCHIVE_GLOB = "*.pki.vault"
 _READ_ERRORS = (_archive.ArchiveError, _vault.VaultError, _client.StorageError, _local.LocalError, OSError)
 
-Files = Mapping[str, bytes]
+PkiFiles = Mapping[str, bytes]
 """Files of pki, by their names in it."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Place:
+class KeySource:
     """A copy of pki that may have keys. It is read only if the sources before it lack a key."""
 
     name: str
-    read: Callable[[], Files]
+    read: Callable[[], PkiFiles]
 
 
 @dataclasses.dataclass(frozen=True)
-class Search:
+class KeySearch:
     """The result of a search for keys.
 
     Attributes:
@@ -46,40 +46,42 @@ class Search:
         problems: a sentence for each source or file that could not be read. It might have a missing key.
     """
 
-    keys: dict[str, _encryption.Key] = dataclasses.field(default_factory=dict)
+    keys: dict[str, _encryption.EncryptionKey] = dataclasses.field(default_factory=dict)
     found_in: dict[str, str] = dataclasses.field(default_factory=dict)
-    missing: list[_snapshot.Need] = dataclasses.field(default_factory=list)
+    missing: list[_snapshot.RequiredKey] = dataclasses.field(default_factory=list)
     searched: list[str] = dataclasses.field(default_factory=list)
     problems: list[str] = dataclasses.field(default_factory=list)
 
 
-def in_directory(directory: str) -> Iterator[Place]:
+def iter_pki_directory(directory: str) -> Iterator[KeySource]:
     """Yield the directory pki itself as a source."""
-    yield Place(directory, functools.partial(_read_directory, directory))
+    yield KeySource(directory, functools.partial(_read_directory, directory))
 
 
-def in_archives(directories: Iterable[str], *, passphrase: str) -> Iterator[Place]:
+def iter_local_archives(directories: Iterable[str], *, passphrase: str) -> Iterator[KeySource]:
     """Yield the archives of the playbook backup in directories of the control node, the newest first."""
     paths: set[Path] = set()
     for directory in directories:
         paths.update(Path(directory).resolve().glob(_ARCHIVE_GLOB))
     for path in sorted(paths, key=lambda archive: (archive.name, archive), reverse=True):
-        yield Place(str(path), functools.partial(_read_archive, path, passphrase))
+        yield KeySource(str(path), functools.partial(_read_archive, path, passphrase))
 
 
-def in_remote(storage: _client.BackupStorage, *, passphrase: str) -> Iterator[Place]:
+def iter_storage_archives(storage: _client.BackupStorage, *, passphrase: str) -> Iterator[KeySource]:
     """Yield the archives in the backup storage, the newest first. If it fails, yield a source that raises the error."""
     try:
         names = storage.list_files()
     except _client.StorageError as error:
-        yield Place(storage.path, functools.partial(_raise, error))
+        yield KeySource(storage.path, functools.partial(_raise, error))
         return
     archive_names = [name for name in names if _state.ARCHIVE_NAME.fullmatch(name)]
     for name in sorted(archive_names, reverse=True):
-        yield Place(f"{name} in {storage.path}", functools.partial(_read_from_storage, storage, name, passphrase))
+        yield KeySource(f"{name} in {storage.path}", functools.partial(_read_from_storage, storage, name, passphrase))
 
 
-def find(required_keys: Sequence[_snapshot.Need], sources: Iterable[Place], *, passphrases: Sequence[str]) -> Search:
+def find_keys(
+    required_keys: Sequence[_snapshot.RequiredKey], sources: Iterable[KeySource], *, passphrases: Sequence[str]
+) -> KeySearch:
     """Read one source after the other, until all required keys of the provider secretbox are found.
 
     Args:
@@ -87,7 +89,7 @@ def find(required_keys: Sequence[_snapshot.Need], sources: Iterable[Place], *, p
         sources: where to look.
         passphrases: those to try for encrypted files of pki, pki_passphrase first.
     """
-    search = Search(missing=list(required_keys))
+    search = KeySearch(missing=list(required_keys))
     remaining_sources = iter(sources)
     # Check before the next source is taken, because taking it may contact the backup storage.
     while any(required.provider == _encryption.SECRETBOX for required in search.missing):
@@ -104,14 +106,16 @@ def find(required_keys: Sequence[_snapshot.Need], sources: Iterable[Place], *, p
     return search
 
 
-def _find_matching_key(sample: _snapshot.Value, candidates: Iterable[_encryption.Key]) -> _encryption.Key | None:
+def _find_matching_key(
+    sample: _snapshot.StoredValue, candidates: Iterable[_encryption.EncryptionKey]
+) -> _encryption.EncryptionKey | None:
     for key in candidates:
         if _encryption.decrypt(sample.content, key) is not None:
             return key
     return None
 
 
-def _read_keys(source: Place, search: Search, *, passphrases: Sequence[str]) -> list[_encryption.Key]:
+def _read_keys(source: KeySource, search: KeySearch, *, passphrases: Sequence[str]) -> list[_encryption.EncryptionKey]:
     """Return the current and former keys of a source. Note in the search that it was read, or why it was not."""
     try:
         files = source.read()
@@ -126,7 +130,7 @@ def _read_keys(source: Place, search: Search, *, passphrases: Sequence[str]) -> 
             continue
         try:
             entries = json.loads(_decrypt_file(files[name], passphrases))
-            keys += [_encryption.Key.of(entry) for entry in entries]
+            keys += [_encryption.EncryptionKey.from_entry(entry) for entry in entries]
         except _vault.VaultError as error:
             search.problems.append(f"{name} in {source.name} cannot be read: {error}.")
         except (ValueError, KeyError, TypeError):
@@ -141,11 +145,11 @@ def _decrypt_file(content: bytes, passphrases: Sequence[str]) -> bytes:
         candidates = [""]
     for passphrase in candidates[:-1]:
         with contextlib.suppress(_vault.VaultError):
-            return _vault.decrypted(content, passphrase)
-    return _vault.decrypted(content, candidates[-1])
+            return _vault.decrypt(content, passphrase)
+    return _vault.decrypt(content, candidates[-1])
 
 
-def _read_directory(directory: str) -> Files:
+def _read_directory(directory: str) -> PkiFiles:
     files = {}
     for name in _KEY_FILES:
         content = _local.read(os.path.join(directory, name))
@@ -154,16 +158,16 @@ def _read_directory(directory: str) -> Files:
     return files
 
 
-def _read_archive(path: Path, passphrase: str) -> Files:
+def _read_archive(path: Path, passphrase: str) -> PkiFiles:
     return _archive.open_archive(path.read_bytes(), passphrase)
 
 
-def _read_from_storage(storage: _client.BackupStorage, name: str, passphrase: str) -> Files:
+def _read_from_storage(storage: _client.BackupStorage, name: str, passphrase: str) -> PkiFiles:
     # An archive that is not encrypted would do no harm here: its keys count only if they decrypt.
-    archive = _vault.decrypted(storage.read(name), passphrase)
-    files = _archive.unpacked(archive, below="")
+    archive = _vault.decrypt(storage.read(name), passphrase)
+    files = _archive.unpack(archive, below="")
     return {path.removeprefix("pki/"): content for path, content in files.items()}
 
 
-def _raise(error: Exception) -> Files:
+def _raise(error: Exception) -> PkiFiles:
     raise error

@@ -32,56 +32,58 @@ _VALUE_FIELD = 2
 
 # The spec of an object, and the networks in that of a ServiceCIDR and of a Node.
 _SPEC_FIELD = 2
-SERVICE_CIDRS = 1
-POD_CIDRS = 7
+SERVICE_CIDRS_FIELD = 1
+POD_CIDRS_FIELD = 7
 
 
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\\s]+)-----END CERTIFICATE-----")
 
 
-def data(stored: bytes) -> dict[str, bytes]:
+def parse_data(stored: bytes) -> dict[str, bytes]:
     """Return the data of a Secret or ConfigMap."""
     entries = {}
-    for entry in _protobuf.all_of(_unwrap(stored), _DATA_FIELD):
-        name = _protobuf.one_of(entry, _NAME_FIELD).decode(errors="replace")
-        entries[name] = _protobuf.one_of(entry, _VALUE_FIELD)
+    for entry in _protobuf.read_repeated_field(_unwrap(stored), _DATA_FIELD):
+        name = _protobuf.read_field(entry, _NAME_FIELD).decode(errors="replace")
+        entries[name] = _protobuf.read_field(entry, _VALUE_FIELD)
     return entries
 
 
-def type_of(secret: bytes) -> str:
-    return _protobuf.one_of(_unwrap(secret), _TYPE_FIELD).decode(errors="replace")
+def parse_secret_type(secret: bytes) -> str:
+    return _protobuf.read_field(_unwrap(secret), _TYPE_FIELD).decode(errors="replace")
 
 
 def is_immutable(secret: bytes) -> bool:
-    fields = dict(_protobuf.fields(_unwrap(secret)))
+    fields = dict(_protobuf.parse_fields(_unwrap(secret)))
     return bool(fields.get(_IMMUTABLE_FIELD))
 
 
-def networks(stored: bytes, field: int) -> list[Network]:
+def parse_networks(stored: bytes, field: int) -> list[Network]:
     """Return the networks in a field of the spec. A damaged object has none."""
-    spec = _protobuf.one_of(_unwrap(stored), _SPEC_FIELD)
+    spec = _protobuf.read_field(_unwrap(stored), _SPEC_FIELD)
     try:
-        return [ipaddress.ip_network(text.decode(), strict=False) for text in _protobuf.all_of(spec, field)]
+        return [
+            ipaddress.ip_network(text.decode(), strict=False) for text in _protobuf.read_repeated_field(spec, field)
+        ]
     except ValueError:
         return []
 
 
-def without(stored: bytes, name: str) -> bytes:
+def remove_data_entry(stored: bytes, name: str) -> bytes:
     """Return a Secret or ConfigMap without one entry of its data."""
     kept_fields: list[_protobuf.Field] = []
-    for number, value in _protobuf.fields(_unwrap(stored)):
+    for number, value in _protobuf.parse_fields(_unwrap(stored)):
         if number == _DATA_FIELD and isinstance(value, bytes):
-            entry_name = _protobuf.one_of(value, _NAME_FIELD)
+            entry_name = _protobuf.read_field(value, _NAME_FIELD)
             if entry_name == name.encode():
                 continue
         kept_fields.append((number, value))
 
-    envelope = dict(_protobuf.fields(stored.removeprefix(PREFIX)))
-    envelope[_OBJECT_FIELD] = _protobuf.message_of(kept_fields)
-    return PREFIX + _protobuf.message_of(envelope.items())
+    envelope = dict(_protobuf.parse_fields(stored.removeprefix(PREFIX)))
+    envelope[_OBJECT_FIELD] = _protobuf.encode_message(kept_fields)
+    return PREFIX + _protobuf.encode_message(envelope.items())
 
 
-def certificates(content: bytes) -> set[bytes]:
+def find_certificates(content: bytes) -> set[bytes]:
     """Return the base64 of each PEM certificate anywhere in the content, also inside of JSON."""
     return {re.sub(rb"\\n|\s", b"", body) for body in _CERTIFICATE.findall(content)}
 
@@ -91,10 +93,10 @@ def _unwrap(stored: bytes) -> bytes:
     if not stored.startswith(PREFIX):
         return b""
     try:
-        message = _protobuf.one_of(stored.removeprefix(PREFIX), _OBJECT_FIELD)
+        message = _protobuf.read_field(stored.removeprefix(PREFIX), _OBJECT_FIELD)
         # Parse the entries once, so that damage shows here and not in a caller.
-        for entry in _protobuf.all_of(message, _DATA_FIELD):
-            _protobuf.one_of(entry, _NAME_FIELD)
+        for entry in _protobuf.read_repeated_field(message, _DATA_FIELD):
+            _protobuf.read_field(entry, _NAME_FIELD)
     except _protobuf.ProtobufError:
         return b""  # One damaged object must not prevent a restore.
     return message

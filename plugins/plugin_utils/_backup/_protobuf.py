@@ -22,7 +22,7 @@ class ProtobufError(Exception):
     """The message is damaged, or has a field of a fixed width. Those of etcd have none."""
 
 
-def fields(message: bytes) -> Iterator[Field]:
+def parse_fields(message: bytes) -> Iterator[Field]:
     """Yield the fields of a message in their order."""
     position = 0
     while position < len(message):
@@ -39,18 +39,18 @@ def fields(message: bytes) -> Iterator[Field]:
             raise ProtobufError("a field of a record is wrong")
 
 
-def all_of(message: bytes, field_number: int) -> list[bytes]:
+def read_repeated_field(message: bytes, field_number: int) -> list[bytes]:
     """Return the values of a repeated field that has bytes."""
-    return [value for number, value in fields(message) if number == field_number and isinstance(value, bytes)]
+    return [value for number, value in parse_fields(message) if number == field_number and isinstance(value, bytes)]
 
 
-def one_of(message: bytes, field_number: int) -> bytes:
+def read_field(message: bytes, field_number: int) -> bytes:
     """Return the last value of a field that has bytes. It is empty if the message lacks the field."""
-    values = all_of(message, field_number)
+    values = read_repeated_field(message, field_number)
     return values[-1] if values else b""
 
 
-def message_of(entries: Iterable[Field]) -> bytes:
+def encode_message(entries: Iterable[Field]) -> bytes:
     """Encode fields as a message."""
     parts = []
     for number, value in entries:

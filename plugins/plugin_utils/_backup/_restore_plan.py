@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 
 _SECRETS = f"/registry/secrets/{_pools.NAMESPACE}/"
 _BOOTSTRAP_TOKEN = f"{_SECRETS}bootstrap-token-"
-_POOL_DEFINITION = _SECRETS + _pools.secret_name("")
+_POOL_DEFINITION = _SECRETS + _pools.get_secret_name("")
 _POOL_SETTINGS = f"/registry/configmaps/{_pools.NAMESPACE}/{_pools.APPROVER_OBJECT}"
 _SERVICE_CIDR = "/registry/servicecidrs/kubernetes"
 _NODES = "/registry/minions/"
@@ -41,7 +41,7 @@ API servers never remove a CA from theirs.
 
 
 @dataclasses.dataclass(frozen=True)
-class Current:
+class CurrentCredentials:
     """What the cluster uses and trusts after the restore.
 
     Attributes:
@@ -54,7 +54,7 @@ class Current:
         pool_tokens: the token of each pool.
     """
 
-    key: _encryption.Key | None
+    key: _encryption.EncryptionKey | None
     resources: Collection[str]
     certificates: frozenset[bytes]
     signing_keys: Collection[str] | None
@@ -73,7 +73,7 @@ class Current:
         return False
 
 
-class Plan:
+class RestorePlan:
     """Transforms the values of a snapshot one after the other, and collects what it has changed and found.
 
     Args:
@@ -91,7 +91,7 @@ class Plan:
         node_subnets: the pod subnets of all Nodes.
     """
 
-    def __init__(self, current: Current, keys: Mapping[str, _encryption.Key] | None) -> None:
+    def __init__(self, current: CurrentCredentials, keys: Mapping[str, _encryption.EncryptionKey] | None) -> None:
         self._current = current
         self._keys = keys
         self.encrypted = 0
@@ -107,11 +107,11 @@ class Plan:
     def has_changes(self) -> bool:
         return bool(self.encrypted or self.outdated or self.renewed or self.unreadable)
 
-    def transform(self, value: _snapshot.Value) -> bytes | None:
+    def transform(self, value: _snapshot.StoredValue) -> bytes | None:
         """Return the content to restore in place of a value, or None to leave it out."""
         if not value.resource:
             return value.content
-        encryption = _encryption.encrypted_by(value.content)
+        encryption = _encryption.parse_prefix(value.content)
         if encryption is None:
             return self._transform_plain(value, value.content, former_key=None)
         if self._keys is None:
@@ -126,7 +126,7 @@ class Plan:
         return self._transform_plain(value, plain, former_key=key)
 
     def _transform_plain(
-        self, value: _snapshot.Value, plain: bytes, *, former_key: _encryption.Key | None
+        self, value: _snapshot.StoredValue, plain: bytes, *, former_key: _encryption.EncryptionKey | None
     ) -> bytes | None:
         self._collect_facts(value.path, plain)
         if self._is_outdated(value.path, plain):
@@ -136,7 +136,7 @@ class Plan:
         needs_new_token = value.resource == "secrets" and self._has_invalid_token(plain)
         if needs_new_token:
             self.renewed.append(value.path)
-            plain = _objects.without(plain, "token")
+            plain = _objects.remove_data_entry(plain, "token")
 
         key = self._choose_key(value.resource, former_key)
         if key != former_key:
@@ -145,7 +145,9 @@ class Plan:
             return value.content
         return _encryption.encrypt(plain, key) if key else plain
 
-    def _choose_key(self, resource: str, former_key: _encryption.Key | None) -> _encryption.Key | None:
+    def _choose_key(
+        self, resource: str, former_key: _encryption.EncryptionKey | None
+    ) -> _encryption.EncryptionKey | None:
         """Choose the key of a restored value. A value that was encrypted stays encrypted."""
         if former_key:
             return self._current.key or former_key
@@ -156,21 +158,21 @@ class Plan:
     def _collect_facts(self, path: str, plain: bytes) -> None:
         """Remember what an object says about the cluster at the time of the snapshot."""
         if path == _ROOT_CA:
-            self.root_bundle = _objects.data(plain).get("ca.crt", b"")
+            self.root_bundle = _objects.parse_data(plain).get("ca.crt", b"")
         if path == _SERVICE_CIDR:
-            self.service_networks = _objects.networks(plain, _objects.SERVICE_CIDRS)
+            self.service_networks = _objects.parse_networks(plain, _objects.SERVICE_CIDRS_FIELD)
         if path.startswith(_NODES):
-            self.node_subnets += _objects.networks(plain, _objects.POD_CIDRS)
+            self.node_subnets += _objects.parse_networks(plain, _objects.POD_CIDRS_FIELD)
         if path == _POOL_SETTINGS:
             with contextlib.suppress(ValueError, KeyError, TypeError, AttributeError):  # somebody has edited it
-                pools = json.loads(_objects.data(plain)["settings.json"])["pools"]
+                pools = json.loads(_objects.parse_data(plain)["settings.json"])["pools"]
                 self.token_versions = {name: int(pool["token_version"]) for name, pool in pools.items()}
 
     def _is_outdated(self, path: str, plain: bytes) -> bool:
         """Return whether an object has a CA, a token or a pool that the cluster has dropped."""
         if path.startswith(_BOOTSTRAP_TOKEN):
             return self._is_dropped_pool_token(plain)
-        if path.startswith(_POOL_DEFINITION) and "definition.json" in _objects.data(plain):
+        if path.startswith(_POOL_DEFINITION) and "definition.json" in _objects.parse_data(plain):
             pool = path.removeprefix(_POOL_DEFINITION)
             return pool not in self._current.pool_tokens or self._has_dropped_ca(plain)
         if _CA_BUNDLES.fullmatch(path):
@@ -178,20 +180,20 @@ class Plan:
         return False
 
     def _is_dropped_pool_token(self, secret: bytes) -> bool:
-        data = {name: value.decode(errors="replace") for name, value in _objects.data(secret).items()}
-        belongs_to_pool = data.get("auth-extra-groups", "").startswith(_pools.token_group(""))
+        data = {name: value.decode(errors="replace") for name, value in _objects.parse_data(secret).items()}
+        belongs_to_pool = data.get("auth-extra-groups", "").startswith(_pools.get_token_group(""))
         token = f"{data.get('token-id')}.{data.get('token-secret')}"
         return belongs_to_pool and token not in self._current.pool_tokens.values()
 
     def _has_dropped_ca(self, plain: bytes) -> bool:
-        return not _objects.certificates(plain).issubset(self._current.certificates)
+        return not _objects.find_certificates(plain).issubset(self._current.certificates)
 
     def _has_invalid_token(self, secret: bytes) -> bool:
         """Return whether a Secret has a service account token of a dropped signing key, and can get a new one."""
         if self._current.signing_keys is None:
             return False
-        if _objects.type_of(secret) != _tokens.SECRET_TYPE or _objects.is_immutable(secret):
+        if _objects.parse_secret_type(secret) != _tokens.SECRET_TYPE or _objects.is_immutable(secret):
             return False
-        token = _objects.data(secret).get("token", b"").decode(errors="replace")
-        signing_key = _tokens.key_id(token)
+        token = _objects.parse_data(secret).get("token", b"").decode(errors="replace")
+        signing_key = _tokens.read_key_id(token)
         return bool(signing_key) and signing_key not in self._current.signing_keys

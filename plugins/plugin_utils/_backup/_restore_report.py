@@ -22,7 +22,7 @@ SUBNET_FLAGS = ("allocate-node-cidrs", "cidr-allocator-type")
 """With these flags of the controller manager, the subnets of Nodes may be outside the pod network."""
 
 
-def steps(plan: _restore_plan.Plan, search: _keys.Search) -> Iterator[str]:
+def describe_changes(plan: _restore_plan.RestorePlan, search: _keys.KeySearch) -> Iterator[str]:
     """Yield a sentence for each way in which the restored data differs from the snapshot."""
     if plan.encrypted:
         noun = "value" if plan.encrypted == 1 else "values"
@@ -47,7 +47,9 @@ def steps(plan: _restore_plan.Plan, search: _keys.Search) -> Iterator[str]:
         )
 
 
-def missing_keys(unreadable: Mapping[str, Sequence[str]], search: _keys.Search, *, lost: Collection[str]) -> str:
+def explain_missing_keys(
+    unreadable: Mapping[str, Sequence[str]], search: _keys.KeySearch, *, lost: Collection[str]
+) -> str:
     """Explain why values cannot be decrypted, and what the user can do.
 
     Return an empty string if the user has declared all of these keys as lost.
@@ -83,8 +85,8 @@ def missing_keys(unreadable: Mapping[str, Sequence[str]], search: _keys.Search, 
     return "\n".join(lines)
 
 
-def other_networks(
-    plan: _restore_plan.Plan,
+def explain_network_mismatch(
+    plan: _restore_plan.RestorePlan,
     *,
     pods: Sequence[str],
     services: Sequence[str],
@@ -109,7 +111,7 @@ def other_networks(
 
 
 def _compare_service_networks(
-    plan: _restore_plan.Plan, services: Sequence[str], api_flags: Collection[str]
+    plan: _restore_plan.RestorePlan, services: Sequence[str], api_flags: Collection[str]
 ) -> list[str]:
     in_snapshot = set(plan.service_networks)
     in_inventory = {ipaddress.ip_network(network) for network in services}
@@ -122,7 +124,7 @@ def _compare_service_networks(
     return [f"Its service network is {networks}, but the inventory has {', '.join(services)}."]
 
 
-def _compare_pod_networks(plan: _restore_plan.Plan, pods: Sequence[str]) -> list[str]:
+def _compare_pod_networks(plan: _restore_plan.RestorePlan, pods: Sequence[str]) -> list[str]:
     if not plan.node_subnets:
         return []
     reasons = []
@@ -143,5 +145,5 @@ def _format_paths(paths: Sequence[str]) -> str:
 
 
 def _format_resource_counts(paths: Sequence[str]) -> str:
-    counts = collections.Counter(_snapshot.Value(path, b"").resource for path in paths)
+    counts = collections.Counter(_snapshot.StoredValue(path, b"").resource for path in paths)
     return ", ".join(f"{count} of {show_name(resource)}" for resource, count in sorted(counts.items()))

@@ -24,7 +24,7 @@ from pathlib import Path
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _bolt, _encryption, _protobuf
 
-RECORDS = b"key"
+RECORDS_BUCKET = b"key"
 """The bucket with the records."""
 PATH_FIELD = 1
 CONTENT_FIELD = 5
@@ -40,7 +40,7 @@ class SnapshotError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Value:
+class StoredValue:
     """What etcd has under a path, such as C(/registry/secrets/default/password)."""
 
     path: str
@@ -54,7 +54,7 @@ class Value:
 
 
 @dataclasses.dataclass(frozen=True)
-class Need:
+class RequiredKey:
     """A key that values of a snapshot need.
 
     Attributes:
@@ -67,10 +67,10 @@ class Need:
     provider: str
     name: str
     resources: Mapping[str, int]
-    sample: Value
+    sample: StoredValue
 
 
-def values(path: Path) -> Iterator[Value]:
+def read_values(path: Path) -> Iterator[StoredValue]:
     """Yield the values that etcd has after a restore, in the order in which they were written.
 
     The checksum of the file is not verified.
@@ -81,12 +81,12 @@ def values(path: Path) -> Iterator[Value]:
                 yield value
 
 
-def needs(stored_values: Iterable[Value]) -> list[Need]:
+def list_required_keys(stored_values: Iterable[StoredValue]) -> list[RequiredKey]:
     """List the keys that encrypt values of Kubernetes, sorted by provider and name."""
     counts: dict[tuple[str, str], collections.Counter[str]] = collections.defaultdict(collections.Counter)
-    samples: dict[tuple[str, str], Value] = {}
+    samples: dict[tuple[str, str], StoredValue] = {}
     for value in stored_values:
-        key = _encryption.encrypted_by(value.content)
+        key = _encryption.parse_prefix(value.content)
         if not key or not value.resource:
             continue
         counts[key][value.resource] += 1
@@ -97,21 +97,21 @@ def needs(stored_values: Iterable[Value]) -> list[Need]:
     for key in sorted(counts):
         provider, name = key
         resources = dict(sorted(counts[key].items()))
-        required_keys.append(Need(provider, name, resources=resources, sample=samples[key]))
+        required_keys.append(RequiredKey(provider, name, resources=resources, sample=samples[key]))
     return required_keys
 
 
-def _rank_sample(value: Value) -> tuple[bool, int]:
+def _rank_sample(value: StoredValue) -> tuple[bool, int]:
     """Return a sort key that prefers Secrets, and then small values."""
     return value.resource != "secrets", len(value.content)
 
 
-def copy(source: Path, target: Path, *, change: Callable[[Value], bytes | None]) -> None:
+def copy(source: Path, target: Path, *, change: Callable[[StoredValue], bytes | None]) -> None:
     """Copy a snapshot without its former revisions. C(change) returns each new content, or None to leave it out."""
     with _open_database(source) as database:
 
         def read_bucket(name: bytes) -> Iterator[_bolt.Item]:
-            if name == RECORDS:
+            if name == RECORDS_BUCKET:
                 return _change_records(database, change)
             return database.read_items(name)
 
@@ -119,15 +119,15 @@ def copy(source: Path, target: Path, *, change: Callable[[Value], bytes | None])
         write(target, buckets)
 
 
-def _change_records(database: _bolt.Database, change: Callable[[Value], bytes | None]) -> Iterator[_bolt.Item]:
+def _change_records(database: _bolt.Database, change: Callable[[StoredValue], bytes | None]) -> Iterator[_bolt.Item]:
     for revision, record, value in _read_live_records(database):
         content = change(value)
         if content == value.content:
             yield revision, record
         elif content is not None:
-            fields = dict(_protobuf.fields(record))
+            fields = dict(_protobuf.parse_fields(record))
             fields[CONTENT_FIELD] = content
-            yield revision, _protobuf.message_of(sorted(fields.items()))
+            yield revision, _protobuf.encode_message(sorted(fields.items()))
 
 
 def write(path: Path, buckets: Iterable[tuple[bytes, Iterable[_bolt.Item]]]) -> None:
@@ -156,18 +156,18 @@ def _open_database(path: Path) -> Iterator[_bolt.Database]:
         raise SnapshotError(f"{path} is damaged, or is no etcd snapshot: {error}. Use another snapshot.") from None
 
 
-def _read_live_records(database: _bolt.Database) -> Iterator[tuple[bytes, bytes, Value]]:
+def _read_live_records(database: _bolt.Database) -> Iterator[tuple[bytes, bytes, StoredValue]]:
     """Yield the revision, the record and the value of each path that exists.
 
     An earlier restore has left a record with an empty path.
     """
     last_revisions = {}
-    for revision, record in database.read_items(RECORDS):
-        last_revisions[_protobuf.one_of(record, PATH_FIELD)] = revision
+    for revision, record in database.read_items(RECORDS_BUCKET):
+        last_revisions[_protobuf.read_field(record, PATH_FIELD)] = revision
     live_revisions = {revision for revision in last_revisions.values() if revision[_REVISION_BYTES:] != TOMBSTONE}
 
-    for revision, record in database.read_items(RECORDS):
+    for revision, record in database.read_items(RECORDS_BUCKET):
         if revision in live_revisions:
-            path = _protobuf.one_of(record, PATH_FIELD).decode(errors="replace")
-            content = _protobuf.one_of(record, CONTENT_FIELD)
-            yield revision, record, Value(path, content)
+            path = _protobuf.read_field(record, PATH_FIELD).decode(errors="replace")
+            content = _protobuf.read_field(record, CONTENT_FIELD)
+            yield revision, record, StoredValue(path, content)

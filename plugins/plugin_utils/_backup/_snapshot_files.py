@@ -37,17 +37,17 @@ class SnapshotFacts(TypedDict):
     modified: str
 
 
-def _read_digests(path: Path, size: int) -> _snapshot_plan.Digests:
+def _read_digests(path: Path, size: int) -> _snapshot_plan.SnapshotDigests:
     length = size - _snapshot_plan.DIGEST_BYTES
     with path.open("rb") as file:
         file.seek(length)
         tail = file.read()
         file.seek(0)
         blocks = (file.read(min(BLOCK_BYTES, length - start)) for start in range(0, length, BLOCK_BYTES))
-        return _snapshot_plan.digests(blocks, tail)
+        return _snapshot_plan.compute_digests(blocks, tail)
 
 
-def facts(path: Path) -> SnapshotFacts:
+def read_facts(path: Path) -> SnapshotFacts:
     """Check a snapshot against the checksum at its end. This needs no etcd binary."""
     try:
         stat = path.stat()
@@ -58,7 +58,7 @@ def facts(path: Path) -> SnapshotFacts:
         problem = f"The snapshot {path} cannot be read on the control node: {error.strerror}."
         return SnapshotFacts(problem=problem, size=0, sha256="", modified="")
     return SnapshotFacts(
-        problem=_snapshot_plan.file_problem(str(path), digests),
+        problem=_snapshot_plan.find_file_problem(str(path), digests),
         size=stat.st_size,
         sha256=digests.whole if digests else "",
         modified=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(stat.st_mtime)),
@@ -70,8 +70,8 @@ def _is_ignored(name: str) -> bool:
     return (
         name.startswith(".")
         or name in ("group_vars", "host_vars", "vars_plugins")
-        or name.endswith(tuple(_ansible.setting("INVENTORY_IGNORE_EXTS")))
-        or any(re.search(pattern, name) for pattern in _ansible.setting("INVENTORY_IGNORE_PATTERNS"))
+        or name.endswith(tuple(_ansible.get_setting("INVENTORY_IGNORE_EXTS")))
+        or any(re.search(pattern, name) for pattern in _ansible.get_setting("INVENTORY_IGNORE_PATTERNS"))
     )
 
 
@@ -90,17 +90,17 @@ def is_read_as_inventory(directory: str, *, sources: Iterable[str]) -> bool:
     return False
 
 
-def hidden(directory: str) -> str:
+def make_hidden_path(directory: str) -> str:
     """Return the path with a dot before its last name. Ansible never reads such a directory as inventory."""
     parent, name = os.path.split(os.path.normpath(directory))
     return os.path.join(parent, f".{name}")
 
 
-def safe_folder(directory: str, *, sources: Iterable[str]) -> str:
+def choose_safe_directory(directory: str, *, sources: Iterable[str]) -> str:
     """Replace a default directory by a hidden one if Ansible would read it as inventory. Keep any other directory."""
     is_default = os.path.basename(os.path.normpath(directory)) in DEFAULT_DIRECTORIES
     if is_default and is_read_as_inventory(directory, sources=sources):
-        return hidden(directory)
+        return make_hidden_path(directory)
     return directory
 
 
@@ -145,14 +145,14 @@ def receive(
         with _limit_file_size(max_size):
             fetch(str(partial))
         _local.set_mode(str(partial), _local.FILE_MODE)
-        received = facts(partial)
+        received = read_facts(partial)
         if received["problem"] or received["sha256"] != sha256:
             reason = received["problem"] or "Its SHA-256 differs from the one that the host reported."
             raise SnapshotError(f"The snapshot {name} from the host was deleted. {reason} Older snapshots were kept.")
         partial.replace(path)
     finally:
         partial.unlink(missing_ok=True)
-    removed = _snapshot_plan.expired(os.listdir(directory), keep, new=name)
+    removed = _snapshot_plan.list_expired(os.listdir(directory), keep, new=name)
     for old_name in removed:
         Path(directory, old_name).unlink()
     return str(path), removed

@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import (
     MANIFEST,
     SUMS,
-    TOP,
+    TOP_DIRECTORY,
     BundleError,
 )
 
@@ -31,7 +31,7 @@ _PROGRESS_BYTES = 200_000_000
 
 
 @dataclasses.dataclass(frozen=True)
-class File:
+class BundleFile:
     """A file on this machine, or its content, and the digest that it must have in the archive."""
 
     source: str | bytes
@@ -39,35 +39,35 @@ class File:
     is_executable: bool = False
 
     @classmethod
-    def from_path(cls, path: str | Path) -> File:
+    def from_path(cls, path: str | Path) -> BundleFile:
         with open(path, "rb") as file:
-            digest = _standalone.sha256(file)
+            digest = _standalone.hash_stream(file)
         is_executable = bool(os.stat(path).st_mode & stat.S_IXUSR)
         return cls(str(path), digest, is_executable=is_executable)
 
     @classmethod
-    def from_bytes(cls, content: bytes) -> File:
+    def from_bytes(cls, content: bytes) -> BundleFile:
         return cls(content, hashlib.sha256(content).hexdigest())
 
     def open(self) -> IO[bytes]:
         return io.BytesIO(self.source) if isinstance(self.source, bytes) else open(self.source, "rb")
 
 
-def below(directory: str | Path, *, prefix: str = "") -> dict[str, File]:
+def collect_files(directory: str | Path, *, prefix: str = "") -> dict[str, BundleFile]:
     """Return all files of a directory, by their names in the bundle."""
     return {
-        prefix + path.relative_to(directory).as_posix(): File.from_path(path)
+        prefix + path.relative_to(directory).as_posix(): BundleFile.from_path(path)
         for path in Path(directory).rglob("*")
         if path.is_file()
     }
 
 
-def manifest(files: Mapping[str, File], about: Mapping[str, str]) -> dict[str, Any]:
+def build_manifest(files: Mapping[str, BundleFile], about: Mapping[str, str]) -> dict[str, Any]:
     """Build the manifest. C(about) has the versions of the collection and of Python, and the architecture."""
     return {"format": _standalone.FORMAT, **about, "files": {name: files[name].digest for name in sorted(files)}}
 
 
-def check_place(path: str) -> None:
+def check_destination(path: str) -> None:
     """Refuse to replace anything but a bundle, and a directory that cannot be written."""
     if not os.access(os.path.dirname(path), os.W_OK):
         raise BundleError(
@@ -75,29 +75,31 @@ def check_place(path: str) -> None:
         )
     if os.path.lexists(path):
         with contextlib.suppress(OSError), open(path, "rb") as file:
-            if file.read(tarfile.BLOCKSIZE).startswith(f"{TOP}/{MANIFEST}\0".encode()):
+            if file.read(tarfile.BLOCKSIZE).startswith(f"{TOP_DIRECTORY}/{MANIFEST}\0".encode()):
                 return
         raise BundleError(f"{path} exists, and is no archive of a bundle. Move it away, or set bundle_file.")
 
 
-def existing(path: str) -> dict[str, Any]:
+def read_existing_manifest(path: str) -> dict[str, Any]:
     """Return the manifest of the archive; empty if it is missing or damaged."""
     try:
-        return _standalone.verified(path)[0]
+        return _standalone.verify_bundle(path)[0]
     except BundleError:
         return {}
 
 
-def write(path: str, files: Mapping[str, File], *, about: Mapping[str, str], progress: Callable[[str], None]) -> None:
+def write(
+    path: str, files: Mapping[str, BundleFile], *, about: Mapping[str, str], progress: Callable[[str], None]
+) -> None:
     """Write the archive. It gets its final name only after it was read back and verified."""
-    unsafe = sorted(repr(name) for name in files if not _standalone.is_safe(name))
+    unsafe = sorted(repr(name) for name in files if not _standalone.is_safe_path(name))
     if unsafe:
         raise BundleError(f"A bundle cannot have files with these names: {', '.join(unsafe)}. Rename them.")
-    new_manifest = manifest(files, about)
+    new_manifest = build_manifest(files, about)
     text = json.dumps(new_manifest, indent=1).encode() + b"\n"
-    sums = _standalone.sums_text(new_manifest["files"], manifest=text)
+    sums = _standalone.format_sums(new_manifest["files"], manifest=text)
     # A bundle is recognized by its first member, the manifest.
-    members = {MANIFEST: File.from_bytes(text), SUMS: File.from_bytes(sums)}
+    members = {MANIFEST: BundleFile.from_bytes(text), SUMS: BundleFile.from_bytes(sums)}
     members.update(sorted(files.items()))
     directory, name = os.path.split(path)
     try:
@@ -108,10 +110,10 @@ def write(path: str, files: Mapping[str, File], *, about: Mapping[str, str], pro
                 file.flush()
                 os.fsync(file.fileno())
             progress("read the archive back")
-            problems = list(_standalone.damage(_standalone.read(partial), new_manifest))
+            problems = list(_standalone.find_damage(_standalone.read_bundle(partial), new_manifest))
             if problems:
                 raise BundleError(
-                    f"{path} was not written, because files changed meanwhile:{_standalone.listed(problems)}Run again."
+                    f"{path} was not written, because files changed meanwhile:{_standalone.format_problems(problems)}Run again."
                 )
             os.replace(partial, path)
     except OSError as error:
@@ -120,12 +122,12 @@ def write(path: str, files: Mapping[str, File], *, about: Mapping[str, str], pro
         ) from error
 
 
-def _pack(target: IO[bytes], files: Mapping[str, File], *, progress: Callable[[str], None]) -> None:
+def _pack(target: IO[bytes], files: Mapping[str, BundleFile], *, progress: Callable[[str], None]) -> None:
     reported_bytes = 0
     with tarfile.open(fileobj=target, mode="w", format=tarfile.GNU_FORMAT) as archive:
         for number, (name, file) in enumerate(files.items(), 1):
             with file.open() as content:
-                member = tarfile.TarInfo(f"{TOP}/{name}")
+                member = tarfile.TarInfo(f"{TOP_DIRECTORY}/{name}")
                 member.size = content.seek(0, io.SEEK_END)
                 member.mode = 0o755 if file.is_executable else 0o644
                 member.mtime = int(time.time())

@@ -22,7 +22,7 @@ from typing import Any
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _archive, _standalone
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import File
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import BundleFile
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import (
     COLLECTION,
     PROGRAMS,
@@ -33,7 +33,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standa
 ROOT = Path(__file__).resolve().parents[3]
 
 # Only these, because people keep inventories and keys in their clone.
-PARTS = (
+COLLECTION_PARTS = (
     "LICENSE",
     "README.md",
     "bindep.txt",
@@ -45,7 +45,7 @@ PARTS = (
     "plugins",
     "roles",
 )
-CODE = tuple(f"{COLLECTION}{part}/" for part in ("playbooks", "plugins", "roles"))
+CODE_PREFIXES = tuple(f"{COLLECTION}{part}/" for part in ("playbooks", "plugins", "roles"))
 _EXCLUDED_NAMES = {"__pycache__", "group_vars", "host_vars"}
 _METADATA_KEYS = ("namespace", "name", "version", "readme", "authors", "description", "license")
 
@@ -55,7 +55,7 @@ _ELF_MACHINES = {"amd64": 62, "arm64": 183}  # e_machine of elf(5)
 _PLATFORMS = ("manylinux2014", *(f"manylinux_2_{minor}" for minor in range(17, 29)))
 
 
-def description(root: Path = ROOT) -> dict[str, Any]:
+def read_collection_metadata(root: Path = ROOT) -> dict[str, Any]:
     """Return the main fields of galaxy.yml. An installed collection has them in MANIFEST.json."""
     if (root / "galaxy.yml").is_file():
         fields = yaml.safe_load((root / "galaxy.yml").read_bytes())
@@ -64,14 +64,14 @@ def description(root: Path = ROOT) -> dict[str, Any]:
     return {key: fields[key] for key in _METADATA_KEYS}
 
 
-def collection(*, private: Sequence[str], root: Path = ROOT) -> dict[str, File]:
+def list_collection_files(*, private: Sequence[str], root: Path = ROOT) -> dict[str, BundleFile]:
     """Return the files of the running collection, as a directory that ansible-galaxy installs, and install.py.
 
     C(private) are the directories of the cluster, which must stay out of the bundle.
     """
-    galaxy_yml = yaml.safe_dump(description(root))
-    files = {f"{COLLECTION}galaxy.yml": File.from_bytes(galaxy_yml.encode())}
-    for name in PARTS:
+    galaxy_yml = yaml.safe_dump(read_collection_metadata(root))
+    files = {f"{COLLECTION}galaxy.yml": BundleFile.from_bytes(galaxy_yml.encode())}
+    for name in COLLECTION_PARTS:
         part = root / name
         for directory in private:
             if Path(directory).resolve().is_relative_to(part):
@@ -82,8 +82,8 @@ def collection(*, private: Sequence[str], root: Path = ROOT) -> dict[str, File]:
         for path in [part, *part.rglob("*")]:
             relative_path = path.relative_to(root)
             if path.is_file() and not _is_excluded(relative_path):
-                files[COLLECTION + relative_path.as_posix()] = File.from_path(path)
-    files[_standalone.SCRIPT] = File.from_path(_standalone.__file__)
+                files[COLLECTION + relative_path.as_posix()] = BundleFile.from_path(path)
+    files[_standalone.SCRIPT] = BundleFile.from_path(_standalone.__file__)
     return files
 
 
@@ -93,7 +93,9 @@ def _is_excluded(path: Path) -> bool:
     return any(name in _EXCLUDED_NAMES or name.startswith(".") for name in path.parts)
 
 
-def programs(paths: Sequence[str], *, needs_rclone: bool, architecture: str, helm: str = "") -> dict[str, File]:
+def collect_binaries(
+    paths: Sequence[str], *, needs_rclone: bool, architecture: str, helm: str = ""
+) -> dict[str, BundleFile]:
     """Return the binaries for the control node, by their names in the bundle.
 
     These are C(paths), and this machine's rclone and Helm if they are needed and not among the paths.
@@ -123,10 +125,10 @@ def programs(paths: Sequence[str], *, needs_rclone: bool, architecture: str, hel
             raise BundleError(
                 f"{path} is no binary for Linux on {architecture}. Download one, and name it in bundle_programs."
             )
-    return {PROGRAMS + name: File.from_path(path) for name, path in paths_by_name.items()}
+    return {PROGRAMS + name: BundleFile.from_path(path) for name, path in paths_by_name.items()}
 
 
-def pip() -> list[str]:
+def find_pip() -> list[str]:
     """Return the command that runs pip."""
     if importlib.util.find_spec("pip"):
         return [sys.executable, "-m", "pip"]
@@ -135,7 +137,7 @@ def pip() -> list[str]:
     raise BundleError("The Python packages of a bundle are downloaded with pip, but this machine has none. Install it.")
 
 
-def wheels(directory: Path, *, ansible: str, python: str, architecture: str) -> dict[str, File]:
+def download_wheels(directory: Path, *, ansible: str, python: str, architecture: str) -> dict[str, BundleFile]:
     """Download ansible-core and the requirements.
 
     It is the version C(ansible), or the newest before it that runs on that Python.
@@ -154,11 +156,13 @@ def wheels(directory: Path, *, ansible: str, python: str, architecture: str) -> 
     arguments += [f"ansible-core{minimum_version},<={ansible}", f"--requirement={ROOT / 'requirements.txt'}"]
     # This one is known to work with that ansible-core. With a newer one, each command may print warnings of Python.
     arguments.append(f"cryptography<={metadata.version('cryptography')}")
-    result = subprocess.run([*pip(), *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    result = subprocess.run(
+        [*find_pip(), *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     if result.returncode:
         raise BundleError(
             f"pip could not download ansible-core and the requirements for Python {python} on {architecture}: "
             f"{' '.join(result.stderr.strip().splitlines()[-1:])}. "
             "Check bundle_python, and the network, proxy and index of pip."
         )
-    return _archive.below(directory, prefix=WHEELS)
+    return _archive.collect_files(directory, prefix=WHEELS)

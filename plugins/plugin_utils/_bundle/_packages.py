@@ -21,12 +21,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _model
 
 DIRECTORY = "packages"
-DISTRIBUTION = re.compile(r"[a-z0-9][a-z0-9._-]{0,63}")
-_DESCRIPTION_PATH = re.compile(rf"{DIRECTORY}/([^/]+)/([^/]+)/{re.escape(_model.DESCRIPTION)}")
+DISTRIBUTION_PATTERN = re.compile(r"[a-z0-9][a-z0-9._-]{0,63}")
+_DESCRIPTION_PATH = re.compile(rf"{DIRECTORY}/([^/]+)/([^/]+)/{re.escape(_model.DESCRIPTION_FILE)}")
 
 
 @dataclasses.dataclass(frozen=True)
-class Repository:
+class PackageRepository:
     """A repository, as its file repository.json describes it. Paths are relative to the repository."""
 
     distribution: str
@@ -43,7 +43,7 @@ class Repository:
         return f"{DIRECTORY}/{self}/{name}"
 
 
-def repositories(files: Collection[str], read: Callable[[str], bytes | str]) -> list[Repository]:
+def read_repositories(files: Collection[str], read: Callable[[str], bytes | str]) -> list[PackageRepository]:
     """Return the repositories of a bundle. C(files) are the names in the bundle, and C(read) reads one of them."""
     result = []
     for name in sorted(files):
@@ -52,7 +52,7 @@ def repositories(files: Collection[str], read: Callable[[str], bytes | str]) -> 
             continue
         try:
             description = json.loads(read(name))
-            repository = Repository(
+            repository = PackageRepository(
                 distribution=match[1],
                 architecture=match[2],
                 manager=description["manager"],
@@ -66,7 +66,7 @@ def repositories(files: Collection[str], read: Callable[[str], bytes | str]) -> 
     return result
 
 
-def summary(files: Collection[str]) -> str:
+def summarize(files: Collection[str]) -> str:
     """Name the distributions for the report. No host is contacted, so only the user knows whether they are right."""
     matches = [_DESCRIPTION_PATH.fullmatch(name) for name in sorted(files)]
     platforms = [f"{match[1]}/{match[2]}" for match in matches if match]
@@ -75,10 +75,10 @@ def summary(files: Collection[str]) -> str:
     return "It has no packages of a distribution, so the hosts need a mirror of theirs."
 
 
-def announced(staging: Path) -> list[str]:
+def list_planned_descriptions(staging: Path) -> list[str]:
     """Return the name of each repository.json that a real run would write. Check mode leaves empty directories."""
     return [
-        f"{path.relative_to(staging).as_posix()}/{_model.DESCRIPTION}"
+        f"{path.relative_to(staging).as_posix()}/{_model.DESCRIPTION_FILE}"
         for path in sorted(staging.glob(f"{DIRECTORY}/*/*"))
     ]
 
@@ -88,10 +88,12 @@ def is_dropped(name: str, files: Collection[str]) -> bool:
     if not name.startswith(f"{DIRECTORY}/"):
         return False
     repository = "/".join(name.split("/")[:3])
-    return f"{repository}/{_model.DESCRIPTION}" not in files
+    return f"{repository}/{_model.DESCRIPTION_FILE}" not in files
 
 
-def share(machine: str, machines: Sequence[Mapping[str, str]], *, architectures: Sequence[str]) -> list[str]:
+def assign_architectures(
+    machine: str, machines: Sequence[Mapping[str, str]], *, architectures: Sequence[str]
+) -> list[str]:
     """Return the architectures that one machine downloads.
 
     Each distribution gets all of them, from a machine that has this architecture if there is one.
@@ -111,7 +113,7 @@ def unpack(archive: Path, directory: Path) -> None:
     """Unpack what a connected machine has sent. It may write only plain files of a repository."""
     with tarfile.open(archive, "r:") as tar:
         for member in tar:
-            is_allowed = member.isreg() and _model.FILE.fullmatch(member.name)
+            is_allowed = member.isreg() and _model.FILE_PATTERN.fullmatch(member.name)
             content = tar.extractfile(member) if is_allowed else None
             if content is None:
                 raise ArtifactError(f"It has sent {member.name!r}, which is no file of a repository.")
@@ -120,8 +122,8 @@ def unpack(archive: Path, directory: Path) -> None:
                 shutil.copyfileobj(content, file)
 
 
-def problems(
-    bundled: Sequence[Repository], *, names: Mapping[str, Sequence[str]], architectures: Sequence[str]
+def find_problems(
+    bundled: Sequence[PackageRepository], *, names: Mapping[str, Sequence[str]], architectures: Sequence[str]
 ) -> Iterator[str]:
     """Yield what the repositories of a bundle lack for an inventory. C(names) has its packages for apt and for dnf."""
     if not names:

@@ -33,7 +33,7 @@ from typing import IO, Any
 FORMAT = 1
 """Rises only if an older collection would misread a bundle. Another kind of content is just another directory."""
 
-TOP = "bundle"
+TOP_DIRECTORY = "bundle"
 MANIFEST = "manifest.json"
 SUMS = "SHA256SUMS"
 SCRIPT = "install.py"
@@ -42,8 +42,10 @@ IMAGES = "images/"
 COLLECTION = "control/collection/"
 WHEELS = "control/python/"
 PROGRAMS = "control/bin/"
-MARK = "installed-from-a-bundle"
-AGAIN = "Copy the bundle again, and unpack it into an empty directory. If that does not help, write a new one."
+MARKER_FILE = "installed-from-a-bundle"
+COPY_AGAIN_ADVICE = (
+    "Copy the bundle again, and unpack it into an empty directory. If that does not help, write a new one."
+)
 
 _NAME = re.compile(r"[A-Za-z0-9._+~%:@=,^-]+")
 _MAX_DOCUMENT_BYTES = 64 << 20
@@ -58,7 +60,7 @@ class BundleError(Exception):
 
 
 @dataclasses.dataclass
-class Contents:
+class BundleContents:
     """What an archive or a directory really has.
 
     Attributes:
@@ -75,10 +77,10 @@ class Contents:
         start = file.read(_MAX_DOCUMENT_BYTES) if name == SUMS or name.endswith(".json") else b""
         if start:
             self.documents[name] = start
-        self.digests[name] = sha256(file, start=start)
+        self.digests[name] = hash_stream(file, start=start)
 
 
-def sha256(file: IO[bytes], *, start: bytes = b"") -> str:
+def hash_stream(file: IO[bytes], *, start: bytes = b"") -> str:
     """Return the SHA-256 of a file. C(start) is the part that the caller has read already."""
     digest = hashlib.sha256(start)
     for block in iter(lambda: file.read(1 << 20), b""):
@@ -86,21 +88,21 @@ def sha256(file: IO[bytes], *, start: bytes = b"") -> str:
     return digest.hexdigest()
 
 
-def is_safe(name: str) -> bool:
+def is_safe_path(name: str) -> bool:
     """Whether a path stays inside the bundle, and needs no quoting in SHA256SUMS."""
     return all(_NAME.fullmatch(part) and part not in (".", "..") for part in name.split("/"))
 
 
-def architecture() -> str:
+def get_architecture() -> str:
     """Return the architecture of this machine, as Go names it."""
     return {"x86_64": "amd64", "aarch64": "arm64"}.get(platform.machine(), platform.machine())
 
 
-def python_version() -> str:
+def get_python_version() -> str:
     return f"{sys.version_info[0]}.{sys.version_info[1]}"
 
 
-def sums_text(files: Mapping[str, str], *, manifest: bytes) -> bytes:
+def format_sums(files: Mapping[str, str], *, manifest: bytes) -> bytes:
     """Format the file for sha256sum --check."""
     digests = {**files, MANIFEST: hashlib.sha256(manifest).hexdigest()}
     return "".join(f"{digests[name]}  {name}\n" for name in sorted(digests)).encode()
@@ -114,7 +116,7 @@ def parse_manifest(content: bytes | None, *, where: str) -> dict[str, Any]:
     if content is None:
         raise BundleError(
             f"{where} has no {MANIFEST}, so it is no bundle. "
-            f"Name the archive of the playbook bundle, or the directory {TOP} from it."
+            f"Name the archive of the playbook bundle, or the directory {TOP_DIRECTORY} from it."
         )
     try:
         manifest: dict[str, Any] = json.loads(content)
@@ -127,17 +129,19 @@ def parse_manifest(content: bytes | None, *, where: str) -> dict[str, Any]:
     except (ValueError, LookupError, TypeError, AttributeError):
         is_valid = False
     if not is_valid:
-        raise BundleError(f"{MANIFEST} of {where} is damaged. {AGAIN}")
+        raise BundleError(f"{MANIFEST} of {where} is damaged. {COPY_AGAIN_ADVICE}")
     return manifest
 
 
 def _has_valid_fields(manifest: Mapping[str, Any]) -> bool:
     if not all(isinstance(manifest[key], str) for key in ("collection", "python", "architecture")):
         return False
-    return all(is_safe(name) and re.fullmatch(r"[0-9a-f]{64}", digest) for name, digest in manifest["files"].items())
+    return all(
+        is_safe_path(name) and re.fullmatch(r"[0-9a-f]{64}", digest) for name, digest in manifest["files"].items()
+    )
 
 
-def read(path: str) -> Contents:
+def read_bundle(path: str) -> BundleContents:
     """Read all files of an archive or of an unpacked bundle. Nothing is unpacked."""
     try:
         return _read_directory(Path(path)) if os.path.isdir(path) else _read_archive(path)
@@ -149,8 +153,8 @@ def read(path: str) -> Contents:
         ) from error
 
 
-def _read_directory(root: Path) -> Contents:
-    contents = Contents()
+def _read_directory(root: Path) -> BundleContents:
+    contents = BundleContents()
     if not (root / MANIFEST).exists():
         return contents
     for path in sorted(root.rglob("*")):
@@ -163,13 +167,13 @@ def _read_directory(root: Path) -> Contents:
     return contents
 
 
-def _read_archive(path: str) -> Contents:
-    contents = Contents()
+def _read_archive(path: str) -> BundleContents:
+    contents = BundleContents()
     with tarfile.open(path, "r:") as archive:
         for member in archive:
             root, _slash, name = member.name.partition("/")
-            if root != TOP or not is_safe(member.name):
-                contents.unsafe.append(f"{member.name!r} is no plain path below {TOP}/")
+            if root != TOP_DIRECTORY or not is_safe_path(member.name):
+                contents.unsafe.append(f"{member.name!r} is no plain path below {TOP_DIRECTORY}/")
             elif not (member.isreg() or member.isdir()) or member.mode & (stat.S_ISUID | stat.S_ISGID | stat.S_ISVTX):
                 contents.unsafe.append(f"{name!r} is a link or a special file")
             elif name in contents.digests:
@@ -179,10 +183,10 @@ def _read_archive(path: str) -> Contents:
     return contents
 
 
-def damage(contents: Contents, manifest: Mapping[str, Any]) -> Iterator[str]:
+def find_damage(contents: BundleContents, manifest: Mapping[str, Any]) -> Iterator[str]:
     """Yield each difference between a bundle and its manifest."""
     yield from contents.unsafe
-    sums = sums_text(manifest["files"], manifest=contents.documents[MANIFEST])
+    sums = format_sums(manifest["files"], manifest=contents.documents[MANIFEST])
     expected = {**manifest["files"], MANIFEST: contents.digests[MANIFEST], SUMS: hashlib.sha256(sums).hexdigest()}
     for name in sorted({*expected, *contents.digests}):
         if name not in contents.digests:
@@ -196,7 +200,7 @@ def damage(contents: Contents, manifest: Mapping[str, Any]) -> Iterator[str]:
                 yield f"{name} has another checksum than in the manifest"
 
 
-def listed(problems: Sequence[str]) -> str:
+def format_problems(problems: Sequence[str]) -> str:
     """Format the first problems as a list within a message."""
     lines = list(problems[:_MAX_LISTED_PROBLEMS])
     if len(problems) > _MAX_LISTED_PROBLEMS:
@@ -204,12 +208,12 @@ def listed(problems: Sequence[str]) -> str:
     return "".join(f"\n- {line}" for line in lines) + "\n"
 
 
-def verified(path: str) -> tuple[dict[str, Any], Contents]:
+def verify_bundle(path: str) -> tuple[dict[str, Any], BundleContents]:
     """Return the manifest and the contents of a bundle. Raise an error if it is damaged."""
-    contents = read(path)
+    contents = read_bundle(path)
     manifest = parse_manifest(contents.documents.get(MANIFEST), where=path)
-    if problems := list(damage(contents, manifest)):
-        raise BundleError(f"The bundle {path} is damaged:{listed(problems)}{AGAIN}")
+    if problems := list(find_damage(contents, manifest)):
+        raise BundleError(f"The bundle {path} is damaged:{format_problems(problems)}{COPY_AGAIN_ADVICE}")
     return manifest, contents
 
 
@@ -221,19 +225,19 @@ def install(root: Path, manifest: Mapping[str, Any], *, into: Path) -> None:
 
     After a failure, the former environment is back.
     """
-    if (manifest["python"], manifest["architecture"]) != (python_version(), architecture()):
+    if (manifest["python"], manifest["architecture"]) != (get_python_version(), get_architecture()):
         raise BundleError(
             f"The bundle is for Python {manifest['python']} on {manifest['architecture']}, "
-            f"but this is Python {python_version()} on {architecture()}. "
+            f"but this is Python {get_python_version()} on {get_architecture()}. "
             f"Run this script with python{manifest['python']}, or write a bundle with -e "
-            f"bundle_python={python_version()} -e bundle_control_architecture={architecture()}."
+            f"bundle_python={get_python_version()} -e bundle_control_architecture={get_architecture()}."
         )
     overlaps_bundle = into == root or root in into.parents or into in root.parents
     if re.search(r"\s", str(into)) or overlaps_bundle:
         raise BundleError(f"{into} has white space, or overlaps the bundle. Choose another directory with --into.")
     former = into.with_name(f"{into.name}.former")
     for path in (into, former):
-        if path.exists() and not (path / MARK).exists() and any(path.iterdir()):
+        if path.exists() and not (path / MARKER_FILE).exists() and any(path.iterdir()):
             raise BundleError(
                 f"{path} exists, and is not from a bundle. Move it away, or choose another directory with --into."
             )
@@ -252,7 +256,7 @@ def install(root: Path, manifest: Mapping[str, Any], *, into: Path) -> None:
 
 def _create_environment(root: Path, into: Path) -> None:
     into.mkdir(parents=True)
-    (into / MARK).touch()
+    (into / MARKER_FILE).touch()
     python = into / "bin/python"
     # Distributions package pip and ensurepip separately, but not venv itself.
     _run(sys.executable, "-I", "-m", "venv", "--without-pip", into)
@@ -319,7 +323,7 @@ def main(argv: Sequence[str] | None = None) -> int:
     into = Path(arguments.into).expanduser().resolve()
     try:
         print(f"Checking {root}", flush=True)
-        manifest, _contents = verified(str(root))
+        manifest, _contents = verify_bundle(str(root))
         print(f"All {len(manifest['files'])} files have their checksums.", flush=True)
         if arguments.check:
             return 0

@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone
 
 
-class Bundle:
+class UnpackedBundle:
     """A bundle in a directory. Each file is checked against the manifest before it is used."""
 
     def __init__(self, directory: str) -> None:
@@ -40,16 +40,16 @@ class Bundle:
             )
         if found != self.files[name]:
             damage = "is missing" if found is None else "has another checksum than in the manifest"
-            return f"The bundle {self.directory} is damaged: {name} {damage}. {_standalone.AGAIN}"
+            return f"The bundle {self.directory} is damaged: {name} {damage}. {_standalone.COPY_AGAIN_ADVICE}"
         return ""
 
-    def verified(self, name: str) -> str:
+    def verify_file(self, name: str) -> str:
         """Return the path of a file, after verifying its checksum."""
         path = os.path.join(self.directory, name)
         digest = None
         if name in self.files and os.path.isfile(path):
             with open(path, "rb") as file:
-                digest = _standalone.sha256(file)
+                digest = _standalone.hash_stream(file)
         if problem := self.find_problem(name, found=digest):
             raise ArtifactError(problem)
         return path

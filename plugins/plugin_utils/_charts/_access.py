@@ -10,7 +10,7 @@ import urllib.parse
 from collections.abc import Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._helm import Helm
@@ -18,16 +18,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row im
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig
 
-AUTHORITY = "kubernetes"
+CA_NAME = "kubernetes"
 PROBE_SECONDS = 5.0
 _LAST_SERVER_FILE = "charts/server"
 
 
-class Unreachable(ChartError):
+class ApiUnreachableError(ChartError):
     """No API server answers the control node."""
 
 
-def servers(topology: Topology) -> list[str]:
+def list_server_urls(topology: Topology) -> list[str]:
     """Return the URLs to try: the endpoint, and then each master by each of its addresses."""
     api = topology["api"]
     urls = [api["endpoint"]]
@@ -42,7 +42,7 @@ def servers(topology: Topology) -> list[str]:
 def connect(candidates: Sequence[str], *, store: _authority.AuthorityStore, helm: Helm, minutes: int) -> _client.Client:
     """Return a client of the first server that is ready. Helm then uses the same one."""
     pair = store.issue(
-        authority=AUTHORITY, common_name=_api.INSTALLER, organizations=[_api.INSTALLER_GROUP], minutes=minutes
+        authority=CA_NAME, common_name=_api.INSTALLER, organizations=[_api.INSTALLER_GROUP], minutes=minutes
     )
     context = _build_tls_context(pair, str(helm.directory / "identity.pem"))
     server = _find_ready_server(candidates, context)
@@ -80,13 +80,13 @@ def _find_ready_server(candidates: Sequence[str], context: ssl.SSLContext) -> st
         except _client.KubernetesError as error:
             # Drop the introduction of the error, and its advice, which is meant for hosts.
             cause = str(error).split(" s: ", 1)[-1].partition(". Does ")[0]
-            reasons.append(f"{server}: {one_line(cause)}")
+            reasons.append(f"{server}: {to_one_line(cause)}")
         else:
             _run_folder.write(_LAST_SERVER_FILE, server)
             return server
         finally:
             client.close()
-    raise Unreachable(
+    raise ApiUnreachableError(
         f"Helm runs on the control node, which reaches no API server that is ready: {'; '.join(reasons)}. "
         "Open this port for the control node, or set cluster_api_endpoint to an address that it reaches."
     )

@@ -13,24 +13,24 @@ from collections.abc import Callable, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _helm, _history, _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import Cluster
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import History, Revision
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import Mask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._render import Rendering, Wanted
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import ReleaseHistory, Revision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import SecretMask
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._render import RenderedRelease, WantedRelease
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError
 
-SHOWN_CAUSES = 5
-MOST_WAITS = 6
+MAX_SHOWN_CAUSES = 5
+MAX_WAITS = 6
 """Helm's timeout is for each hook, and for the objects. One command gets this many of them."""
 
 
-def longest(timeout: float) -> float:
+def compute_command_timeout(timeout: float) -> float:
     """Return the seconds after which a command of Helm is ended."""
-    return _helm.SECONDS + MOST_WAITS * timeout
+    return _helm.COMMAND_SECONDS + MAX_WAITS * timeout
 
 
 @dataclasses.dataclass(frozen=True)
-class Operator:
+class ReleaseOperator:
     """Changes one release.
 
     Attributes:
@@ -45,13 +45,15 @@ class Operator:
 
     chart: Chart
     helm: _helm.Helm
-    connect: Callable[[], Cluster]
-    mask: Mask
+    connect: Callable[[], ReleaseClient]
+    mask: SecretMask
     wait: bool
     timeout: float
     progress: Callable[[str], None]
 
-    def deploy(self, wanted: Wanted, rendering: Rendering, *, cluster: Cluster, history: History) -> None:
+    def deploy(
+        self, wanted: WantedRelease, rendering: RenderedRelease, *, cluster: ReleaseClient, history: ReleaseHistory
+    ) -> None:
         """Install or upgrade the release. A failed upgrade is rolled back."""
         cluster.create_namespace(rendering.objects)
         _prepare_revision(cluster, history)
@@ -68,14 +70,16 @@ class Operator:
             outcome = self._roll_back(history)
             raise ChartError(f"The {history.action} failed: {failure}. {outcome} Remove the cause, and run again.")
 
-    def uninstall(self, last: Revision, to_delete: Sequence[_objects.Thing], *, cluster: Cluster) -> None:
+    def uninstall(
+        self, last: Revision, to_delete: Sequence[_objects.KubernetesObject], *, cluster: ReleaseClient
+    ) -> None:
         """Uninstall the release, and delete only the given objects.
 
         Helm deletes what the last revision lists, whatever annotations the objects have by now. So that list is
         replaced first.
         """
         patch = last.build_patch(
-            _history.UNINSTALLING, "Removed from the inventory", manifest=_objects.manifest(to_delete)
+            _history.UNINSTALLING, "Removed from the inventory", manifest=_objects.format_manifest(to_delete)
         )
         cluster.patch_revision(last, patch)
         arguments = ["uninstall", self.chart.release, f"--namespace={self.chart.namespace}"]
@@ -83,16 +87,16 @@ class Operator:
         if failure:
             raise ChartError(f"The uninstall failed: {failure}. Remove the cause, and run again.")
 
-    def _delete_leftovers(self, rendering: Rendering, cluster: Cluster, history: History) -> None:
+    def _delete_leftovers(self, rendering: RenderedRelease, cluster: ReleaseClient, history: ReleaseHistory) -> None:
         """Delete the objects that only a failed revision had, because Helm forgets them."""
         deployed_objects = history.deployed.objects if history.deployed else []
-        known = _objects.by_key([*rendering.objects, *deployed_objects], self.chart.namespace)
+        known = _objects.index_by_key([*rendering.objects, *deployed_objects], self.chart.namespace)
         failed_revisions = [revision for revision in history.in_effect if revision is not history.deployed]
         for manifest, live in cluster.find_owned(failed_revisions):
             if not _objects.is_kept(live) and _objects.build_key(manifest, self.chart.namespace) not in known:
                 cluster.delete(live)
 
-    def _roll_back(self, before: History) -> str:
+    def _roll_back(self, before: ReleaseHistory) -> str:
         """Roll a failed upgrade back, and return a sentence about the outcome.
 
         Helm's own rollback would delete the volumes that the failed revision has added.
@@ -134,12 +138,17 @@ class Operator:
         return flags
 
     def _run_helm(
-        self, arguments: Sequence[str], cluster: Cluster, objects: Sequence[_objects.Thing], *, stdin: bytes = b""
+        self,
+        arguments: Sequence[str],
+        cluster: ReleaseClient,
+        objects: Sequence[_objects.KubernetesObject],
+        *,
+        stdin: bytes = b"",
     ) -> str:
         """Run Helm, and return why it has failed; empty if it has not. C(objects) are those that it waits for."""
 
         def show_progress(seconds: float) -> None:
-            causes = cluster.explain_pending(objects)[:SHOWN_CAUSES]
+            causes = cluster.explain_pending(objects)[:MAX_SHOWN_CAUSES]
             if not causes:
                 causes = [f"helm {arguments[0]}"]
             for cause in causes:
@@ -148,14 +157,19 @@ class Operator:
         strategy = "watcher" if self.wait else "hookOnly"
         wait_flags = [f"--wait={strategy}", f"--timeout={max(self.timeout, 1):.0f}s"]
         try:
-            self.helm.run([*arguments, *wait_flags], stdin=stdin, seconds=longest(self.timeout), progress=show_progress)
+            self.helm.run(
+                [*arguments, *wait_flags],
+                stdin=stdin,
+                seconds=compute_command_timeout(self.timeout),
+                progress=show_progress,
+            )
         except _helm.HelmError as error:
-            reasons = [str(error), *cluster.explain_pending(objects)[:SHOWN_CAUSES]]
+            reasons = [str(error), *cluster.explain_pending(objects)[:MAX_SHOWN_CAUSES]]
             return ". ".join(self.mask.redact_error(reason) for reason in reasons)
         return ""
 
 
-def _prepare_revision(cluster: Cluster, history: History) -> None:
+def _prepare_revision(cluster: ReleaseClient, history: ReleaseHistory) -> None:
     """Protect the objects with data, and mark an interrupted revision as failed, so that Helm can make a new one."""
     cluster.protect_data(history)
     stuck = history.interrupted

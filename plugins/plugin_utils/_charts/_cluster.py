@@ -13,28 +13,28 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import History, Revision
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import Thing
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import ReleaseHistory, Revision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart
 
 MANAGER = "quorate-charts"
-SHORT_LIVED = ("Job", "Pod")
+SHORT_LIVED_KINDS = ("Job", "Pod")
 
 
-class Cluster:
+class ReleaseClient:
     """Reads and changes the objects and the Helm Secrets of one release."""
 
     def __init__(self, client: _client.Client, chart: Chart) -> None:
         self._client = client
         self._chart = chart
 
-    def read_history(self) -> History:
+    def read_history(self) -> ReleaseHistory:
         query = {"labelSelector": f"owner=helm,name={self._chart.release}"}
         secrets = self._client.collection(_client.SECRETS.path(namespace=self._chart.namespace), query=query)
         revisions = [Revision(secret) for secret in secrets]
-        return History(sorted(revisions, key=lambda revision: revision.number))
+        return ReleaseHistory(sorted(revisions, key=lambda revision: revision.number))
 
-    def is_served(self, manifest: Thing) -> bool:
+    def is_served(self, manifest: KubernetesObject) -> bool:
         """Return whether the API serves the kind of an object."""
         return self._find_path(manifest) is not None
 
@@ -48,33 +48,33 @@ class Cluster:
         for version in versions:
             # An aggregated API may be down.
             with contextlib.suppress(_client.KubernetesError):
-                path = _client.ApiPath.parse(_client.group_prefix(version))
+                path = _client.ApiPath.parse(_client.build_group_prefix(version))
                 resources = json.loads(self._client.text(path)).get("resources") or ()
                 kinds += sorted({f"{version}/{resource['kind']}" for resource in resources})
         return versions + kinds
 
-    def read(self, manifest: Thing) -> Thing | None:
+    def read(self, manifest: KubernetesObject) -> KubernetesObject | None:
         """Return the object of a manifest as the cluster has it, or None."""
         path = self._find_path(manifest)
         return self._client.get(path) if path else None
 
-    def find_missing(self, manifests: Iterable[Thing]) -> list[Thing]:
+    def find_missing(self, manifests: Iterable[KubernetesObject]) -> list[KubernetesObject]:
         """Return the objects that should exist, but do not."""
         return [
             manifest
             for manifest in manifests
-            if manifest["kind"] not in SHORT_LIVED and self.is_served(manifest) and not self.read(manifest)
+            if manifest["kind"] not in SHORT_LIVED_KINDS and self.is_served(manifest) and not self.read(manifest)
         ]
 
-    def find_owned(self, revisions: Iterable[Revision]) -> Iterator[tuple[Thing, Thing]]:
+    def find_owned(self, revisions: Iterable[Revision]) -> Iterator[tuple[KubernetesObject, KubernetesObject]]:
         """Yield the manifest and the live object of all that these revisions have and the release still owns."""
         manifests = _list_objects(revisions)
-        for manifest in _objects.by_key(manifests, self._chart.namespace).values():
+        for manifest in _objects.index_by_key(manifests, self._chart.namespace).values():
             live = self.read(manifest)
-            if live and _objects.has(live, _objects.ownership(self._chart)):
+            if live and _objects.has_annotations(live, _objects.build_owner_annotations(self._chart)):
                 yield manifest, live
 
-    def protect_data(self, history: History) -> None:
+    def protect_data(self, history: ReleaseHistory) -> None:
         """Annotate the objects that hold data, so that no upgrade or rollback deletes them."""
         manifests = _list_objects(history.in_effect)
         paths = [self._find_path(manifest) for manifest in manifests if manifest["kind"] in _objects.KEPT_KINDS]
@@ -82,10 +82,10 @@ class Cluster:
             if not path:
                 continue
             live = self._client.get(path)
-            if live and not _objects.has(live, _objects.KEEP):
-                self._client.merge(path, {"metadata": {"annotations": _objects.KEEP}}, manager=MANAGER)
+            if live and not _objects.has_annotations(live, _objects.KEEP_ANNOTATION):
+                self._client.merge(path, {"metadata": {"annotations": _objects.KEEP_ANNOTATION}}, manager=MANAGER)
 
-    def delete(self, live: Thing) -> None:
+    def delete(self, live: KubernetesObject) -> None:
         path = self._find_path(live)
         if path:
             self._client.delete(path, uid=live["metadata"]["uid"])
@@ -94,7 +94,7 @@ class Cluster:
         path = _client.SECRETS.path(name=revision.secret["metadata"]["name"], namespace=self._chart.namespace)
         self._client.merge(path, patch, manager=MANAGER)
 
-    def create_namespace(self, manifests: Iterable[Thing]) -> None:
+    def create_namespace(self, manifests: Iterable[KubernetesObject]) -> None:
         """Create the namespace of the release.
 
         Helm needs it before it applies anything. If the chart has this Namespace too, Helm must find it to be its own.
@@ -106,13 +106,13 @@ class Cluster:
         ):
             metadata |= {
                 "labels": {"app.kubernetes.io/managed-by": "Helm"},
-                "annotations": _objects.ownership(self._chart),
+                "annotations": _objects.build_owner_annotations(self._chart),
             }
         path = _client.NAMESPACES.path(name=self._chart.namespace)
         if not self._client.get(path):
             self._client.apply(path, {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}, manager=MANAGER)
 
-    def explain_pending(self, manifests: Iterable[Thing]) -> list[str]:
+    def explain_pending(self, manifests: Iterable[KubernetesObject]) -> list[str]:
         """Return why objects are not ready, or not gone, as far as the API tells."""
         causes = []
         with contextlib.suppress(_client.KubernetesError):
@@ -121,21 +121,21 @@ class Cluster:
                 if not live:
                     continue
                 is_terminating = live["metadata"].get("deletionTimestamp")
-                state = _readiness.deletion_status(live) if is_terminating else _readiness.readiness(live)
+                state = _readiness.check_deletion(live) if is_terminating else _readiness.check_readiness(live)
                 if not state.ready:
-                    reasons = [state.reason, *_readiness.pod_problems(self._list_pods(live))]
-                    causes.append(f"{_objects.title(live)}: " + "; ".join(reasons))
+                    reasons = [state.reason, *_readiness.describe_pod_problems(self._list_pods(live))]
+                    causes.append(f"{_objects.describe(live)}: " + "; ".join(reasons))
         return causes
 
-    def _list_pods(self, owner: Thing) -> list[dict[str, Any]]:
-        selector = _readiness.pod_selector(owner)
+    def _list_pods(self, owner: KubernetesObject) -> list[dict[str, Any]]:
+        selector = _readiness.build_pod_selector(owner)
         if not selector:
             return []
         path = _client.PODS.path(namespace=owner["metadata"].get("namespace", ""))
         return self._client.collection(path, query={"labelSelector": selector})
 
-    def _find_path(self, manifest: Thing) -> _client.ApiPath | None:
-        name = _manifests_plan.identity(manifest)
+    def _find_path(self, manifest: KubernetesObject) -> _client.ApiPath | None:
+        name = _manifests_plan.identify(manifest)
         # A failed revision may have a name that no object can have.
         if re.search(r"[/%]", name.namespace + name.name):
             return None
@@ -145,7 +145,7 @@ class Cluster:
         return resource.path(name=name.name, namespace=name.namespace or self._chart.namespace)
 
 
-def _list_objects(revisions: Iterable[Revision]) -> list[Thing]:
+def _list_objects(revisions: Iterable[Revision]) -> list[KubernetesObject]:
     manifests = []
     for revision in revisions:
         manifests += revision.objects

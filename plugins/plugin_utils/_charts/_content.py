@@ -21,12 +21,12 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 
-LARGEST = 100 * 2**20
+MAX_CHART_BYTES = 100 * 2**20
 """Bytes of an unpacked chart. Helm has the same limit."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Content:
+class ChartContent:
     """A chart on the control node."""
 
     path: str
@@ -80,7 +80,7 @@ class Content:
             with tarfile.open(fileobj=io.BytesIO(archive), mode="r:gz") as tar:
                 for member in tar:
                     size += member.size
-                    if size > LARGEST:
+                    if size > MAX_CHART_BYTES:
                         raise tarfile.TarError("it is too large")
                     file = tar.extractfile(member) if member.isfile() else None
                     if file:

@@ -20,10 +20,10 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError, path_of
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError, resolve_path
 
-OLDEST = (4, 2)
-SECONDS = 600.0
+MIN_VERSION = (4, 2)
+COMMAND_SECONDS = 600.0
 """The time for a call that waits for no object."""
 PROGRESS_SECONDS = 15.0
 
@@ -37,7 +37,7 @@ class HelmError(Exception):
     """What Helm has printed. It may quote values."""
 
 
-def environment(inherited: Mapping[str, str], directory: Path) -> dict[str, str]:
+def build_environment(inherited: Mapping[str, str], directory: Path) -> dict[str, str]:
     """Build the environment of Helm.
 
     Of the user's settings for Helm and Kubernetes, only the logins to registries are kept.
@@ -62,7 +62,7 @@ def is_supported(version: str) -> bool:
     match = re.match(r"v?(\d+)\.(\d+)", version)
     if not match:
         return False
-    return int(match[1]) == OLDEST[0] and int(match[2]) >= OLDEST[1]
+    return int(match[1]) == MIN_VERSION[0] and int(match[2]) >= MIN_VERSION[1]
 
 
 class Helm:
@@ -71,7 +71,7 @@ class Helm:
     def __init__(self, binary: str, directory: Path) -> None:
         self._binary = binary
         self.directory = directory
-        self.environment = environment(os.environ, directory)
+        self.environment = build_environment(os.environ, directory)
         self._parent_pid = os.getppid()
 
     def require(self) -> str:
@@ -80,7 +80,7 @@ class Helm:
 
     @functools.cached_property
     def _path(self) -> str:
-        needed = f"Charts need Helm {OLDEST[0]} on the control node, at least {OLDEST[0]}.{OLDEST[1]}"
+        needed = f"Charts need Helm {MIN_VERSION[0]} on the control node, at least {MIN_VERSION[0]}.{MIN_VERSION[1]}"
         remedy = "Install it, or set addons_helm to its path."
         path = shutil.which(self._binary)
         if not path:
@@ -99,7 +99,7 @@ class Helm:
         arguments: Sequence[str],
         *,
         stdin: bytes = b"",
-        seconds: float = SECONDS,
+        seconds: float = COMMAND_SECONDS,
         progress: Callable[[float], None] | None = None,
     ) -> str:
         """Run a command, and return its output. Secrets belong into C(stdin). C(progress) gets the seconds so far."""
@@ -111,7 +111,7 @@ class Helm:
         arguments: Sequence[str],
         *,
         stdin: bytes = b"",
-        seconds: float = SECONDS,
+        seconds: float = COMMAND_SECONDS,
         progress: Callable[[float], None] | None = None,
     ) -> str:
         self._end_if_orphaned()
@@ -178,12 +178,12 @@ def _extract_error(command: str, *, output: str, errors: str) -> str:
 
 
 @contextlib.contextmanager
-def opened(binary: str, *, directory: str) -> Iterator[Helm]:
+def open_helm(binary: str, *, directory: str) -> Iterator[Helm]:
     """Provide Helm with a temporary directory.
 
     Helm is not looked for until it is needed. A relative path begins at C(directory).
     """
     with tempfile.TemporaryDirectory(prefix="helm-", dir=_run_folder.path("helm").parent) as private_directory:
         if os.sep in binary:
-            binary = path_of(binary, directory)
+            binary = resolve_path(binary, directory)
         yield Helm(binary, Path(private_directory))

@@ -28,8 +28,8 @@ UNINSTALLED = "uninstalled"
 CHART_LABEL = "quorate-chart"
 REVISION_LABEL = "quorate-revision"
 CLEAR_LABEL = "quorate-clear-values"
-LONGEST_LABEL = 63
-FOREIGN_MINUTES = 15
+MAX_LABEL_LENGTH = 63
+FOREIGN_HELM_MINUTES = 15
 """For so long, a Helm that no run has started is taken to be still working."""
 
 
@@ -63,21 +63,21 @@ class Revision:
         try:
             packed = base64.b64decode(base64.b64decode(self.secret["data"]["release"]))
             decompressor = zlib.decompressobj(zlib.MAX_WBITS | 16)
-            release = json.loads(decompressor.decompress(packed, _content.LARGEST))
+            release = json.loads(decompressor.decompress(packed, _content.MAX_CHART_BYTES))
             mappings = {key: dict(release.get(key) or {}) for key in ("chart", "config", "info")}
             return {**release, **mappings, "manifest": str(release.get("manifest") or "")}
         except (AttributeError, KeyError, TypeError, ValueError, zlib.error):
             raise self._build_damage_error() from None
 
     @functools.cached_property
-    def objects(self) -> list[_objects.Thing]:
-        return _objects.parse(self.record["manifest"])
+    def objects(self) -> list[_objects.KubernetesObject]:
+        return _objects.parse_manifest(self.record["manifest"])
 
     @property
-    def hooks(self) -> list[_objects.Thing]:
+    def hooks(self) -> list[_objects.KubernetesObject]:
         objects = []
         for hook in self.record.get("hooks") or ():
-            objects += _objects.parse(hook.get("manifest", ""))
+            objects += _objects.parse_manifest(hook.get("manifest", ""))
         return objects
 
     @property
@@ -117,7 +117,7 @@ class Revision:
 
 
 @dataclasses.dataclass(frozen=True)
-class History:
+class ReleaseHistory:
     """The revisions of one release, the oldest first. It has none if the release does not exist."""
 
     revisions: Sequence[Revision] = ()
@@ -157,14 +157,14 @@ class History:
 
     def format_labels(self, digest: str, clear_text_label: str) -> str:
         """Return the labels of the next revision."""
-        return f"{CHART_LABEL}={digest[:LONGEST_LABEL]},{REVISION_LABEL}={self.number + 1},{CLEAR_LABEL}={clear_text_label}"
+        return f"{CHART_LABEL}={digest[:MAX_LABEL_LENGTH]},{REVISION_LABEL}={self.number + 1},{CLEAR_LABEL}={clear_text_label}"
 
     def find_clear_values(self, revision: Revision) -> set[_values.Leaf]:
         """Return the values that the inventory had in clear text when a run made this revision."""
         origin = self._find_origin(revision)
         if not origin:
             return set()
-        return _values.marked(origin.record["config"], origin.get_label(CLEAR_LABEL))
+        return _values.decode_clear_text_label(origin.record["config"], origin.get_label(CLEAR_LABEL))
 
     def explain_difference(self, digest: str, values: Mapping[str, Any]) -> str:
         """Return why the release is not that of the inventory; empty if it is.
@@ -180,7 +180,7 @@ class History:
         if not origin:
             return f"revision {last.number} is not from the inventory"
         differences = []
-        if origin.get_label(CHART_LABEL) != digest[:LONGEST_LABEL]:
+        if origin.get_label(CHART_LABEL) != digest[:MAX_LABEL_LENGTH]:
             differences.append("another chart")
         if not _values.are_equal(last.record["config"], values):
             differences.append("other values")
@@ -197,7 +197,7 @@ class History:
                 # A run was interrupted while it rolled its own upgrade back.
                 return False
         created = datetime.datetime.fromisoformat(last.secret["metadata"]["creationTimestamp"])
-        return now - created.timestamp() < FOREIGN_MINUTES * 60
+        return now - created.timestamp() < FOREIGN_HELM_MINUTES * 60
 
     def _find_origin(self, revision: Revision) -> Revision | None:
         """Return the revision of a run that this one is, or that it repeats as a rollback."""

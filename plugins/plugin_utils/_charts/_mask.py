@@ -13,11 +13,11 @@ import re
 import urllib.parse
 from collections.abc import Collection, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import SHORTEST_HIDDEN
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import MIN_HIDDEN_LENGTH
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
 
 HIDDEN = "(hidden)"
-LONGEST_MESSAGE = 1500
+MAX_MESSAGE_LENGTH = 1500
 
 _WORD = re.compile(r"[^\W_]+")
 # Base64 with both cases and a digit, or with padding. Helm names an object KIND/NAMESPACE/NAME.
@@ -29,7 +29,7 @@ _COMMON_WORDS = "hidden true false null n Helm Secret Invalid value values label
 
 
 @dataclasses.dataclass(frozen=True)
-class Mask:
+class SecretMask:
     """Hides the secret values of a release in text.
 
     Attributes:
@@ -49,7 +49,7 @@ class Mask:
         def hide_unknown(match: re.Match[str]) -> str:
             return match[0] if self._is_public(match[0]) else HIDDEN
 
-        return printable(re.sub(r"\S+", hide_unknown, self.redact(text)))
+        return strip_unprintable(re.sub(r"\S+", hide_unknown, self.redact(text)))
 
     def redact(self, text: str) -> str:
         """Return a text without the secrets in their usual encodings."""
@@ -65,20 +65,20 @@ class Mask:
         def hide_piece(match: re.Match[str]) -> str:
             # Go prints a large number with an exponent.
             piece = re.sub(r"(?<=\d)e\Z", "", match[0].lower())
-            is_piece = len(match[0]) >= SHORTEST_HIDDEN and piece in all_secrets
+            is_piece = len(match[0]) >= MIN_HIDDEN_LENGTH and piece in all_secrets
             return HIDDEN if is_piece and match[0] not in self._public_words else match[0]
 
         redacted = self.redact(text)
         redacted = _BASE64.sub(HIDDEN, redacted)
         redacted = _WORD.sub(hide_piece, redacted)
-        line = printable(" ".join(redacted.split())).rstrip(".")
-        if len(line) <= LONGEST_MESSAGE:
+        line = strip_unprintable(" ".join(redacted.split())).rstrip(".")
+        if len(line) <= MAX_MESSAGE_LENGTH:
             return line
-        return f"{line[: LONGEST_MESSAGE // 2]} ... {line[-LONGEST_MESSAGE // 2 :]}"
+        return f"{line[: MAX_MESSAGE_LENGTH // 2]} ... {line[-MAX_MESSAGE_LENGTH // 2 :]}"
 
     def _is_public(self, text: str) -> bool:
         return all(
-            word in self._public_words or (word.isdigit() and len(word) < SHORTEST_HIDDEN)
+            word in self._public_words or (word.isdigit() and len(word) < MIN_HIDDEN_LENGTH)
             for word in _WORD.findall(text)
         )
 
@@ -91,8 +91,8 @@ class Mask:
         """The pattern for all encodings of all secrets. Without any, it matches nothing."""
         forms: set[str] = set()
         for secret in self.secrets:
-            if len(secret) >= SHORTEST_HIDDEN:
-                forms.update(form for form in _list_encodings(secret) if len(form) >= SHORTEST_HIDDEN)
+            if len(secret) >= MIN_HIDDEN_LENGTH:
+                forms.update(form for form in _list_encodings(secret) if len(form) >= MIN_HIDDEN_LENGTH)
         alternatives = [re.escape(form) for form in sorted(forms, key=len, reverse=True)]
         return re.compile("|".join(alternatives) or "(?!)", re.IGNORECASE)
 

@@ -12,10 +12,10 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import Cluster
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._content import Content
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._content import ChartContent
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._helm import Helm, HelmError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import History
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import ReleaseHistory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart
 
 _NOT_OWNED = "exists and cannot be imported"
@@ -25,11 +25,11 @@ _TEMPLATE_ERRORS = ("execution error at", "nil pointer", "error calling")
 
 
 @dataclasses.dataclass(frozen=True)
-class Wanted:
+class WantedRelease:
     """A release as the inventory has it. C(clear_text_label) says which of its values are in clear text there."""
 
     chart: Chart
-    content: Content
+    content: ChartContent
     values: Mapping[str, Any] = dataclasses.field(repr=False)
     clear_text_label: str
 
@@ -44,11 +44,11 @@ class Wanted:
     @property
     def stdin(self) -> bytes:
         # Helm loses a last line without an end if it just fills the buffer.
-        return _client.encoded(self.values) + b"\n"
+        return _client.encode_json(self.values) + b"\n"
 
 
 @dataclasses.dataclass(frozen=True)
-class Rendering:
+class RenderedRelease:
     """The result of the templates.
 
     Attributes:
@@ -58,21 +58,21 @@ class Rendering:
             then.
     """
 
-    objects: Sequence[_objects.Thing] = ()
-    hooks: Sequence[_objects.Thing] = ()
+    objects: Sequence[_objects.KubernetesObject] = ()
+    hooks: Sequence[_objects.KubernetesObject] = ()
     postponed: str = ""
 
 
 def render(
-    wanted: Wanted,
+    wanted: WantedRelease,
     *,
     helm: Helm,
-    cluster: Cluster | None,
-    history: History,
+    cluster: ReleaseClient | None,
+    history: ReleaseHistory,
     kubernetes: str,
     is_early: bool,
     replaces: bool = False,
-) -> Rendering:
+) -> RenderedRelease:
     """Render a release against the cluster, or without it if the cluster cannot take the chart yet.
 
     C(is_early) says that the run may change the cluster before it comes to this release. C(kubernetes) is its version
@@ -95,7 +95,7 @@ def render(
         cluster_is_incomplete = is_early or refusal or not cluster
         is_template_error = any(phrase in str(error) for phrase in _TEMPLATE_ERRORS)
         if cluster_is_incomplete and wanted.content.reads_cluster and is_template_error:
-            return Rendering(postponed=str(error))
+            return RenderedRelease(postponed=str(error))
         raise
     if cluster and refusal and not is_early and not _has_all_kinds(cluster, rendering.objects):
         raise refusal
@@ -110,13 +110,15 @@ def _may_be_resolved_by_run(error: HelmError, *, replaces: bool) -> bool:
     return replaces and _NOT_OWNED in message
 
 
-def _has_all_kinds(cluster: Cluster, objects: Sequence[_objects.Thing]) -> bool:
+def _has_all_kinds(cluster: ReleaseClient, objects: Sequence[_objects.KubernetesObject]) -> bool:
     """Return whether the kind of each object is served, or defined by the chart itself."""
-    defined = _manifests_plan.defined_kinds(objects)
+    defined = _manifests_plan.find_defined_kinds(objects)
     return all(cluster.is_served(item) or (item["apiVersion"], item["kind"]) in defined for item in objects)
 
 
-def _render_on_client(wanted: Wanted, helm: Helm, history: History, *, cluster: Cluster | None, kubernetes: str) -> str:
+def _render_on_client(
+    wanted: WantedRelease, helm: Helm, history: ReleaseHistory, *, cluster: ReleaseClient | None, kubernetes: str
+) -> str:
     arguments = [*wanted.build_command("template"), f"--kube-version={kubernetes}"]
     if history.action == "install":
         arguments.append("--include-crds")
@@ -125,7 +127,7 @@ def _render_on_client(wanted: Wanted, helm: Helm, history: History, *, cluster: 
     return helm.run(arguments, stdin=wanted.stdin)
 
 
-def _render_on_server(wanted: Wanted, helm: Helm, history: History) -> str:
+def _render_on_server(wanted: WantedRelease, helm: Helm, history: ReleaseHistory) -> str:
     if history.action == "upgrade" and not history.interrupted:
         arguments = [*wanted.build_command("upgrade"), "--dry-run=server", "--output=json"]
         release = json.loads(helm.run(arguments, stdin=wanted.stdin))
@@ -140,9 +142,9 @@ def _render_on_server(wanted: Wanted, helm: Helm, history: History) -> str:
     return definitions + "\n---\n" + helm.run(arguments, stdin=wanted.stdin)
 
 
-def _separate_hooks(manifest: str, history: History) -> Rendering:
-    objects = _objects.parse(manifest)
-    return Rendering(
-        objects=[item for item in objects if not _objects.events(item)],
-        hooks=[item for item in objects if history.action in _objects.events(item)],
+def _separate_hooks(manifest: str, history: ReleaseHistory) -> RenderedRelease:
+    objects = _objects.parse_manifest(manifest)
+    return RenderedRelease(
+        objects=[item for item in objects if not _objects.list_hook_events(item)],
+        hooks=[item for item in objects if history.action in _objects.list_hook_events(item)],
     )

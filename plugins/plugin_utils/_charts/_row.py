@@ -14,14 +14,14 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _value_reader, _value_types
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
-OCI = "oci://"
-LONGEST_RELEASE = 53
+OCI_SCHEME = "oci://"
+MAX_RELEASE_LENGTH = 53
 
 _NAME = r"[A-Za-z0-9][A-Za-z0-9._-]*"
 _HOST = rf"(?:{_NAME}|\[[0-9A-Fa-f:]+\])(?::[0-9]{{1,5}})?"
-_REFERENCE = re.compile(rf"{OCI}{_HOST}(?:/{_NAME})+")
+_REFERENCE = re.compile(rf"{OCI_SCHEME}{_HOST}(?:/{_NAME})+")
 _REPOSITORY = re.compile(rf"https?://{_HOST}(?:/[A-Za-z0-9._~%+/-]*)?")
 _VERSION = re.compile(r"v?[0-9]+\.[0-9]+\.[0-9]+(?:-[0-9A-Za-z.-]+)?(?:\+[0-9A-Za-z.-]+)?")
 
@@ -50,9 +50,9 @@ class Chart:
     values_files: Sequence[str] = ()
 
     @classmethod
-    def of(cls, name: str, settings: Mapping[str, Any]) -> Chart:
+    def from_settings(cls, name: str, settings: Mapping[str, Any]) -> Chart:
         """Parse the settings of an add-on. Raises C(VariableError) if a key has the wrong type."""
-        given = {key: plain(settings[key]) for key in KEYS if key in settings}
+        given = {key: to_plain(settings[key]) for key in KEYS if key in settings}
         typed = _value_reader.read(given, _value_types.ADDON, place=f"addons_extra.{show_name(str(name))}")
         return cls(**{"release": str(name), **typed})
 
@@ -62,7 +62,7 @@ class Chart:
 
     @property
     def is_oci(self) -> bool:
-        return self.chart.startswith(OCI)
+        return self.chart.startswith(OCI_SCHEME)
 
     @property
     def is_remote(self) -> bool:
@@ -72,17 +72,17 @@ class Chart:
 KEYS = tuple(field.name for field in dataclasses.fields(Chart))
 
 
-def path_of(name: str, directory: str) -> str:
+def resolve_path(name: str, directory: str) -> str:
     return os.path.abspath(os.path.join(directory, os.path.expanduser(name)))
 
 
-def problems(name: str, settings: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
+def check_chart(name: str, settings: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
     """Yield what is wrong with the keys of a chart.
 
     Relative paths begin at C(directory). No message quotes a URL, a login or a value.
     """
     try:
-        chart = Chart.of(name, settings)
+        chart = Chart.from_settings(name, settings)
     except _value_reader.VariableError as error:
         yield from error.problems
         return
@@ -92,10 +92,10 @@ def problems(name: str, settings: Mapping[str, Any], *, directory: str) -> Itera
 
 
 def _check_names(chart: Chart) -> Iterator[_Finding]:
-    if len(chart.release) > LONGEST_RELEASE or not all(map(_names.is_label, chart.release.split("."))):
+    if len(chart.release) > MAX_RELEASE_LENGTH or not all(map(_names.is_label, chart.release.split("."))):
         yield (
             f"release is {show(chart.release)}, which Helm does not accept",
-            f"Set release to at most {LONGEST_RELEASE} lower-case letters, digits and hyphens",
+            f"Set release to at most {MAX_RELEASE_LENGTH} lower-case letters, digits and hyphens",
         )
     if not _names.is_label(chart.namespace):
         yield (
@@ -108,7 +108,7 @@ def _check_source(chart: Chart, directory: str) -> Iterator[_Finding]:
     if chart.version and not _VERSION.fullmatch(chart.version):
         yield f"version is {show(chart.version)}, which is no exact version", "Name one version, such as 1.2.3"
     if chart.plain_http and not chart.is_oci:
-        yield f"plain_http is only for a chart that begins with {OCI}", "Remove it"
+        yield f"plain_http is only for a chart that begins with {OCI_SCHEME}", "Remove it"
     if chart.is_remote:
         yield from _check_remote_source(chart)
     else:
@@ -121,11 +121,14 @@ def _check_remote_source(chart: Chart) -> Iterator[_Finding]:
     if bool(chart.username) != bool(chart.password):
         missing_key = "password" if chart.username else "username"
         yield f"{missing_key} is missing", "Set both username and password, or neither"
-    if chart.repository.startswith(OCI) or (chart.is_oci and chart.repository):
-        yield "repository is not for a chart in a registry", f"Remove it, and set chart to {OCI}HOST/PATH/NAME"
+    if chart.repository.startswith(OCI_SCHEME) or (chart.is_oci and chart.repository):
+        yield "repository is not for a chart in a registry", f"Remove it, and set chart to {OCI_SCHEME}HOST/PATH/NAME"
     elif chart.is_oci:
         if not _REFERENCE.fullmatch(chart.chart):
-            yield f"chart is not {OCI}HOST/PATH/NAME", "Move a tag to version, and a login to username and password"
+            yield (
+                f"chart is not {OCI_SCHEME}HOST/PATH/NAME",
+                "Move a tag to version, and a login to username and password",
+            )
     elif not _REPOSITORY.fullmatch(chart.repository):
         yield (
             "repository is not https://HOST/PATH",
@@ -136,7 +139,7 @@ def _check_remote_source(chart: Chart) -> Iterator[_Finding]:
 
 
 def _check_local_source(chart: Chart, directory: str) -> Iterator[_Finding]:
-    path = path_of(chart.chart, directory)
+    path = resolve_path(chart.chart, directory)
     if not chart.chart:
         yield "chart is missing", "Name a chart"
     elif "://" in chart.chart:
@@ -159,7 +162,7 @@ def _check_files(chart: Chart, directory: str) -> Iterator[_Finding]:
     for key, name in files:
         if not name.isprintable():
             yield f"{key} has something other than a path", "Name the file, and not its content"
-        elif not os.path.isfile(path_of(name, directory)):
+        elif not os.path.isfile(resolve_path(name, directory)):
             yield (
                 f"{key} names {show(name)}, which is no file on the control node",
                 f"Correct the path. A relative one begins at {directory}",

@@ -24,13 +24,18 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone, _unpacked
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._content import Content
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._content import ChartContent
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._helm import Helm, HelmError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import Mask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import OCI, Chart, ChartError, path_of
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import SecretMask
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import (
+    OCI_SCHEME,
+    Chart,
+    ChartError,
+    resolve_path,
+)
 
 
-def key(chart: Chart) -> str:
+def build_artifact_name(chart: Chart) -> str:
     """Return the name of a chart in the checksum file and in a bundle.
 
     It has no URL, so that the pin also holds for a mirror.
@@ -39,7 +44,7 @@ def key(chart: Chart) -> str:
 
 
 @dataclasses.dataclass(frozen=True)
-class Source:
+class ChartSource:
     """Where one chart comes from.
 
     Attributes:
@@ -57,13 +62,13 @@ class Source:
     progress: Callable[[str], None]
 
     @functools.cached_property
-    def lock_file(self) -> _cache.LockFile:
-        return _cache.LockFile(self._read_path_setting("artifacts_lock_file"), self._downloads)
+    def lock_file(self) -> _cache.ChecksumFile:
+        return _cache.ChecksumFile(self._read_path_setting("artifacts_lock_file"), self._downloads)
 
     @functools.cached_property
     def pinned(self) -> str:
         """The digest in the checksum file; empty if it has none."""
-        return self.lock_file.read().get(key(self.chart), "") if self.chart.is_remote else ""
+        return self.lock_file.read().get(build_artifact_name(self.chart), "") if self.chart.is_remote else ""
 
     @property
     def digest(self) -> str:
@@ -71,21 +76,23 @@ class Source:
         return self.pinned or self.content.digest
 
     @functools.cached_property
-    def content(self) -> Content:
+    def content(self) -> ChartContent:
         """The verified chart: from a local path, from the bundle, or downloaded."""
         if not self.chart.is_remote:
-            return self._verify(path_of(self.chart.chart, self.directory))
+            return self._verify(resolve_path(self.chart.chart, self.directory))
         bundle = self._read_path_setting("artifacts_bundle")
         if bundle:
-            return self._verify(_unpacked.Bundle(bundle).verified(_standalone.ARTIFACTS + key(self.chart)))
-        return self.downloaded()
+            return self._verify(
+                _unpacked.UnpackedBundle(bundle).verify_file(_standalone.ARTIFACTS + build_artifact_name(self.chart))
+            )
+        return self.download()
 
     def pin(self, digest: str) -> None:
         """Add the digest of a remote chart to the checksum file, unless that has one."""
         if self.chart.is_remote and not self.pinned:
-            self.lock_file.add({key(self.chart): digest})
+            self.lock_file.add({build_artifact_name(self.chart): digest})
 
-    def downloaded(self) -> Content:
+    def download(self) -> ChartContent:
         """Download the archive into the cache unless it is there, and return it."""
         chart = self.chart
         if not self.pinned and (chart.plain_http or chart.repository.startswith("http://")):
@@ -93,7 +100,7 @@ class Source:
                 "The chart was not downloaded, because its checksum is not known and its source uses plain HTTP. "
                 "Use HTTPS, or add a line with "
                 "the SHA-256 of its archive, "
-                f"two spaces and {key(chart)} to {self.lock_file.path or 'a checksum file'}."
+                f"two spaces and {build_artifact_name(chart)} to {self.lock_file.path or 'a checksum file'}."
             )
         origin = _journal.digest([chart.repository, chart.chart, chart.version])[:32]
         path = self._downloads.path("charts", f"{origin}.tgz")
@@ -102,29 +109,29 @@ class Source:
             # Without a pin, only a download of this run counts. Whoever removes a pin wants what the source has now.
             if os.path.isfile(path):
                 expected_digest = self.pinned or _run_folder.read(run_digest_file)
-                if Content(path).digest == expected_digest:
-                    return Content(path)
+                if ChartContent(path).digest == expected_digest:
+                    return ChartContent(path)
             self.progress(f"download {chart.chart} {chart.version}")
             pulled = self._verify(self._pull(), where=f"the download from {chart.repository or chart.chart}")
-            with _cache.temporary(path) as file:
+            with _cache.open_atomically(path) as file:
                 file.write(Path(pulled.path).read_bytes())
             _run_folder.write(run_digest_file, pulled.digest)
-        return Content(path)
+        return ChartContent(path)
 
     @functools.cached_property
-    def _downloads(self) -> _cache.Cache:
-        return _cache.Cache(os.path.abspath(self._read_path_setting("artifacts_cache")))
+    def _downloads(self) -> _cache.ArtifactCache:
+        return _cache.ArtifactCache(os.path.abspath(self._read_path_setting("artifacts_cache")))
 
     def _read_path_setting(self, variable: str) -> str:
         return os.path.expanduser(os.path.expandvars(self.setting(variable) or ""))
 
-    def _verify(self, path: str, *, where: str = "") -> Content:
+    def _verify(self, path: str, *, where: str = "") -> ChartContent:
         """Check the digest and the version of a chart. C(where) replaces its path in messages."""
-        content = Content(os.path.abspath(path))
+        content = ChartContent(os.path.abspath(path))
         where = where or path
         if self.pinned and self.pinned != content.digest:
-            pin = _pins.lock_pin(self.pinned, self.lock_file.path)
-            raise ChartError(pin.mismatch(key(self.chart), found=content.digest, where=where))
+            pin = _pins.make_lock_pin(self.pinned, self.lock_file.path)
+            raise ChartError(pin.describe_mismatch(build_artifact_name(self.chart), found=content.digest, where=where))
         version = content.read_metadata("version")
         if self.chart.version and version.removeprefix("v") != self.chart.version.removeprefix("v"):
             raise ChartError(
@@ -136,12 +143,12 @@ class Source:
     def _pull(self) -> str:
         chart = self.chart
         destination = Path(tempfile.mkdtemp(dir=self.helm.directory))
-        ca_flags = [f"--ca-file={path_of(chart.ca_file, self.directory)}"] if chart.ca_file else []
+        ca_flags = [f"--ca-file={resolve_path(chart.ca_file, self.directory)}"] if chart.ca_file else []
         try:
             source = self._prepare_registry() if chart.is_oci else self._prepare_repository()
             self.helm.run(["pull", *source, *ca_flags, f"--version={chart.version}", f"--destination={destination}"])
         except HelmError as error:
-            reason = Mask(secrets=[chart.password]).redact_error(str(error))
+            reason = SecretMask(secrets=[chart.password]).redact_error(str(error))
             raise ChartError(
                 f"Helm could not download {chart.chart} {chart.version}: {reason}. "
                 "Check the name, the version, the login and the network."
@@ -157,7 +164,7 @@ class Source:
         if not chart.username:
             return arguments
         login = {"auth": base64.b64encode(f"{chart.username}:{chart.password}".encode()).decode()}
-        host = chart.chart.removeprefix(OCI).partition("/")[0]
+        host = chart.chart.removeprefix(OCI_SCHEME).partition("/")[0]
         # Clients look for the login of Docker Hub under its historical name.
         name = "https://index.docker.io/v1/" if host in ("docker.io", "registry-1.docker.io") else host
         path = str(self.helm.directory / "registry.json")
@@ -168,9 +175,9 @@ class Source:
         """Add the repository to Helm, and return the arguments of C(helm pull)."""
         chart = self.chart
         entry = {"name": "source", "url": chart.repository, "username": chart.username, "password": chart.password}
-        entry["caFile"] = path_of(chart.ca_file, self.directory) if chart.ca_file else ""
+        entry["caFile"] = resolve_path(chart.ca_file, self.directory) if chart.ca_file else ""
         _local.write_private(
-            self.helm.environment["HELM_REPOSITORY_CONFIG"], _client.encoded({"repositories": [entry]})
+            self.helm.environment["HELM_REPOSITORY_CONFIG"], _client.encode_json({"repositories": [entry]})
         )
         self.helm.run(["repo", "update"])
         return [f"source/{chart.chart}"]

@@ -19,24 +19,24 @@ from typing import Any
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError, path_of
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError, resolve_path
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _documents, _files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Reading, Unreadable
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import ManifestReadError, ReadResult
 
-MOST_MARKS = 220
+MAX_LABEL_BITS = 220
 """So many bits fit into a label."""
 
 Leaf = tuple[str, str]
 """The innermost key of a value, and the value as text."""
 
 
-def read(chart: Chart, *, directory: str, loader: Any) -> dict[str, Any]:
+def read_values(chart: Chart, *, directory: str, loader: Any) -> dict[str, Any]:
     """Merge the values files in their order, and then the values of the add-on."""
     layers = []
-    result = Reading()
-    for source in _files.sources(chart.values_files, directory=directory, loader=loader, result=result):
-        for document in _documents.documents(source.content, is_file=True):
-            if isinstance(document, Unreadable):
+    result = ReadResult()
+    for source in _files.read_files(chart.values_files, directory=directory, loader=loader, result=result):
+        for document in _documents.parse_documents(source.content, is_file=True):
+            if isinstance(document, ManifestReadError):
                 result.add_problem(f"{source.name}, line {document.line}", document.what, document.remedy)
             elif isinstance(document.value, dict):
                 layers.append(document.value)
@@ -46,16 +46,16 @@ def read(chart: Chart, *, directory: str, loader: Any) -> dict[str, Any]:
         raise ChartError(f"values_files: {result.problems[0].what}. {result.problems[0].remedy}.")
     values: dict[str, Any] = {}
     for layer in (*layers, chart.values):
-        values = merged(values, layer)
+        values = merge_values(values, layer)
     return values
 
 
-def merged(base: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
+def merge_values(base: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
     """Merge values as Helm does: mappings by key. A null stays, because it removes a default of the chart."""
     values = dict(base)
     for key, value in overrides.items():
         if isinstance(value, dict) and isinstance(base.get(key), dict):
-            values[key] = merged(base[key], value)
+            values[key] = merge_values(base[key], value)
         else:
             values[key] = value
     return values
@@ -71,22 +71,22 @@ def _normalize(values: Mapping[str, Any]) -> str:
     return json.dumps(with_floats, sort_keys=True)
 
 
-def leaves(value: Any, key: str = "") -> Iterator[Leaf]:
+def walk_leaves(value: Any, key: str = "") -> Iterator[Leaf]:
     """Yield each text and number with its key. Each key comes as a leaf with an empty value, too."""
     if isinstance(value, Mapping):
         for name, item in sorted(value.items()):
             yield name, ""
-            yield from leaves(item, name)
+            yield from walk_leaves(item, name)
     elif isinstance(value, list):
         for item in value:
-            yield from leaves(item, key)
+            yield from walk_leaves(item, key)
     elif value is not None and not isinstance(value, bool):
         yield key, str(value)
 
 
-def in_clear_text(chart: Chart, *, directory: str, inventories: Iterable[str]) -> set[Leaf]:
+def find_clear_text(chart: Chart, *, directory: str, inventories: Iterable[str]) -> set[Leaf]:
     """Return the leaves in the files of variables and values, without decrypting or evaluating anything."""
-    paths = [Path(path_of(name, directory)) for name in (*chart.values_files, *inventories)]
+    paths = [Path(resolve_path(name, directory)) for name in (*chart.values_files, *inventories)]
     paths.extend(Path(directory, "group_vars").rglob("*"))
     text_loader = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
     clear: set[Leaf] = set()
@@ -95,24 +95,24 @@ def in_clear_text(chart: Chart, *, directory: str, inventories: Iterable[str]) -
             continue
         with contextlib.suppress(OSError, RecursionError, yaml.YAMLError):
             documents = list(yaml.load_all(path.read_bytes(), text_loader))
-            clear.update(leaves(documents))
+            clear.update(walk_leaves(documents))
     return clear
 
 
-def marks(values: Mapping[str, Any], clear: Collection[Leaf]) -> str:
+def encode_clear_text_label(values: Mapping[str, Any], clear: Collection[Leaf]) -> str:
     """Return a label with one bit for each value, which says whether it is in clear text.
 
     Later diffs may then show it, though the inventory lacks it.
     """
     filled_leaves = _list_filled_leaves(values)
     bits = 0
-    for index, leaf in enumerate(filled_leaves[:MOST_MARKS]):
+    for index, leaf in enumerate(filled_leaves[:MAX_LABEL_BITS]):
         if leaf in clear:
             bits |= 1 << index
     return f"{len(filled_leaves)}-{bits:x}"
 
 
-def marked(values: Mapping[str, Any], label: str) -> set[Leaf]:
+def decode_clear_text_label(values: Mapping[str, Any], label: str) -> set[Leaf]:
     """Return the leaves whose bits are set in a label of L(encode_clear_text_label)."""
     filled_leaves = _list_filled_leaves(values)
     match = re.fullmatch(rf"{len(filled_leaves)}-([0-9a-f]+)", label)
@@ -123,17 +123,17 @@ def marked(values: Mapping[str, Any], label: str) -> set[Leaf]:
 
 
 def _list_filled_leaves(values: Mapping[str, Any]) -> list[Leaf]:
-    return [(key, text) for key, text in leaves(values) if text]
+    return [(key, text) for key, text in walk_leaves(values) if text]
 
 
-def split(values: Any, clear: Collection[Leaf]) -> tuple[set[str], set[str]]:
+def split_by_secrecy(values: Any, clear: Collection[Leaf]) -> tuple[set[str], set[str]]:
     """Return the secret texts in some values, and the public ones."""
     secret: set[str] = set()
     public: set[str] = set()
-    for key, text in leaves(values):
+    for key, text in walk_leaves(values):
         if (key, text) in clear and not (text and _redaction.is_secret_name(key)):
             public |= {key, text}
-            secret.update(_redaction.logins(text))
+            secret.update(_redaction.find_url_credentials(text))
         elif text:
-            secret |= {text, *_redaction.logins(text)}
+            secret |= {text, *_redaction.find_url_credentials(text)}
     return secret, public

@@ -36,7 +36,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _templates
@@ -113,21 +113,21 @@ def _group_by_settings(
     action: ActionBase, task_vars: Mapping[str, Any], hosts: Iterable[str]
 ) -> dict[str, list[Worker]]:
     """Group the running workers by the values of their settings, as JSON."""
-    topology = _cluster_topology.of(task_vars)
+    topology = _cluster_topology.get_topology(task_vars)
     hostvars = task_vars["hostvars"]
-    play_variables = {name: task_vars[name] for name in _ansible.play_names(action) if name in task_vars}
+    play_variables = {name: task_vars[name] for name in _ansible.get_play_variable_names(action) if name in task_vars}
     # The settings of all roles count, because the roles of a worker read some of others.
     # A passphrase may be costly to look up.
     setting_names = {
         name
-        for name in _expressions.known().specs
+        for name in _expressions.load_declared_variables().specs
         if not _reader.IN_TOPOLOGY.fullmatch(name) and "passphrase" not in name
     }
     groups: dict[str, list[Worker]] = {}
-    for name, observation in _observation.of_hosts(hosts, hostvars, run=topology["run"]).items():
+    for name, observation in _observation.get_for_hosts(hosts, hostvars, run=topology["run"]).items():
         if not _is_at_rest(observation):
             continue
-        variables = {**_ansible.raw_variables(hostvars, name), **play_variables, "hostvars": hostvars}
+        variables = {**_ansible.get_raw_variables(hostvars, name), **play_variables, "hostvars": hostvars}
         evaluator = _expressions.Evaluator(action._templar, variables)
         raw_settings = {setting: variables[setting] for setting in setting_names.intersection(variables)}
         try:
@@ -162,7 +162,7 @@ def build_stand_in(
     It lacks everything else in which the workers could differ. What the roles read of its facts is added to
     C(questions).
     """
-    topology = _cluster_topology.of(task_vars)
+    topology = _cluster_topology.get_topology(task_vars)
     facts = _views.RecordingMapping(workers[0].facts, questions)
     worker_names = {worker.name for worker in workers}
     shared_topology = {}
@@ -170,12 +170,12 @@ def build_stand_in(
         # The stand-in would be missing from a value that names the workers, such as the list of all nodes.
         names_workers = isinstance(value, (list, dict)) and not worker_names.isdisjoint(value)
         if not names_workers:
-            shared_topology[key] = plain(value)
-    hosts = {name: plain(topology["hosts"][name]) for name in topology["masters"]}
+            shared_topology[key] = to_plain(value)
+    hosts = {name: to_plain(topology["hosts"][name]) for name in topology["masters"]}
     hosts[_stand_in.HOST] = facts["entry"]
     shared_topology["hosts"] = _views.PartialMapping(hosts)
 
-    unknown_names = set(task_vars).difference(_expressions.role_defaults(), _expressions.internal_names())
+    unknown_names = set(task_vars).difference(_expressions.load_role_defaults(), _expressions.list_internal_names())
     for worker in workers:
         unknown_names.update(worker.variable_names)
     variables = {
@@ -200,7 +200,7 @@ def _serialize_settings(evaluator: _expressions.Evaluator, raw_settings: Mapping
     settings = {}
     for name, value in sorted(raw_settings.items()):
         settings[name] = value if _expressions.is_plain(value) else evaluator.evaluate(value).value
-    return json.dumps(plain(settings))
+    return json.dumps(to_plain(settings))
 
 
 class OwnTemplates(_templates.Templates):
@@ -226,7 +226,7 @@ class WorkerDefinition:
     def matches(self, worker: Worker) -> bool:
         """Whether the observation of a worker shows all of the definition."""
         components = [_components_model.parse(entry) for entry in worker.fill_placeholders(self._components_json)]
-        if any(_components_plan.plans(components, worker.observation)):
+        if any(_components_plan.plan_all(components, worker.observation)):
             return False
         return self._has_certificates(worker) and self._has_binaries(worker.observation)
 
@@ -254,7 +254,7 @@ class WorkerDefinition:
         is_check = bool(self._action._task.check_mode)
         resolver = _binaries.build_resolver(self._action, settings, host=_stand_in.HOST, check=is_check)
         files = resolver.resolve(wanted, everything=everything, observed=observed)
-        missing_files = _artifacts_plan.missing(files, observed)
-        links = _artifacts_plan.links((file.artifact for file in files), settings["links"])
-        missing_links = _artifacts_plan.missing_links(links, observed, settings["destination"])
+        missing_files = _artifacts_plan.find_missing_files(files, observed)
+        links = _artifacts_plan.list_links((file.artifact for file in files), settings["links"])
+        missing_links = _artifacts_plan.find_missing_links(links, observed, settings["destination"])
         return bool(missing_files or missing_links or settings["refusals"])

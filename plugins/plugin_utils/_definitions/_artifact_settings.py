@@ -24,9 +24,9 @@ _STAND_IN = "control-node"
 def evaluate_variables(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
     """Return the values of those variables of the role that are set."""
     evaluator = _build_evaluator(templar, variables)
-    specs = _expressions.known().specs
+    specs = _expressions.load_declared_variables().specs
     names = [name for name in sorted(evaluator.given()) if name.startswith("artifacts_") and name in specs]
-    return {name: evaluator.for_roles(name) for name in names}
+    return {name: evaluator.evaluate_for_roles(name) for name in names}
 
 
 def build_arguments(templar: Any, variables: Mapping[str, Any], *, kinds: Sequence[str]) -> dict[str, Any]:
@@ -34,11 +34,11 @@ def build_arguments(templar: Any, variables: Mapping[str, Any], *, kinds: Sequen
 
     C(variables) must include those of L(evaluate_variables).
     """
-    topology = {**_cluster_topology.of(variables), "hosts": {_STAND_IN: {"kinds": list(kinds)}}}
+    topology = {**_cluster_topology.get_topology(variables), "hosts": {_STAND_IN: {"kinds": list(kinds)}}}
     evaluator = _build_evaluator(
         templar, {**variables, "inventory_hostname": _STAND_IN, _cluster_topology.FACT: topology}
     )
-    arguments = evaluator.evaluate(_expressions.task_arguments("artifacts/tasks/install.yml", "artifacts"))
+    arguments = evaluator.evaluate(_expressions.load_task_arguments("artifacts/tasks/install.yml", "artifacts"))
     result = ArgumentSpecValidator(artifacts.ARGUMENT_SPEC).validate(arguments.value)
     if result.error_messages:
         raise ArtifactError(result.error_messages[0])

@@ -76,7 +76,7 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
     masters = []
     directory = ""
     expelled = {}
-    if topology := _cluster_topology.find(variables):
+    if topology := _cluster_topology.find_topology(variables):
         masters = topology.get("masters", [])
         directory = str(topology.get("directory") or "")
         expelled = topology.get("expelled", {})
@@ -89,9 +89,9 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
     recorded.extend(_inventory_records.read_expulsions(directory))
     unrecorded = []
     if enforced:
-        unrecorded = _expulsion.missing(recorded, enforced, now=now, **_get_ca_times(store, now=now))
+        unrecorded = _expulsion.find_unrecorded_bans(recorded, enforced, now=now, **_get_ca_times(store, now=now))
 
-    bans = [*_expulsion.unexpired(recorded, now=now), *unrecorded]
+    bans = [*_expulsion.select_unexpired(recorded, now=now), *unrecorded]
     # Of several bans of one host, the one that ends last counts.
     bans.sort(key=lambda ban: (ban.host, ban.end))
     return Bans(directory, lines={ban.host: str(ban) for ban in bans}, unrecorded=tuple(unrecorded))
@@ -99,7 +99,9 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
 
 def _get_observed_files(masters: Collection[str], variables: Mapping[str, Any]) -> list[str]:
     """Return the authorization files in the observations of the masters."""
-    observations = _observation.of_hosts(masters, variables.get("hostvars") or {}, run=_observation.run_of(variables))
+    observations = _observation.get_for_hosts(
+        masters, variables.get("hostvars") or {}, run=_observation.get_run_id(variables)
+    )
     files = []
     for observation in observations.values():
         contents = observation.get("contents") or {}
@@ -114,12 +116,12 @@ def _get_reported_files(masters: Collection[str]) -> list[str]:
 
 def _get_ca_times(store: _authority.AuthorityStore, *, now: float) -> dict[str, str]:
     """Return when a rotation made the oldest trusted CA, and when no certificate of today can be valid any more."""
-    trusted = store.trusted_certificates(CA_NAME)
+    trusted = store.read_trusted_certificates(CA_NAME)
     former = store.certificates(f"{CA_NAME}/{_authority.FORMER}")
     replaced = ""
     if trusted and former and not any(ca in former for ca in trusted):
-        created = min(ca.not_valid_before_utc for ca in trusted) + _x509.BACKDATED
-        replaced = _expulsion.stamp(created.timestamp())
+        created = min(ca.not_valid_before_utc for ca in trusted) + _x509.CLOCK_SKEW
+        replaced = _expulsion.format_time(created.timestamp())
     ends = [ca.not_valid_after_utc.timestamp() for ca in trusted]
-    ends.append(now + _expulsion.SHORTEST_DAYS * _expulsion.DAY)
-    return {"replaced": replaced, "latest_end": _expulsion.stamp(max(ends))}
+    ends.append(now + _expulsion.MIN_CERTIFICATE_DAYS * _expulsion.SECONDS_PER_DAY)
+    return {"replaced": replaced, "latest_end": _expulsion.format_time(max(ends))}

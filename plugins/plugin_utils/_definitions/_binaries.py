@@ -17,8 +17,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RequestCache
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import ArtifactResolver
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 
 
@@ -31,8 +31,8 @@ def expand(
     """
     architecture = settings["architecture"] or observation.get("platform", {}).get("architecture") or ""
 
-    def build_target(kinds: frozenset[str] | None) -> _plan.Target:
-        return _plan.Target(
+    def build_target(kinds: frozenset[str] | None) -> _plan.ArtifactTarget:
+        return _plan.ArtifactTarget(
             kinds=kinds,
             versions=settings["versions"],
             architecture=architecture,
@@ -42,16 +42,16 @@ def expand(
         )
 
     packages = settings["packages"]
-    wanted = _plan.expand(packages, build_target(frozenset(settings["kinds"])))
+    wanted = _plan.expand_catalogue(packages, build_target(frozenset(settings["kinds"])))
     # Only for packages that this host needs, because only these must have a version.
     needed = {artifact.package for artifact in wanted}
     needed_packages = {name: package for name, package in packages.items() if name in needed}
-    return wanted, _plan.expand(needed_packages, build_target(None))
+    return wanted, _plan.expand_catalogue(needed_packages, build_target(None))
 
 
-def build_resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str, check: bool) -> Resolver:
+def build_resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str, check: bool) -> ArtifactResolver:
     """Build the resolver that finds, downloads and verifies files for a host."""
     # Ansible creates this directory for each run, and deletes it at the end.
-    memory = RunMemory(str(_run_folder.path("artifacts")), host=host)
-    inventory = _failure.format_inventory_options(_ansible.command_line().get("inventory") or ())
-    return Resolver(settings, check=check, progress=action._display.display, memory=memory, inventory=inventory)
+    memory = RequestCache(str(_run_folder.path("artifacts")), host=host)
+    inventory = _failure.format_inventory_options(_ansible.get_command_line().get("inventory") or ())
+    return ArtifactResolver(settings, check=check, progress=action._display.display, memory=memory, inventory=inventory)

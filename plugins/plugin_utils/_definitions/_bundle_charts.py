@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import File
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import BundleFile
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import ARTIFACTS, BundleError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _helm, _source
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError
@@ -26,12 +26,12 @@ class Charts:
     """The enabled add-ons of C(addons_extra) that have a chart."""
 
     def __init__(self, templar: Any, task_vars: Mapping[str, Any], *, progress: Callable[[str], None]) -> None:
-        self._setting = _expressions.Evaluator(templar, task_vars).for_roles
-        self._directory = str(_cluster_topology.of(task_vars)["inventory_directory"])
+        self._setting = _expressions.Evaluator(templar, task_vars).evaluate_for_roles
+        self._directory = str(_cluster_topology.get_topology(task_vars)["inventory_directory"])
         self._progress = progress
         addons = self._setting(_addon_table.EXTRA).items()
         self._charts = {
-            name: Chart.of(name, addon)
+            name: Chart.from_settings(name, addon)
             for name, addon in addons
             if _addon_table.is_enabled(addon) and addon.get("chart")
         }
@@ -54,14 +54,14 @@ class Charts:
                 digests[file] = source.pinned
         return digests
 
-    def download(self) -> dict[str, File]:
+    def download(self) -> dict[str, BundleFile]:
         """Download and pin the remote charts, and return them by their paths in a bundle."""
         files = {}
         for file, name in self._index_remote_charts().items():
             with self._open_source(name) as source:
-                content = source.downloaded()
+                content = source.download()
                 source.pin(content.digest)
-                files[file] = File(content.path, content.digest)
+                files[file] = BundleFile(content.path, content.digest)
         return files
 
     def report(self) -> list[str]:
@@ -72,12 +72,16 @@ class Charts:
         return [f"Of the images of charts, it has only those in bundle_images. Check this list for {names}."]
 
     def _index_remote_charts(self) -> dict[str, str]:
-        return {ARTIFACTS + _source.key(chart): name for name, chart in self._charts.items() if chart.is_remote}
+        return {
+            ARTIFACTS + _source.build_artifact_name(chart): name
+            for name, chart in self._charts.items()
+            if chart.is_remote
+        }
 
     @contextlib.contextmanager
-    def _open_source(self, name: str) -> Iterator[_source.Source]:
+    def _open_source(self, name: str) -> Iterator[_source.ChartSource]:
         try:
-            with _helm.opened(self._setting("addons_helm"), directory=self._directory) as helm:
-                yield _source.Source(self._charts[name], self._directory, helm, self._setting, self._progress)
+            with _helm.open_helm(self._setting("addons_helm"), directory=self._directory) as helm:
+                yield _source.ChartSource(self._charts[name], self._directory, helm, self._setting, self._progress)
         except ChartError as error:
             raise BundleError(f"addons_extra.{name}: {error}") from None

@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
-    OF_USER,
+    USER_DEFINED,
     Artifact,
     ArtifactError,
 )
@@ -42,7 +42,7 @@ class Image:
     @property
     def directory(self) -> str:
         """Its place in a bundle if nodes pull it. C(skopeo sync) takes the name from this path."""
-        return _standalone.IMAGES + _further_images.with_registry(self.tagged)
+        return _standalone.IMAGES + _further_images.qualify_reference(self.tagged)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -84,7 +84,7 @@ def list_version_sets(topology: Topology, further: Sequence[str], *, pinned: Col
     named = {package: versions[package] for package in topology["named_versions"]}
     try:
         for version in sorted(map(_version.parse, further)):
-            _version.release(version)  # refuses an unsupported version
+            _version.get_release(version)  # refuses an unsupported version
             target = {**named, "kubernetes": str(version)}
             version_sets.append(_versions.choose(named=target, recorded=version_sets[-1], renewed=_version.PACKAGES))
     except _version.VersionError as error:
@@ -99,8 +99,8 @@ def list_version_sets(topology: Topology, further: Sequence[str], *, pinned: Col
 def _infer_running_versions(topology: Topology, pinned: Collection[str]) -> dict[str, str]:
     """Read from the checksum file which defaults an older release has installed. It kept no record of them."""
     minor_version = _version.parse(topology["versions"]["kubernetes"]).minor_version
-    candidates = list(_versions.UNRECORDED.get(minor_version, {}).items())
-    for package, version in _versions.of_checksums(pinned).items():
+    candidates = list(_versions.LEGACY_DEFAULTS.get(minor_version, {}).items())
+    for package, version in _versions.infer_from_checksums(pinned).items():
         if package not in topology["named_versions"]:
             candidates.append((package, version))
     installed = {tuple(key.split("/")[:2]) for key in pinned}
@@ -116,7 +116,7 @@ def collect_needs(
     replaced: Mapping[str, Any],
 ) -> list[Need]:
     """Return what all hosts and pools need. C(replaced) are variables that have other values than in the inventory."""
-    topology = _cluster_topology.copy_of(task_vars)
+    topology = _cluster_topology.copy_topology(task_vars)
     needs = []
     seen = set()
     for machine_variables, kinds, machine_architectures in _list_machines(templar, task_vars, topology, architectures):
@@ -128,26 +128,26 @@ def collect_needs(
         seen.add(key)
         if "node" in kinds and topology["network"]["policy"] == "auto":
             # Only a host can show whether its kernel supports NetworkPolicies.
-            kinds = [*kinds, _network.POLICY]
+            kinds = [*kinds, _network.POLICY_KIND]
 
         online_variables = {**variables, **settings, "artifacts_bundle": ""}
         offline_variables = {**online_variables, "artifacts_bundle": _ANY_BUNDLE}
         online = _artifact_settings.build_arguments(templar, online_variables, kinds=kinds)
         offline = _artifact_settings.build_arguments(templar, offline_variables, kinds=kinds)
-        checksums = _cache.LockFile(online["lock_file"] or "", _cache.Cache(online["cache"])).read()
+        checksums = _cache.ChecksumFile(online["lock_file"] or "", _cache.ArtifactCache(online["cache"])).read()
         version_sets = list_version_sets(topology, versions, pinned=checksums)
         for architecture, version_set in itertools.product(machine_architectures, version_sets):
             target = {"architecture": architecture, "versions": version_set}
-            needs.append(_build_need(online, offline, topology, target, digests=_pins.image_digests(checksums)))
+            needs.append(_build_need(online, offline, topology, target, digests=_pins.select_image_digests(checksums)))
     return needs
 
 
 def needs_rclone(task_vars: Mapping[str, Any]) -> bool:
     """Whether the cluster has backup storage on the other side of the air gap."""
-    if _cluster_topology.of(task_vars)["remote"]:
+    if _cluster_topology.get_topology(task_vars)["remote"]:
         return True
     # An extra variable leaves the backup storage out of one run, such as on a machine that cannot reach it.
-    return "cluster_remote" in _ansible.extra_names(task_vars["hostvars"])
+    return "cluster_remote" in _ansible.get_extra_variable_names(task_vars["hostvars"])
 
 
 def collect_system_packages(templar: Any, task_vars: Mapping[str, Any]) -> dict[str, list[str]]:
@@ -155,15 +155,17 @@ def collect_system_packages(templar: Any, task_vars: Mapping[str, Any]) -> dict[
 
     The result is empty if no host takes them from a bundle. The machines of pools cannot.
     """
-    topology = _cluster_topology.of(task_vars)
+    topology = _cluster_topology.get_topology(task_vars)
     hostvars = task_vars["hostvars"]
     package_lists = []
     for name, host in topology["hosts"].items():
-        evaluator = _expressions.Evaluator(templar, {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars})
-        if evaluator.for_roles("node_packages_from_bundle"):
-            node_packages = evaluator.for_roles("node_packages")
-            package_lists.append(_system_packages.needed(topology, kinds=host["kinds"], of_node=node_packages))
-    return _system_packages.by_manager(package_lists) if package_lists else {}
+        evaluator = _expressions.Evaluator(
+            templar, {**_ansible.get_raw_variables(hostvars, name), "hostvars": hostvars}
+        )
+        if evaluator.evaluate_for_roles("node_packages_from_bundle"):
+            node_packages = evaluator.evaluate_for_roles("node_packages")
+            package_lists.append(_system_packages.list_needed(topology, kinds=host["kinds"], of_node=node_packages))
+    return _system_packages.group_by_manager(package_lists) if package_lists else {}
 
 
 def _list_machines(
@@ -172,16 +174,16 @@ def _list_machines(
     """Yield the variables, kinds and architectures of each host and pool."""
     hostvars = task_vars["hostvars"]
     for name, host in topology["hosts"].items():
-        yield {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars}, host["kinds"], architectures
+        yield {**_ansible.get_raw_variables(hostvars, name), "hostvars": hostvars}, host["kinds"], architectures
     if not topology["pools"]:
         return
-    for name, settings in _pool_settings.of_pools(templar, task_vars).items():
-        machine = _pool_settings.evaluator(
+    for name, settings in _pool_settings.read_settings(templar, task_vars).items():
+        machine = _pool_settings.make_evaluator(
             templar, task_vars, {**settings, "inventory_dir": topology["inventory_directory"]}
         )
         yield (
             machine.given(),
-            _pool_settings.kinds(machine, _cluster_topology.kinds_of_pools(topology)),
+            _pool_settings.list_machine_kinds(machine, _cluster_topology.list_common_pool_kinds(topology)),
             topology["pools"][name]["architectures"],
         )
 
@@ -205,7 +207,7 @@ def _build_need(
     images = []
     for artifact in wanted:
         package = offline["packages"][artifact.package]
-        image = None if package.get(OF_USER) else _find_image(artifact, topology, digests)
+        image = None if package.get(USER_DEFINED) else _find_image(artifact, topology, digests)
         is_pulled_by_nodes = package.get("image") and not offline["images"]
         is_downloadable = artifact.url or (source_has_archives and artifact.package in _version.IMAGES)
         if is_pulled_by_nodes:

@@ -49,7 +49,7 @@ class Planner:
         self._now = time.time()
 
     def plan_steps(
-        self, certificates: Iterable[_model.Certificate], trust: Iterable[_model.Trust]
+        self, certificates: Iterable[_model.Certificate], trust: Iterable[_model.TrustBundle]
     ) -> list[_plan.CertificateStep]:
         """Return a step for each certificate and each bundle that has to change."""
         steps = [self._plan_certificate(certificate) for certificate in certificates]
@@ -63,7 +63,7 @@ class Planner:
     def plan_renewal(self, wanted: _model.Certificate) -> Optional[tuple[_model.Certificate, _plan.CertificateStep]]:
         """Plan the renewal of a certificate that the host already has, for the option renew_only."""
         # Somebody may have the key of a former CA, and could sign any name with it.
-        facts = self._read_facts(wanted, self._store.trusted_certificates(wanted.authority))
+        facts = self._read_facts(wanted, self._store.read_trusted_certificates(wanted.authority))
         return _plan.plan_renewal(wanted, facts, **self._build_options(wanted))
 
     def _build_options(self, wanted: _model.Certificate) -> dict[str, Any]:
@@ -74,17 +74,19 @@ class Planner:
             "requested": _model.ALL in self._renew or wanted.name.partition(" ")[0] in self._renew,
         }
 
-    def _plan_trust(self, wanted: _model.Trust) -> Optional[_plan.CertificateStep]:
+    def _plan_trust(self, wanted: _model.TrustBundle) -> Optional[_plan.CertificateStep]:
         content = build_trust_bundle(self._store, wanted)
         digest = hashlib.sha256(content.encode()).hexdigest() if content else None
         return _plan.plan_trust(wanted, self._get_file_attributes(wanted.path), digest)
 
-    def _read_facts(self, wanted: _model.Certificate, authorities: Iterable[x509.Certificate]) -> _plan.Facts:
+    def _read_facts(
+        self, wanted: _model.Certificate, authorities: Iterable[x509.Certificate]
+    ) -> _plan.CertificateFacts:
         observed = self._certificates.get(wanted.path)
         if observed is None or observed["key"] != wanted.key:
-            return _plan.Facts()
+            return _plan.CertificateFacts()
         content = _x509.read_content(observed["pem"] or "", authorities)
-        return _plan.Facts(
+        return _plan.CertificateFacts(
             recorded=True,
             content=content,
             certificate=self._get_file_attributes(wanted.path),
@@ -92,19 +94,19 @@ class Planner:
             key_matches=observed["key_matches"] and (content is None or content.public_key == observed["public_key"]),
         )
 
-    def _get_file_attributes(self, path: str) -> Optional[_plan.Attributes]:
+    def _get_file_attributes(self, path: str) -> Optional[_plan.FileAttributes]:
         file = self._files.get(path)
         if not file:
             return None
-        return _plan.Attributes(digest=file["digest"], mode=file["mode"], owner=file["owner"], group=file["group"])
+        return _plan.FileAttributes(digest=file["digest"], mode=file["mode"], owner=file["owner"], group=file["group"])
 
 
-def build_trust_bundle(store: _authority.AuthorityStore, trust: _model.Trust) -> str:
+def build_trust_bundle(store: _authority.AuthorityStore, trust: _model.TrustBundle) -> str:
     """Return the content of a file with the certificates of some CAs."""
     read_pem = store.chain if trust.chain else store.trusted
     return "".join(read_pem(name) for name in trust.authorities)
 
 
-def select_retired(paths: Iterable[str], *, in_use: Iterable[_model.Certificate | _model.Trust]) -> list[str]:
+def select_retired(paths: Iterable[str], *, in_use: Iterable[_model.Certificate | _model.TrustBundle]) -> list[str]:
     """Return those of the paths that no wanted certificate or bundle uses."""
     return sorted(set(paths) - {entry.path for entry in in_use})

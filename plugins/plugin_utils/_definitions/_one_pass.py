@@ -63,16 +63,15 @@ def find_first_difference(action: _base.Action, task_vars: Mapping[str, Any]) ->
         return "the plan does not say what to compare"
     # Only Ansible knows which of two definitions of a variable wins. The last check of a run calls this from the role
     # cluster, which brings its own variables.
-    cluster_variables = _expressions.of_role("cluster")
-    internal_names = _expressions.internal_names().intersection(task_vars)
+    cluster_variables = _expressions.load_role_variables("cluster")
+    internal_names = _expressions.list_internal_names().intersection(task_vars)
     shadowed = [name for name in internal_names if cluster_variables.get(name) != task_vars[name]]
     if shadowed:
         return f"the variable {min(shadowed)}"
 
     variables = dict(_expressions.Evaluator(action._templar, task_vars).given())
-    # The expressions of the roles read this in place of the topology. Without it, each that needs the directory would
-    # be evaluated twice.
-    variables["cluster_state_directory"] = _cluster_topology.of(task_vars)["directory"]
+    # The evaluator reads this in place of the topology if it falls back on the defaults of other roles.
+    variables["cluster_state_directory"] = _cluster_topology.get_topology(task_vars)["directory"]
     for step in _steps.list_planning_steps():
         try:
             if host in _steps.select_hosts(step, plan) and _differs(action, step, variables):
@@ -90,13 +89,13 @@ def _differs(action: _base.Action, step: _steps.Step, host_variables: Mapping[st
         "ansible_search_path": [role_path, *host_variables["ansible_search_path"]],
         "__etcd_instance": step.instance,
     }
-    tasks = _expressions.tasks(f"{step.role}/tasks/{step.tasks}.yml")
+    tasks = _expressions.load_tasks(f"{step.role}/tasks/{step.tasks}.yml")
     roles = [step.role]
     results: dict[str, Mapping[str, Any]] = {}
     for call in _list_calls(step.role, tasks, {}, roles=roles):
         role_variables: dict[str, Any] = {}
         for role in roles:
-            role_variables.update(_expressions.of_role(role))
+            role_variables.update(_expressions.load_role_variables(role))
         variables = {**role_variables, **host_variables, **step_variables, **results, **call.variables}
         evaluator = _expressions.Evaluator(action._templar, variables)
         if not _is_condition_met(call.condition, evaluator):
@@ -114,8 +113,8 @@ def _differs(action: _base.Action, step: _steps.Step, host_variables: Mapping[st
 
     if step.registers not in results:
         return True
-    host = _cluster_topology.of(host_variables)["hosts"][host_variables["inventory_hostname"]]
-    plan = _host_plans.build_plan(results, _observation.current(host_variables), kinds=host["kinds"])
+    host = _cluster_topology.get_topology(host_variables)["hosts"][host_variables["inventory_hostname"]]
+    plan = _host_plans.build_plan(results, _observation.get_current(host_variables), kinds=host["kinds"])
     return plan != HostPlan()
 
 
@@ -123,7 +122,7 @@ def _is_condition_met(condition: str | None, evaluator: _expressions.Evaluator) 
     if condition is None:
         return True
     # ansible-core 2.18 has no public way to evaluate a condition, and wraps it like this itself.
-    template = _ansible.trusted("{% if " + condition + " %}met{% else %}unmet{% endif %}")
+    template = _ansible.trust_as_template("{% if " + condition + " %}met{% else %}unmet{% endif %}")
     return bool(evaluator.evaluate(template).value == "met")
 
 
@@ -174,7 +173,7 @@ def _list_calls(
         elif kind == "block":
             yield from _list_calls(role, task[kind], variables, roles=roles)
         elif kind == "ansible.builtin.import_tasks":
-            yield from _list_calls(role, _expressions.tasks(f"{role}/tasks/{task[kind]}"), variables, roles=roles)
+            yield from _list_calls(role, _expressions.load_tasks(f"{role}/tasks/{task[kind]}"), variables, roles=roles)
         elif kind == "ansible.builtin.import_role" and task[kind].get("tasks_from") == "definition":
             roles.append(task[kind]["name"].removeprefix(PREFIX))
         else:
@@ -185,7 +184,7 @@ def _run_action(
     action: _base.Action, module: str, arguments: Mapping[str, Any], variables: dict[str, Any]
 ) -> Mapping[str, Any]:
     """Run the action plugin of a module in this process, without changing the host."""
-    other: _base.Action = _ansible.other_action(action, PREFIX + module, module=PREFIX + module, arguments=arguments)
+    other: _base.Action = _ansible.load_action(action, PREFIX + module, module=PREFIX + module, arguments=arguments)
     other._task.check_mode = action._task.check_mode or module != FETCHING_MODULE
     # These notes are not saved, because the steps compare a host with changes again.
     other.notes = _journal.Notes(action.notes.task)

@@ -25,7 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions._v
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _system_packages
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _pool_settings, _templates
 
 SYSTEM = """{
@@ -43,7 +43,7 @@ def _list_needed_abilities(components: list[dict[str, Any]]) -> list[str]:
         for file in component.get("files") or ():
             contents[file["path"]] = str(file.get("content")).encode()
     names = [component["name"] for component in components]
-    return list(_network_observe.modes(names, read=contents.get))
+    return list(_network_observe.list_needed_abilities(names, read=contents.get))
 
 
 class PoolRenderer:
@@ -55,7 +55,7 @@ class PoolRenderer:
         self._action = action
         self._task_vars = task_vars
         self._store = store
-        self._topology = _cluster_topology.copy_of(task_vars)
+        self._topology = _cluster_topology.copy_topology(task_vars)
         self._name = pool
         self._pool = self._topology["pools"][pool]
 
@@ -75,7 +75,7 @@ class PoolRenderer:
                 "That is not known before a machine exists. "
                 "Give the variable a fixed value in settings of the pool, or name another template there."
             ) from None
-        packages = _system_packages.needed(self._topology, kinds=artifacts["kinds"], of_node=node_packages)
+        packages = _system_packages.list_needed(self._topology, kinds=artifacts["kinds"], of_node=node_packages)
         return {
             "network": self._pool["network"],
             "name_command": self._pool["name_command"],
@@ -83,13 +83,13 @@ class PoolRenderer:
             # An add-on whose images come from a registry needs no new revision.
             "kinds": [kind for kind in artifacts["kinds"] if kind not in ADDONS],
             "trust": {bundle["path"]: self._read_trust_bundle(bundle) for bundle in pki["trust"]},
-            "issuer": _pool_secrets.signer(self._store),
+            "issuer": _pool_secrets.read_signing_certificate(self._store),
             "certificate_seconds": certificate_days * 24 * 3600,
             "certificates": {certificate["path"]: certificate["usages"][0] for certificate in pki["certificates"]},
-            "packages": {"apt-get": packages, "dnf": _system_packages.for_red_hat(packages)},
+            "packages": {"apt-get": packages, "dnf": _system_packages.translate_to_red_hat(packages)},
             "system": {
-                **plain(system),
-                "abilities": _list_needed_abilities(plain(components)),
+                **to_plain(system),
+                "abilities": _list_needed_abilities(to_plain(components)),
                 "pod_networks": list(self._topology["network"]["pods"]),
                 "programs_directory": artifacts["destination"],
                 "refuses": self._topology["scale"]["pool_checks"],
@@ -98,7 +98,7 @@ class PoolRenderer:
                 architecture: self._resolve_binaries(artifacts, architecture)
                 for architecture in self._pool["architectures"]
             },
-            "components": plain(components),
+            "components": to_plain(components),
         }
 
     def _read_trust_bundle(self, bundle: Mapping[str, Any]) -> str:
@@ -109,12 +109,14 @@ class PoolRenderer:
     def _build_variables(self, settings: Mapping[str, Any]) -> dict[str, Any]:
         """Build the variables of a worker, with all that is known of a machine before it exists."""
         variables = {**settings, **_stand_in.build_magic_variables(self._task_vars)}
-        evaluator = _pool_settings.evaluator(self._action._templar, self._task_vars, variables)
+        evaluator = _pool_settings.make_evaluator(self._action._templar, self._task_vars, variables)
         host = {
-            "name": _model.NAME_MARK,
-            "address": _model.ADDRESS_MARK,
+            "name": _model.NAME_PLACEHOLDER,
+            "address": _model.ADDRESS_PLACEHOLDER,
             "address_ipv6": "",
-            "kinds": _pool_settings.kinds(evaluator, _cluster_topology.kinds_of_pools(self._topology)),
+            "kinds": _pool_settings.list_machine_kinds(
+                evaluator, _cluster_topology.list_common_pool_kinds(self._topology)
+            ),
             "labels": self._pool["labels"],
             # The approver creates the Node with those of the pool. As flags of kubelet, each change of them would
             # restart it.
@@ -129,7 +131,7 @@ class PoolRenderer:
             "files": PartialMapping({_host_files.KUBERNETES_CHAIN: PartialMapping({"digest": chain})}),
             "kernel": PartialMapping({"modules": True, "cpus": None, "memory_class": None}),
             "probes": PartialMapping({"/etc/NetworkManager": "filled"}),
-            "system": PartialMapping({"resolver": PartialMapping({"path": _model.RESOLVER_MARK})}),
+            "system": PartialMapping({"resolver": PartialMapping({"path": _model.RESOLVER_PLACEHOLDER})}),
         }
         facts = {
             "cluster_topology": {
@@ -138,8 +140,8 @@ class PoolRenderer:
             },
             "ansible_facts": {_observation.FACT: PartialMapping(observation)},
         }
-        machine = _pool_settings.evaluator(self._action._templar, self._task_vars, {**variables, **facts})
-        return machine.as_in_roles(_pool_settings.given_names(machine))
+        machine = _pool_settings.make_evaluator(self._action._templar, self._task_vars, {**variables, **facts})
+        return machine.as_in_roles(_pool_settings.list_set_variables(machine))
 
     def _resolve_binaries(self, arguments: Mapping[str, Any], architecture: str) -> dict[str, Any]:
         """Return the options of the module artifacts, with a URL and a digest for each file."""
@@ -156,7 +158,7 @@ class PoolRenderer:
             if settings["source"] == "official":
                 file.update(url=artifact.url, member=artifact.member)
             else:
-                file.update(url=resolver.url(artifact))
+                file.update(url=resolver.get_mirror_url(artifact))
             files.append(file)
-        links = [{"path": link.path, "target": link.target} for link in _plan.links(wanted, settings["links"])]
+        links = [{"path": link.path, "target": link.target} for link in _plan.list_links(wanted, settings["links"])]
         return {"files": files, "symlinks": links, "destination": settings["destination"], "bundle": None}

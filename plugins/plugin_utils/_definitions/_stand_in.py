@@ -46,7 +46,7 @@ def build_magic_variables(task_vars: Mapping[str, Any]) -> dict[str, Any]:
     return {
         # Roles name the files of others by relative paths, and the task need not be in a role.
         "ansible_search_path": [str(_templates.ROLES / "workers"), *(task_vars.get("ansible_search_path") or ())],
-        "inventory_dir": _cluster_topology.of(task_vars)["inventory_directory"],
+        "inventory_dir": _cluster_topology.get_topology(task_vars)["inventory_directory"],
         "inventory_hostname": HOST,
         "role_path": str(_templates.ROLES / "artifacts"),
     }
@@ -56,7 +56,7 @@ def build_unknown_variables(names: Iterable[str]) -> dict[str, Any]:
     """Define variables that the real hosts have, so that reading one is an error, even with the filter default."""
     variables: dict[str, Any] = {UNKNOWN: _views.PartialMapping({})}
     for name in names:
-        variables[name] = _ansible.trusted(f"{{{{ {UNKNOWN}[{json.dumps(name)}] }}}}")
+        variables[name] = _ansible.trust_as_template(f"{{{{ {UNKNOWN}[{json.dumps(name)}] }}}}")
     return variables
 
 
@@ -65,11 +65,11 @@ def _bind_host_entries(variables: Mapping[str, Any]) -> dict[str, Any]:
 
     ansible-core 2.18 would evaluate such a variable to a text, and read all keys of the entry for that.
     """
-    entry = _cluster_topology.of(variables)["hosts"][HOST]
+    entry = _cluster_topology.get_topology(variables)["hosts"][HOST]
     bound = {}
     for role in ROLES_WITH_HOST_ENTRY:
         name = f"__{role}_self"
-        if variables.get(name) == _expressions.of_role(role)[name]:
+        if variables.get(name) == _expressions.load_role_variables(role)[name]:
             bound[name] = entry
     return bound
 
@@ -86,7 +86,7 @@ class StandIn:
 
     def render_components(self) -> list[dict[str, Any]]:
         """Return the components of the worker, with rendered templates."""
-        arguments = _expressions.task_arguments("workers/tasks/plan.yml", "component_plan")
+        arguments = _expressions.load_task_arguments("workers/tasks/plan.yml", "component_plan")
         with self._refuse_unknown_values():
             entries = self._evaluator.evaluate(arguments["components"]).value
             rendered, _components = _component_definitions.parse(entries, self._templates)
@@ -94,19 +94,19 @@ class StandIn:
 
     def evaluate_certificate_arguments(self) -> dict[str, Any]:
         """Return the arguments that the role pki gives the module certificates."""
-        arguments = _expressions.task_arguments("pki/tasks/certificates.yml", "certificates")
+        arguments = _expressions.load_task_arguments("pki/tasks/certificates.yml", "certificates")
         # The passphrase may be costly to look up, and only signing needs it.
         return self._evaluate_arguments({**arguments, "passphrase": ""}, _certificate_plan.ARGUMENT_SPEC)
 
     def evaluate_artifact_arguments(self) -> dict[str, Any]:
         """Return the arguments that the role artifacts gives its module."""
-        arguments = _expressions.task_arguments("artifacts/tasks/install.yml", "artifacts")
+        arguments = _expressions.load_task_arguments("artifacts/tasks/install.yml", "artifacts")
         return self._evaluate_arguments(arguments, artifacts.ARGUMENT_SPEC)
 
     def evaluate(self, expression: str) -> Any:
         """Return the value of a Jinja expression, which is given without braces."""
         with self._refuse_unknown_values():
-            return self._evaluator.evaluate(_ansible.trusted(f"{{{{ {expression} }}}}")).value
+            return self._evaluator.evaluate(_ansible.trust_as_template(f"{{{{ {expression} }}}}")).value
 
     def _evaluate_arguments(self, arguments: Mapping[str, Any], specification: Mapping[str, Any]) -> dict[str, Any]:
         with self._refuse_unknown_values():

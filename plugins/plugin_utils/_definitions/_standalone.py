@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import Component
+from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ComponentRow
 
 CA = "/etc/kubernetes/pki/ca.crt"
 RBAC = "rbac.authorization.k8s.io"
@@ -37,11 +37,11 @@ def build_definitions(
         server: URL of the API, for components with an identity.
         timeout: seconds in which each has to become ready.
     """
-    wanted = _component_table.on_host(kinds)
+    wanted = _component_table.list_host_components(kinds)
     definitions: list[dict[str, Any]] = [
-        {"name": name, "state": "absent"} for name in _component_table.former_runtime(kinds, present)
+        {"name": name, "state": "absent"} for name in _component_table.select_former_runtime(kinds, present)
     ]
-    for component in _component_table.components():
+    for component in _component_table.iter_components():
         if component.role:
             continue
         if component.name in wanted:
@@ -58,7 +58,7 @@ def build_definitions(
     return definitions
 
 
-def _build_inputs(component: Component, *, templates: Mapping[str, str], server: str) -> dict[str, Any]:
+def _build_inputs(component: ComponentRow, *, templates: Mapping[str, str], server: str) -> dict[str, Any]:
     """Return the directories and files of a component, and the other files whose change restarts it."""
     owner = component.user or "root"
     files = {
@@ -98,7 +98,7 @@ def build_kubeconfig(server: str, *, user: str, directory: str, authority: str =
 def with_certificates(table: Mapping[str, list[Any]], *, node: str) -> dict[str, list[Any]]:
     """Add the certificates of standalone components to those of the role pki, which are listed by the kind of host."""
     certificates_by_kind = dict(table)
-    for component, identity in _component_table.identified():
+    for component, identity in _component_table.list_standalone_identities():
         certificate = {
             "name": component.name,
             "path": component.certificate,
@@ -119,8 +119,10 @@ def build_rbac_objects(*, of_pools: Collection[str]) -> Iterator[dict[str, Any]]
     A component that is turned off keeps its binding, because a run may not reach all nodes.
     """
     # The settings of a pool may turn on any option.
-    on_pools = _component_table.on_host([*of_pools, *_component_table.options()] if of_pools else [])
-    for component, identity in _component_table.identified():
+    on_pools = _component_table.list_host_components(
+        [*of_pools, *_component_table.list_option_variables()] if of_pools else []
+    )
+    for component, identity in _component_table.list_standalone_identities():
         groups = [identity.group]
         if component.name in on_pools:
             # All components of a node of a pool have the certificate of its kubelet.

@@ -50,7 +50,7 @@ BY_ROLE = {
     "container_runtime": {"KillMode": "process", "TimeoutStartSec": "infinity"},
 }
 
-COMPONENTS = {component.name: component for component in _component_table.components()}
+COMPONENTS = {component.name: component for component in _component_table.iter_components()}
 
 
 def build_drop_in(name: str, *, unit: str, data_directories: Sequence[str]) -> dict[str, Any]:
@@ -61,7 +61,7 @@ def build_drop_in(name: str, *, unit: str, data_directories: Sequence[str]) -> d
         # Runtimes manage cgroups through D-Bus, which has to outlast them in a shutdown.
         lines.append("After=dbus.service")
     lines += ["", "[Service]"]
-    own_directives = dict(_unit_file.directives(unit))
+    own_directives = dict(_unit_file.parse_directives(unit))
     for directive, value in _choose_priority(component).items():
         if directive not in own_directives:
             lines.append(f"{directive}={value}")
@@ -80,7 +80,7 @@ def _build_entry(name: str, lines: Sequence[str]) -> dict[str, Any]:
     return {"path": _model.Component(name).protection_path, "content": content, "mode": "0600", "restart": False}
 
 
-def _choose_priority(component: _component_table.Component) -> dict[str, str]:
+def _choose_priority(component: _component_table.ComponentRow) -> dict[str, str]:
     if not component.is_essential:
         return AUXILIARY
     return {**ESSENTIAL, **BY_ROLE.get(component.role, {})}

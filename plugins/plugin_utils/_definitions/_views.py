@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 
@@ -26,7 +26,7 @@ class _View(_ansible.LazyMapping):
         return len(list(iter(self)))
 
     def __repr__(self) -> str:
-        return repr(plain(self))
+        return repr(to_plain(self))
 
 
 class PartialMapping(_View):
@@ -76,7 +76,7 @@ class Question(NamedTuple):
             data = data[key]
         if isinstance(data, Mapping):
             return f"keys {[*data]}" if self.for_keys else "mapping"
-        return json.dumps(plain(data))
+        return json.dumps(to_plain(data))
 
 
 class RecordingMapping(_View):
@@ -102,7 +102,7 @@ class RecordingMapping(_View):
 
 def _copy_without_expressions(value: Any) -> Any:
     """Copy a value from a host. Refuse it if it contains Jinja, which would run on the control node."""
-    copy = plain(value)
+    copy = to_plain(value)
     if not _expressions.is_plain(json.dumps(copy)):
         raise AnsibleError("The host has reported an expression.")
     return copy

@@ -29,7 +29,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
     _immutable,
     _upgrade,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, PreflightFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan, _rollout_plan
 
 Variables = Mapping[str, Any]
@@ -46,7 +46,7 @@ STAGES = {
 
 def batch_size(_input: Sequence[str], hostvars: Variables) -> int | str:
     """Return how many of these nodes restart at a time, as a number or a percentage."""
-    size = _rollout_plan.batch_setting([hostvars[name] for name in sorted(_input)])
+    size = _rollout_plan.read_batch_size([hostvars[name] for name in sorted(_input)])
     return int(size) if size.isdigit() else size
 
 
@@ -54,7 +54,7 @@ def etcd_founding(
     _input: Topology, hostvars: Variables, *, data: str, cluster: str, token: str
 ) -> dict[str, dict[str, Any]]:
     """Decide for each etcd member whether it bootstraps the cluster or joins it."""
-    decisions = etcd_bootstrap.decisions(_input, hostvars, data=data, cluster=cluster, token=token)
+    decisions = etcd_bootstrap.decide_for_hosts(_input, hostvars, data=data, cluster=cluster, token=token)
     return {
         name: {
             "action": "found" if decision.action == _bootstrap_plan.BOOTSTRAP else decision.action,
@@ -89,7 +89,7 @@ def etcd_replacements(_input: Topology, hostvars: Variables, *, dead: Sequence[s
     fixed = {str(member): str(spare) for member, spare in _input["etcd_replaced"].items() if spare in _input["etcd"]}
     chosen = [spare for member, spare in fixed.items() if member in dead]
     candidates = {}
-    observations = _observation.of_hosts([*_input["etcd_spares"], *chosen], hostvars, run=_input["run"])
+    observations = _observation.get_for_hosts([*_input["etcd_spares"], *chosen], hostvars, run=_input["run"])
     for name, observation in observations.items():
         if not observation:
             candidates[name] = "it could not be reached"
@@ -98,14 +98,14 @@ def etcd_replacements(_input: Topology, hostvars: Variables, *, dead: Sequence[s
         else:
             candidates[name] = ""
     zones = {name: host["zone"] for name, host in _input["hosts"].items()}
-    pairs, problem = _healing_plan.pair(list(dead), candidates=candidates, zones=zones, fixed=fixed)
+    pairs, problem = _healing_plan.assign_spares(list(dead), candidates=candidates, zones=zones, fixed=fixed)
     return {"pairs": dict(pairs), "problem": problem}
 
 
 def flannel_changes(_input: Variables, present: str | None) -> list[str]:
     """Return the changes of flannel's configuration that running pods would not survive."""
     stored = _flannel.parse((present or "").encode(), ignore_damaged=True)
-    return _flannel.unsafe_changes(_input, stored, leases=False) if stored else []
+    return _flannel.find_unsafe_changes(_input, stored, leases=False) if stored else []
 
 
 def host_problems(
@@ -132,7 +132,9 @@ def host_problems(
         firewall_configured=True,
         allows_selinux=False,
     )
-    return [finding.text for finding in _fitness.findings(observation, kinds=kinds, requirements=requirements)]
+    return [
+        finding.text for finding in _fitness.check_requirements(observation, kinds=kinds, requirements=requirements)
+    ]
 
 
 def removal_plan(
@@ -149,7 +151,7 @@ def removal_plan(
     """Plan the removal of hosts and etcd members."""
     leaving = {name: host["kinds"] for name, host in _input["leaving"].items()}
     state = _removal_plan.ClusterState(leaving=leaving, inventory=inventory, dead=dead, etcd=etcd, nodes=nodes)
-    plan = _removal_plan.plan(_removal_plan.Request(tuple(hosts), tuple(members)), state, force=force)
+    plan = _removal_plan.plan_removal(_removal_plan.RemovalRequest(tuple(hosts), tuple(members)), state, force=force)
     return {
         "problems": list(plan.problems),
         "members": list(plan.members),
@@ -161,38 +163,41 @@ def removal_plan(
 
 def setting_changes(_input: Variables, noted: str | None) -> list[str]:
     """Return how the settings differ from those that a host has recorded."""
-    return _immutable.setting_changes(_input, recorded=noted or "")
+    return _immutable.describe_setting_changes(_input, recorded=noted or "")
 
 
 def upgrade_findings(_input: Topology, hostvars: Variables, *, minor: bool = False) -> dict[str, list[str]]:
     """Return the errors and notes about a change of versions."""
-    change = preflight.version_change(_input, hostvars, minor=minor)
-    findings = list(_upgrade.check(Facts(_input, {}, version_change=change)))
-    errors = _checks.lines(findings, ERROR)
-    return {"refusals": ["Nothing was changed.", *errors] if errors else [], "notes": _checks.lines(findings, NOTE)}
+    change = preflight.read_version_change(_input, hostvars, minor=minor)
+    findings = list(_upgrade.check(PreflightFacts(_input, {}, version_change=change)))
+    errors = _checks.format_findings(findings, ERROR)
+    return {
+        "refusals": ["Nothing was changed.", *errors] if errors else [],
+        "notes": _checks.format_findings(findings, NOTE),
+    }
 
 
 def upgrade_steps(_input: Topology, hostvars: Variables) -> list[dict[str, Any]]:
     """Return the restarts of an upgrade in their order."""
-    observations = _observation.of_cluster(_input, hostvars)
+    observations = _observation.get_for_cluster(_input, hostvars)
     plans = {name: _read_host_plan(hostvars[name]) for name in observations}
     restarting_workers = [name for name, plan in plans.items() if plan.node and name not in _input["masters"]]
-    cluster = _rollout_plan.Cluster(
+    cluster = _rollout_plan.RolloutContext(
         masters=_input["masters"],
-        leader=_observation.registered(hostvars, plans, "etcd_cluster", key="leader").get("leader"),
+        leader=_observation.find_registered(hostvars, plans, "etcd_cluster", key="leader").get("leader"),
         leaders=_find_controller_leaders(hostvars, observations),
         down=_find_stopped_components(observations),
         batch=str(batch_size(restarting_workers, hostvars)),
     )
     entries: list[dict[str, Any]] = []
-    for number, step in enumerate(_rollout_plan.steps(plans, cluster), 1):
+    for number, step in enumerate(_rollout_plan.plan_steps(plans, cluster), 1):
         stage = STAGES[step.stage]
         restarts = list(step.actions)
         # Controllers that lead and those that do not were one stage.
         batch = sum(entry["stage"] == stage for entry in entries) if stage == "controllers" else step.batch
         waits = _rollout_plan.CONDITIONS[step.stage]
         if step.drained:
-            waits = _rollout_plan.DRAINED + waits
+            waits = _rollout_plan.DRAIN_CONDITION + waits
         text = f"{number}. {step.host}: restart {', '.join(restarts)}; {waits}"
         entries.append(
             {"stage": stage, "batch": batch, "host": step.host, "restarts": restarts, "waits": waits, "text": text}
@@ -204,7 +209,7 @@ def _find_controller_leaders(hostvars: Variables, observations: Mapping[str, Obs
     """Return the inventory name of the leader of each controller."""
     by_hostname = {observation["platform"]["hostname"]: name for name, observation in observations.items()}
     for variable in ("upgrade_cluster", "masters_cluster"):
-        if result := _observation.registered(hostvars, observations, variable, key="leaders"):
+        if result := _observation.find_registered(hostvars, observations, variable, key="leaders"):
             leaders = result.get("leaders") or {}
             return {name: by_hostname.get(host, host) for name, host in leaders.items()}
     return {}
@@ -230,7 +235,7 @@ def _read_host_plan(variables: Variables) -> _rollout_plan.HostPlan:
         return {match["name"]: match["verb"] for match in matches if match}
 
     return _rollout_plan.HostPlan(
-        etcd=_plan.host_action(read_actions("etcd")),
+        etcd=_plan.choose_host_action(read_actions("etcd")),
         control_plane=read_actions("masters"),
         node=read_actions("workers"),
         drain=boolean(variables.get("upgrade_drain", True)),

@@ -30,7 +30,7 @@ def _read_options(
     """Return the validated values of options, or their defaults. Warns about those that the task sets."""
     given = {name: arguments[name] for name in specification if name in arguments}
     for name in given:
-        _warning.deprecated(f"The option {name} of quorate.kubernetes.{module}", instead=instead)
+        _warning.warn_deprecated(f"The option {name} of quorate.kubernetes.{module}", instead=instead)
     checked = ArgumentSpecValidator(specification).validate(
         {name: value for name, value in given.items() if value is not None}
     )
@@ -41,7 +41,7 @@ def _read_options(
     return dict(checked.validated_parameters)
 
 
-def refusals(arguments: Mapping[str, Any], *, module: str) -> list[str]:
+def read_refusals(arguments: Mapping[str, Any], *, module: str) -> list[str]:
     """Return the reasons why the play wants the task to fail."""
     return list(
         _read_options(arguments, module=module, specification={"refusals": REFUSALS}, instead=ASSERT)["refusals"]
@@ -49,7 +49,7 @@ def refusals(arguments: Mapping[str, Any], *, module: str) -> list[str]:
 
 
 @dataclasses.dataclass(frozen=True)
-class Components:
+class ComponentsOptions:
     """The deprecated options of the module components."""
 
     refusals: list[str]
@@ -59,9 +59,9 @@ class Components:
     step: str | None
 
     @classmethod
-    def read(cls, arguments: Mapping[str, Any]) -> Components:
+    def read(cls, arguments: Mapping[str, Any]) -> ComponentsOptions:
         if "disturb" in arguments:
-            _warning.deprecated(
+            _warning.warn_deprecated(
                 "The option disturb of quorate.kubernetes.components", instead="Rename it to allow_restart"
             )
         specification = {
@@ -73,7 +73,7 @@ class Components:
         planning = _read_options(
             arguments, module="components", specification=specification, instead="Use quorate.kubernetes.component_plan"
         )
-        return cls(refusals=refusals(arguments, module="components"), **planning)
+        return cls(refusals=read_refusals(arguments, module="components"), **planning)
 
     @classmethod
     def for_module(cls, arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -86,9 +86,9 @@ class Components:
 
     def result(self, result: Mapping[str, Any]) -> dict[str, Any]:
         """Return the result with its deprecated values. A task that only plans has changed nothing."""
-        complete = _results.with_former_names("components", result)
+        complete = _results.add_deprecated_names("components", result)
         if "actions" in result:
-            complete["step"] = STEPS[_plan.host_action(result["actions"])]
+            complete["step"] = STEPS[_plan.choose_host_action(result["actions"])]
         if not self.apply:
             complete["changed"] = False
         return complete
@@ -102,7 +102,7 @@ class Components:
 
 
 @dataclasses.dataclass(frozen=True)
-class Healing:
+class HealingOptions:
     """Whether a task of the module etcd_healing uses a deprecated name.
 
     Such a task expects the former name of the decision too.
@@ -111,19 +111,21 @@ class Healing:
     former: bool
 
     @classmethod
-    def read(cls, arguments: Mapping[str, Any]) -> Healing:
+    def read(cls, arguments: Mapping[str, Any]) -> HealingOptions:
         forgotten = arguments.get("state") == "forgotten"
         if forgotten:
-            _warning.deprecated(
+            _warning.warn_deprecated(
                 "The state forgotten of quorate.kubernetes.etcd_healing", instead="Use the state cancelled"
             )
         if "pause" in arguments:
-            _warning.deprecated("The option pause of quorate.kubernetes.etcd_healing", instead="Rename it to cooldown")
+            _warning.warn_deprecated(
+                "The option pause of quorate.kubernetes.etcd_healing", instead="Rename it to cooldown"
+            )
         return cls(former=forgotten or "pause" in arguments)
 
     def result(self, result: Mapping[str, Any]) -> dict[str, Any]:
         """Return the result with its deprecated values."""
-        complete = _results.with_former_names("etcd_healing", result)
+        complete = _results.add_deprecated_names("etcd_healing", result)
         if self.former and complete.get("decision", {}).get("action") == _healing_plan.CANCEL:
             complete["decision"] = {**complete["decision"], "action": "forget"}
         return complete

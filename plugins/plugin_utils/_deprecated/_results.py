@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 # For each module, the deprecated name of a value by its path in the result.
-FORMER: Mapping[str, Mapping[tuple[str, ...], str]] = {
+DEPRECATED_NAMES: Mapping[str, Mapping[tuple[str, ...], str]] = {
     "cluster_info": {("blocked_pods",): "held"},
     "components": {("failure", "rolled_back"): "put_back"},
     "etcd_healing": {("unreachable_members",): "silent"},
@@ -24,11 +24,11 @@ FORMER: Mapping[str, Mapping[tuple[str, ...], str]] = {
 }
 
 
-def with_former_names(module: str, result: Mapping[str, Any]) -> dict[str, Any]:
+def add_deprecated_names(module: str, result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the result of a module with its deprecated names too. The name of the module may be fully qualified."""
     complete = dict(result)
     short_name = str(module).rpartition(".")[2]
-    for path, alias in FORMER.get(short_name, {}).items():
+    for path, alias in DEPRECATED_NAMES.get(short_name, {}).items():
         complete = _add_alias(complete, path, alias)
     return complete
 

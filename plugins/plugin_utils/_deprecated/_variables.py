@@ -22,4 +22,4 @@ def warn(given: Iterable[Collection[str]]) -> None:
     for host_names in given:
         used_names.update(name for name in INSTEAD if name in host_names)
     for name in sorted(used_names):
-        _warning.deprecated(f"The variable {name}", instead=INSTEAD[name])
+        _warning.warn_deprecated(f"The variable {name}", instead=INSTEAD[name])

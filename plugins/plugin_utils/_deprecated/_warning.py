@@ -8,6 +8,6 @@ from __future__ import annotations
 from ansible.utils.display import Display
 
 
-def deprecated(what: str, *, instead: str) -> None:
+def warn_deprecated(what: str, *, instead: str) -> None:
     """Print a deprecation warning. Ansible prints the same text once in a run."""
     Display().deprecated(f"{what} is deprecated. {instead}.", version="2.0.0", collection_name="quorate.kubernetes")

@@ -49,7 +49,7 @@ def _is_valid(result: Mapping[str, Any]) -> bool:
     return sum(len(text) for text in texts) <= MAX_CHARACTERS
 
 
-def keep(host: str, report: UnitsReport) -> None:
+def save(host: str, report: UnitsReport) -> None:
     _run_folder.write(_get_file_name(host), dataclasses.asdict(report))
 
 

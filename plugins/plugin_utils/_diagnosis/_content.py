@@ -16,7 +16,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _observe, _redaction
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis._answers import UnitsReport
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _upgrade
 
@@ -62,7 +62,7 @@ def summarize_versions(observations: Mapping[str, Observation]) -> list[dict[str
     entries = {}
     for name, observation in observations.items():
         platform = {key: value for key, value in observation["platform"].items() if key != "hostname"}
-        entries[name] = {"platform": platform, "components": _upgrade.running_versions(observation)}
+        entries[name] = {"platform": platform, "components": _upgrade.read_running_versions(observation)}
     return _group_equal_entries(entries)
 
 
@@ -130,7 +130,7 @@ class DiagnosisArchive:
 
     def add_gap(self, part: str, reason: str, hosts: Iterable[str] = ()) -> None:
         """Note that a part of the archive is missing. Hosts with the same reason share a line."""
-        safe_reason = one_line(self.redactor.redact(reason[:MAX_REASON_LENGTH]))
+        safe_reason = to_one_line(self.redactor.redact(reason[:MAX_REASON_LENGTH]))
         self.gaps.setdefault((part, safe_reason), []).extend(hosts)
 
     def redact_data(self, data: Any) -> Any:

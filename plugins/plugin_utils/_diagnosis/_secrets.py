@@ -22,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._value_reader import VariableError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check, _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 PUBLIC_KEYS = frozenset(
@@ -44,11 +44,11 @@ PUBLIC_KEYS = frozenset(
 )
 """Keys in secret variables whose values also occur in harmless messages."""
 
-MANIFEST_TEXT_VARIABLES = {names.text for names in _inventory_check.SETS}
-MANIFEST_FILE_VARIABLES = {names.files for names in _inventory_check.SETS}
+MANIFEST_TEXT_VARIABLES = {names.text for names in _inventory_check.MANIFEST_VARIABLES}
+MANIFEST_FILE_VARIABLES = {names.files for names in _inventory_check.MANIFEST_VARIABLES}
 
 
-class Variables:
+class SecretFinder:
     """Finds the secrets in the values of variables, also in the manifests that they name.
 
     C(directory) is that of the inventory.
@@ -57,14 +57,16 @@ class Variables:
     def __init__(self, *, directory: str, loader: Any) -> None:
         self._directory = directory
         self._loader = loader
-        self._searched_manifests: list[_reader.Given] = []
+        self._searched_manifests: list[_reader.ManifestInput] = []
 
     def secrets(self, name: str, value: Any, *, is_secret: bool) -> Iterator[str]:
         """Yield the secrets in one variable. C(is_secret) says whether it is secret as a whole."""
         if name in _value_types.STRUCTURES:
             # A secret may be inside a text that stands for a mapping.
             with contextlib.suppress(VariableError):
-                yield from self._find(name, _expressions.known().read_structure(name, value), is_secret=is_secret)
+                yield from self._find(
+                    name, _expressions.load_declared_variables().read_structure(name, value), is_secret=is_secret
+                )
         yield from self._find(name, value, is_secret=is_secret)
 
     def _find(self, name: str, value: Any, *, is_secret: bool) -> Iterator[str]:
@@ -81,7 +83,7 @@ class Variables:
 
     def _read_manifests(self, *, text: str, files: Any) -> Any:
         """Return the objects of manifests, unless they were searched before."""
-        source = _reader.Given(text=text, files=files, directory=self._directory)
+        source = _reader.ManifestInput(text=text, files=files, directory=self._directory)
         if source in self._searched_manifests:
             return []
         objects = _reader.read(source, loader=self._loader).objects
@@ -94,8 +96,8 @@ class Variables:
             yield from self._find(f"addons_{key}", value, is_secret=key in ("password", "values"))
         for name in _text_values.as_list(addon.get("values_files")):
             with contextlib.suppress(AnsibleError):
-                path = _charts.path_of(str(name), self._directory)
-                values = plain(self._loader.load_from_file(path))
+                path = _charts.resolve_path(str(name), self._directory)
+                values = to_plain(self._loader.load_from_file(path))
                 yield from find_secrets(values, is_secret=True)
 
 
@@ -141,7 +143,7 @@ def _find_in_secret_object(secret: Mapping[Any, Any]) -> Iterator[str]:
 
 
 def _find_in_text(text: str, *, is_secret: bool) -> Iterator[str]:
-    yield from _redaction.logins(text)
+    yield from _redaction.find_url_credentials(text)
     if is_secret and not re.fullmatch(r"\w+://[^\s/]+/?", text):
         yield text
         yield text.removeprefix("Bearer ").removeprefix("Basic ")

@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 class _ArchiveStore(_authority.AuthorityStore):
     """A store of CAs that reads the files of an archive. They stay in memory."""
 
-    def __init__(self, files: _keys.Files, passphrase: str) -> None:
+    def __init__(self, files: _keys.PkiFiles, passphrase: str) -> None:
         super().__init__("", passphrase)
         self._files = files
 
@@ -27,12 +27,12 @@ class _ArchiveStore(_authority.AuthorityStore):
         return self._files.get(name)
 
 
-def authorities(current: _authority.AuthorityStore) -> list[str]:
+def list_cas(current: _authority.AuthorityStore) -> list[str]:
     """List the CAs that a cluster has."""
     return [name for name in _model.ALL_AUTHORITIES if name in _model.AUTHORITIES or current.exists(name)]
 
 
-def problems(files: _keys.Files, *, current: _authority.AuthorityStore, passphrase: str) -> list[str]:
+def find_archive_problems(files: _keys.PkiFiles, *, current: _authority.AuthorityStore, passphrase: str) -> list[str]:
     """Return a sentence for everything that a restore would miss in an archive.
 
     Args:
@@ -40,9 +40,9 @@ def problems(files: _keys.Files, *, current: _authority.AuthorityStore, passphra
         current: the directory pki. It only tells which CAs the hosts trust.
         passphrase: the passphrase of the keys in these files.
     """
-    ca_names = authorities(current)
+    ca_names = list_cas(current)
     # A CA with an external signer has no key file.
-    cas_with_key = [name for name in ca_names if f"{name}/{_authority.PROGRAM}" not in files]
+    cas_with_key = [name for name in ca_names if f"{name}/{_authority.EXTERNAL_SIGNER}" not in files]
 
     required_files = [f"{name}/{_authority.CERTIFICATE}" for name in ca_names]
     required_files += [f"{name}/{_authority.KEY}" for name in cas_with_key]
@@ -58,8 +58,8 @@ def problems(files: _keys.Files, *, current: _authority.AuthorityStore, passphra
         # Load each key, to find those that are damaged or have another passphrase.
         for name in cas_with_key:
             archived.signer(name)
-        archived.service_account_key()
-        archived.encryption_keys()
+        archived.read_service_account_key()
+        archived.read_encryption_keys()
         return list(_find_outdated_cas(archived, current))
     except _authority.AuthorityError as error:
         return [str(error)]
@@ -70,7 +70,7 @@ def _find_outdated_cas(archived: _authority.AuthorityStore, current: _authority.
 
     A restore refuses the workers that have survived, if another CA has signed their certificates.
     """
-    for name in authorities(current):
+    for name in list_cas(current):
         issuer = current.issuer(name)
         if not issuer:
             continue

@@ -17,7 +17,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _keys, _snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill import _authorities
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
@@ -32,7 +32,7 @@ class DrillError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Content:
+class SnapshotSummary:
     """A summary of the content of a snapshot.
 
     Attributes:
@@ -44,12 +44,12 @@ class Content:
 
     objects: int
     secrets: int
-    required_keys: Sequence[_snapshot.Need]
+    required_keys: Sequence[_snapshot.RequiredKey]
     digests: Mapping[str, str]
 
 
 @dataclasses.dataclass(frozen=True)
-class Keys:
+class ArchivedKeys:
     """The CAs and keys that were found in the archives.
 
     Attributes:
@@ -62,39 +62,39 @@ class Keys:
     archive: str
     ca_names: Sequence[str]
     found_in: Mapping[str, str]
-    user_keys: Sequence[_snapshot.Need]
+    user_keys: Sequence[_snapshot.RequiredKey]
 
 
-def content_of(path: Path) -> Content:
+def summarize_snapshot(path: Path) -> SnapshotSummary:
     """Count the objects of a snapshot and choose sample values, without holding all of them in memory."""
     resources: collections.Counter[str] = collections.Counter()
-    samples: list[_snapshot.Value] = []
+    samples: list[_snapshot.StoredValue] = []
 
-    def read_and_count() -> Iterator[_snapshot.Value]:
-        for value in _snapshot.values(path):
+    def read_and_count() -> Iterator[_snapshot.StoredValue]:
+        for value in _snapshot.read_values(path):
             resources[value.resource] += 1
             if value.resource == SECRETS and not samples:
                 samples.append(value)
             yield value
 
-    required_keys = _snapshot.needs(read_and_count())
+    required_keys = _snapshot.list_required_keys(read_and_count())
     objects = resources.total() - resources[""]
     if not objects:
         raise DrillError("It has no Kubernetes object. Run backup when the API servers run.")
 
     samples.extend(key.sample for key in required_keys)
     digests = {sample.path: hashlib.sha256(sample.content).hexdigest() for sample in samples}
-    return Content(objects=objects, secrets=resources[SECRETS], required_keys=required_keys, digests=digests)
+    return SnapshotSummary(objects=objects, secrets=resources[SECRETS], required_keys=required_keys, digests=digests)
 
 
-def keys_for(
-    content: Content,
-    archives: Iterable[_keys.Place],
+def verify_keys(
+    content: SnapshotSummary,
+    archives: Iterable[_keys.KeySource],
     *,
     current: _authority.AuthorityStore,
     passphrase: str,
     own_encryption: bool,
-) -> Keys:
+) -> ArchivedKeys:
     """Check the newest archive, and decrypt a value with each key.
 
     Args:
@@ -113,22 +113,22 @@ def keys_for(
             "Set pki_archive_passphrase, and run backup."
         )
     files = _read_archive(newest)
-    problems = _authorities.problems(files, current=current, passphrase=passphrase)
+    problems = _authorities.find_archive_problems(files, current=current, passphrase=passphrase)
     if problems:
         raise DrillError(f"A restore cannot use the archive {newest.name}. {' '.join(problems)} Run backup.")
 
-    already_read = _keys.Place(newest.name, lambda: files)
+    already_read = _keys.KeySource(newest.name, lambda: files)
     sources = itertools.chain([already_read], remaining_archives)
-    search = _keys.find(content.required_keys, sources, passphrases=[passphrase])
-    missing = [one_line(key.name) for key in search.missing if key.provider == _encryption.SECRETBOX]
+    search = _keys.find_keys(content.required_keys, sources, passphrases=[passphrase])
+    missing = [to_one_line(key.name) for key in search.missing if key.provider == _encryption.SECRETBOX]
     if missing and not own_encryption:
         problem = f"No archive has the key {', '.join(missing)}, which encrypts values in the snapshot."
         raise DrillError(" ".join([problem, *search.problems, "Run backup, which saves a snapshot with its keys."]))
-    ca_names = _authorities.authorities(current)
-    return Keys(archive=newest.name, ca_names=ca_names, found_in=search.found_in, user_keys=search.missing)
+    ca_names = _authorities.list_cas(current)
+    return ArchivedKeys(archive=newest.name, ca_names=ca_names, found_in=search.found_in, user_keys=search.missing)
 
 
-def _read_archive(archive: _keys.Place) -> _keys.Files:
+def _read_archive(archive: _keys.KeySource) -> _keys.PkiFiles:
     try:
         return archive.read()
     except (_archive.ArchiveError, _authority.AuthorityError, _client.StorageError, OSError) as error:
@@ -138,10 +138,10 @@ def _read_archive(archive: _keys.Place) -> _keys.Files:
         ) from None
 
 
-def check_answer(content: Content, answer: Mapping[str, Any], *, host: str) -> None:
+def check_answer(content: SnapshotSummary, answer: Mapping[str, Any], *, host: str) -> None:
     """Raise an error unless the throwaway etcd has what the file has. C(answer) is from a host, and may be anything."""
     if answer.get("objects") != content.objects:
-        difference = f"has {one_line(str(answer.get('objects')))} objects, but the snapshot has {content.objects}"
+        difference = f"has {to_one_line(str(answer.get('objects')))} objects, but the snapshot has {content.objects}"
     elif answer.get("digests") != content.digests:
         difference = "has returned other values than the snapshot has"
     else:
@@ -151,22 +151,22 @@ def check_answer(content: Content, answer: Mapping[str, Any], *, host: str) -> N
     )
 
 
-def unproved(keys: Keys) -> list[str]:
+def describe_untested_keys(keys: ArchivedKeys) -> list[str]:
     """Return a warning for each key that the drill cannot test."""
     return [
-        f"Not proved: the key {one_line(key.name)} of the provider {key.provider} is in no archive. "
+        f"Not proved: the key {to_one_line(key.name)} of the provider {key.provider} is in no archive. "
         "Keep and test a copy of it yourself."
         for key in keys.user_keys
     ]
 
 
-def statement(content: Content, keys: Keys) -> list[str]:
+def build_report(content: SnapshotSummary, keys: ArchivedKeys) -> list[str]:
     """Return the lines of the report that say what was decrypted, and what the newest archive has."""
     lines = []
     for key in content.required_keys:
         if key not in keys.user_keys:
             sample = "a Secret" if SECRETS in key.resources else "an object"
-            lines.append(f"The key {one_line(key.name)} from {keys.found_in[key.name]} decrypts {sample}.")
+            lines.append(f"The key {to_one_line(key.name)} from {keys.found_in[key.name]} decrypts {sample}.")
 
     encrypted_secrets = sum(key.resources.get(SECRETS, 0) for key in content.required_keys)
     plain_secrets = content.secrets - encrypted_secrets
@@ -175,13 +175,13 @@ def statement(content: Content, keys: Keys) -> list[str]:
     elif plain_secrets:
         lines.append(f"Secrets that are not encrypted, and need no key: {plain_secrets} of {content.secrets}.")
 
-    lines.extend(unproved(keys))
+    lines.extend(describe_untested_keys(keys))
     ca_names = ", ".join(keys.ca_names)
     lines.append(f"{keys.archive} has the CAs {ca_names}, the service account signing key and the encryption keys.")
     return lines
 
 
-def age(seconds: float) -> str:
+def format_age(seconds: float) -> str:
     if seconds < 2 * HOUR:
         return f"{max(seconds, 0) // 60:.0f} min"
     if seconds < 48 * HOUR:

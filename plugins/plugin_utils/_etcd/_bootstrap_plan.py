@@ -36,7 +36,7 @@ _RESUME_REASON = "The cluster never had quorum: its bootstrap continues with the
 
 
 @dataclasses.dataclass(frozen=True)
-class Observation:
+class MemberObservation:
     """What was observed on one etcd host.
 
     Attributes:
@@ -79,7 +79,7 @@ class Observation:
 
 
 @dataclasses.dataclass(frozen=True)
-class Decision:
+class BootstrapDecision:
     """What one host does, and why.
 
     Attributes:
@@ -109,7 +109,7 @@ class Decision:
         return self.reason if self.action == REFUSE else ""
 
 
-def parse_bootstrap(text: str) -> Observation:
+def parse_bootstrap(text: str) -> MemberObservation:
     """Read a bootstrap file. A file that is empty or cannot be read counts as absent.
 
     Only the file of a host that is joining names the cluster together with the state V(existing).
@@ -123,21 +123,21 @@ def parse_bootstrap(text: str) -> Observation:
     initial_cluster = settings.get("ETCD_INITIAL_CLUSTER", "")
     token = settings.get("ETCD_INITIAL_CLUSTER_TOKEN", "")
     if state == EXISTING and initial_cluster:
-        return Observation(data=False, state=JOINING, initial_cluster=initial_cluster)
+        return MemberObservation(data=False, state=JOINING, initial_cluster=initial_cluster)
     if state not in (NEW, EXISTING):
         state = ABSENT
-    return Observation(data=False, state=state, initial_cluster=initial_cluster, token=token)
+    return MemberObservation(data=False, state=state, initial_cluster=initial_cluster, token=token)
 
 
 def decide(
-    hosts: Mapping[str, Optional[Observation]],
+    hosts: Mapping[str, Optional[MemberObservation]],
     *,
     initial_cluster: str = "",
     token: str = "",
-    other_hosts: Optional[Mapping[str, Observation]] = None,
+    other_hosts: Optional[Mapping[str, MemberObservation]] = None,
     kubernetes_hosts: Collection[str] = (),
     unobserved_masters: Collection[str] = (),
-) -> dict[str, Decision]:
+) -> dict[str, BootstrapDecision]:
     """Decide what each observed host does.
 
     Args:
@@ -161,7 +161,7 @@ def decide(
     # Single members may really have lost their data. But a healthy cluster without any must not join anew.
     # The preflight has refused a member whose data is still in its former directory.
     healthy = sorted(name for name, host in observed.items() if host.is_healthy)
-    if not has_data and len(healthy) >= _quorum.quorum(len(hosts)):
+    if not has_data and len(healthy) >= _quorum.compute_quorum(len(hosts)):
         return _refuse_all(observed, _explain_running_without_data(healthy))
 
     if members:
@@ -182,8 +182,8 @@ def decide(
 
 
 def decide_for_events(
-    hosts: Mapping[str, Optional[Observation]], *, initial_cluster: str, token: str
-) -> dict[str, Decision]:
+    hosts: Mapping[str, Optional[MemberObservation]], *, initial_cluster: str, token: str
+) -> dict[str, BootstrapDecision]:
     """Decide what each observed host does with its member of the etcd for Events.
 
     A cluster can do without that data. So no other host counts, and no refusal leads to a reset.
@@ -199,25 +199,25 @@ def decide_for_events(
     else:
         refusal_reason = (
             "The members of the etcd for Events do not have the data of one cluster in etcd_events_directory. "
-            f"If that variable has changed, set it back. Otherwise start it anew. {_damage_plan.START_ANEW}"
+            f"If that variable has changed, set it back. Otherwise start it anew. {_damage_plan.RECREATE_EVENTS_ADVICE}"
         )
 
     decisions = decide(hosts, initial_cluster=initial_cluster, token=token)
     for name, decision in decisions.items():
         if decision.problem:
-            decisions[name] = Decision(REFUSE, refusal_reason)
+            decisions[name] = BootstrapDecision(REFUSE, refusal_reason)
     return decisions
 
 
-def with_damage(
-    decisions: Mapping[str, Decision], hosts: Mapping[str, Optional[Observation]], *, component: str
-) -> dict[str, Decision]:
+def refuse_damaged_members(
+    decisions: Mapping[str, BootstrapDecision], hosts: Mapping[str, Optional[MemberObservation]], *, component: str
+) -> dict[str, BootstrapDecision]:
     """Return the decisions with a refusal for each damaged member, unless the run can still start the others."""
     observed = {name: host for name, host in hosts.items() if host}
     damaged = {name: host for name, host in observed.items() if host.damage and host.has_joined}
     has_quorum = any(host.quorum for host in observed.values())
-    remedy = _damage_plan.remedy(damaged, members=len(hosts), has_quorum=has_quorum)
-    advice = _damage_plan.advice(remedy, damaged, component=component)
+    remedy = _damage_plan.choose_remedy(damaged, members=len(hosts), has_quorum=has_quorum)
+    advice = _damage_plan.describe_remedy(remedy, damaged, component=component)
 
     result = dict(decisions)
     for name, host in damaged.items():
@@ -226,16 +226,16 @@ def with_damage(
         # A host without a log joins anyway.
         needs_rejoin = remedy == _damage_plan.REJOIN and host.data
         if needs_rejoin or remedy == _damage_plan.RESTORE:
-            finding = _damage_plan.finding(component, name, host.damage)
-            result[name] = Decision(REFUSE, f"No member was changed, because {finding}. {advice}")
+            finding = _damage_plan.describe_damage(component, name, host.damage)
+            result[name] = BootstrapDecision(REFUSE, f"No member was changed, because {finding}. {advice}")
     return result
 
 
-def _refuse_all(names: Collection[str], reason: str) -> dict[str, Decision]:
-    return dict.fromkeys(names, Decision(REFUSE, reason))
+def _refuse_all(names: Collection[str], reason: str) -> dict[str, BootstrapDecision]:
+    return dict.fromkeys(names, BootstrapDecision(REFUSE, reason))
 
 
-def _group_by_cluster_id(observed: Mapping[str, Observation]) -> dict[str, list[str]]:
+def _group_by_cluster_id(observed: Mapping[str, MemberObservation]) -> dict[str, list[str]]:
     """Group the hosts by the ID of the cluster that their data belongs to. Data with an unknown ID is left out."""
     hosts_by_cluster: dict[str, list[str]] = {}
     for name, host in sorted(observed.items()):
@@ -245,14 +245,14 @@ def _group_by_cluster_id(observed: Mapping[str, Observation]) -> dict[str, list[
 
 
 def _decide_with_existing_cluster(
-    host: Observation, observed: Mapping[str, Observation], members: list[str]
-) -> Decision:
+    host: MemberObservation, observed: Mapping[str, MemberObservation], members: list[str]
+) -> BootstrapDecision:
     verb = "belongs" if len(members) == 1 else "belong"
     evidence = f"{', '.join(members)} {verb} to an existing cluster"
     if not host.data:
-        return Decision(JOIN, f"{evidence}, and this host has no data: it joins as a learner.")
+        return BootstrapDecision(JOIN, f"{evidence}, and this host has no data: it joins as a learner.")
     if host.state == JOINING:
-        return Decision(JOIN, f"{evidence}, and this host has not finished joining: it continues.")
+        return BootstrapDecision(JOIN, f"{evidence}, and this host has not finished joining: it continues.")
 
     with_quorum = sorted(name for name, peer in observed.items() if peer.quorum and peer.cluster_id == host.cluster_id)
     is_down = not host.started and not host.quorum
@@ -263,17 +263,17 @@ def _decide_with_existing_cluster(
             f"The cluster has quorum on {', '.join(with_quorum)}, but not on this host: it starts, "
             "or joins again if it was removed."
         )
-        return Decision(JOIN, reason, returns=True)
-    return Decision(KEEP, f"{evidence}, and this host has its data.")
+        return BootstrapDecision(JOIN, reason, returns=True)
+    return BootstrapDecision(KEEP, f"{evidence}, and this host has its data.")
 
 
-def _decide_with_unobserved_hosts(host: Observation, unobserved: list[str]) -> Decision:
+def _decide_with_unobserved_hosts(host: MemberObservation, unobserved: list[str]) -> BootstrapDecision:
     if host.data and host.state == NEW:
         # This is safe because no host gets the state "existing" before the cluster has quorum.
-        return Decision(BOOTSTRAP, _RESUME_REASON, token=host.token)
+        return BootstrapDecision(BOOTSTRAP, _RESUME_REASON, token=host.token)
     if host.data:
-        return Decision(KEEP, "This host has data, and it is always safe to start with it.")
-    return Decision(
+        return BootstrapDecision(KEEP, "This host has data, and it is always safe to start with it.")
+    return BootstrapDecision(
         REFUSE,
         f"No host that was reached belongs to an existing cluster, but {', '.join(unobserved)} could not be observed. "
         "Make them reachable, and run without --limit: an empty host joins only in a run that observes a member, "
@@ -282,12 +282,12 @@ def _decide_with_unobserved_hosts(host: Observation, unobserved: list[str]) -> D
 
 
 def _decide_without_existing_cluster(
-    observed: Mapping[str, Observation], initial_cluster: str, token: str
-) -> dict[str, Decision]:
+    observed: Mapping[str, MemberObservation], initial_cluster: str, token: str
+) -> dict[str, BootstrapDecision]:
     unidentified = sorted(name for name, host in observed.items() if host.has_unidentified_data)
     if unidentified:
         if len(unidentified) == len(observed):
-            return dict.fromkeys(observed, Decision(KEEP, "Every etcd host has data, so the cluster exists."))
+            return dict.fromkeys(observed, BootstrapDecision(KEEP, "Every etcd host has data, so the cluster exists."))
         reason = (
             f"{', '.join(unidentified)} has etcd data without a bootstrap file, and other hosts have none. "
             "A new cluster beside it could lose that data. "
@@ -302,7 +302,7 @@ def _decide_without_existing_cluster(
     return {name: _decide_bootstrap(host, start_over=start_over, token=token) for name, host in observed.items()}
 
 
-def _have_members_changed(observed: Mapping[str, Observation], initial_cluster: str) -> bool:
+def _have_members_changed(observed: Mapping[str, MemberObservation], initial_cluster: str) -> bool:
     """Return whether names or addresses have changed since a bootstrap that never had quorum."""
     if not initial_cluster:
         return False
@@ -311,19 +311,21 @@ def _have_members_changed(observed: Mapping[str, Observation], initial_cluster: 
     return any(set(cluster.split(",")) != wanted_members for cluster in earlier_clusters)
 
 
-def _decide_bootstrap(host: Observation, *, start_over: bool, token: str) -> Decision:
+def _decide_bootstrap(host: MemberObservation, *, start_over: bool, token: str) -> BootstrapDecision:
     if not host.data:
-        return Decision(BOOTSTRAP, "No etcd host belongs to an existing cluster.", token=token)
+        return BootstrapDecision(BOOTSTRAP, "No etcd host belongs to an existing cluster.", token=token)
     if start_over:
         reason = (
             "An earlier bootstrap never had quorum, and names or addresses have changed since, "
             "or there were several: all hosts start over."
         )
-        return Decision(BOOTSTRAP, reason, back_up=True, token=token)
-    return Decision(BOOTSTRAP, _RESUME_REASON, token=token)
+        return BootstrapDecision(BOOTSTRAP, reason, back_up=True, token=token)
+    return BootstrapDecision(BOOTSTRAP, _RESUME_REASON, token=token)
 
 
-def _explain_different_clusters(hosts_by_cluster: Mapping[str, list[str]], observed: Mapping[str, Observation]) -> str:
+def _explain_different_clusters(
+    hosts_by_cluster: Mapping[str, list[str]], observed: Mapping[str, MemberObservation]
+) -> str:
     clusters = []
     for cluster_id, names in hosts_by_cluster.items():
         with_quorum = [name for name in names if observed[name].quorum]

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _schema
 
 # Experimental flags that became feature gates.
@@ -45,7 +45,7 @@ def list_flags(minor: tuple[int, int]) -> frozenset[str] | None:
     return frozenset(schema.flags["etcd"]) if schema.describes(version) else None
 
 
-def problems(flags: Mapping[str, Any], minor: tuple[int, int]) -> list[str]:
+def find_problems(flags: Mapping[str, Any], minor: tuple[int, int]) -> list[str]:
     """List the errors in these flags for a minor version of etcd. The value None removes a flag, and is not checked."""
     active_flags = {name: value for name, value in flags.items() if value is not None}
     if not active_flags:
@@ -63,13 +63,13 @@ def problems(flags: Mapping[str, Any], minor: tuple[int, int]) -> list[str]:
     for name, variable in sorted(_VARIABLES.items()):
         if name in active_flags:
             errors.append(f"--{name} is refused: set the variable {variable} instead.")
-    quota_error = quota_problem(active_flags.get("quota-backend-bytes", 0))
+    quota_error = find_quota_problem(active_flags.get("quota-backend-bytes", 0))
     if quota_error:
         errors.append(f"--quota-backend-bytes {quota_error}.")
     return errors
 
 
-def quota_problem(quota: Any) -> str:
+def find_quota_problem(quota: Any) -> str:
     """Explain why this size limit of the database is invalid. Return an empty string if it is valid."""
     if str(quota).isdigit() and int(quota) <= MAX_QUOTA_BYTES:
         return ""
@@ -90,4 +90,4 @@ def _explain_unknown_flag(name: str, known: frozenset[str], minor: tuple[int, in
 
 
 def _is_on(value: Any) -> bool:
-    return flag_value(value) in _go_flags.TRUE
+    return format_flag_value(value) in _go_flags.TRUE

@@ -16,7 +16,7 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 
 # The actions of a decision.
 NOTHING = "nothing"
@@ -31,7 +31,7 @@ _ANSIBLE_ERROR_PREFIX = "Task failed: "
 
 
 @dataclasses.dataclass(frozen=True)
-class Entry:
+class MemberEntry:
     """A member of etcd, as another member sees it."""
 
     identity: str
@@ -43,7 +43,7 @@ class Entry:
 
 
 @dataclasses.dataclass(frozen=True)
-class View:
+class MemberView:
     """The cluster as one member sees it.
 
     Attributes:
@@ -55,14 +55,14 @@ class View:
     """
 
     cluster: str = ""
-    entries: Optional[Mapping[str, Entry]] = None
+    entries: Optional[Mapping[str, MemberEntry]] = None
     cause: str = ""
     is_host_reachable: bool = dataclasses.field(default=False, compare=False)
     damage: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
-class State:
+class MajorityView:
     """The cluster as a majority of the voters sees it.
 
     Attributes:
@@ -77,7 +77,7 @@ class State:
 
     problem: str = ""
     transient: bool = False
-    entries: Mapping[str, Entry] = dataclasses.field(default_factory=dict)
+    entries: Mapping[str, MemberEntry] = dataclasses.field(default_factory=dict)
     dead: tuple[str, ...] = ()
     unhealthy: tuple[str, ...] = ()
     answered: tuple[str, ...] = ()
@@ -93,7 +93,7 @@ class State:
 
 
 @dataclasses.dataclass(frozen=True)
-class Limits:
+class HealingLimits:
     """Limits for automatic healing. All are zero if a user runs the playbook heal.
 
     Attributes:
@@ -108,7 +108,7 @@ class Limits:
 
 
 @dataclasses.dataclass(frozen=True)
-class Memory:
+class HealingMemory:
     """What is stored from one check to the next. Times are seconds since the epoch.
 
     Attributes:
@@ -141,10 +141,10 @@ class Memory:
         }
 
     @staticmethod
-    def from_dict(data: Any) -> Memory:
+    def from_dict(data: Any) -> HealingMemory:
         """Read stored data. If it is damaged, the memory is empty, and the waiting time starts again."""
         try:
-            return Memory(
+            return HealingMemory(
                 looked=float(data["looked"]),
                 since={str(name): float(time) for name, time in data["since"].items()},
                 attempts=tuple(sorted(float(time) for time in data["attempts"])),
@@ -154,11 +154,11 @@ class Memory:
                 rejoining=tuple(str(key) for key in data.get("rejoining", ())),
             )
         except (AttributeError, KeyError, TypeError, ValueError):
-            return Memory()
+            return HealingMemory()
 
 
 @dataclasses.dataclass(frozen=True)
-class Decision:
+class HealingDecision:
     """What to do now, with which members, and why.
 
     C(need_machine) are those for which the hook new_spare has to make a spare first.
@@ -170,7 +170,7 @@ class Decision:
     need_machine: tuple[str, ...] = ()
 
 
-def view_of(answer: Any) -> View:
+def parse_view(answer: Any) -> MemberView:
     """Parse a result of the module etcd_info. A host that could not be asked gives a view without members."""
     if not isinstance(answer, Mapping):
         return _parse_failure({})
@@ -180,7 +180,7 @@ def view_of(answer: Any) -> View:
     entries = {}
     for member in answer["members"]:
         name = str(member["name"] or member["id"])
-        entries[name] = Entry(
+        entries[name] = MemberEntry(
             identity=str(member["id"]),
             voter=not member["learner"],
             live=bool(member["live"]),
@@ -188,20 +188,20 @@ def view_of(answer: Any) -> View:
             cause=str(member["cause"]),
             version=member.get("version") or "",
         )
-    return View(cluster=str(answer["cluster_id"]), entries=entries, is_host_reachable=True)
+    return MemberView(cluster=str(answer["cluster_id"]), entries=entries, is_host_reachable=True)
 
 
-def _parse_failure(answer: Mapping[str, Any]) -> View:
-    damage = one_line(str(answer.get("damage") or ""))
+def _parse_failure(answer: Mapping[str, Any]) -> MemberView:
+    damage = to_one_line(str(answer.get("damage") or ""))
     if damage:
         cause = f"its data is damaged: {damage}"
     else:
         message = str(answer.get("cause") or answer.get("msg") or "it could not be asked")
         cause = message.removeprefix(_ANSIBLE_ERROR_PREFIX)
-    return View(cause=cause, is_host_reachable="reachable" in answer, damage=damage)
+    return MemberView(cause=cause, is_host_reachable="reachable" in answer, damage=damage)
 
 
-def state(views: Mapping[str, View]) -> State:
+def merge_views(views: Mapping[str, MemberView]) -> MajorityView:
     """Combine the views of all members. The result has a problem unless a majority answers, and all answers agree."""
     answers = {name: view.entries for name, view in views.items() if view.entries is not None}
     failures = "; ".join(f"{name}: {view.cause}" for name, view in sorted(views.items()) if view.entries is None)
@@ -211,31 +211,31 @@ def state(views: Mapping[str, View]) -> State:
             "Start the hosts that are down, and run site. "
             "If the data of most members is lost, run the playbook restore."
         )
-        return State(problem=problem)
+        return MajorityView(problem=problem)
 
     cluster_ids = {views[name].cluster for name in answers}
     memberships = {_get_membership(entries) for entries in answers.values()}
     if len(cluster_ids) > 1 or len(memberships) > 1:
         problem = f"The members {', '.join(sorted(answers))} do not agree on the member list, which is just changing."
-        return State(problem=problem, transient=True)
+        return MajorityView(problem=problem, transient=True)
 
     entries = _merge_entries(list(answers.values()))
     voters = sorted(name for name, entry in entries.items() if entry.voter)
     answered = tuple(name for name in voters if name in answers)
-    majority = _quorum.quorum(len(voters))
+    majority = _quorum.compute_quorum(len(voters))
     if len(answered) < majority:
         problem = (
             f"Of {len(voters)} voters ({', '.join(voters)}) only {', '.join(answered) or 'none'} could be asked, "
             f"and {majority} are a majority ({failures}). Nothing is replaced without a majority."
         )
-        return State(problem=problem)
+        return MajorityView(problem=problem)
 
     dead = tuple(name for name in voters if not entries[name].live)
     unhealthy = tuple(name for name in voters if entries[name].live and not entries[name].healthy)
-    return State(entries=entries, dead=dead, unhealthy=unhealthy, answered=answered, cluster=cluster_ids.pop())
+    return MajorityView(entries=entries, dead=dead, unhealthy=unhealthy, answered=answered, cluster=cluster_ids.pop())
 
 
-def _get_membership(entries: Mapping[str, Entry]) -> frozenset[tuple[str, bool]]:
+def _get_membership(entries: Mapping[str, MemberEntry]) -> frozenset[tuple[str, bool]]:
     """Return the part of a member list on which all views have to agree: the IDs, and which of them vote.
 
     Names are left out. A new member has none until it has started, and a view may be older or newer than that.
@@ -243,9 +243,9 @@ def _get_membership(entries: Mapping[str, Entry]) -> frozenset[tuple[str, bool]]
     return frozenset((entry.identity, entry.voter) for entry in entries.values())
 
 
-def _merge_entries(member_lists: Sequence[Mapping[str, Entry]]) -> dict[str, Entry]:
+def _merge_entries(member_lists: Sequence[Mapping[str, MemberEntry]]) -> dict[str, MemberEntry]:
     """Return one entry for each member: dead only if all lists say so, and healthy only if all say so."""
-    all_entries: list[Entry] = []
+    all_entries: list[MemberEntry] = []
     for member_list in member_lists:
         all_entries.extend(member_list.values())
 
@@ -261,7 +261,9 @@ def _merge_entries(member_lists: Sequence[Mapping[str, Entry]]) -> dict[str, Ent
     return merged
 
 
-def remember(memory: Memory, cluster: State, *, now: float, gap: float, damaged: Collection[str] = ()) -> Memory:
+def update_memory(
+    memory: HealingMemory, cluster: MajorityView, *, now: float, gap: float, damaged: Collection[str] = ()
+) -> HealingMemory:
     """Update the memory after a check.
 
     Args:
@@ -287,21 +289,21 @@ def remember(memory: Memory, cluster: State, *, now: float, gap: float, damaged:
     return dataclasses.replace(memory, looked=now, since=since, attempts=attempts, provided=provided)
 
 
-def _list_recent_attempts(memory: Memory, now: float) -> tuple[float, ...]:
+def _list_recent_attempts(memory: HealingMemory, now: float) -> tuple[float, ...]:
     return tuple(time for time in memory.attempts if 0 <= now - time < DAY)
 
 
 def decide(
-    cluster: State,
+    cluster: MajorityView,
     *,
-    memory: Memory,
-    limits: Limits,
+    memory: HealingMemory,
+    limits: HealingLimits,
     now: float,
     members: Sequence[str],
     spares: Sequence[str],
     replaced: Mapping[str, str],
     has_hook: bool = False,
-) -> Decision:
+) -> HealingDecision:
     """Decide what to do after a check.
 
     Args:
@@ -317,7 +319,7 @@ def decide(
     """
     if cluster.problem:
         action = WAIT if cluster.transient else REFUSE
-        return Decision(action, cluster.problem)
+        return HealingDecision(action, cluster.problem)
 
     unfinished = {
         member: spare for member, spare in replaced.items() if spare in members and not _is_voter(cluster, spare)
@@ -325,34 +327,36 @@ def decide(
     recovered = tuple(member for member in unfinished if member in cluster.entries and cluster.entries[member].live)
     if recovered:
         reason = f"{_join_names(recovered)} answers again before a spare took its place, so it stays."
-        return Decision(CANCEL, reason, recovered)
+        return HealingDecision(CANCEL, reason, recovered)
     if unfinished:
         reason = f"An earlier run was interrupted: {_describe_pairs(unfinished)}."
-        healing = Decision(HEAL, reason, tuple(sorted(unfinished)))
+        healing = HealingDecision(HEAL, reason, tuple(sorted(unfinished)))
         # Do not wait for the cooldown: until this replacement is finished, etcd lacks a member.
         return _apply_limits(healing, dataclasses.replace(limits, cooldown=0), memory, now)
 
-    almost_finished = promoted(cluster, memory=memory, replaced=replaced)
+    almost_finished = find_promoted_spares(cluster, memory=memory, replaced=replaced)
     if almost_finished:
         reason = f"An earlier run was interrupted after the promotion: {_describe_pairs(almost_finished)}."
-        healing = Decision(HEAL, reason, tuple(sorted(almost_finished)))
+        healing = HealingDecision(HEAL, reason, tuple(sorted(almost_finished)))
         # The interrupted healing does not count against the limit, but a last step that fails is not tried for ever.
         per_day = limits.per_day + 1 if limits.per_day else 0
-        return _apply_limits(healing, Limits(per_day=per_day), memory, now)
+        return _apply_limits(healing, HealingLimits(per_day=per_day), memory, now)
 
     if not cluster.dead:
-        return Decision(NOTHING, _summarize_health(cluster))
+        return HealingDecision(NOTHING, _summarize_health(cluster))
     unknown = [name for name in cluster.dead if name not in members]
     if unknown:
         reason = (
             f"{_join_names(unknown)} does not answer, and is not a member in the inventory. "
             "Remove it from etcd, or add it to the inventory."
         )
-        return Decision(REFUSE, reason)
+        return HealingDecision(REFUSE, reason)
     return _decide_replacement(cluster, memory=memory, limits=limits, now=now, spares=spares, has_hook=has_hook)
 
 
-def promoted(cluster: State, *, memory: Memory, replaced: Mapping[str, str]) -> dict[str, str]:
+def find_promoted_spares(
+    cluster: MajorityView, *, memory: HealingMemory, replaced: Mapping[str, str]
+) -> dict[str, str]:
     """Find the replacements whose spare votes, but whose further steps are missing.
 
     These steps may restart the spare, so none is returned until all members are healthy.
@@ -364,32 +368,40 @@ def promoted(cluster: State, *, memory: Memory, replaced: Mapping[str, str]) -> 
 
 
 def _decide_replacement(
-    cluster: State, *, memory: Memory, limits: Limits, now: float, spares: Sequence[str], has_hook: bool
-) -> Decision:
+    cluster: MajorityView,
+    *,
+    memory: HealingMemory,
+    limits: HealingLimits,
+    now: float,
+    spares: Sequence[str],
+    has_hook: bool,
+) -> HealingDecision:
     """Decide whether the dead members are replaced now."""
     dead = cluster.dead
     seconds_dead = {name: now - memory.since.get(name, now) for name in dead}
     if any(seconds < limits.after for seconds in seconds_dead.values()):
         durations = ", ".join(f"{name} for {seconds_dead[name]:.0f} s" for name in dead)
-        return Decision(WAIT, f"No answer from {durations}. A member is replaced after {limits.after:.0f} s.", dead)
+        return HealingDecision(
+            WAIT, f"No answer from {durations}. A member is replaced after {limits.after:.0f} s.", dead
+        )
     problem = _find_quorum_problem(cluster)
     if problem:
-        return Decision(REFUSE, problem, dead)
+        return HealingDecision(REFUSE, problem, dead)
 
     missing_spares = max(0, len(dead) - len(spares))
     provided = [name for name in dead if cluster.compute_machine_key(name) in memory.provided]
     not_provided = [name for name in dead if name not in provided]
     need_machine = tuple(not_provided[:missing_spares]) if has_hook else ()
     if missing_spares and not need_machine:
-        return Decision(REFUSE, _explain_missing_spares(cluster, spares, provided), dead)
+        return HealingDecision(REFUSE, _explain_missing_spares(cluster, spares, provided), dead)
 
     reason = f"{_join_names(dead)} is dead ({_describe_causes(cluster)}), and the others keep their quorum."
     if need_machine:
         reason += f" The hook new_spare makes a spare for {_join_names(need_machine)} first."
-    return _apply_limits(Decision(HEAL, reason, dead, need_machine), limits, memory, now)
+    return _apply_limits(HealingDecision(HEAL, reason, dead, need_machine), limits, memory, now)
 
 
-def _explain_missing_spares(cluster: State, spares: Sequence[str], provided: Sequence[str]) -> str:
+def _explain_missing_spares(cluster: MajorityView, spares: Sequence[str], provided: Sequence[str]) -> str:
     shortage = "the group etcd_spares has no host left"
     if spares:
         shortage = f"the group etcd_spares has {_join_names(spares)} left"
@@ -401,11 +413,13 @@ def _explain_missing_spares(cluster: State, spares: Sequence[str], provided: Seq
     return f"{reason} Add a host to the group. Causes: {_describe_causes(cluster)}."
 
 
-def _describe_causes(cluster: State) -> str:
+def _describe_causes(cluster: MajorityView) -> str:
     return "; ".join(f"{name}: {cluster.entries[name].cause or 'no answer'}" for name in cluster.dead)
 
 
-def _apply_limits(healing: Decision, limits: Limits, memory: Memory, now: float) -> Decision:
+def _apply_limits(
+    healing: HealingDecision, limits: HealingLimits, memory: HealingMemory, now: float
+) -> HealingDecision:
     """Return the healing if the limits allow it now, or else the decision to wait or to refuse."""
     attempts = _list_recent_attempts(memory, now)
     if limits.per_day and len(attempts) >= limits.per_day:
@@ -413,17 +427,19 @@ def _apply_limits(healing: Decision, limits: Limits, memory: Memory, now: float)
             f"{healing.reason} But {len(attempts)} healings were begun in the last 24 h, "
             f"and no more than {limits.per_day} are allowed."
         )
-        return Decision(REFUSE, f"{reason} Find the cause, then run the playbook heal yourself.", healing.members)
+        return HealingDecision(
+            REFUSE, f"{reason} Find the cause, then run the playbook heal yourself.", healing.members
+        )
     if attempts and now - attempts[-1] < limits.cooldown:
         reason = (
             f"{healing.reason} But the last healing began {now - attempts[-1]:.0f} s ago; "
             f"the cooldown is {limits.cooldown:.0f} s."
         )
-        return Decision(WAIT, reason, healing.members)
+        return HealingDecision(WAIT, reason, healing.members)
     return healing
 
 
-def _find_quorum_problem(cluster: State) -> str:
+def _find_quorum_problem(cluster: MajorityView) -> str:
     """Explain why the dead members cannot be removed one after the other. Return an empty string if they can."""
     remaining = dict(cluster.entries)
     for name in cluster.dead:
@@ -439,14 +455,14 @@ def _find_quorum_problem(cluster: State) -> str:
     return ""
 
 
-def _list_peers(entries: Mapping[str, Entry]) -> list[_quorum.Peer]:
+def _list_peers(entries: Mapping[str, MemberEntry]) -> list[_quorum.Peer]:
     return [
         _quorum.Peer(name, learner=not entry.voter, healthy=entry.healthy, cause=entry.cause)
         for name, entry in sorted(entries.items())
     ]
 
 
-def version_problem(cluster: State, wanted: str) -> str:
+def find_version_problem(cluster: MajorityView, wanted: str) -> str:
     """Explain why a spare may not join with the wanted version of etcd. Return an empty string if it may.
 
     Its minor version must be that of a running member.
@@ -465,11 +481,11 @@ def version_problem(cluster: State, wanted: str) -> str:
     )
 
 
-def _is_voter(cluster: State, name: str) -> bool:
+def _is_voter(cluster: MajorityView, name: str) -> bool:
     return name in cluster.entries and cluster.entries[name].voter
 
 
-def _summarize_health(cluster: State) -> str:
+def _summarize_health(cluster: MajorityView) -> str:
     voters = sorted(name for name, entry in cluster.entries.items() if entry.voter)
     summary = f"All voters ({', '.join(voters)}) answer"
     if cluster.unhealthy:
@@ -477,7 +493,7 @@ def _summarize_health(cluster: State) -> str:
     return f"{summary}."
 
 
-def pair(
+def assign_spares(
     dead: Sequence[str], *, candidates: Mapping[str, str], zones: Mapping[str, str], fixed: Mapping[str, str]
 ) -> tuple[dict[str, str], str]:
     """Choose a spare for each dead member, in the same zone if possible.

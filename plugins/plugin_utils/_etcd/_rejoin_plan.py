@@ -19,11 +19,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._healing_
     NOTHING,
     REFUSE,
     WAIT,
-    Decision,
-    Entry,
-    Memory,
-    State,
-    View,
+    HealingDecision,
+    HealingMemory,
+    MajorityView,
+    MemberEntry,
+    MemberView,
 )
 
 # After so many attempts in so many days the disk is suspect, and the member counts as dead.
@@ -43,12 +43,12 @@ class Triage:
     """
 
     component: str
-    cluster: State
+    cluster: MajorityView
     rejoin: Mapping[str, str] = dataclasses.field(default_factory=dict)
     out_of_attempts: tuple[str, ...] = ()
 
 
-def key(component: str, name: str) -> str:
+def make_memory_key(component: str, name: str) -> str:
     """Return the key under which the memory stores a member."""
     return f"{component} {name}"
 
@@ -57,12 +57,18 @@ def list_memory_keys(triages: Sequence[Triage]) -> list[str]:
     """List the keys of all members that are to rejoin."""
     keys: list[str] = []
     for triage in triages:
-        keys.extend(key(triage.component, name) for name in triage.rejoin)
+        keys.extend(make_memory_key(triage.component, name) for name in triage.rejoin)
     return keys
 
 
 def triage_members(
-    component: str, cluster: State, views: Mapping[str, View], *, memory: Memory, members: Sequence[str], now: float
+    component: str,
+    cluster: MajorityView,
+    views: Mapping[str, MemberView],
+    *,
+    memory: HealingMemory,
+    members: Sequence[str],
+    now: float,
 ) -> Triage:
     """Sort the members that are down into those that rejoin, and those that need another host.
 
@@ -75,8 +81,8 @@ def triage_members(
     failure_causes = {}
     out_of_attempts = []
     for name in members:
-        view = views.get(name, View())
-        memory_key = key(component, name)
+        view = views.get(name, MemberView())
+        memory_key = make_memory_key(component, name)
         attempts = len(_list_recent_attempts(memory, memory_key, now))
         has_begun = attempts > 0 and memory_key in memory.rejoining
         is_damaged = bool(view.damage) and name in cluster.dead
@@ -98,32 +104,34 @@ def triage_members(
     return Triage(component, cluster, rejoin, tuple(out_of_attempts))
 
 
-def _explain_rejoin(component: str, name: str, view: View) -> str:
+def _explain_rejoin(component: str, name: str, view: MemberView) -> str:
     if view.damage:
-        return _damage_plan.finding(component, name, view.damage)
+        return _damage_plan.describe_damage(component, name, view.damage)
     return f"an earlier run has not finished the join of {component} on {name}"
 
 
-def _is_live_voter(cluster: State, name: str) -> bool:
+def _is_live_voter(cluster: MajorityView, name: str) -> bool:
     entry = cluster.entries.get(name)
     return entry is not None and entry.voter and entry.live
 
 
-def _update_dead_members(cluster: State, failure_causes: Mapping[str, str], rejoin: Collection[str]) -> State:
+def _update_dead_members(
+    cluster: MajorityView, failure_causes: Mapping[str, str], rejoin: Collection[str]
+) -> MajorityView:
     """Return the state in which the members that cannot rejoin are dead, and those that rejoin are not."""
     entries = dict(cluster.entries)
     for name, cause in failure_causes.items():
         if name in entries:
             entries[name] = dataclasses.replace(entries[name], cause=cause)
         else:
-            entries[name] = Entry(f"removed {name}", voter=False, live=False, healthy=False, cause=cause)
+            entries[name] = MemberEntry(f"removed {name}", voter=False, live=False, healthy=False, cause=cause)
     dead = {*cluster.dead, *failure_causes} - set(rejoin)
     return dataclasses.replace(cluster, entries=entries, dead=tuple(sorted(dead)))
 
 
 def decide(
-    replacement: Decision, triages: Sequence[Triage], *, memory: Memory, after: float, now: float
-) -> tuple[Decision, list[Triage]]:
+    replacement: HealingDecision, triages: Sequence[Triage], *, memory: HealingMemory, after: float, now: float
+) -> tuple[HealingDecision, list[Triage]]:
     """Add the rejoins to the decision about spares. Also return the clusters whose members join again now.
 
     etcd adds a member only while all others are healthy. So if another one is dead, a spare has to replace it first,
@@ -148,15 +156,15 @@ def decide(
     if not ready:
         blockers = ", ".join(_list_blockers(pending[0], replaced=()))
         reason = f"{summary} But {blockers} is not healthy, and etcd adds members only while all others are."
-        return Decision(REFUSE, reason, names), []
+        return HealingDecision(REFUSE, reason, names), []
 
     keys = list_memory_keys(ready)
     has_begun = any(memory_key in memory.rejoining for memory_key in keys)
     waited = max(now - memory.since.get(memory_key, now) for memory_key in keys)
     if not has_begun and waited < after:
         reason = f"{summary} The member joins again after {after:.0f} s, of which {waited:.0f} s are over."
-        return Decision(WAIT, reason, names), []
-    return Decision(HEAL, rejoin_reason, names), ready
+        return HealingDecision(WAIT, reason, names), []
+    return HealingDecision(HEAL, rejoin_reason, names), ready
 
 
 def _summarize_rejoins(triages: Sequence[Triage]) -> tuple[tuple[str, ...], str]:
@@ -171,7 +179,7 @@ def _summarize_rejoins(triages: Sequence[Triage]) -> tuple[tuple[str, ...], str]
     return tuple(sorted(names)), sentence
 
 
-def begin(memory: Memory, keys: Collection[str], *, now: float) -> Memory:
+def record_start(memory: HealingMemory, keys: Collection[str], *, now: float) -> HealingMemory:
     """Return the memory with another attempt for these members, and without the attempts that no longer count."""
     rejoins = {}
     for memory_key in sorted({*memory.rejoins, *keys}):
@@ -185,13 +193,13 @@ def begin(memory: Memory, keys: Collection[str], *, now: float) -> Memory:
     return dataclasses.replace(memory, rejoins=rejoins, rejoining=rejoining)
 
 
-def finish(memory: Memory, keys: Collection[str]) -> Memory:
+def record_finish(memory: HealingMemory, keys: Collection[str]) -> HealingMemory:
     """Return the memory after these members have joined, or spares have taken their place."""
     rejoining = tuple(memory_key for memory_key in memory.rejoining if memory_key not in keys)
     return dataclasses.replace(memory, rejoining=rejoining)
 
 
-def _refuse_if_out_of_attempts(replacement: Decision, triages: Sequence[Triage]) -> Decision:
+def _refuse_if_out_of_attempts(replacement: HealingDecision, triages: Sequence[Triage]) -> HealingDecision:
     """Refuse if a member has rejoined too often, and nothing else is to be done.
 
     No spare replaces a member only for the etcd for Events, so a user has to repair it.
@@ -204,7 +212,7 @@ def _refuse_if_out_of_attempts(replacement: Decision, triages: Sequence[Triage])
     if not problems or replacement.action != NOTHING:
         return replacement
     reason = f"{' '.join(problems)} With a good disk, run the playbook maintain_etcd with etcd_corrupt_member."
-    return Decision(REFUSE, reason)
+    return HealingDecision(REFUSE, reason)
 
 
 def _list_blockers(triage: Triage, *, replaced: Collection[str]) -> list[str]:
@@ -213,6 +221,6 @@ def _list_blockers(triage: Triage, *, replaced: Collection[str]) -> list[str]:
     return [name for name in not_healthy if name not in replaced and name not in triage.rejoin]
 
 
-def _list_recent_attempts(memory: Memory, memory_key: str, now: float) -> list[float]:
+def _list_recent_attempts(memory: HealingMemory, memory_key: str, now: float) -> list[float]:
     times = memory.rejoins.get(memory_key, ())
     return [time for time in times if 0 <= now - time < ATTEMPT_WINDOW_DAYS * DAY]

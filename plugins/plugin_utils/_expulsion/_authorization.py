@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
 
 PATH = "/etc/kubernetes/kube-apiserver/authorization.yaml"
@@ -25,8 +25,8 @@ _PLAIN_NAME = re.compile(r"[\w.:-]{1,253}", re.ASCII)
 
 def get_node_users(host: str) -> dict[str, str]:
     """Return the users of one node, each with its group, as in the certificates of the role pki."""
-    identities = [component.identity for component in _component_table.components() if component.identity]
-    return {identity.user(node_name(host)): identity.group for identity in identities}
+    identities = [component.identity for component in _component_table.iter_components() if component.identity]
+    return {identity.user(to_node_name(host)): identity.group for identity in identities}
 
 
 def build_authorization_config(hosts: Collection[str], *, unreachable: str) -> dict[str, Any]:

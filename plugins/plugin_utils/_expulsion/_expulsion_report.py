@@ -52,9 +52,9 @@ def list_exposed_variables(kinds: Collection[str], *, has_pools: bool) -> list[s
         # The kinds of an expelled host may lack its container runtime.
         possible_kinds += ["node", *_component_table.RUNTIMES]
     if reads_pool_files:
-        possible_kinds += _component_table.options()
+        possible_kinds += _component_table.list_option_variables()
     variables: list[str] = []
-    for component in _component_table.components():
+    for component in _component_table.iter_components():
         if component.runs_on(possible_kinds):
             variables += component.credentials
     if reads_pool_files:

@@ -30,7 +30,7 @@ DOCKER = "docker"
 NO_DOCKER_FROM = (1, 38)
 
 DOCKER_HUB = "docker.io"
-CERTIFICATES = {CONTAINERD: "/etc/containerd/certs.d", CRIO: "/etc/containers/certs.d", DOCKER: "/etc/docker/certs.d"}
+CA_DIRECTORIES = {CONTAINERD: "/etc/containerd/certs.d", CRIO: "/etc/containers/certs.d", DOCKER: "/etc/docker/certs.d"}
 """Each runtime reads the CA of a registry from a directory with the name of the registry."""
 
 CONTAINERD_LOGINS = "/etc/containerd/logins.toml"
@@ -45,7 +45,7 @@ _HANDLER = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 # --- settings --------------------------------------------------------------------------------------------------------
 
 
-def common(
+def translate_settings(
     runtime: str, *, registries: Mapping[str, Any], proxy: Mapping[str, Any], classes: Mapping[str, Any]
 ) -> dict[str, Any]:
     """Translate the settings that all runtimes have into the format of one.
@@ -96,14 +96,14 @@ def _build_registry_files(runtime: str, registries: Mapping[str, Any]) -> list[d
         for name, settings in registries.items():
             if settings.get("mirrors") or settings.get("ca"):
                 hosts = _build_containerd_hosts(name, registries)
-                contents[f"{CERTIFICATES[runtime]}/{name}/hosts.toml"] = _toml.to_toml(hosts)
+                contents[f"{CA_DIRECTORIES[runtime]}/{name}/hosts.toml"] = _toml.to_toml(hosts)
     elif runtime == CRIO:
         contents[CRIO_REGISTRIES] = _toml.to_toml(_build_crio_registries(registries))
     return [{"path": path, "content": text, "mode": "0600", "restart": False} for path, text in contents.items()]
 
 
 def _get_ca_path(runtime: str, registry: str) -> str:
-    return f"{CERTIFICATES[runtime]}/{registry}/ca.crt"
+    return f"{CA_DIRECTORIES[runtime]}/{registry}/ca.crt"
 
 
 def _build_containerd_hosts(name: str, registries: Mapping[str, Any]) -> dict[str, Any]:
@@ -187,7 +187,7 @@ def _build_proxy_files(runtime: str, proxy: Mapping[str, Any]) -> list[dict[str,
 # --- errors ----------------------------------------------------------------------------------------------------------
 
 
-def problems(
+def find_problems(
     runtime: str,
     *,
     registries: Mapping[str, Any],
@@ -239,7 +239,7 @@ def problems(
         )
 
 
-def version_problems(runtime: str, versions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+def find_version_problems(runtime: str, versions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
     """Yield why a runtime does not work with the version of Kubernetes, and the remedy.
 
     C(versions) lacks the packages whose version is invalid.
@@ -256,7 +256,7 @@ def version_problems(runtime: str, versions: Mapping[str, str]) -> Iterator[tupl
         )
     if (
         runtime == CRIO
-        and "kubernetes" in _version.unsupported(versions)
+        and "kubernetes" in _version.find_unsupported(versions)
         and not versions.get(CRIO, f"{minor}.").startswith(f"{minor}.")
     ):
         yield (

@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 
-METRICS = "node_metrics"
+METRICS_KIND = "node_metrics"
 """Kind of the hosts that give access to the metrics on their loopback address."""
 
 SECRET = "quorate-monitoring"
@@ -21,7 +21,7 @@ SECRET = "quorate-monitoring"
 
 
 @dataclasses.dataclass(frozen=True)
-class Job:
+class ScrapeJob:
     """The metrics of one component on all its hosts.
 
     Attributes:
@@ -37,11 +37,11 @@ class Job:
     server_name: str = ""
 
 
-def jobs(topology: Topology) -> Iterator[Job]:
+def list_jobs(topology: Topology) -> Iterator[ScrapeJob]:
     """Yield all jobs of a cluster. Hosts without C(node_metrics) have only those that need no proxy."""
     hosts = {name: topology["hosts"][name] for name in topology["in_use"]}
     proxied = {name: _list_proxied_components(host["kinds"], topology) for name, host in hosts.items()}
-    for component in _component_table.components():
+    for component in _component_table.iter_components():
         url = urlsplit(component.metrics)
         port = topology["api"]["port"] if component.name == "kube-apiserver" else url.port
         # The table has ADDRESS for the address of the host.
@@ -56,27 +56,27 @@ def jobs(topology: Topology) -> Iterator[Job]:
             continue
         # Controllers have certificates for the loopback address.
         server_name = "localhost" if url.scheme == "https" and not is_exposed else ""
-        yield Job(component.name, targets, server_name=server_name)
+        yield ScrapeJob(component.name, targets, server_name=server_name)
         if component.name == "kubelet":
-            yield Job("cadvisor", targets, path="/metrics/cadvisor")
+            yield ScrapeJob("cadvisor", targets, path="/metrics/cadvisor")
 
 
 def _list_proxied_components(kinds: Collection[str], topology: Topology) -> list[str]:
-    if METRICS not in kinds:
+    if METRICS_KIND not in kinds:
         return []
-    return list(_component_table.local_metrics(kinds, balanced=topology["api"]["balanced"]))
+    return list(_component_table.get_local_metrics_urls(kinds, balanced=topology["api"]["balanced"]))
 
 
-def prometheus(topology: Topology) -> dict[str, Any]:
+def build_prometheus_config(topology: Topology) -> dict[str, Any]:
     """Build the configuration file of Prometheus. The files that it names are in the same directory."""
     return {
         "global": {"scrape_interval": "30s", "evaluation_interval": "30s"},
         "rule_files": ["rules.yml"],
-        "scrape_configs": [_build_scrape_config(job) for job in jobs(topology)],
+        "scrape_configs": [_build_scrape_config(job) for job in list_jobs(topology)],
     }
 
 
-def _build_scrape_config(job: Job) -> dict[str, Any]:
+def _build_scrape_config(job: ScrapeJob) -> dict[str, Any]:
     tls = {"ca_file": "ca.crt", "cert_file": "client.crt", "key_file": "client.key"}
     if job.server_name:
         tls["server_name"] = job.server_name
@@ -89,14 +89,14 @@ def _build_scrape_config(job: Job) -> dict[str, Any]:
     }
 
 
-def operator(topology: Topology, rules: Mapping[str, Any]) -> list[dict[str, Any]]:
+def build_operator_objects(topology: Topology, rules: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Build the jobs and the alerting rules as objects of the Prometheus Operator."""
     tls = {
         "ca": {"secret": {"name": SECRET, "key": "ca.crt"}},
         "cert": {"secret": {"name": SECRET, "key": "client.crt"}},
         "keySecret": {"name": SECRET, "key": "client.key"},
     }
-    scrape_configs = [_build_scrape_object(job, tls) for job in jobs(topology)]
+    scrape_configs = [_build_scrape_object(job, tls) for job in list_jobs(topology)]
     rule = {
         "apiVersion": "monitoring.coreos.com/v1",
         "kind": "PrometheusRule",
@@ -106,7 +106,7 @@ def operator(topology: Topology, rules: Mapping[str, Any]) -> list[dict[str, Any
     return [*scrape_configs, rule]
 
 
-def _build_scrape_object(job: Job, common_tls: Mapping[str, Any]) -> dict[str, Any]:
+def _build_scrape_object(job: ScrapeJob, common_tls: Mapping[str, Any]) -> dict[str, Any]:
     tls = dict(common_tls)
     if job.server_name:
         tls["serverName"] = job.server_name
@@ -124,5 +124,5 @@ def _build_scrape_object(job: Job, common_tls: Mapping[str, Any]) -> dict[str, A
     }
 
 
-def _build_static_configs(job: Job) -> list[dict[str, Any]]:
+def _build_static_configs(job: ScrapeJob) -> list[dict[str, Any]]:
     return [{"targets": [target], "labels": {"instance": host}} for host, target in job.targets.items()]

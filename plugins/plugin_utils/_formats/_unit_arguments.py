@@ -14,31 +14,31 @@ class FlagError(Exception):
     """A flag cannot be written to a unit."""
 
 
-def scalar(value: Any) -> str:
+def format_scalar(value: Any) -> str:
     """Format the value of a flag: true and false in lower case, lists joined by commas, mappings as a=b."""
     if isinstance(value, bool):
         return str(value).lower()
     if isinstance(value, Mapping):
-        return ",".join(f"{name}={scalar(entry)}" for name, entry in value.items())
+        return ",".join(f"{name}={format_scalar(entry)}" for name, entry in value.items())
     if isinstance(value, Iterable) and not isinstance(value, str):
-        return ",".join(scalar(entry) for entry in value)
+        return ",".join(format_scalar(entry) for entry in value)
     return str(value)
 
 
-def flag_value(value: Any) -> str:
+def format_flag_value(value: Any) -> str:
     """Format like L(format_scalar), but 800 for 800.0, which a division gives and Go refuses for a whole number."""
-    text = scalar(value)
+    text = format_scalar(value)
     return text.removesuffix(".0") if re.fullmatch(r"-?[0-9]+\.0", text) else text
 
 
-def unit_arguments(flags: Mapping[str, Any]) -> str:
+def format_unit_arguments(flags: Mapping[str, Any]) -> str:
     """Format flags as continuation lines of ExecStart in a systemd unit, sorted by name.
 
     Flags without a value are left out.
     """
     lines = []
     for name in sorted(flags, key=str):
-        value = "" if flags[name] is None else flag_value(flags[name])
+        value = "" if flags[name] is None else format_flag_value(flags[name])
         if not value:
             continue
         argument = f"--{name}={value}"

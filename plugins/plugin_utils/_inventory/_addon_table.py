@@ -16,8 +16,8 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import Sign
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import HealthCondition
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 EXTRA = "addons_extra"
@@ -63,7 +63,7 @@ class Addon:
     manifests: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
     chart: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
     needs: tuple[str, ...] = ()
-    health: tuple[Sign, ...] = ()
+    health: tuple[HealthCondition, ...] = ()
     wait: bool = True
     timeout: int = 0
     prune: bool = True
@@ -73,8 +73,10 @@ class Addon:
 
 def _list_definitions(kind: str) -> tuple[str, ...]:
     """Return the packages with CustomResourceDefinitions that the component table has for a kind of host."""
-    package_kinds = _component_table.of_addons()
-    return tuple(package for package in _component_table.on_control_node() if package_kinds.get(package) == kind)
+    package_kinds = _component_table.get_addon_packages()
+    return tuple(
+        package for package in _component_table.list_control_node_packages() if package_kinds.get(package) == kind
+    )
 
 
 _ADDONS = (
@@ -133,8 +135,8 @@ _ADDONS = (
         host_ports=(80, 443),
         # Not the Gateway, whose certificate may come with the objects of the user.
         health=(
-            Sign(Identity("gateway.networking.k8s.io/v1", "GatewayClass", "", "traefik"), "Accepted"),
-            Sign(Identity("v1", "Service", "kube-system", "traefik")),
+            HealthCondition(ObjectIdentity("gateway.networking.k8s.io/v1", "GatewayClass", "", "traefik"), "Accepted"),
+            HealthCondition(ObjectIdentity("v1", "Service", "kube-system", "traefik")),
         ),
     ),
 )
@@ -150,10 +152,10 @@ def is_enabled(settings: Any) -> bool:
 
 def _is_on(addon: Addon, inventory: Inventory) -> bool:
     """Return whether any master turns a built-in add-on on. Each of them may be the one that applies it."""
-    return any(inventory.of(master, addon.switch, False) for master in inventory.masters)
+    return any(inventory.get_variable(master, addon.switch, False) for master in inventory.masters)
 
 
-def kinds(inventory: Inventory) -> list[str]:
+def list_node_kinds(inventory: Inventory) -> list[str]:
     """Return the kinds of hosts that the enabled add-ons give to all nodes."""
     return [addon.kind for addon in _ADDONS if addon.kind and _is_on(addon, inventory)]
 
@@ -169,13 +171,13 @@ def implies_host_ports(inventory: Inventory) -> bool:
     return (
         _is_on(BUILT_IN["ingress"], inventory)
         and not has_address
-        and inventory.of(master, "addons_ingress_host_ports", None) is None
+        and inventory.get_variable(master, "addons_ingress_host_ports", None) is None
     )
 
 
-def recorded(inventory: Inventory) -> list[str]:
+def list_recorded_addons(inventory: Inventory) -> list[str]:
     """Return the add-ons of an inventory that have a record."""
     master = inventory.masters[0]
     built_in = [addon.name for addon in _ADDONS if addon.is_recorded and _is_on(addon, inventory)]
-    extra = [str(name) for name, settings in inventory.of(master, EXTRA, {}).items() if is_enabled(settings)]
+    extra = [str(name) for name, settings in inventory.get_variable(master, EXTRA, {}).items() if is_enabled(settings)]
     return built_in + extra

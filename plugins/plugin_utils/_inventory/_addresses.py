@@ -16,7 +16,7 @@ import re
 from collections.abc import Collection, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address_problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import check_host_address
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _identity, _record
@@ -24,18 +24,18 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 FILE = "node_addresses.txt"
 LINE = re.compile(r"(\S+)\s+has the address\s+(\d+\.\d+\.\d+\.\d+)")
 
-VIRTUAL = re.compile(
+VIRTUAL_INTERFACE = re.compile(
     r"lo|(br-|cali|cilium|cni|docker|flannel|kube-|lxcbr|lxdbr|nodelocaldns|podman|tunl|veth|virbr|weave).*"
 )
 """Interfaces that lead to containers and virtual machines, and not to other hosts."""
 
-BEHIND_NAT = "10.0.2.15"
+NAT_GUEST_ADDRESS = "10.0.2.15"
 """VirtualBox and QEMU give it to each machine, such as those of Vagrant.
 
 SSH arrives there, but no other host reaches it.
 """
 
-SHOWN = 6
+MAX_SHOWN_ADDRESSES = 6
 MAX_SHOWN_HOSTS = 20
 
 HOW_TO_FIND = f"Run site once without --limit. Or get {FILE} from whoever has built the cluster, and put it beside the inventory. Or set node_address"
@@ -50,34 +50,34 @@ def render(addresses: Mapping[str, str]) -> str:
     return "".join(f"{host} has the address {address}\n" for host, address in sorted(addresses.items()))
 
 
-def candidates(observation: Observation) -> dict[str, str]:
+def list_candidates(observation: Observation) -> dict[str, str]:
     """Return the addresses of a host that other hosts may reach, each with its interface."""
     addresses = {}
     for address, interface in observation["system"]["addresses"].items():
-        if address_problem(address) or ipaddress.IPv4Address(address).is_link_local:
+        if check_host_address(address) or ipaddress.IPv4Address(address).is_link_local:
             continue
-        if not VIRTUAL.fullmatch(interface):
+        if not VIRTUAL_INTERFACE.fullmatch(interface):
             addresses[address] = interface
     return addresses
 
 
-def listed(addresses: Mapping[str, str]) -> str:
+def format_addresses(addresses: Mapping[str, str]) -> str:
     """Format the first addresses with their interfaces, for a message."""
     if not addresses:
         return "no IPv4 address"
-    shown = list(addresses.items())[:SHOWN]
+    shown = list(addresses.items())[:MAX_SHOWN_ADDRESSES]
     return ", ".join(f"{address} ({show_name(interface)})" for address, interface in shown)
 
 
 @dataclasses.dataclass(frozen=True)
-class Found:
+class DetectedAddresses:
     """The address of each host that needs one, and why others have none: a line each."""
 
     addresses: Mapping[str, str]
     problems: tuple[str, ...]
 
 
-def find(topology: Topology, observations: Mapping[str, Observation]) -> Found:
+def detect(topology: Topology, observations: Mapping[str, Observation]) -> DetectedAddresses:
     """Find the addresses that the topology lacks, or that their hosts do not have.
 
     Only a host itself, masters and members have a say in its address. If a worker has this address too, the run stops
@@ -93,26 +93,26 @@ def find(topology: Topology, observations: Mapping[str, Observation]) -> Found:
         # Only a master may have the address of the API. Another host would get a certificate that clients accept as
         # that of the API.
         reserved = () if name in topology["masters"] else topology["api"]["addresses"]
-        host_addresses = candidates(observations[name])
+        host_addresses = list_candidates(observations[name])
         other_trusted_hosts = trusted_hosts - {name}
         unclaimed = [address for address in host_addresses if owners[address].isdisjoint(other_trusted_hosts)]
         free = [address for address in unclaimed if address not in reserved]
         address = _choose_address(hosts[name], observations[name], free)
         if not address:
-            line = f"{name}: It has {listed(host_addresses)}."
+            line = f"{name}: It has {format_addresses(host_addresses)}."
             if host_addresses and not free:
                 line += " Other hosts have these too, or the inventory names one machine twice."
             unclear.append(line)
         elif others := owners[address] - {name}:
             unclear.append(
-                f"{name}: It has {listed(host_addresses)}. {address} is also an address of {show_hosts(others)}."
+                f"{name}: It has {format_addresses(host_addresses)}. {address} is also an address of {show_hosts(others)}."
             )
         else:
             detected[name] = address
     is_behind_nat = any(hosts[name]["address"] for name in pending)
     may_be_public = is_behind_nat and not topology["has_found_addresses"]
     problems = _describe_unclear(unclear) + _check_absent_hosts(topology, observations, may_be_public=may_be_public)
-    return Found(detected, tuple(problems))
+    return DetectedAddresses(detected, tuple(problems))
 
 
 def _index_owners(
@@ -122,7 +122,7 @@ def _index_owners(
     owners: dict[str, set[str]] = collections.defaultdict(set)
     for name, host in hosts.items():
         if name in observations:
-            for address in candidates(observations[name]):
+            for address in list_candidates(observations[name]):
                 owners[address].add(name)
         if name not in pending:
             owners[host["address"]].add(name)
@@ -145,18 +145,22 @@ def _needs_address(host: Host, observation: Observation) -> bool:
         return False
     # A host keeps the address that it was built with, until the inventory names another one. The preflight says that it
     # has lost it.
-    return not host["address"] or host["outside"] in present or _identity.of(observation).address != host["address"]
+    return (
+        not host["address"]
+        or host["outside"] in present
+        or _identity.read_identity(observation).address != host["address"]
+    )
 
 
 def _choose_address(host: Host, observation: Observation, free: list[str]) -> str:
     """Choose one of the free addresses of a host. Return an empty string if the choice is not clear."""
-    certificate_address = _identity.of(observation).address
+    certificate_address = _identity.read_identity(observation).address
     if certificate_address:
         if certificate_address in free:
             return certificate_address
         return host["outside"] if host["outside"] in free else ""
     if len(free) > 1:
-        free = [address for address in free if address != BEHIND_NAT]
+        free = [address for address in free if address != NAT_GUEST_ADDRESS]
     login_address = observation["system"]["login_address"]
     if login_address in free:
         return login_address

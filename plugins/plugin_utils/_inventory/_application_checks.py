@@ -23,7 +23,7 @@ DIRECTORY = "addons_storage_directory"
 ANNOTATIONS = "addons_ingress_service_annotations"
 FIXED_ADDRESS_KEYS = ("metallb.io/loadBalancerIPs", "metallb.universe.tf/loadBalancerIPs")
 # "This network", loopback, link-local, multicast and broadcast.
-RESERVED = ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/3", "fe00::/7")
+RESERVED_NETWORKS = ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/3", "fe00::/7")
 # Directories of the system, the components and the runtimes that no variable of HOST_PATHS names.
 TAKEN_DIRECTORIES = (
     "/dev",
@@ -60,7 +60,7 @@ class _AddressRange:
         return self.first <= other.last and other.first <= self.last
 
 
-def problems(inventory: Inventory) -> Iterator[Problem]:
+def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Yield all errors in the settings of the built-in add-ons."""
     if not inventory.masters:
         return
@@ -71,21 +71,21 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     for what, remedy in findings:
         yield Problem(place="all hosts", what=what, remedy=remedy)
     for addon in _addon_table.BUILT_IN.values():
-        if addon.directories and inventory.of(master, addon.switch, False):
+        if addon.directories and inventory.get_variable(master, addon.switch, False):
             for variable in addon.directories:
                 yield from _check_directory(inventory, variable, master=master)
 
 
-def warnings(inventory: Inventory) -> Iterator[str]:
+def find_warnings(inventory: Inventory) -> Iterator[str]:
     """Warn of fixed addresses of Traefik outside the ranges of MetalLB.
 
     They are no errors, because an IPAddressPool of the user may have them.
     """
-    if not inventory.masters or not inventory.of(inventory.masters[0], "addons_ingress", False):
+    if not inventory.masters or not inventory.get_variable(inventory.masters[0], "addons_ingress", False):
         return
     master = inventory.masters[0]
-    ranges = [_parse_range(text) for text in inventory.of(master, ADDRESSES, [])]
-    annotations = inventory.of(master, ANNOTATIONS, {})
+    ranges = [_parse_range(text) for text in inventory.get_variable(master, ADDRESSES, [])]
+    annotations = inventory.get_variable(master, ANNOTATIONS, {})
     for key in FIXED_ADDRESS_KEYS:
         for text in str(annotations.get(key, "")).split(","):
             fixed = _parse_range(text)
@@ -102,7 +102,7 @@ def _check_hosts_agree(inventory: Inventory, master: str) -> Findings:
     Any master may apply the add-ons, and would delete those that it lacks. The value of a worker would have no effect.
     """
     for name in _list_cluster_wide_variables():
-        workers = [host for host in inventory.workers if inventory.of(host, name, None) is not None]
+        workers = [host for host in inventory.workers if inventory.get_variable(host, name, None) is not None]
         value = inventory.option(master, name)
         for other in (*inventory.masters, *workers):
             other_value = inventory.option(other, name)
@@ -144,7 +144,7 @@ def _parse_range(text: str) -> _AddressRange | None:
 
 def _list_taken_addresses(inventory: Inventory) -> Iterator[tuple[str, str]]:
     """Yield a description and the text of each address or network that has another use."""
-    for text in RESERVED:
+    for text in RESERVED_NETWORKS:
         yield "the reserved network", text
     for name in (
         "cluster_pod_network",
@@ -156,14 +156,18 @@ def _list_taken_addresses(inventory: Inventory) -> Iterator[tuple[str, str]]:
         yield name, inventory.setting(name)
     yield "cluster_api_endpoint", inventory.setting("cluster_api_endpoint").rpartition(":")[0]
     for host in (*inventory.hosts, *inventory.leaving):
-        for text in (inventory.address(host), inventory.connection(host), inventory.of(host, "node_address_ipv6", "")):
+        for text in (
+            inventory.address(host),
+            inventory.connection(host),
+            inventory.get_variable(host, "node_address_ipv6", ""),
+        ):
             yield f"the address of {host}", text
-    for name, text in _pool_checks.networks(inventory).items():
+    for name, text in _pool_checks.get_networks(inventory).items():
         yield f"the network of the pool {name}", text
 
 
 def _check_load_balancer(inventory: Inventory, master: str) -> Findings:
-    items = inventory.of(master, ADDRESSES, [])
+    items = inventory.get_variable(master, ADDRESSES, [])
     if not items:
         return
     if inventory.setting("cluster_cloud_provider") == "external":
@@ -208,11 +212,11 @@ def _check_address_ranges(inventory: Inventory, items: list[object]) -> Findings
 
 def _check_host_ports(inventory: Inventory, master: str) -> Findings:
     """Check that Traefik does not take a port of the API on the nodes that it runs on."""
-    if not inventory.of(master, "addons_ingress", False):
+    if not inventory.get_variable(master, "addons_ingress", False):
         return
-    if not inventory.of(master, "addons_ingress_host_ports", _addon_table.implies_host_ports(inventory)):
+    if not inventory.get_variable(master, "addons_ingress_host_ports", _addon_table.implies_host_ports(inventory)):
         return
-    untainted = {host for host in inventory.workers if not inventory.of(host, "node_taints", [])}
+    untainted = {host for host in inventory.workers if not inventory.get_variable(host, "node_taints", [])}
     on_masters = not untainted or not untainted.isdisjoint(inventory.masters)
     variables = ["cluster_api_local_port"]
     if on_masters:
@@ -235,7 +239,7 @@ def _list_taken_directories(inventory: Inventory, node: str) -> Iterator[tuple[s
             yield name, path
     yield "root-dir in workers_kubelet_flags", inventory.flags(node, "workers_kubelet_flags").get("root-dir")
     for name, key in MOVED_DIRECTORIES:
-        yield f"{key} in {name}", inventory.of(node, name, {}).get(key)
+        yield f"{key} in {name}", inventory.get_variable(node, name, {}).get(key)
     for path in TAKEN_DIRECTORIES:
         yield "a directory of the system or the cluster", path
 

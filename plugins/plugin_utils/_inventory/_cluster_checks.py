@@ -12,12 +12,12 @@ from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    address,
-    endpoint,
     is_domain,
     is_label,
     is_port,
-    network,
+    parse_endpoint,
+    parse_ipv4_address,
+    parse_ipv4_network,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
@@ -27,23 +27,23 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _version_checks,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Subnets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import NodeSubnets
 
-SMALLEST_SERVICE_NETWORK = 16
-LARGEST_SERVICE_NETWORK = 1 << 20  # API servers refuse a larger one
+MIN_SERVICE_ADDRESSES = 16
+MAX_SERVICE_ADDRESSES = 1 << 20  # API servers refuse a larger one
 NODE_PREFIX = 24  # default prefix of each node's subnet in the controller manager
 
 
-def problems(inventory: Inventory) -> Iterator[Problem]:
+def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Yield all errors in these settings."""
     yield from _check_name_and_domain(inventory)
-    yield from _version_checks.problems(inventory)
+    yield from _version_checks.find_problems(inventory)
     yield from _check_networks(inventory)
     yield from _check_firewall(inventory)
     yield from _check_api(inventory)
     yield from _check_log_shipping(inventory)
     yield from _check_events_store(inventory)
-    yield from _application_checks.problems(inventory)
+    yield from _application_checks.find_problems(inventory)
 
 
 def _make_problem(name: str, *, reason: str, remedy: str = "") -> Problem:
@@ -52,27 +52,27 @@ def _make_problem(name: str, *, reason: str, remedy: str = "") -> Problem:
     )
 
 
-def masters_with_overrides(inventory: Inventory) -> list[str]:
+def find_masters_with_etcd_overrides(inventory: Inventory) -> list[str]:
     """Return the masters whose flags decide in which etcd a resource is stored."""
     return [
         host
         for host in inventory.masters
-        if "etcd-servers-overrides" in inventory.of(host, "masters_api_server_flags", {})
+        if "etcd-servers-overrides" in inventory.get_variable(host, "masters_api_server_flags", {})
     ]
 
 
 def _check_events_store(inventory: Inventory) -> Iterator[Problem]:
     store = inventory.setting("cluster_events_store")
-    if store == "separate" and (masters := masters_with_overrides(inventory)):
+    if store == "separate" and (masters := find_masters_with_etcd_overrides(inventory)):
         yield Problem(
             hosts=tuple(masters),
             what="masters_api_server_flags has etcd-servers-overrides, so the API servers would not use the etcd of cluster_events_store",
             remedy="Remove this flag, or set cluster_events_store to shared",
         )
     for host in inventory.etcd:
-        events = inventory.of(host, "etcd_events_directory", EVENTS_DIRECTORY).rstrip("/")
-        data = inventory.of(host, "etcd_data_directory", DATA_DIRECTORY).rstrip("/")
-        log = inventory.of(host, "etcd_log_directory", "").rstrip("/")
+        events = inventory.get_variable(host, "etcd_events_directory", EVENTS_DIRECTORY).rstrip("/")
+        data = inventory.get_variable(host, "etcd_data_directory", DATA_DIRECTORY).rstrip("/")
+        log = inventory.get_variable(host, "etcd_log_directory", "").rstrip("/")
         if events in (data, log) or events.startswith(f"{data}/member"):
             yield Problem(
                 hosts=(host,),
@@ -83,7 +83,9 @@ def _check_events_store(inventory: Inventory) -> Iterator[Problem]:
 
 def _check_log_shipping(inventory: Inventory) -> Iterator[Problem]:
     for host in inventory.hosts:
-        if inventory.of(host, "node_logs", False) and not inventory.of(host, "log_shipper_endpoint", ""):
+        if inventory.get_variable(host, "node_logs", False) and not inventory.get_variable(
+            host, "log_shipper_endpoint", ""
+        ):
             yield Problem(
                 hosts=(host,),
                 what="node_logs is true, but log_shipper_endpoint is empty",
@@ -112,7 +114,7 @@ def _check_networks(inventory: Inventory) -> Iterator[Problem]:
     networks: dict[str, ipaddress.IPv4Network] = {}
     for name in ("cluster_pod_network", "cluster_service_network"):
         text = inventory.setting(name)
-        parsed = network(text)
+        parsed = parse_ipv4_network(text)
         if parsed is None:
             remedy = f"Give it the IPv4 network only. For dual stack, set {name}_ipv6 too" if ":" in text else ""
             yield _make_problem(
@@ -123,11 +125,11 @@ def _check_networks(inventory: Inventory) -> Iterator[Problem]:
         else:
             networks[name] = parsed
     services = networks.get("cluster_service_network")
-    if services and services.num_addresses < SMALLEST_SERVICE_NETWORK:
+    if services and services.num_addresses < MIN_SERVICE_ADDRESSES:
         yield _make_problem(
             "cluster_service_network", reason=f"{services} is too small: the DNS Service has its tenth address"
         )
-    if services and services.num_addresses > LARGEST_SERVICE_NETWORK:
+    if services and services.num_addresses > MAX_SERVICE_ADDRESSES:
         yield _make_problem(
             "cluster_service_network", reason=f"{services} is too large: API servers take a /12 at most"
         )
@@ -155,7 +157,7 @@ def _check_node_capacity(inventory: Inventory, pods: ipaddress.IPv4Network | Non
     subnets = _compute_subnets(inventory)
     if subnets is None:
         return
-    pool_nodes = _pool_checks.maximum(inventory)
+    pool_nodes = _pool_checks.count_max_nodes(inventory)
     nodes = len(inventory.nodes) + pool_nodes
     if nodes <= subnets.room:
         return
@@ -170,13 +172,13 @@ def _check_node_capacity(inventory: Inventory, pods: ipaddress.IPv4Network | Non
 
 def _parse_host_addresses(inventory: Inventory) -> dict[str, ipaddress.IPv4Address]:
     """Return the address of each host that has a valid one."""
-    addresses = {host: address(inventory.address(host)) for host in inventory.hosts}
+    addresses = {host: parse_ipv4_address(inventory.address(host)) for host in inventory.hosts}
     return {host: parsed for host, parsed in addresses.items() if parsed}
 
 
 def _check_firewall(inventory: Inventory) -> Iterator[Problem]:
     for value, firewall_hosts in inventory.values("node_firewall_networks").items():
-        parsed_networks = [network(text) for text in json.loads(value) or ()]
+        parsed_networks = [parse_ipv4_network(text) for text in json.loads(value) or ()]
         allowed_networks = [parsed for parsed in parsed_networks if parsed]
         if not allowed_networks:
             continue
@@ -192,10 +194,10 @@ def _check_firewall(inventory: Inventory) -> Iterator[Problem]:
             )
 
 
-def _compute_subnets(inventory: Inventory) -> Subnets | None:
+def _compute_subnets(inventory: Inventory) -> NodeSubnets | None:
     """Return how the pod network is divided among the nodes, or None if the settings do not tell."""
-    pods = network(inventory.setting("cluster_pod_network"))
-    plugin = _network.plugin_of(inventory)
+    pods = parse_ipv4_network(inventory.setting("cluster_pod_network"))
+    plugin = _network.get_plugin(inventory)
     if pods is None or not inventory.masters:
         return None
     if plugin.get_store(inventory) != KUBERNETES:
@@ -204,14 +206,14 @@ def _compute_subnets(inventory: Inventory) -> Subnets | None:
     prefix = flags.get("node-cidr-mask-size-ipv4") or flags.get("node-cidr-mask-size") or NODE_PREFIX
     if not re.fullmatch(r"[12]?[0-9]|30", str(prefix)):
         return None
-    return Subnets(
+    return NodeSubnets(
         room=2 ** max(0, int(prefix) - pods.prefixlen),
         prefix=int(prefix),
         setting="node-cidr-mask-size in masters_controller_manager_flags",
     )
 
 
-def room_for_nodes(inventory: Inventory) -> int:
+def count_node_subnets(inventory: Inventory) -> int:
     """Return for how many nodes the pod network has a subnet. 0 if the settings do not tell."""
     subnets = _compute_subnets(inventory)
     return subnets.room if subnets else 0
@@ -230,7 +232,7 @@ def _check_api(inventory: Inventory) -> Iterator[Problem]:
             remedy="Choose two different ports",
         )
     text = inventory.setting("cluster_api_endpoint")
-    if text and endpoint(text) is None:
+    if text and parse_endpoint(text) is None:
         yield _make_problem(
             "cluster_api_endpoint", reason=f"{show(text)} is no HOST:PORT, such as kubernetes.example.com:6443"
         )
@@ -241,7 +243,7 @@ def _check_api(inventory: Inventory) -> Iterator[Problem]:
             remedy="Set cluster_api_endpoint to your load balancer, or leave cluster_api_balanced true",
         )
     for name in inventory.setting("cluster_api_names"):
-        if not is_domain(name) and not address(name):
+        if not is_domain(name) and not parse_ipv4_address(name):
             yield _make_problem(
                 "cluster_api_names",
                 reason=f"contains {show(name)}, which is neither a DNS name in lower case nor an IPv4 address",

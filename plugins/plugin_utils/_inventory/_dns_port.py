@@ -32,13 +32,13 @@ _CONTAINER = re.compile(r"containerPort\W+(\d+)\b")
 _COMMENT = re.compile(r"\{#.*?#\}|#[^\n]*", re.DOTALL)
 
 
-def with_port(inventory: Inventory, *, source: Callable[[str], str]) -> tuple[Inventory, list[Problem]]:
+def add_dns_port(inventory: Inventory, *, source: Callable[[str], str]) -> tuple[Inventory, list[Problem]]:
     """Add the port to the inventory, and to the record of a new cluster.
 
     C(source) returns the text of a template, and nothing if there is none.
     """
     masters = [name for name in inventory.masters if inventory.option(name, "addons_coredns") is not False]
-    requested_ports = {inventory.of(name, VARIABLE, 0) for name in masters}
+    requested_ports = {inventory.get_variable(name, VARIABLE, 0) for name in masters}
     if len(requested_ports) > 1:
         what = f"{VARIABLE} differs between the masters"
         return inventory, [Problem(what=what, remedy="Set it in group_vars/all", hosts=tuple(masters))]
@@ -74,7 +74,10 @@ def _read_user_template(
     inventory: Inventory, masters: Iterable[str], variable: str, *, source: Callable[[str], str]
 ) -> str:
     """Return the template of the user without its comments; empty for that of the collection."""
-    names = {inventory.of(name, variable, "") for name in masters} - {"", inventory.host_defaults.get(variable)}
+    names = {inventory.get_variable(name, variable, "") for name in masters} - {
+        "",
+        inventory.host_defaults.get(variable),
+    }
     return "\n".join(_COMMENT.sub("", source(name)) for name in sorted(names))
 
 

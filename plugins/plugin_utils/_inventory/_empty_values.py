@@ -25,7 +25,7 @@ OFF = "none"
 Spec = Mapping[str, Any]
 
 
-def says(spec: Spec, sentence: str) -> bool:
+def has_sentence(spec: Spec, sentence: str) -> bool:
     """Return whether the description of a variable contains this sentence."""
     description = spec.get("description") or ()
     lines = [description] if isinstance(description, str) else description
@@ -38,10 +38,10 @@ def is_empty(value: Any) -> bool:
 
 def is_off(value: Any, spec: Spec) -> bool:
     """Return whether the value is the word none, and this turns the setting off."""
-    return isinstance(value, str) and value == OFF and says(spec, HAS_OFF)
+    return isinstance(value, str) and value == OFF and has_sentence(spec, HAS_OFF)
 
 
-def problem(name: str, value: Any, *, spec: Spec, is_literal: bool) -> tuple[str, str] | None:
+def check_value(name: str, value: Any, *, spec: Spec, is_literal: bool) -> tuple[str, str] | None:
     """Return why a value that is empty, or a word for that, is refused, and the remedy.
 
     C(is_literal) if it is not from an expression or a text after C(-e).
@@ -53,7 +53,7 @@ def problem(name: str, value: Any, *, spec: Spec, is_literal: bool) -> tuple[str
             f"Write one of {', '.join(choices)}",
         )
     if is_empty(value):
-        if says(spec, REFUSED) or (says(spec, REFUSED_UNLESS_LITERAL) and not is_literal):
+        if has_sentence(spec, REFUSED) or (has_sentence(spec, REFUSED_UNLESS_LITERAL) and not is_literal):
             what = f"{name} is empty, as from an environment variable that is not set. An empty value never disables a safety check"
             return what, _build_remedy(name, spec)
     elif isinstance(value, str) and not choices and not is_off(value, spec) and value in _list_null_words(spec):
@@ -74,6 +74,6 @@ def _list_null_words(spec: Spec) -> tuple[str, ...]:
 
 def _build_remedy(name: str, spec: Spec) -> str:
     remedy = f"Give {name} a value, or leave it out for its default"
-    if says(spec, HAS_OFF):
+    if has_sentence(spec, HAS_OFF):
         remedy += f". To turn it off, write {OFF}"
     return remedy

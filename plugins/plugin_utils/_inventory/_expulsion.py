@@ -15,7 +15,7 @@ import re
 import time
 from collections.abc import Collection, Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name, node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name, to_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
@@ -24,8 +24,8 @@ LINE = re.compile(
     r"(\S+) expelled at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ), its certificates end by (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)"
 )
 
-DAY = 86400.0
-SHORTEST_DAYS = 365
+SECONDS_PER_DAY = 86400.0
+MIN_CERTIFICATE_DAYS = 365
 """Minimum lifetime to assume for a certificate, in days.
 
 An older certificate may have the default lifetime, even if pki_certificate_days is shorter now.
@@ -44,14 +44,14 @@ class Expulsion:
         return f"{self.host} expelled at {self.time}, its certificates end by {self.end}"
 
 
-def stamp(moment: float) -> str:
+def format_time(moment: float) -> str:
     """Return a time in the format of the file. Such texts sort by time."""
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
 
 
-def expelled(host: str, *, now: float, days: int) -> Expulsion:
+def create_expulsion(host: str, *, now: float, days: int) -> Expulsion:
     """Return the entry for a host that is expelled now, and whose certificates are valid for a number of days."""
-    return Expulsion(host, stamp(now), stamp(now + max(days, SHORTEST_DAYS) * DAY))
+    return Expulsion(host, format_time(now), format_time(now + max(days, MIN_CERTIFICATE_DAYS) * SECONDS_PER_DAY))
 
 
 def parse(text: str) -> list[Expulsion]:
@@ -64,21 +64,21 @@ def render(expulsions: Iterable[Expulsion]) -> str:
     return "".join(f"{expulsion}\n" for expulsion in expulsions)
 
 
-def unexpired(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
+def select_unexpired(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
     """Return the expulsions whose certificates may still be valid."""
-    return [expulsion for expulsion in expulsions if expulsion.end > stamp(now)]
+    return [expulsion for expulsion in expulsions if expulsion.end > format_time(now)]
 
 
-def needed(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
+def select_to_keep(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
     """Return the lines that the record has to keep.
 
     An expired one stays for a year, because it overrides the line of a master that has not got it yet.
     """
-    cutoff = stamp(now - SHORTEST_DAYS * DAY)
+    cutoff = format_time(now - MIN_CERTIFICATE_DAYS * SECONDS_PER_DAY)
     return [expulsion for expulsion in expulsions if max(expulsion.time, expulsion.end) > cutoff]
 
 
-def missing(
+def find_unrecorded_bans(
     recorded: Iterable[Expulsion], denied: Iterable[Expulsion], *, now: float, replaced: str, latest_end: str
 ) -> list[Expulsion]:
     """Return the bans on masters that still hold, and that the record lacks.
@@ -98,15 +98,15 @@ def missing(
     for host, ban in latest_bans.items():
         if host in recorded_times and recorded_times[host] >= ban.time:
             continue
-        unrecorded.append(ban if ban.time else Expulsion(host, stamp(now), latest_end))
-    return [ban for ban in unexpired(unrecorded, now=now) if ban.time >= replaced]
+        unrecorded.append(ban if ban.time else Expulsion(host, format_time(now), latest_end))
+    return [ban for ban in select_unexpired(unrecorded, now=now) if ban.time >= replaced]
 
 
-def problems(hosts: Collection[str], expulsions: Iterable[Expulsion]) -> Iterator[Problem]:
+def find_problems(hosts: Collection[str], expulsions: Iterable[Expulsion]) -> Iterator[Problem]:
     """Report hosts of the inventory that API servers would refuse."""
-    by_node = by_node_name(hosts)
+    by_node = index_by_node_name(hosts)
     for expulsion in expulsions:
-        if host := by_node.get(node_name(expulsion.host)):
+        if host := by_node.get(to_node_name(expulsion.host)):
             yield Problem(
                 hosts=(host,),
                 what=(

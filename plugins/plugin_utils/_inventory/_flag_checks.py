@@ -12,10 +12,13 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import network, node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_network, to_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value, scalar
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import (
+    format_flag_value,
+    format_scalar,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks, _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream._validation import Mistake
@@ -31,8 +34,8 @@ PROXY = "workers_kube_proxy_flags"
 
 # What the roles set. A test compares these with them.
 ADMISSION_PLUGINS = ("NodeRestriction", "DenyServiceExternalIPs", "EventRateLimit")
-LEASE = "20s"
-RENEWAL = "15s"
+LEASE_DURATION = "20s"
+RENEW_DEADLINE = "15s"
 HEALTH_PORTS = {CONTROLLERS: "10257", SCHEDULER: "10259", KUBELET: "10248", PROXY: "10256"}
 
 # The flag for each key of leaderElection in the configuration of the scheduler.
@@ -41,10 +44,14 @@ ELECTION_FLAGS = {
     "leaseDuration": "leader-elect-lease-duration",
     "renewDeadline": "leader-elect-renew-deadline",
 }
-ROLE_ELECTION = {"leader-elect": "true", "leader-elect-lease-duration": LEASE, "leader-elect-renew-deadline": RENEWAL}
+ROLE_ELECTION = {
+    "leader-elect": "true",
+    "leader-elect-lease-duration": LEASE_DURATION,
+    "leader-elect-renew-deadline": RENEW_DEADLINE,
+}
 UPSTREAM_ELECTION = {"leader-elect": "true", "leader-elect-lease-duration": "15s", "leader-elect-renew-deadline": "10s"}
 
-HIDDEN = re.compile(r"/(home|root|run/user|tmp|var/tmp)(?=/|$)")
+HIDDEN_DIRECTORY = re.compile(r"/(home|root|run/user|tmp|var/tmp)(?=/|$)")
 """ProtectHome and PrivateTmp of systemd hide these directories from a unit."""
 
 # The variable of the unit template that needs each directory, or the files that these flags name.
@@ -68,15 +75,15 @@ READS_FILE = re.compile(r"(?!log-).*(file|config)")
 PROXY_READS = re.compile(r"config|hostname-override|v|vmodule|log.*|master|cleanup|init-only")
 SCHEDULER_IGNORES = re.compile(r"kubeconfig|profiling|contention-profiling|kube-api-.*")
 
-LOOPBACK_TOO = ("0.0.0.0", "::", "127.0.0.1")  # noqa: S104 - compared only
+ADDRESSES_WITH_LOOPBACK = ("0.0.0.0", "::", "127.0.0.1")  # noqa: S104 - compared only
 
 
-def problems(inventory: Inventory) -> Iterator[Problem]:
+def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Report settings with which a component would not start, or would not be part of the cluster."""
     masters = set(inventory.masters)
     members = {*inventory.etcd, *inventory.etcd_spares}
     nodes = set(inventory.nodes)
-    plugin = _network.plugin_of(inventory)
+    plugin = _network.get_plugin(inventory)
     for name in inventory.hosts:
         host = _HostSettings(inventory, name)
         role_prefixes = ["cluster_"]
@@ -100,7 +107,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
             yield Problem(hosts=(name,), what=what, remedy=remedy)
 
 
-def warnings(inventory: Inventory) -> list[str]:
+def find_warnings(inventory: Inventory) -> list[str]:
     """Warn about settings that a component accepts, but that are likely mistakes.
 
     It ignores some flags, because it has a configuration file.
@@ -122,7 +129,7 @@ def check_pool(inventory: Inventory, variables: Mapping[str, Any]) -> Iterator[M
     name = "machine of a pool"
     with_machine = dataclasses.replace(inventory, variables={**inventory.variables, name: variables})
     machine = _HostSettings(with_machine, name)
-    errors = list(_check_leading_dashes(machine, KUBELET, PROXY, *_network.plugin_of(inventory).flags))
+    errors = list(_check_leading_dashes(machine, KUBELET, PROXY, *_network.get_plugin(inventory).flags))
     errors += _check_node(machine)
     for what, remedy in errors:
         yield Mistake(what, remedy, is_error=True)
@@ -140,17 +147,21 @@ class _HostSettings:
 
     def get_given(self, variable: str) -> Any:
         """Return the value in the inventory, or None."""
-        return self.inventory.of(self.name, variable, None)
+        return self.inventory.get_variable(self.name, variable, None)
 
     def get_value(self, variable: str) -> Any:
         """Return the value in the inventory, or the default."""
         default = self.inventory.defaults.get(variable, self.inventory.host_defaults.get(variable))
-        return self.inventory.of(self.name, variable, default)
+        return self.inventory.get_variable(self.name, variable, default)
 
     def get_flags(self, variable: str) -> dict[str, str]:
         """Return the flags that the inventory adds or changes, as the unit has them."""
         given = self.inventory.flags(self.name, variable)
-        return {name: flag_value(value) for name, value in given.items() if value is not None and scalar(value)}
+        return {
+            name: format_flag_value(value)
+            for name, value in given.items()
+            if value is not None and format_scalar(value)
+        }
 
     def keeps_flag(self, variable: str, flag: str) -> bool:
         """Return whether the inventory leaves a flag of the collection in the unit."""
@@ -188,7 +199,9 @@ def _check_hidden_paths(host: _HostSettings, role_prefixes: tuple[str, ...]) -> 
         has_custom_unit = host.get_value(template) != host.inventory.host_defaults.get(template)
         if has_custom_unit:
             continue
-        saves_snapshots = host.inventory.of(host.name, "etcd_snapshot_schedule", host.inventory.scale.snapshots)
+        saves_snapshots = host.inventory.get_variable(
+            host.name, "etcd_snapshot_schedule", host.inventory.scale.snapshots
+        )
         if variable == "etcd_snapshot_directory" and not saves_snapshots:
             continue
         if isinstance(value, Mapping):
@@ -197,7 +210,7 @@ def _check_hidden_paths(host: _HostSettings, role_prefixes: tuple[str, ...]) -> 
         else:
             paths = {variable: value}
         for place, path in paths.items():
-            if hidden := HIDDEN.match(path):
+            if hidden := HIDDEN_DIRECTORY.match(path):
                 yield (
                     f"{place} is {show(path)}, but the sandbox of the unit hides {hidden.group()} (ProtectHome, PrivateTmp)",
                     f"Use a path outside of {hidden.group()}, such as one below /srv or /var/lib. Or give {template} a unit of your own",
@@ -224,7 +237,7 @@ def _describe_mismatch(host: _HostSettings, variable: str, flag: str, *, setting
 
 def _find_ipv4_network(networks: str) -> ipaddress.IPv4Network | None:
     for text in networks.split(","):
-        if parsed := network(text):
+        if parsed := parse_ipv4_network(text):
             return parsed
     return None
 
@@ -235,7 +248,7 @@ def _check_health_endpoint(place: str, *, port: Any = None, expected_port: str =
             f"{place} sets the port {show(port)}, but a run asks port {expected_port} whether the component is ready",
             "Keep the port",
         )
-    if address is not None and address not in LOOPBACK_TOO:
+    if address is not None and address not in ADDRESSES_WITH_LOOPBACK:
         yield (
             f"{place} sets the address {show(address)}, but a run asks 127.0.0.1 whether the component is ready",
             "Use 0.0.0.0, or remove it",
@@ -283,7 +296,7 @@ def _check_api_server(host: _HostSettings) -> Findings:
     # The Services of the API and of DNS have the first and the tenth address. The size of the network does not matter
     # to them.
     given = _find_ipv4_network(flags.get("service-cluster-ip-range", ""))
-    services = network(host.get_value("cluster_service_network"))
+    services = parse_ipv4_network(host.get_value("cluster_service_network"))
     if given and services and given.network_address != services.network_address:
         yield _describe_mismatch(host, API_SERVER, "service-cluster-ip-range", setting="cluster_service_network")
     yield from _check_health_endpoint(f"bind-address in {API_SERVER}", address=flags.get("bind-address"))
@@ -304,9 +317,9 @@ def _check_api_server(host: _HostSettings) -> Findings:
 
 def _check_controllers(host: _HostSettings) -> Findings:
     flags = host.get_flags(CONTROLLERS)
-    if _network.plugin_of(host.inventory).get_store(host.inventory) == KUBERNETES:
+    if _network.get_plugin(host.inventory).get_store(host.inventory) == KUBERNETES:
         given = _find_ipv4_network(flags.get("cluster-cidr", ""))
-        pods = network(host.get_value("cluster_pod_network"))
+        pods = parse_ipv4_network(host.get_value("cluster_pod_network"))
         if given and pods and not given.subnet_of(pods):
             yield _describe_mismatch(host, CONTROLLERS, "cluster-cidr", setting="cluster_pod_network")
         if flags.get("allocate-node-cidrs") in _go_flags.FALSE and "cloud-provider" not in flags:
@@ -332,7 +345,7 @@ def _check_lease_durations(host: _HostSettings) -> Findings:
         renewal = flags["leader-elect-renew-deadline"]
         # Another check finds a duration without a unit.
         are_durations = all(_duration.PATTERN.fullmatch(text.lstrip("+-")) for text in (lease, renewal))
-        if are_durations and _duration.seconds(lease) <= _duration.seconds(renewal):
+        if are_durations and _duration.parse_seconds(lease) <= _duration.parse_seconds(renewal):
             yield (
                 f"with {place}, the lease of the leader ({show(lease)}) is not longer than its renew deadline ({show(renewal)})",
                 "Set both, and make the lease the longer one",
@@ -350,12 +363,15 @@ def _list_leader_elections(host: _HostSettings) -> Iterator[tuple[str, dict[str,
         f"masters_scheduler_config or {SCHEDULER}": merge(ROLE_ELECTION, from_file, host.get_flags(SCHEDULER)),
     }
     for place, flags in flags_by_place.items():
-        yield place, {flag: flag_value(flags.get(flag, "")) or default for flag, default in UPSTREAM_ELECTION.items()}
+        yield (
+            place,
+            {flag: format_flag_value(flags.get(flag, "")) or default for flag, default in UPSTREAM_ELECTION.items()},
+        )
 
 
 def _check_node_name(host: _HostSettings) -> Findings:
     name = host.get_flags(KUBELET).get("hostname-override")
-    if name and name.lower() != node_name(host.name):
+    if name and name.lower() != to_node_name(host.name):
         yield (
             f"hostname-override in {KUBELET} differs from the name in the certificate of the node",
             "Remove the flag. A node is named after its host in the inventory",
@@ -366,7 +382,7 @@ def _check_node(host: _HostSettings) -> Findings:
     flags = host.get_flags(KUBELET)
     for label in filter(None, flags.get("node-labels", "").split(",")):
         key = label.partition("=")[0]
-        if not _label_checks.kubelet_may_set(key):
+        if not _label_checks.is_allowed_in_kubelet_flag(key):
             yield (
                 f"node-labels in {KUBELET} has {show(key)}, but kubelet does not start with this label",
                 "Move the label to node_labels",
@@ -397,7 +413,8 @@ def _check_domain(host: _HostSettings) -> Findings:
     domain = host.get_flags(KUBELET).get("cluster-domain", host.get_config(config, "clusterDomain"))
     inventory = host.inventory
     has_custom_dns = any(
-        inventory.option(master, "addons_coredns") is False or inventory.of(master, "addons_corefile_template", "")
+        inventory.option(master, "addons_coredns") is False
+        or inventory.get_variable(master, "addons_corefile_template", "")
         for master in inventory.masters
     )
     if domain and not has_custom_dns and str(domain).rstrip(".") != host.get_value("cluster_domain"):

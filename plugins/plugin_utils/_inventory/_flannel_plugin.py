@@ -12,11 +12,11 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Cni
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import CniConfiguration
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
+    MIN_IPV6_MTU,
     NODE_SETTINGS,
-    SMALLEST_IPV6_MTU,
     SUBNET_FILE,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import OVERHEAD
@@ -25,9 +25,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import (
     Findings,
-    Plugin,
-    Subnets,
-    Together,
+    NetworkPlugin,
+    NodeSubnets,
+    VariableSelector,
 )
 
 DUAL_STACK_BACKENDS = ("host-gw", "vxlan", "wireguard")
@@ -39,7 +39,7 @@ CNI_OF_ADDONS = ("flannel", "multus", "multus-shim")
 """Plugins that give pods the addresses of flannel."""
 
 
-class Flannel(Plugin):
+class Flannel(NetworkPlugin):
     """The pod network for cluster_network: flannel. The base class documents the methods."""
 
     packages = ("flannel_cni",)
@@ -53,17 +53,19 @@ class Flannel(Plugin):
             return KUBERNETES
         return str(inventory.option(inventory.nodes[0], "flannel_store") or KUBERNETES)
 
-    def compute_subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> Subnets | None:
-        config = inventory.of(inventory.nodes[0], "flannel_network", {})
-        prefix_text = str(config.get("SubnetLen") or _flannel.default_length(pods))
+    def compute_subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> NodeSubnets | None:
+        config = inventory.get_variable(inventory.nodes[0], "flannel_network", {})
+        prefix_text = str(config.get("SubnetLen") or _flannel.compute_default_prefix_length(pods))
         if "SubnetMin" in config or "SubnetMax" in config or not re.fullmatch(r"[0-9]{1,2}", prefix_text):
             return None
         prefix = int(prefix_text)
         min_prefix = pods.prefixlen + 2
-        if not min_prefix <= prefix <= _flannel.LONGEST:
+        if not min_prefix <= prefix <= _flannel.MAX_PREFIX_LENGTH:
             return None
         # flannel leaves the first subnet out.
-        return Subnets(room=2 ** (prefix - pods.prefixlen) - 1, prefix=prefix, setting="SubnetLen in flannel_network")
+        return NodeSubnets(
+            room=2 ** (prefix - pods.prefixlen) - 1, prefix=prefix, setting="SubnetLen in flannel_network"
+        )
 
     def collect_fixed_settings(self, inventory: Inventory) -> dict[str, str]:
         settings = {"flannel_store": self.get_store(inventory)}
@@ -72,8 +74,8 @@ class Flannel(Plugin):
         return settings
 
     def list_kernel_requirements(self, inventory: Inventory, node: str, *, by_default: str) -> dict[str, bool]:
-        mode = inventory.of(node, "flannel_mode", "auto")
-        config = inventory.of(node, "flannel_network", {})
+        mode = inventory.get_variable(node, "flannel_mode", "auto")
+        config = inventory.get_variable(node, "flannel_network", {})
         if "EnableNFTables" in config:
             mode = "nftables" if config["EnableNFTables"] else "iptables"
         if mode == "auto":
@@ -81,14 +83,14 @@ class Flannel(Plugin):
         return {ability: True for name, ability in ABILITIES.items() if name == mode}
 
     def list_moved_ports(self, inventory: Inventory, host: str) -> set[int]:
-        backend = inventory.of(host, "flannel_backend", {})
+        backend = inventory.get_variable(host, "flannel_backend", {})
         return {_ports.VXLAN} if "Port" in backend or backend.get("Type", "vxlan") != "vxlan" else set()
 
     def check_cluster(self, inventory: Inventory) -> Findings:
         nodes_by_store: dict[str, list[str]] = {}
         for node in inventory.nodes:
             nodes_by_store.setdefault(str(inventory.option(node, "flannel_store")), []).append(node)
-        modes = {inventory.of(node, "flannel_mode", "auto") for node in inventory.nodes}
+        modes = {inventory.get_variable(node, "flannel_mode", "auto") for node in inventory.nodes}
         if len(nodes_by_store) > 1:
             shown = "; ".join(f"{show_hosts(nodes)}: {store}" for store, nodes in sorted(nodes_by_store.items()))
             yield (
@@ -102,7 +104,7 @@ class Flannel(Plugin):
             )
 
     def check_dual_stack(self, inventory: Inventory, node: str) -> Findings:
-        backend_config = inventory.of(node, "flannel_backend", {})
+        backend_config = inventory.get_variable(node, "flannel_backend", {})
         backend = backend_config.get("Type", "vxlan")
         if backend not in DUAL_STACK_BACKENDS:
             yield (
@@ -110,13 +112,13 @@ class Flannel(Plugin):
                 f"Set flannel_backend to one of {', '.join(DUAL_STACK_BACKENDS)}",
             )
         mtu = backend_config.get("MTU")
-        min_mtu = SMALLEST_IPV6_MTU + OVERHEAD.get(str(backend), 0)
+        min_mtu = MIN_IPV6_MTU + OVERHEAD.get(str(backend), 0)
         if isinstance(mtu, int) and backend != "host-gw" and mtu < min_mtu:
             yield (
-                f"MTU {mtu} in flannel_backend leaves pods less than the {SMALLEST_IPV6_MTU} bytes that IPv6 needs",
+                f"MTU {mtu} in flannel_backend leaves pods less than the {MIN_IPV6_MTU} bytes that IPv6 needs",
                 f"Set it to {min_mtu} or more",
             )
-        config = inventory.of(node, "flannel_network", {})
+        config = inventory.get_variable(node, "flannel_network", {})
         for key in sorted(config.keys() & {"EnableIPv4", "EnableIPv6", "IPv6Network"}):
             yield (
                 f"flannel_network has {key}, which follows from cluster_pod_network_ipv6",
@@ -130,25 +132,25 @@ class Flannel(Plugin):
                 "Use pools in a cluster with the default store",
             )
 
-    def check_values(self, select_variables: Together, *, pods: str) -> Iterable[Problem]:
+    def check_values(self, select_variables: VariableSelector, *, pods: str) -> Iterable[Problem]:
         for host, values in select_variables(self.common):
             leases = values["flannel_store"] == "etcd"
-            findings = _flannel.problems(
+            findings = _flannel.check_config(
                 backend=values["flannel_backend"], further=values["flannel_network"], pods=pods, leases=leases
             )
             for what, remedy in findings:
                 yield Problem(what=what, remedy=remedy, hosts=(host,))
         for host, values in select_variables(("flannel_flags", "flannel_store")):
             if values["flannel_store"] == "etcd":
-                for what, remedy in _flannel.flag_problems(values["flannel_flags"]):
+                for what, remedy in _flannel.check_flags(values["flannel_flags"]):
                     yield Problem(what=what, remedy=remedy, hosts=(host,))
 
     def check_changes(self, wanted: Mapping[str, Any], contents: Mapping[str, str | None]) -> Iterable[str]:
         # A damaged file cannot be compared. It is replaced.
         present = _flannel.parse((contents.get(NODE_SETTINGS) or "").encode(), ignore_damaged=True)
-        return _flannel.change_problems(wanted, present) if present else ()
+        return _flannel.check_change(wanted, present) if present else ()
 
-    def check_cni(self, first: Cni) -> Iterable[str]:
+    def check_cni(self, first: CniConfiguration) -> Iterable[str]:
         if posixpath.basename(first["path"]) < CNI_FILE and not set(first["types"]) & set(CNI_OF_ADDONS):
             yield (
                 f"Its pods would use {first['path']} of another network instead of flannel, because it is the first by name. Move that file out "

@@ -22,17 +22,17 @@ REFERENCE = re.compile(
 """An archive gives an image only a tag, so a reference needs one."""
 
 
-def references(inventory: Inventory) -> Iterator[str]:
+def list_references(inventory: Inventory) -> Iterator[str]:
     """Yield the images of bundle_images, and those of enabled add-ons that the component table lacks."""
     for host in inventory.nodes:
-        yield from inventory.of(host, "bundle_images", ())
+        yield from inventory.get_variable(host, "bundle_images", ())
         for addon in BUILT_IN.values():
             for variable, package in addon.images.items():
-                if package is None and inventory.of(host, addon.switch, False):
+                if package is None and inventory.get_variable(host, addon.switch, False):
                     yield inventory.option(host, variable)
 
 
-def packages(images: Iterable[str]) -> dict[str, dict[str, str]]:
+def build_packages(images: Iterable[str]) -> dict[str, dict[str, str]]:
     """Describe each image as in C(cluster_topology.images), by the name of its package. Skip invalid references."""
     by_name = {}
     for reference in sorted(set(images)):
@@ -49,7 +49,7 @@ def packages(images: Iterable[str]) -> dict[str, dict[str, str]]:
     return by_name
 
 
-def with_registry(reference: str) -> str:
+def qualify_reference(reference: str) -> str:
     """Return the full name of an image, as runtimes complete it."""
     first, slash, _rest = reference.partition("/")
     if not slash:

@@ -10,7 +10,7 @@ import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import distance
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import compute_edit_distance
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _other_tools,
@@ -24,18 +24,18 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
     Inventory,
 )
 
-MOST_HOSTS = 6000
+MAX_HOSTS = 6000
 """Hosts in the groups of the cluster. Kubernetes supports 5,000 nodes."""
 
-FOREIGN = "cluster_foreign_groups"
-SECRET = ("cluster_remote_settings",)
+FOREIGN_GROUPS = "cluster_foreign_groups"
+SECRET_VARIABLES = ("cluster_remote_settings",)
 # They differ from a group of ours by one letter, but are no misspellings.
-WORDS = ("casters", "etc", "matters", "rasters")
+NOT_MISSPELLINGS = ("casters", "etc", "matters", "rasters")
 
 
-def problems(inventory: Inventory) -> Iterator[Problem]:
+def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Report problems with groups, and with variables that must be the same everywhere."""
-    if several := several_clusters(inventory):
+    if several := check_single_cluster(inventory):
         yield from several
         return
     yield from _check_membership(inventory)
@@ -45,11 +45,11 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _check_cluster_wide_variables(inventory)
 
 
-def size_problems(hosts: Collection[str]) -> list[Problem]:
+def check_host_count(hosts: Collection[str]) -> list[Problem]:
     """Report an inventory with too many hosts. This needs none of their variables."""
-    if len(hosts) <= MOST_HOSTS:
+    if len(hosts) <= MAX_HOSTS:
         return []
-    what = f"the groups {', '.join(GROUPS)} have {len(hosts):,} hosts, but the limit is {MOST_HOSTS:,}. Kubernetes supports 5,000 nodes"
+    what = f"the groups {', '.join(GROUPS)} have {len(hosts):,} hosts, but the limit is {MAX_HOSTS:,}. Kubernetes supports 5,000 nodes"
     return [
         Problem(
             place="all hosts", what=what, remedy="Look for a mistake in a range of hosts, or build several clusters"
@@ -57,7 +57,7 @@ def size_problems(hosts: Collection[str]) -> list[Problem]:
     ]
 
 
-def several_clusters(inventory: Inventory) -> list[Problem]:
+def check_single_cluster(inventory: Inventory) -> list[Problem]:
     """Report an inventory that has several clusters. The remedy for any other problem would merge them."""
     masters = set(inventory.masters)
     workers = set(inventory.workers)
@@ -81,10 +81,10 @@ def several_clusters(inventory: Inventory) -> list[Problem]:
 
 
 def _have_pools(inventory: Inventory, hosts: Sequence[str]) -> bool:
-    return any(inventory.of(host, "cluster_pools", {}) for host in hosts)
+    return any(inventory.get_variable(host, "cluster_pools", {}) for host in hosts)
 
 
-def without_foreign_leaving(
+def clean_removal_groups(
     groups: Mapping[str, Sequence[str]], variables: Mapping[str, Mapping[str, Any]]
 ) -> tuple[dict[str, Sequence[str]], list[Problem]]:
     """Keep only the hosts that the user asks to remove in the groups of the playbook remove.
@@ -123,15 +123,15 @@ def _collect_host_names(variables: Mapping[str, Mapping[str, Any]], variable: st
     return host_names
 
 
-def meant_group(name: str) -> str:
+def find_intended_group(name: str) -> str:
     """Return the group of ours that another name certainly means; empty if there is none."""
     normalized = name.lower().replace("-", "_")
-    if name in GROUPS or normalized in WORDS:
+    if name in GROUPS or normalized in NOT_MISSPELLINGS:
         return ""
     if normalized in _other_tools.GROUPS:
         return _other_tools.GROUPS[normalized]
     for group in GROUPS:
-        if abs(len(group) - len(normalized)) <= 1 and distance(normalized, group) <= 1:
+        if abs(len(group) - len(normalized)) <= 1 and compute_edit_distance(normalized, group) <= 1:
             return group
     return ""
 
@@ -162,16 +162,16 @@ def _check_membership(inventory: Inventory) -> Iterator[Problem]:
             what="in the groups etcd and etcd_spares, but a spare is no member yet",
             remedy="Take it out of one of the two groups",
         )
-    yield from _replacement.problems(
+    yield from _replacement.find_problems(
         members=inventory.named_members, spares=inventory.group("etcd_spares"), replacements=inventory.replacements
     )
 
 
 def _check_group_spelling(inventory: Inventory) -> Iterator[Problem]:
-    foreign = inventory.setting(FOREIGN) if FOREIGN in inventory.defaults else ()
+    foreign = inventory.setting(FOREIGN_GROUPS) if FOREIGN_GROUPS in inventory.defaults else ()
     for name in sorted(inventory.groups):
         common = _other_tools.COMMON_GROUPS.get(name.lower().replace("-", "_"), "")
-        intended = meant_group(name)
+        intended = find_intended_group(name)
         if not intended and not inventory.groups.get(common):
             intended = common
         if not intended or any(fnmatch.fnmatchcase(name, pattern) for pattern in foreign):
@@ -183,7 +183,7 @@ def _check_group_spelling(inventory: Inventory) -> Iterator[Problem]:
             yield Problem(
                 place=f"group {show_name(name)}",
                 what=f"no group of quorate.kubernetes, and {show_hosts(missing_hosts)} not in {intended}",
-                remedy=f"Did you mean {intended}? Rename it, or put it below {intended} as a child. If it is something else, add it to {FOREIGN}",
+                remedy=f"Did you mean {intended}? Rename it, or put it below {intended} as a child. If it is something else, add it to {FOREIGN_GROUPS}",
             )
 
 
@@ -245,7 +245,7 @@ def _check_cluster_wide_variables(inventory: Inventory) -> Iterator[Problem]:
         most_common_first = sorted(hosts_by_value.items(), key=lambda item: len(item[1]), reverse=True)
         shown = []
         for value, hosts in most_common_first:
-            text = "(secret)" if name in SECRET else show(json.loads(value))
+            text = "(secret)" if name in SECRET_VARIABLES else show(json.loads(value))
             if value == default:
                 text += " (the default)"
             shown.append(f"{text} on {show_hosts(hosts)}")

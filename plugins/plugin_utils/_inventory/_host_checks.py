@@ -8,17 +8,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    address,
-    address_problem,
-    host_name_problem,
-    node_name,
+    check_host_address,
+    check_host_name,
+    parse_ipv4_address,
+    to_node_name,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 
-def problems(inventory: Inventory) -> Iterator[Problem]:
+def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Report names and addresses that a node cannot have, or that two hosts have."""
     yield from _check_names(inventory.hosts)
     yield from _check_addresses(inventory)
@@ -33,7 +33,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
         )
 
 
-def unknown_addresses(inventory: Inventory) -> Iterator[Problem]:
+def check_addresses_are_known(inventory: Inventory) -> Iterator[Problem]:
     """Report masters and members of etcd whose address only a run of site would find."""
     if unknown := tuple(host for host in {*inventory.masters, *inventory.etcd} if not inventory.address(host)):
         yield Problem(
@@ -46,14 +46,14 @@ def unknown_addresses(inventory: Inventory) -> Iterator[Problem]:
 def _check_names(hosts: Iterable[str]) -> Iterator[Problem]:
     owners: dict[str, list[str]] = {}
     for host in hosts:
-        if reason := host_name_problem(host):
+        if reason := check_host_name(host):
             yield Problem(
                 hosts=(host,),
                 what=f"the name {reason}",
                 remedy="Rename it in the inventory; ansible_host keeps its address",
             )
         else:
-            owners.setdefault(node_name(host), []).append(host)
+            owners.setdefault(to_node_name(host), []).append(host)
     for name, names in owners.items():
         if len(names) > 1:
             yield Problem(
@@ -68,16 +68,16 @@ def _check_addresses(inventory: Inventory) -> Iterator[Problem]:
     for host in inventory.hosts:
         text = inventory.address(host)
         owners.setdefault(text, []).append(host)
-        if text and (reason := address_problem(text)):
+        if text and (reason := check_host_address(text)):
             yield Problem(
                 hosts=(host,),
                 what=f"node_address {show(text)} {reason}",
                 remedy="Set it to the IPv4 address by which the other hosts reach this one. Or leave it out, and the run finds the address",
             )
     for text, hosts in owners.items():
-        if len(hosts) > 1 and address(text):
+        if len(hosts) > 1 and parse_ipv4_address(text):
             remedy = "Give each its own node_address or ansible_host, or remove the hosts that are named twice"
-            unset = [host for host in hosts if not inventory.of(host, "node_address", "")]
+            unset = [host for host in hosts if not inventory.get_variable(host, "node_address", "")]
             detected = [host for host in unset if inventory.found_addresses.get(host)]
             if detected:
                 remedy = (

@@ -12,7 +12,7 @@ import dataclasses
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address_problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import check_host_address
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
@@ -20,32 +20,32 @@ CERTIFICATES = ("/etc/kubernetes/kubelet/serving.crt", "/etc/etcd/pki/peer.crt")
 
 
 @dataclasses.dataclass(frozen=True)
-class Identity:
+class HostIdentity:
     """The name and address with which a host was built. Both are empty for a new host."""
 
     name: str = ""
     address: str = ""
 
 
-def of(observation: Observation) -> Identity:
+def read_identity(observation: Observation) -> HostIdentity:
     """Return the identity of a host.
 
     A host on which nothing was installed yet has none, even if a run has already brought its certificates.
     """
     if not observation["components"]:
-        return Identity()
+        return HostIdentity()
     for path in CERTIFICATES:
         certificate = observation["certificates"].get(path)
         if not certificate or not certificate["pem"]:
             continue
         content = _x509.read_content(certificate["pem"], ())
         if content and len(content.dns) == 1:
-            addresses = [address for address in content.addresses if not address_problem(address)]
-            return Identity(name=content.dns[0], address=addresses[0] if addresses else "")
-    return Identity()
+            addresses = [address for address in content.addresses if not check_host_address(address)]
+            return HostIdentity(name=content.dns[0], address=addresses[0] if addresses else "")
+    return HostIdentity()
 
 
-def confusions(hosts: Mapping[str, Host], identities: Mapping[str, Identity]) -> Iterator[str]:
+def find_swapped_hosts(hosts: Mapping[str, Host], identities: Mapping[str, HostIdentity]) -> Iterator[str]:
     """Report machines that were built as another host of the inventory.
 
     Every playbook would change the wrong machine.

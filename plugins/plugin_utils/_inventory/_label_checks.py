@@ -9,15 +9,15 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    label_key_problem,
-    label_value_problem,
-    taint_problem,
+    check_label_key,
+    check_label_value,
+    check_taint,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 # kubelet sets these labels of its node, and sets them back if somebody changes them.
-OF_KUBELET = (
+KUBELET_LABELS = (
     "kubernetes.io/arch",
     "kubernetes.io/hostname",
     "kubernetes.io/os",
@@ -29,7 +29,7 @@ OF_KUBELET = (
 # the API.
 RESERVED_DOMAINS = ("kubernetes.io", "k8s.io")
 ALLOWED_DOMAINS = ("kubelet.kubernetes.io", "node.kubernetes.io")
-ALLOWED_LABELS = ("topology.kubernetes.io/zone", "topology.kubernetes.io/region", *OF_KUBELET)
+ALLOWED_LABELS = ("topology.kubernetes.io/zone", "topology.kubernetes.io/region", *KUBELET_LABELS)
 ALLOWED_OLD_LABELS = (
     "beta.kubernetes.io/instance-type",
     "failure-domain.beta.kubernetes.io/zone",
@@ -37,7 +37,7 @@ ALLOWED_OLD_LABELS = (
 )
 
 
-def problems(inventory: Inventory) -> Iterator[Problem]:
+def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Report labels and taints that Kubernetes would refuse."""
     for host in inventory.hosts:
         for what in _check_host(inventory, host):
@@ -46,30 +46,30 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
 
 def _check_host(inventory: Inventory, host: str) -> Iterator[str]:
     for name in ("node_zone", "node_region"):
-        value = inventory.of(host, name, "")
-        if reason := label_value_problem(value):
+        value = inventory.get_variable(host, name, "")
+        if reason := check_label_value(value):
             yield f"{name} {show(value)} {reason}"
-    labels = inventory.of(host, "node_labels", {})
-    taints = inventory.of(host, "node_taints", [])
-    yield from reasons(labels, taints, prefix="node_")
+    labels = inventory.get_variable(host, "node_labels", {})
+    taints = inventory.get_variable(host, "node_taints", [])
+    yield from check_labels_and_taints(labels, taints, prefix="node_")
 
 
-def reasons(labels: Mapping[str, Any], taints: Sequence[str], *, prefix: str) -> Iterator[str]:
+def check_labels_and_taints(labels: Mapping[str, Any], taints: Sequence[str], *, prefix: str) -> Iterator[str]:
     """Yield what is wrong with the labels and taints of a node. C(prefix) starts the names of their variables."""
     for key, value in labels.items():
-        reason = "belongs to kubelet, which sets it itself" if key in OF_KUBELET else label_key_problem(key)
+        reason = "belongs to kubelet, which sets it itself" if key in KUBELET_LABELS else check_label_key(key)
         if reason:
             yield f"the key {show(key)} in {prefix}labels {reason}"
         if not isinstance(value, str):
             yield f"the value {show(value)} of {show(key)} in {prefix}labels is no text: quote it"
-        elif reason := label_value_problem(value):
+        elif reason := check_label_value(value):
             yield f"the value {show(value)} of {show(key)} in {prefix}labels {reason}"
     for taint in taints:
-        if reason := taint_problem(taint):
+        if reason := check_taint(taint):
             yield f"{show(taint)} in {prefix}taints {reason}"
 
 
-def kubelet_may_set(key: str) -> bool:
+def is_allowed_in_kubelet_flag(key: str) -> bool:
     """Return whether kubelet starts with this label in its flag C(--node-labels)."""
     domain = key.rpartition("/")[0]
 

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address_problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import check_host_address
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _expulsion,
     _replacement,
@@ -60,11 +60,11 @@ class Inventory:
     host_defaults: Mapping[str, Any] = dataclasses.field(default_factory=dict)
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)
     image_digests: Mapping[tuple[str, str], str] = dataclasses.field(default_factory=dict)
-    scale: _scale.Scale = dataclasses.field(default_factory=_scale.Scale)
+    scale: _scale.ScaleRecord = dataclasses.field(default_factory=_scale.ScaleRecord)
     dns_port: int = _scale.FORMER_DNS_PORT
     is_new: bool = False
     asks_for_iptables: bool = False
-    choice: _versions.Choice = dataclasses.field(default_factory=_versions.Choice)
+    choice: _versions.VersionChoice = dataclasses.field(default_factory=_versions.VersionChoice)
 
     def group(self, name: str) -> list[str]:
         """Return the sorted hosts of a group."""
@@ -103,8 +103,8 @@ class Inventory:
         return self.group("etcd") or self.group("masters")
 
     @functools.cached_property
-    def _etcd_membership(self) -> _replacement.Effective:
-        return _replacement.effective(
+    def _etcd_membership(self) -> _replacement.EtcdMembership:
+        return _replacement.apply_replacements(
             members=self.named_members, spares=self.group("etcd_spares"), replacements=self.replacements
         )
 
@@ -160,18 +160,18 @@ class Inventory:
                 versions[package] = re.sub(r"^v(?=[0-9])", "", version)
         return versions
 
-    def of(self, host: str, name: str, default: Any) -> Any:
+    def get_variable(self, host: str, name: str, default: Any) -> Any:
         """Return the value of a variable for a host, or C(default) if it is not set."""
         value = self.variables.get(host, {}).get(name)
         return default if value is None else value
 
     def flags(self, host: str, name: str) -> dict[str, Any]:
         """Return the flags of a program of Kubernetes in this variable, by the names that the program reads."""
-        return _go_flags.normalize(self.of(host, name, {}))
+        return _go_flags.normalize(self.get_variable(host, name, {}))
 
     def option(self, host: str, name: str) -> Any:
         """Return the value of a variable for a host, or the default of its role."""
-        return self.of(host, name, self.host_defaults.get(name))
+        return self.get_variable(host, name, self.host_defaults.get(name))
 
     def connection(self, host: str) -> str:
         """Return the name or address at which the control node reaches a host."""
@@ -182,8 +182,8 @@ class Inventory:
 
         It is node_address, the one that a run has detected, or ansible_host.
         """
-        connection = "" if address_problem(self.connection(host)) else self.connection(host)
-        return str(self.of(host, "node_address", "") or self.found_addresses.get(host) or connection)
+        connection = "" if check_host_address(self.connection(host)) else self.connection(host)
+        return str(self.get_variable(host, "node_address", "") or self.found_addresses.get(host) or connection)
 
     def values(self, name: str, hosts: Optional[Iterable[str]] = None) -> dict[str, list[str]]:
         """Group hosts by their value of a variable, as JSON. Without C(hosts), group all hosts."""
@@ -193,7 +193,7 @@ class Inventory:
         if hosts is None:
             hosts = self.hosts
         for host in hosts:
-            value = self.of(host, name, self.defaults.get(name))
+            value = self.get_variable(host, name, self.defaults.get(name))
             if id(value) not in json_by_id:
                 json_by_id[id(value)] = json.dumps(value, sort_keys=True, default=str)
             hosts_by_value.setdefault(json_by_id[id(value)], []).append(host)

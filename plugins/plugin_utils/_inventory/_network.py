@@ -9,32 +9,32 @@ import ipaddress
 from collections.abc import Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flannel_plugin import Flannel
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Plugin
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import NetworkPlugin
 
 PODS_IPV6 = "cluster_pod_network_ipv6"
 SERVICES_IPV6 = "cluster_service_network_ipv6"
-POLICY = "network_policy"
+POLICY_KIND = "network_policy"
 """The kind of the nodes that enforce NetworkPolicies."""
 
 DNS_INDEX = 10  # by convention the DNS Service has the tenth address of the service network
 
-UNRECORDED = {"cluster_network": "flannel", PODS_IPV6: "", SERVICES_IPV6: ""}
+IMPLICIT_FIXED_SETTINGS = {"cluster_network": "flannel", PODS_IPV6: "", SERVICES_IPV6: ""}
 """Settings that cannot change. Hosts record them only if they have another value than this."""
 
-PLUGINS = {"flannel": Flannel(), NONE: Plugin()}
+PLUGINS = {"flannel": Flannel(), NONE: NetworkPlugin()}
 """The values of cluster_network. Each but C(none) has a role of its name."""
 
 
-def plugin_of(inventory: Inventory) -> Plugin:
+def get_plugin(inventory: Inventory) -> NetworkPlugin:
     return PLUGINS[inventory.setting("cluster_network")]
 
 
-def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
+def build_network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
     """Build the network part of the topology from an inventory that has no errors."""
     plugin_name = inventory.setting("cluster_network")
     plugin = PLUGINS[plugin_name]
@@ -46,7 +46,7 @@ def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
 
     node_kinds = []
     pki_kinds = []
-    components = list(_component_table.of_role(plugin_name))
+    components = list(_component_table.list_role_components(plugin_name))
     if is_own:
         node_kinds.append(_component_table.OWN_NETWORK)
     if inventory.setting("cluster_kube_proxy"):
@@ -54,7 +54,7 @@ def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
     else:
         node_kinds.append(_component_table.OWN_PROXY)
     if policy == "enforce" or (policy == "auto" and inventory.scale.policies and not is_own):
-        node_kinds.append(POLICY)
+        node_kinds.append(POLICY_KIND)
         components.append(_component_table.POLICY_ENGINE)
     if store:
         pki_kinds.append(f"{plugin_name}_{store}")
@@ -66,7 +66,7 @@ def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
         store=store,
         components=components,
         pki_kinds=pki_kinds,
-        cni_directories=[*package_directories, CNI_FOLDER],
+        cni_directories=[*package_directories, CNI_DIRECTORY],
         ready_path=plugin.ready_path,
         pods=[str(cidr) for cidr in pods],
         services=[str(cidr) for cidr in services],
@@ -84,38 +84,38 @@ def _parse_networks(inventory: Inventory, *variables: str) -> list[ipaddress.IPv
     return [ipaddress.ip_network(text) for text in texts if text]
 
 
-def fixed_settings(inventory: Inventory, cluster_network: Network) -> dict[str, str]:
+def collect_fixed_settings(inventory: Inventory, cluster_network: Network) -> dict[str, str]:
     """Return the network settings that nodes record, because they cannot change in an existing cluster."""
     values = {
         "cluster_network": cluster_network["plugin"],
         PODS_IPV6: "".join(cluster_network["pods"][1:]),
         SERVICES_IPV6: "".join(cluster_network["services"][1:]),
     }
-    settings = {name: value for name, value in values.items() if value != UNRECORDED[name]}
+    settings = {name: value for name, value in values.items() if value != IMPLICIT_FIXED_SETTINGS[name]}
     settings.update(PLUGINS[cluster_network["plugin"]].collect_fixed_settings(inventory))
     return settings
 
 
-def kinds(inventory: Inventory, node: str, cluster_network: Network) -> list[str]:
+def list_node_kinds(inventory: Inventory, node: str, cluster_network: Network) -> list[str]:
     """Return the kinds of a master or worker."""
     node_kinds = [
-        kind for kind in cluster_network["node_kinds"] if kind != POLICY or not _ignores_policy(inventory, node)
+        kind for kind in cluster_network["node_kinds"] if kind != POLICY_KIND or not _ignores_policy(inventory, node)
     ]
     if node in inventory.masters:
         if _prefers_local_etcd(inventory, node):
             node_kinds.append("etcd_balancer")
-        if inventory.of(node, "cluster_api_virtual_address", ""):
+        if inventory.get_variable(node, "cluster_api_virtual_address", ""):
             node_kinds.append("virtual_address")
     return node_kinds
 
 
-def abilities(inventory: Inventory, node: str, cluster_network: Network) -> dict[str, bool]:
+def list_kernel_requirements(inventory: Inventory, node: str, cluster_network: Network) -> dict[str, bool]:
     """Return the kernel features to probe on a node, each with whether the node needs it.
 
     The features that it does not need decide the defaults of a new cluster.
     """
-    proxy_config = inventory.of(node, "workers_kube_proxy_config", {})
-    mode = proxy_config.get("mode") or inventory.of(node, "workers_kube_proxy_mode", "auto")
+    proxy_config = inventory.get_variable(node, "workers_kube_proxy_config", {})
+    mode = proxy_config.get("mode") or inventory.get_variable(node, "workers_kube_proxy_mode", "auto")
     if mode == "auto" and inventory.is_new and inventory.asks_for_iptables:
         mode = "iptables"
     needed = PLUGINS[cluster_network["plugin"]].list_kernel_requirements(
@@ -127,21 +127,21 @@ def abilities(inventory: Inventory, node: str, cluster_network: Network) -> dict
             if proxy_mode in possible:
                 needed[proxy_mode] = proxy_mode in (mode, cluster_network["proxy_mode"])
     if not _ignores_policy(inventory, node) and cluster_network["policy"] in ("auto", "enforce"):
-        needed[_abilities.POLICIES] = POLICY in cluster_network["node_kinds"]
+        needed[_abilities.POLICIES] = POLICY_KIND in cluster_network["node_kinds"]
     return {name: needs for name, needs in needed.items() if needs or inventory.is_new}
 
 
 def _ignores_policy(inventory: Inventory, node: str) -> bool:
-    return bool(inventory.of(node, "node_ignores_network_policy", False))
+    return bool(inventory.get_variable(node, "node_ignores_network_policy", False))
 
 
 def _prefers_local_etcd(inventory: Inventory, master: str) -> bool:
     """Return whether the API server of a master prefers the etcd member on its own host."""
     if master not in inventory.etcd or len(inventory.etcd) < 2:
         return False
-    if "etcd-servers" in inventory.of(master, "masters_api_server_flags", {}):
+    if "etcd-servers" in inventory.get_variable(master, "masters_api_server_flags", {}):
         return False
-    preference = inventory.of(master, "cluster_etcd_preference", "auto")
+    preference = inventory.get_variable(master, "cluster_etcd_preference", "auto")
     if preference == "auto":
-        return bool(inventory.scale.local_etcd and inventory.of(master, "cluster_api_balanced", True))
+        return bool(inventory.scale.local_etcd and inventory.get_variable(master, "cluster_api_balanced", True))
     return bool(preference == "local")

@@ -10,31 +10,31 @@ import re
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    address,
-    address_problem,
-    ipv6_address,
-    ipv6_network,
-    network,
+    check_host_address,
+    parse_ipv4_address,
+    parse_ipv4_network,
+    parse_ipv6_address,
+    parse_ipv6_network,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import (
     PODS_IPV6,
     SERVICES_IPV6,
-    plugin_of,
+    get_plugin,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Findings
 
-SUGGESTED = {PODS_IPV6: "fd00:10:244::/52", SERVICES_IPV6: "fd00:10:96::/112"}
+EXAMPLE_NETWORKS = {PODS_IPV6: "fd00:10:244::/52", SERVICES_IPV6: "fd00:10:96::/112"}
 UNICAST = (ipaddress.IPv6Network("2000::/3"), ipaddress.IPv6Network("fc00::/7"))
 SERVICE_PREFIXES = range(64, 125)
 # The default and the limit of the controller manager.
 NODE_PREFIX = 64
-MOST_NODE_BITS = 16
+MAX_NODE_BITS = 16
 CONTROLLERS = "masters_controller_manager_flags"
-VIRTUAL = "cluster_api_virtual_address"
-DUAL_STACK = f"For dual stack, give a new cluster {PODS_IPV6} and {SERVICES_IPV6}, and no flags for it"
+VIRTUAL_ADDRESS = "cluster_api_virtual_address"
+DUAL_STACK_REMEDY = f"For dual stack, give a new cluster {PODS_IPV6} and {SERVICES_IPV6}, and no flags for it"
 
 FLAGS_WITH_BOTH_FAMILIES = {
     "masters_api_server_flags": ("service-cluster-ip-range",),
@@ -43,11 +43,11 @@ FLAGS_WITH_BOTH_FAMILIES = {
 }
 
 
-def problems(inventory: Inventory) -> Iterator[Problem]:
+def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Yield all errors in these settings."""
     ipv6_settings = {name: inventory.setting(name) for name in (PODS_IPV6, SERVICES_IPV6)}
     findings = list(_check_plugin_choice(inventory))
-    findings += plugin_of(inventory).check_cluster(inventory)
+    findings += get_plugin(inventory).check_cluster(inventory)
     findings += _check_virtual_address(inventory)
     if any(ipv6_settings.values()):
         findings += _check_dual_stack(inventory, ipv6_settings)
@@ -56,15 +56,15 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _check_dual_stack_nodes(inventory, ipv6_settings)
     if inventory.is_new:
         for node, what in _find_unmanaged_ipv6(inventory):
-            yield Problem(hosts=(node,), what=what, remedy=DUAL_STACK)
+            yield Problem(hosts=(node,), what=what, remedy=DUAL_STACK_REMEDY)
 
 
 def _check_dual_stack_nodes(inventory: Inventory, ipv6_settings: Mapping[str, str]) -> Iterator[Problem]:
-    parsed = {name: ipv6_network(text) for name, text in ipv6_settings.items()}
+    parsed = {name: parse_ipv6_network(text) for name, text in ipv6_settings.items()}
     networks = {name: cidr for name, cidr in parsed.items() if cidr}
     if not networks:
         return
-    plugin = plugin_of(inventory)
+    plugin = get_plugin(inventory)
     owners: dict[ipaddress.IPv6Address, str] = {}
     for node in inventory.nodes:
         findings = list(_check_node_address(inventory, node, networks=networks, owners=owners))
@@ -74,7 +74,7 @@ def _check_dual_stack_nodes(inventory: Inventory, ipv6_settings: Mapping[str, st
             yield Problem(hosts=(node,), what=what, remedy=remedy)
 
 
-def warnings(inventory: Inventory) -> list[str]:
+def find_warnings(inventory: Inventory) -> list[str]:
     """Warn about settings that have no effect without another one."""
     messages = []
     if not inventory.is_new:
@@ -82,13 +82,13 @@ def warnings(inventory: Inventory) -> list[str]:
         messages = sorted(
             {f"{what}. The collection does not manage it." for _node, what in _find_unmanaged_ipv6(inventory)}
         )
-    nodes = [node for node in inventory.nodes if inventory.of(node, "node_address_ipv6", "")]
+    nodes = [node for node in inventory.nodes if inventory.get_variable(node, "node_address_ipv6", "")]
     if nodes and not inventory.setting(PODS_IPV6):
         messages.append(
-            f"node_address_ipv6 of {show_hosts(nodes)} has no effect, because the cluster has only IPv4. {DUAL_STACK}."
+            f"node_address_ipv6 of {show_hosts(nodes)} has no effect, because the cluster has only IPv4. {DUAL_STACK_REMEDY}."
         )
-    if inventory.setting("cluster_api_virtual_router_id") and not inventory.setting(VIRTUAL):
-        messages.append(f"cluster_api_virtual_router_id has no effect, because {VIRTUAL} is not set.")
+    if inventory.setting("cluster_api_virtual_router_id") and not inventory.setting(VIRTUAL_ADDRESS):
+        messages.append(f"cluster_api_virtual_router_id has no effect, because {VIRTUAL_ADDRESS} is not set.")
     return messages
 
 
@@ -98,7 +98,7 @@ def _list_network_flags(inventory: Inventory, node: str) -> Iterator[tuple[str, 
         flags = inventory.flags(node, variable)
         for name in names:
             if name in flags:
-                yield variable, name, [value.strip() for value in scalar(flags[name]).split(",")]
+                yield variable, name, [value.strip() for value in format_scalar(flags[name]).split(",")]
 
 
 def _find_unmanaged_ipv6(inventory: Inventory) -> Iterator[tuple[str, str]]:
@@ -122,39 +122,39 @@ def _check_plugin_choice(inventory: Inventory) -> Findings:
             f"{remedy} cluster_kube_proxy",
         )
     for name in ("addons_network_files", "addons_network_objects", "addons_network_text"):
-        if any(inventory.of(master, name, None) for master in inventory.masters):
+        if any(inventory.get_variable(master, name, None) for master in inventory.masters):
             yield f"{name} would have no effect, because cluster_network is {plugin}", f"{remedy} {name}"
 
 
 def _check_virtual_address(inventory: Inventory) -> Findings:
-    text = inventory.setting(VIRTUAL)
+    text = inventory.setting(VIRTUAL_ADDRESS)
     if not text:
         return
     remedy = "Choose a free address on the link of the masters, without a prefix or port"
-    if reason := address_problem(text):
-        yield f"{VIRTUAL} {show(text)} {reason}", remedy
+    if reason := check_host_address(text):
+        yield f"{VIRTUAL_ADDRESS} {show(text)} {reason}", remedy
         return
     for host in inventory.hosts:
         if text in (inventory.address(host), inventory.connection(host)):
-            yield f"{VIRTUAL} {text} is the address of {host}", remedy
+            yield f"{VIRTUAL_ADDRESS} {text} is the address of {host}", remedy
     for name in ("cluster_pod_network", "cluster_service_network"):
-        cidr = network(inventory.setting(name))
-        if cidr and address(text) in cidr:
-            yield f"{VIRTUAL} {text} lies in {name}", remedy
+        cidr = parse_ipv4_network(inventory.setting(name))
+        if cidr and parse_ipv4_address(text) in cidr:
+            yield f"{VIRTUAL_ADDRESS} {text} lies in {name}", remedy
 
 
 def _check_dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
     for name, text in given.items():
-        parsed = ipv6_network(text)
-        remedy = f"Set {name} to a network such as {SUGGESTED[name]}"
+        parsed = parse_ipv6_network(text)
+        remedy = f"Set {name} to a network such as {EXAMPLE_NETWORKS[name]}"
         if not text:
             yield f"{name} is empty, but dual stack needs IPv6 networks for both pods and Services", remedy
-        elif network(text):
+        elif parse_ipv4_network(text):
             yield f"{name} {text} is an IPv4 network, which belongs in {name.removesuffix('_ipv6')}", remedy
         elif parsed is None or not any(parsed.subnet_of(cidr) for cidr in UNICAST):
             yield f"{name} {show(text)} is no global or unique local IPv6 network (the host bits must be zero)", remedy
-    pods = ipv6_network(given[PODS_IPV6])
-    services = ipv6_network(given[SERVICES_IPV6])
+    pods = parse_ipv6_network(given[PODS_IPV6])
+    services = parse_ipv6_network(given[SERVICES_IPV6])
     if services and services.prefixlen not in SERVICE_PREFIXES:
         yield (
             f"{SERVICES_IPV6} {services} needs a prefix from /{SERVICE_PREFIXES[0]} to /{SERVICE_PREFIXES[-1]}",
@@ -178,9 +178,9 @@ def _check_ipv6_capacity(inventory: Inventory, pods: ipaddress.IPv6Network) -> F
     bits = int(prefix) - pods.prefixlen
     room = int(2**bits)
     remedy = f"Use a /{int(prefix) - 12}, or set node-cidr-mask-size-ipv6 in {CONTROLLERS}"
-    if bits > MOST_NODE_BITS:
+    if bits > MAX_NODE_BITS:
         yield (
-            f"{PODS_IPV6} {pods} is too large: the controller manager divides at most a /{int(prefix) - MOST_NODE_BITS} into subnets /{prefix}",
+            f"{PODS_IPV6} {pods} is too large: the controller manager divides at most a /{int(prefix) - MAX_NODE_BITS} into subnets /{prefix}",
             remedy,
         )
     elif room < len(inventory.nodes):
@@ -198,12 +198,12 @@ def _check_node_address(
     owners: dict[ipaddress.IPv6Address, str],
 ) -> Findings:
     """Check the IPv6 address of a node, and add it to C(owners), which has those of the nodes before it."""
-    text = inventory.of(node, "node_address_ipv6", "")
+    text = inventory.get_variable(node, "node_address_ipv6", "")
     remedy = "Set node_address_ipv6 to the address by which the other nodes reach this one, without a prefix"
     if not text:
         yield "node_address_ipv6 is not set, but the cluster is dual-stack", remedy
         return
-    node_address = ipv6_address(text)
+    node_address = parse_ipv6_address(text)
     if node_address is None or not any(node_address in cidr for cidr in UNICAST):
         yield f"node_address_ipv6 {show(text)} is no global or unique local IPv6 address", remedy
         return
@@ -212,14 +212,16 @@ def _check_node_address(
     for name, cidr in networks.items():
         if node_address in cidr:
             yield f"node_address_ipv6 lies in {name} {cidr}", f"Choose another {name}"
-    allowed_networks = [ipv6_network(entry) for entry in inventory.of(node, "node_firewall_networks", [])]
+    allowed_networks = [
+        parse_ipv6_network(entry) for entry in inventory.get_variable(node, "node_firewall_networks", [])
+    ]
     if allowed_networks and not any(allowed and node_address in allowed for allowed in allowed_networks):
         yield "node_address_ipv6 is in none of node_firewall_networks", "Add the IPv6 network of the nodes there"
 
 
 def _check_node_flags(inventory: Inventory, node: str, *, services: ipaddress.IPv6Network | None) -> Findings:
     for variable, name, values in _list_network_flags(inventory, node):
-        given = ipv6_network(values[-1]) if name == "service-cluster-ip-range" else None
+        given = parse_ipv6_network(values[-1]) if name == "service-cluster-ip-range" else None
         if not any(":" in value for value in values):
             yield f"{name} in {variable} lacks IPv6, but the cluster is dual-stack", "Remove the flag"
         elif ":" in values[0]:

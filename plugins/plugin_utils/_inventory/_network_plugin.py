@@ -10,19 +10,19 @@ import ipaddress
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Cni
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import CniConfiguration
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 Findings = Iterable[tuple[str, str]]
 """What is wrong, and the remedy."""
 
-Together = Callable[[Collection[str]], Iterable[tuple[str, Mapping[str, Any]]]]
+VariableSelector = Callable[[Collection[str]], Iterable[tuple[str, Mapping[str, Any]]]]
 """Returns each host or pool that sets one of these variables, with the values of all of them."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Subnets:
+class NodeSubnets:
     """For how many nodes the pod network has room, the prefix of each, and the setting that changes it."""
 
     room: int
@@ -30,7 +30,7 @@ class Subnets:
     setting: str
 
 
-class Plugin:
+class NetworkPlugin:
     """The base class of pod networks. It also stands for a CNI of the user, of which the collection knows nothing.
 
     Attributes:
@@ -51,7 +51,7 @@ class Plugin:
         """Return who assigns the subnets of nodes: C(kubernetes), the plugin in C(etcd), or empty if unknown."""
         return ""
 
-    def compute_subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> Subnets | None:
+    def compute_subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> NodeSubnets | None:
         """Return the subnets with the store C(etcd). None if the settings do not tell."""
         return None
 
@@ -82,7 +82,7 @@ class Plugin:
         """Report settings that do not work with pools."""
         return ()
 
-    def check_values(self, select_variables: Together, *, pods: str) -> Iterable[Problem]:
+    def check_values(self, select_variables: VariableSelector, *, pods: str) -> Iterable[Problem]:
         """Report values of its variables with which it would not start."""
         return ()
 
@@ -90,6 +90,6 @@ class Plugin:
         """Report changes of its configuration that the pods of a node would not survive."""
         return ()
 
-    def check_cni(self, first: Cni) -> Iterable[str]:
+    def check_cni(self, first: CniConfiguration) -> Iterable[str]:
         """Return why pods would not use it on a node where this is the first configuration of CNI."""
         return ()

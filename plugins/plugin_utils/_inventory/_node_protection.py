@@ -21,7 +21,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
 
 GRACE_PERIODS = {"shutdownGracePeriod": "30s", "shutdownGracePeriodCriticalPods": "10s"}
 """unattended-upgrades limits the delay of a shutdown to 30 s, and kubelet turns the feature off if it cannot get the whole period."""
@@ -52,7 +52,7 @@ def find_reserved(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> set
         flags.get("kube-reserved"),
         flags.get("system-reserved"),
     ]
-    resources = set(re.findall(r"([\w-]+)=", scalar(values)))
+    resources = set(re.findall(r"([\w-]+)=", format_scalar(values)))
     if config.get("reservedSystemCPUs") or "reserved-cpus" in flags:
         resources.add("cpu")
     if config.get("reservedMemory") or "reserved-memory" in flags:
@@ -77,5 +77,5 @@ def _decides_shutdown(*, config: Mapping[str, Any], flags: Mapping[str, Any]) ->
     """
     if any(str(key).startswith("shutdownGracePeriod") for key in config):
         return True
-    gates = scalar([config.get("featureGates"), flags.get("feature-gates")])
+    gates = format_scalar([config.get("featureGates"), flags.get("feature-gates")])
     return re.search(r"\b(GracefulNodeShutdown|AllBeta)=[fF0]", gates) is not None

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address, node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_address, to_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
@@ -86,14 +86,14 @@ Other inventories have them for other things.
 """
 INSTALLER_GROUPS = frozenset(("k3s_cluster", "kube_control_plane", "kube_master", "kube_node"))
 
-FIXED = _invert(
+UNSUPPORTED_SETTINGS = _invert(
     {
         "a node is named after its host in the inventory": "k8s_nodename kube_override_hostname",
     }
 )
 """Settings that the collection does not have, each with what it does instead."""
 
-HARMLESS = _invert(
+HARMLESS_VALUES = _invert(
     {
         "110": "MAX_PODS kubelet_max_pods",
         "24": "NODE_CIDR_LEN kube_network_node_prefix",
@@ -106,9 +106,9 @@ HARMLESS = _invert(
 """Values that ask for what is built anyway, or that cannot be meant for Kubernetes."""
 
 ADDRESSES = ("ip", "access_ip")
-NAMES = frozenset((*VARIABLES, *FIXED, *ADDRESSES))
+NAMES = frozenset((*VARIABLES, *UNSUPPORTED_SETTINGS, *ADDRESSES))
 
-KEEP = "If it belongs to something else, add it to cluster_foreign_variables"
+FOREIGN_REMEDY = "If it belongs to something else, add it to cluster_foreign_variables"
 
 
 def is_setting(name: str, *, groups: Collection[str]) -> bool:
@@ -116,7 +116,7 @@ def is_setting(name: str, *, groups: Collection[str]) -> bool:
     return name in NAMES or (name in COMMON_VARIABLES and not INSTALLER_GROUPS.isdisjoint(groups))
 
 
-def problems(
+def find_problems(
     inventory: Inventory, *, found: Mapping[str, Mapping[str, Any]], given: Mapping[str, Collection[str]]
 ) -> Iterator[Problem]:
     """Report settings of other installers that ask for another cluster than the one that would be built.
@@ -157,11 +157,11 @@ def _find_equivalent(name: str) -> str:
 
 
 def _check_address(inventory: Inventory, host: str, *, name: str, value: Any) -> Iterator[Problem]:
-    if address(str(value)) and value != inventory.address(host):
+    if parse_ipv4_address(str(value)) and value != inventory.address(host):
         yield Problem(
             hosts=(host,),
             what=f"{name} is {show(value)} and would have no effect: the node could get another address",
-            remedy=f'Set node_address to the address that the other nodes use, such as node_address: "{{{{ {name} }}}}". {KEEP}',
+            remedy=f'Set node_address to the address that the other nodes use, such as node_address: "{{{{ {name} }}}}". {FOREIGN_REMEDY}',
         )
 
 
@@ -170,17 +170,19 @@ def _check_setting(inventory: Inventory, host: str, *, name: str, value: Any) ->
         return
     what = f"{name} is a setting of another installer and would have no effect"
     if equivalent := _find_equivalent(name):
-        yield Problem(hosts=(host,), what=what, remedy=f"Set {equivalent} instead. {KEEP}")
+        yield Problem(hosts=(host,), what=what, remedy=f"Set {equivalent} instead. {FOREIGN_REMEDY}")
     else:
-        yield Problem(hosts=(host,), what=f"{what}: {FIXED[name]}", remedy=f"Remove it. {KEEP}")
+        yield Problem(
+            hosts=(host,), what=f"{what}: {UNSUPPORTED_SETTINGS[name]}", remedy=f"Remove it. {FOREIGN_REMEDY}"
+        )
 
 
 def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> bool:
     """Return whether the cluster is as this setting asks."""
     if name in ("k8s_nodename", "kube_override_hostname"):
-        return node_name(str(value)) == node_name(host)
+        return to_node_name(str(value)) == to_node_name(host)
     if name == "kube_vip_address":
-        return str(inventory.of(host, "cluster_api_endpoint", "")).rpartition(":")[0] == value
+        return str(inventory.get_variable(host, "cluster_api_endpoint", "")).rpartition(":")[0] == value
     if name == "api_endpoint":
         return any(
             value in (master, inventory.connection(master), inventory.address(master)) for master in inventory.masters
@@ -192,4 +194,4 @@ def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> b
     # A version may start with v, and a domain may end with a dot.
     normalized = str(value).lower().removeprefix("v").removesuffix(".")
     is_default_backend = default == {"Type": value}
-    return normalized in (HARMLESS.get(name), str(default)) or is_default_backend
+    return normalized in (HARMLESS_VALUES.get(name), str(default)) or is_default_backend

@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Listener
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Api, Host
 
-ALL = "0.0.0.0"  # noqa: S104 - nothing is bound
+ALL_ADDRESSES = "0.0.0.0"  # noqa: S104 - nothing is bound
 LOOPBACK = "127.0.0.1"
 
 ETCD_CLIENT = 2379
@@ -40,14 +40,14 @@ class Port:
     protocol: str = "tcp"
 
 
-def of_host(host: Host, api: Api | None = None) -> list[Port]:
+def list_host_ports(host: Host, api: Api | None = None) -> list[Port]:
     """Return the ports of a host of the topology.
 
     Without C(api), those of the API server and the load balancer are left out.
     """
     balanced = bool(api and api["balanced"])
     ports = []
-    for component in _component_table.components():
+    for component in _component_table.iter_components():
         if component.role != "load_balancer":
             ports += [Port(component.name, number) for number in component.local_ports]
     ports += [
@@ -59,18 +59,18 @@ def of_host(host: Host, api: Api | None = None) -> list[Port]:
         Port("etcd-events", EVENTS_CLIENT),
     ]
     if api:
-        ports.append(Port("kube-apiserver", api["port"], ALL))
-    ports.append(Port("kubelet", 10250, ALL))
-    ports.append(Port("flanneld", VXLAN, ALL, "udp"))
+        ports.append(Port("kube-apiserver", api["port"], ALL_ADDRESSES))
+    ports.append(Port("kubelet", 10250, ALL_ADDRESSES))
+    ports.append(Port("flanneld", VXLAN, ALL_ADDRESSES, "udp"))
     if api and balanced:
         ports.append(Port("api-load-balancer", urlsplit(api["local"]).port or 0))
-    metrics_urls = _component_table.local_metrics(host["kinds"], balanced=balanced).values()
+    metrics_urls = _component_table.get_local_metrics_urls(host["kinds"], balanced=balanced).values()
     ports += [Port("metrics-proxy", urlsplit(url).port or 0, host["address"]) for url in metrics_urls]
-    wanted = _component_table.on_host(host["kinds"])
+    wanted = _component_table.list_host_components(host["kinds"])
     return [port for port in ports if port.component in wanted and port.number not in host["expects"]["moved_ports"]]
 
 
-def taken(ports: Sequence[Port], listeners: Sequence[Listener], *, started: Collection[str]) -> Iterator[Port]:
+def find_taken(ports: Sequence[Port], listeners: Sequence[Listener], *, started: Collection[str]) -> Iterator[Port]:
     """Yield the ports on which something listens, although their component is not among the C(started) ones."""
     for port in ports:
         if port.component not in started and any(_is_conflict(port, listener) for listener in listeners):
@@ -80,4 +80,4 @@ def taken(ports: Sequence[Port], listeners: Sequence[Listener], *, started: Coll
 def _is_conflict(port: Port, listener: Listener) -> bool:
     if listener["protocol"] != port.protocol or listener["port"] != port.number:
         return False
-    return port.address == ALL or listener["address"] in (ALL, port.address)
+    return port.address == ALL_ADDRESSES or listener["address"] in (ALL_ADDRESSES, port.address)

@@ -36,7 +36,7 @@ def parse(text: str, pattern: re.Pattern[str], *, file: str, example: str) -> li
     return rows
 
 
-def with_comments(text: str, *, of: str) -> str:
+def preserve_comments(text: str, *, of: str) -> str:
     """Put the comments of a record's former text, C(of), above its new text, unless that has them already."""
     new_lines = text.splitlines()
     comments = [line for line in of.splitlines() if line.lstrip().startswith("#")]

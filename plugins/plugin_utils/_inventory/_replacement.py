@@ -23,7 +23,7 @@ HEADING = (
     "# Members of etcd that the playbook heal replaced by spares: member, spare, time. The playbooks read this file, so keep it with the inventory.\n"
     "# A line has no effect once the spare is in the group etcd of the inventory, and the member is not.\n"
 )
-SETTLED = "# The inventory has it: "
+SETTLED_PREFIX = "# The inventory has it: "
 """Begins the line of a replacement that has no effect any more.
 
 Control nodes with an older inventory then keep theirs.
@@ -44,7 +44,7 @@ class Replacement:
 
 
 @dataclasses.dataclass(frozen=True)
-class Effective:
+class EtcdMembership:
     """Members and spares of etcd after all replacements.
 
     Attributes:
@@ -66,24 +66,26 @@ def parse(text: str) -> list[Replacement]:
 
 def render(replacements: Iterable[Replacement], *, settled: Iterable[Replacement] = ()) -> str:
     """Format the record. The C(settled) replacements, which the inventory has already, become comments."""
-    comments = [f"{SETTLED}{entry}\n" for entry in settled]
+    comments = [f"{SETTLED_PREFIX}{entry}\n" for entry in settled]
     lines = [f"{entry}\n" for entry in replacements]
     return HEADING + "".join(comments + lines)
 
 
-def settled(text: str) -> list[str]:
+def list_settled(text: str) -> list[str]:
     """Return the settled replacements of a record, without those whose member has come back as a spare."""
-    matches = [LINE.fullmatch(line.removeprefix(SETTLED)) for line in text.splitlines()]
+    matches = [LINE.fullmatch(line.removeprefix(SETTLED_PREFIX)) for line in text.splitlines()]
     entries = [Replacement(*match.groups()) for match in matches if match]
     lines = []
     for entry in entries:
         has_come_back = any(later.spare == entry.member and later.time > entry.time for later in entries)
-        if not has_come_back and f"{SETTLED}{entry}" in text:
+        if not has_come_back and f"{SETTLED_PREFIX}{entry}" in text:
             lines.append(str(entry))
     return lines
 
 
-def effective(*, members: Iterable[str], spares: Iterable[str], replacements: Iterable[Replacement]) -> Effective:
+def apply_replacements(
+    *, members: Iterable[str], spares: Iterable[str], replacements: Iterable[Replacement]
+) -> EtcdMembership:
     """Apply the replacements that are not in the inventory yet, in their order."""
     current_members = set(members)
     unused_spares = set(spares)
@@ -94,10 +96,12 @@ def effective(*, members: Iterable[str], spares: Iterable[str], replacements: It
             current_members.add(entry.spare)
             unused_spares.remove(entry.spare)
             replaced[entry.member] = entry.spare
-    return Effective(members=tuple(sorted(current_members)), spares=tuple(sorted(unused_spares)), replaced=replaced)
+    return EtcdMembership(
+        members=tuple(sorted(current_members)), spares=tuple(sorted(unused_spares)), replaced=replaced
+    )
 
 
-def remaining(*, members: Collection[str], replacements: Sequence[Replacement]) -> list[Replacement]:
+def select_pending(*, members: Collection[str], replacements: Sequence[Replacement]) -> list[Replacement]:
     """Return the replacements that are not in the inventory yet.
 
     The others have to be deleted from the record. They would take effect again if the inventory ever named the same
@@ -115,11 +119,11 @@ def remaining(*, members: Collection[str], replacements: Sequence[Replacement]) 
     return [entry for entry in replacements if entry.member in members or find_final_spare(entry.spare) not in members]
 
 
-def problems(
+def find_problems(
     *, members: Collection[str], spares: Collection[str], replacements: Sequence[Replacement]
 ) -> Iterator[Problem]:
     """Report an inventory that contains only a part of a replacement."""
-    membership = effective(members=members, spares=spares, replacements=replacements)
+    membership = apply_replacements(members=members, spares=spares, replacements=replacements)
     for entry in replacements:
         if entry.member in membership.replaced or any(later.member == entry.spare for later in replacements):
             continue
@@ -137,7 +141,7 @@ def problems(
             )
 
 
-def advice(membership: Effective, *, own_group: bool) -> list[str]:
+def describe_inventory_changes(membership: EtcdMembership, *, own_group: bool) -> list[str]:
     """Return the changes that the user should make in the inventory, a line each."""
     gone = [name for name in membership.replaced if name not in membership.replaced.values()]
     joined = [name for name in membership.replaced.values() if name in membership.members]

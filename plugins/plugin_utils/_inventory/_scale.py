@@ -11,7 +11,7 @@ from __future__ import annotations
 import dataclasses
 import json
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _size_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._record import RecordError
 
@@ -24,7 +24,7 @@ DNS_PORT = 53
 FORMER_DNS_PORT = 1053
 DNS_PORTS = (DNS_PORT, FORMER_DNS_PORT)
 
-CHOICES = {
+NEW_CLUSTER_DEFAULTS = {
     "events_by_size": "the size decides where Events are stored",
     "snapshots": "members save daily snapshots by default",
     "local_etcd": "API servers prefer the etcd member on their own host by default",
@@ -39,7 +39,7 @@ CHOICES = {
 
 
 @dataclasses.dataclass(frozen=True)
-class Scale:
+class ScaleRecord:
     """The content of scale.json. The defaults are those of a cluster without a record.
 
     Attributes:
@@ -79,25 +79,25 @@ class Scale:
     dns_port: int = FORMER_DNS_PORT
 
 
-def grown(former: Scale, *, nodes: int, in_pools: int, chosen: int) -> Scale:
+def grow(former: ScaleRecord, *, nodes: int, in_pools: int, chosen: int) -> ScaleRecord:
     """Return the scale for these numbers of nodes. C(chosen) is cluster_size."""
-    size = _size_table.size_of(chosen or max(former.size, nodes + in_pools))
-    without_pools = _size_table.size_of(max(former.without_pools, nodes))
+    size = _size_table.round_up_size(chosen or max(former.size, nodes + in_pools))
+    without_pools = _size_table.round_up_size(max(former.without_pools, nodes))
     return dataclasses.replace(former, size=size, without_pools=min(size, without_pools))
 
 
-def parse(content: bytes | None) -> Scale:
+def parse(content: bytes | None) -> ScaleRecord:
     """Parse the record. C(content) is None for a cluster without one."""
     if content is None:
-        return Scale()
+        return ScaleRecord()
     try:
         values = json.loads(content)
-        choices = {name: values.get(name) is True for name in CHOICES}
+        choices = {name: values.get(name) is True for name in NEW_CLUSTER_DEFAULTS}
         port = values.get("dns_port", FORMER_DNS_PORT)
-        scale = Scale(values["size"], values["without_pools"], values["pod_network"], dns_port=port, **choices)
+        scale = ScaleRecord(values["size"], values["without_pools"], values["pod_network"], dns_port=port, **choices)
         has_valid_sizes = scale.size in _size_table.SIZES and scale.without_pools in _size_table.SIZES
         has_valid_port = isinstance(port, int) and port in DNS_PORTS
-        has_valid_network = scale.pod_network == "" or network(scale.pod_network)
+        has_valid_network = scale.pod_network == "" or parse_ipv4_network(scale.pod_network)
         if has_valid_sizes and has_valid_port and has_valid_network:
             return scale
     except (AttributeError, KeyError, TypeError, ValueError):
@@ -105,11 +105,11 @@ def parse(content: bytes | None) -> Scale:
     raise RecordError(f"{FILE} is damaged")
 
 
-def render(scale: Scale) -> bytes:
+def render(scale: ScaleRecord) -> bytes:
     return f"{json.dumps(dataclasses.asdict(scale), indent=2)}\n".encode()
 
 
-def steps(former: Scale, now: Scale) -> list[str]:
+def describe_changes(former: ScaleRecord, now: ScaleRecord) -> list[str]:
     """Describe what a run adds to the record, as lines of its plan."""
     lines = []
     if now.pod_network != former.pod_network:
@@ -118,7 +118,7 @@ def steps(former: Scale, now: Scale) -> list[str]:
         lines.append(f"record in {FILE} that the settings are those for up to {now.size} nodes")
     if now.dns_port != former.dns_port:
         lines.append(f"record in {FILE} that CoreDNS listens on port {now.dns_port}")
-    for name, description in CHOICES.items():
+    for name, description in NEW_CLUSTER_DEFAULTS.items():
         if getattr(now, name) and not getattr(former, name):
             lines.append(f"record in {FILE} that {description}")
     return lines

@@ -32,7 +32,7 @@ POOL_VARIABLES = tuple(_list_node_variables())
 
 def check(inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]]) -> tuple[list[Problem], list[str]]:
     """Return the errors and the warnings. C(pools) has the variables of the machines of each pool."""
-    versions = _version_checks.valid_versions(inventory)
+    versions = _version_checks.select_valid_versions(inventory)
     programs = [program for program in _schema.PROGRAMS if program.package in versions and _is_used(program, inventory)]
     errors: list[Problem] = []
     warnings: list[Problem] = []
@@ -64,7 +64,7 @@ def _format_warning(*, where: str, what: str, remedy: str) -> str:
 
 def _is_used(program: _schema.Program, inventory: Inventory) -> bool:
     if program.name == "flanneld":
-        return program.flags_variable in _network.plugin_of(inventory).flags
+        return program.flags_variable in _network.get_plugin(inventory).flags
     return program.name != "kube-proxy" or bool(inventory.setting("cluster_kube_proxy"))
 
 
@@ -73,8 +73,8 @@ def _group_hosts(program: _schema.Program, inventory: Inventory) -> list[list[st
     hosts = {"etcd": [*inventory.etcd, *inventory.etcd_spares], "master": inventory.masters, "node": inventory.nodes}
     groups: dict[tuple[int, int], list[str]] = {}
     for host in hosts[program.kind]:
-        flags = inventory.of(host, program.flags_variable, None)
-        config = inventory.of(host, program.config_variable, None)
+        flags = inventory.get_variable(host, program.flags_variable, None)
+        config = inventory.get_variable(host, program.config_variable, None)
         groups.setdefault((id(flags), id(config)), []).append(host)
     return list(groups.values())
 

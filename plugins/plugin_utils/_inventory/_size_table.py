@@ -19,7 +19,7 @@ KOPS = "scalability tests of kOps"
 
 
 @dataclasses.dataclass(frozen=True)
-class Row:
+class SizedSetting:
     """A setting whose default depends on the size of the cluster.
 
     Attributes:
@@ -38,26 +38,36 @@ class Row:
     counts_pools: bool = True
 
 
-ROWS = (
-    Row("masters_api_server_flags", "max-requests-inflight", {200: 440}, f"{KOPS}: 640 with the 200 mutating ones"),
-    Row("masters_api_server_flags", "goaway-chance", {200: 0.001}, "help of this flag; only with several masters"),
-    Row("masters_controller_manager_flags", "kube-api-qps", {200: 500}, KOPS),
-    Row("masters_controller_manager_flags", "kube-api-burst", {200: 500}, KOPS),
-    Row("masters_controller_manager_flags", "endpointslice-updates-batch-period", {200: "500ms"}, KOPS),
-    Row("masters_scheduler_config", "clientConnection", {200: {"qps": 100, "burst": 100}}, KOPS),
-    Row("etcd_quota_bytes", "", {100: 2 * GIBIBYTE, 200: 8 * GIBIBYTE}, f"{KOPS}; etcd recommends no more"),
-    Row(
+SIZED_SETTINGS = (
+    SizedSetting(
+        "masters_api_server_flags", "max-requests-inflight", {200: 440}, f"{KOPS}: 640 with the 200 mutating ones"
+    ),
+    SizedSetting(
+        "masters_api_server_flags", "goaway-chance", {200: 0.001}, "help of this flag; only with several masters"
+    ),
+    SizedSetting("masters_controller_manager_flags", "kube-api-qps", {200: 500}, KOPS),
+    SizedSetting("masters_controller_manager_flags", "kube-api-burst", {200: 500}, KOPS),
+    SizedSetting("masters_controller_manager_flags", "endpointslice-updates-batch-period", {200: "500ms"}, KOPS),
+    SizedSetting("masters_scheduler_config", "clientConnection", {200: {"qps": 100, "burst": 100}}, KOPS),
+    SizedSetting("etcd_quota_bytes", "", {100: 2 * GIBIBYTE, 200: 8 * GIBIBYTE}, f"{KOPS}; etcd recommends no more"),
+    SizedSetting(
         "cluster_events_store",
         "",
         {100: "shared", 600: "separate"},
         "guide of Kubernetes for large clusters",
     ),
-    Row("node_sysctls", "net.ipv4.neigh.default.gc_thresh1", {200: 80000}, "flannel has an entry for each node"),
-    Row("node_sysctls", "net.ipv4.neigh.default.gc_thresh2", {200: 90000}, "likewise"),
-    Row("node_sysctls", "net.ipv4.neigh.default.gc_thresh3", {200: 100000}, "likewise"),
-    Row("load_balancer_check_interval", "", {100: 1000, 600: 2000, 1000: 5000}, "each node checks each API server"),
-    Row("masters_shutdown_delay", "", {100: "3s", 600: "5s", 1000: "10s"}, "longer than the interval of these checks"),
-    Row(
+    SizedSetting(
+        "node_sysctls", "net.ipv4.neigh.default.gc_thresh1", {200: 80000}, "flannel has an entry for each node"
+    ),
+    SizedSetting("node_sysctls", "net.ipv4.neigh.default.gc_thresh2", {200: 90000}, "likewise"),
+    SizedSetting("node_sysctls", "net.ipv4.neigh.default.gc_thresh3", {200: 100000}, "likewise"),
+    SizedSetting(
+        "load_balancer_check_interval", "", {100: 1000, 600: 2000, 1000: 5000}, "each node checks each API server"
+    ),
+    SizedSetting(
+        "masters_shutdown_delay", "", {100: "3s", 600: "5s", 1000: "10s"}, "longer than the interval of these checks"
+    ),
+    SizedSetting(
         "addons_coredns_replicas",
         "",
         {100: 2, 200: 7, 600: 13, 1000: 38, 2000: 63, 5000: 125},
@@ -67,15 +77,15 @@ ROWS = (
 )
 
 
-def size_of(nodes: int) -> int:
+def round_up_size(nodes: int) -> int:
     """Return the smallest size that has room for this number of nodes, or else the largest one."""
     return next((size for size in SIZES if nodes <= size), SIZES[-1])
 
 
-def settings(*, size: int, without_pools: int, masters: int) -> dict[str, Any]:
+def compute_settings(*, size: int, without_pools: int, masters: int) -> dict[str, Any]:
     """Return what each variable of the table defaults to, or is merged over."""
-    defaults: dict[str, Any] = {row.variable: {} for row in ROWS}
-    for row in ROWS:
+    defaults: dict[str, Any] = {row.variable: {} for row in SIZED_SETTINGS}
+    for row in SIZED_SETTINGS:
         # A client that is sent away from the only API server gains nothing.
         if row.key == "goaway-chance" and masters <= 1:
             continue

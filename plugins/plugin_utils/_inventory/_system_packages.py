@@ -26,7 +26,7 @@ RED_HAT_NAMES = {
 """Packages that have another name than in Debian."""
 
 
-def needed(topology: Topology, *, kinds: Collection[str], of_node: Mapping[str, str]) -> dict[str, str]:
+def list_needed(topology: Topology, *, kinds: Collection[str], of_node: Mapping[str, str]) -> dict[str, str]:
     """Return the Debian package of each command that a host of these kinds runs.
 
     C(of_node) is its variable node_packages.
@@ -40,11 +40,11 @@ def needed(topology: Topology, *, kinds: Collection[str], of_node: Mapping[str, 
     return packages
 
 
-def for_red_hat(packages: Mapping[str, str]) -> dict[str, str]:
+def translate_to_red_hat(packages: Mapping[str, str]) -> dict[str, str]:
     return {command: RED_HAT_NAMES.get(package, package) for command, package in packages.items()}
 
 
-def by_manager(hosts: Iterable[Mapping[str, str]]) -> dict[str, list[str]]:
+def group_by_manager(hosts: Iterable[Mapping[str, str]]) -> dict[str, list[str]]:
     """Return all packages that some host may lack, for apt and for dnf.
 
     C(hosts) has the result of L(list_needed) for each.

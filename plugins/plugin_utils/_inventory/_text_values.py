@@ -13,10 +13,10 @@ from typing import Any
 
 import yaml
 
-DEEPEST = 64
+MAX_DEPTH = 64
 """Levels of lists and mappings in one variable. The schemas of large CustomResourceDefinitions have about 30."""
 
-MOST_ITEMS = 1_000_000
+MAX_ITEMS = 1_000_000
 """Items in one variable. A few aliases of YAML can stand for billions."""
 
 # A shell and a host line of INI take the quotes out of {"a":"b"}. What starts with // continues a list of URLs.
@@ -56,7 +56,7 @@ def _convert_amounts(text: str, unit: str) -> float:
     return round(total, 3) / size
 
 
-def is_truth(value: Any) -> bool:
+def is_boolean(value: Any) -> bool:
     """Return whether the filter bool, with which roles read truth values, knows this one."""
     return str(value).lower() in ("true", "yes", "on", "1", "false", "no", "off", "0")
 
@@ -76,7 +76,7 @@ def as_list(value: Any) -> Any:
     if not text.startswith(("[", "{")):
         return [item.strip() for item in text.split(",") if item.strip()]
     parsed = _parse_structure(text)
-    if not isinstance(parsed, list) or (not size_problem(parsed) and _is_misread(parsed)):
+    if not isinstance(parsed, list) or (not check_size(parsed) and _is_misread(parsed)):
         return value
     if any(isinstance(item, (dict, list)) for item in parsed):
         return parsed
@@ -100,26 +100,26 @@ def as_mapping(value: Any) -> Any:
     if not text.startswith("{") or not isinstance(parsed, dict):
         return value
     # The caller reports a value that is too large. It must not be searched recursively.
-    if size_problem(parsed):
+    if check_size(parsed):
         return parsed
     return value if _is_misread(parsed) else parsed
 
 
-def whole_numbers(value: Any) -> Any:
+def convert_whole_floats(value: Any) -> Any:
     """Return a value with 800 in place of each 800.0, which is what a division gives."""
     if isinstance(value, float):
         return int(value) if value.is_integer() else value
     if isinstance(value, dict):
-        return {key: whole_numbers(item) for key, item in value.items()}
+        return {key: convert_whole_floats(item) for key, item in value.items()}
     if isinstance(value, list):
-        return [whole_numbers(item) for item in value]
+        return [convert_whole_floats(item) for item in value]
     return value
 
 
 def is_usable_as_written(written: Any, value: Any) -> bool:
     """Return whether the filters bool, int, as_list and as_mapping turn what is written into this value."""
     if isinstance(value, bool):
-        return is_truth(written)
+        return is_boolean(written)
     if isinstance(value, list):
         items = as_list(written)
         return isinstance(items, list) and len(items) == len(value) and all(map(is_usable_as_written, items, value))
@@ -162,18 +162,18 @@ def _parse_yaml(text: str, loader: Any) -> Any:
         return None
 
 
-def size_problem(value: Any) -> str:
+def check_size(value: Any) -> str:
     """Return why a value is beyond the limits; empty if it is not. It uses no recursion, so it can be asked first."""
     level = [value]
     count = 0
-    for _depth in range(DEEPEST + 1):
+    for _depth in range(MAX_DEPTH + 1):
         containers = [item for item in level if isinstance(item, (dict, list, tuple))]
         if not containers:
             return ""
         count += sum(len(container) for container in containers)
-        if count > MOST_ITEMS:
-            return f"has more than {MOST_ITEMS:,} items"
+        if count > MAX_ITEMS:
+            return f"has more than {MAX_ITEMS:,} items"
         level = []
         for container in containers:
             level.extend(container.values() if isinstance(container, dict) else container)
-    return f"is nested more than {DEEPEST} levels deep"
+    return f"is nested more than {MAX_DEPTH} levels deep"

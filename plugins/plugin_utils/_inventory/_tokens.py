@@ -25,7 +25,7 @@ def parse(text: str) -> dict[str, int]:
     return {pool: int(version) for pool, version in rows}
 
 
-def raised(text: str, versions: Mapping[str, int]) -> str:
+def raise_versions(text: str, versions: Mapping[str, int]) -> str:
     """Return the record with at least these versions. Pools that have had only one token get no line."""
     recorded = parse(text)
     higher = {pool: version for pool, version in versions.items() if version > recorded.get(pool, 1)}

@@ -12,12 +12,12 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    address,
-    address_problem,
-    endpoint,
-    ipv6_address,
+    check_host_address,
     is_domain,
-    node_name,
+    parse_endpoint,
+    parse_ipv4_address,
+    parse_ipv6_address,
+    to_node_name,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import (
@@ -47,7 +47,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _versions,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"
@@ -65,19 +65,19 @@ CIPHER_SUITES = (
 """A change, also of their order, restarts etcd, the control plane and all kubelets."""
 
 
-def problems(inventory: Inventory) -> Iterator[Problem]:
+def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Yield all errors in an inventory."""
-    yield from _group_checks.problems(inventory)
-    yield from _host_checks.problems(inventory)
-    yield from _expulsion.problems(inventory.hosts, inventory.expulsions)
-    yield from _label_checks.problems(inventory)
-    yield from _cluster_checks.problems(inventory)
-    yield from _network_checks.problems(inventory)
-    yield from _pool_checks.problems(inventory)
-    yield from _version_checks.name_problems(inventory, addons=_addon_table.kinds(inventory))
+    yield from _group_checks.find_problems(inventory)
+    yield from _host_checks.find_problems(inventory)
+    yield from _expulsion.find_problems(inventory.hosts, inventory.expulsions)
+    yield from _label_checks.find_problems(inventory)
+    yield from _cluster_checks.find_problems(inventory)
+    yield from _network_checks.find_problems(inventory)
+    yield from _pool_checks.find_problems(inventory)
+    yield from _version_checks.check_package_names(inventory, addons=_addon_table.list_node_kinds(inventory))
 
 
-def topology(
+def build_topology(
     inventory: Inventory,
     *,
     run: str = "",
@@ -91,24 +91,26 @@ def topology(
     The other arguments become the fields of their names.
     """
     services = ipaddress.IPv4Network(inventory.setting("cluster_service_network"))
-    versions = _version.packages(_version.parse(inventory.setting("cluster_version")), inventory.versions)
+    versions = _version.resolve_package_versions(
+        _version.parse(inventory.setting("cluster_version")), inventory.versions
+    )
     binaries_directory = inventory.setting("cluster_binaries_directory")
     masters = inventory.masters
     etcd = inventory.etcd
     unused_spares = set(inventory.etcd_spares).difference(masters, inventory.workers, etcd)
     chosen = inventory.setting("cluster_size")
-    scale = _scale.grown(
-        inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.maximum(inventory), chosen=chosen
+    scale = _scale.grow(
+        inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.count_max_nodes(inventory), chosen=chosen
     )
-    by_size = _size_table.settings(size=scale.size, without_pools=scale.without_pools, masters=len(masters))
+    by_size = _size_table.compute_settings(size=scale.size, without_pools=scale.without_pools, masters=len(masters))
     events = etcd if _has_events_store(inventory, by_size) else ()
-    without_binaries = {*_version.IMAGES, *_component_table.on_control_node()}
+    without_binaries = {*_version.IMAGES, *_component_table.list_control_node_packages()}
     binaries = {
         name: f"{binaries_directory}/{name}/{version}"
         for name, version in versions.items()
         if name not in without_binaries
     }
-    network = _network.network(inventory, binaries=binaries)
+    network = _network.build_network(inventory, binaries=binaries)
     hosts = {
         host: _build_host(
             inventory, host, binaries_directory=binaries_directory, network=network, events=host in events
@@ -126,10 +128,10 @@ def topology(
         directory=directory,
         inventory_directory=inventory_directory,
         remote=remote or {},
-        scale=plain(dataclasses.asdict(scale)),
+        scale=to_plain(dataclasses.asdict(scale)),
         by_size=by_size,
         dns_port=inventory.dns_port,
-        room_for_nodes=_cluster_checks.room_for_nodes(inventory),
+        room_for_nodes=_cluster_checks.count_node_subnets(inventory),
         is_new=inventory.is_new,
         name=inventory.setting("cluster_name"),
         domain=inventory.setting("cluster_domain"),
@@ -139,12 +141,12 @@ def topology(
         recorded_versions=dict(inventory.choice.recorded),
         upgrade_versions={**versions, **inventory.choice.by_upgrade},
         upgrade_only=list(inventory.choice.only),
-        packages=_versions.used(machine_kinds),
+        packages=_versions.list_used_packages(machine_kinds),
         binaries=binaries,
         images=_build_image_references(inventory, versions),
-        further_images=_further_images.packages(_further_images.references(inventory)),
-        components=[component.name for component in _component_table.components()],
-        addons=_addon_table.recorded(inventory),
+        further_images=_further_images.build_packages(_further_images.list_references(inventory)),
+        components=[component.name for component in _component_table.iter_components()],
+        addons=_addon_table.list_recorded_addons(inventory),
         implies_host_ports=_addon_table.implies_host_ports(inventory),
         cipher_suites=list(CIPHER_SUITES),
         flannel_store=network["store"],
@@ -152,7 +154,7 @@ def topology(
             "cluster_domain": inventory.setting("cluster_domain"),
             "cluster_pod_network": inventory.setting("cluster_pod_network"),
             "cluster_service_network": str(services),
-            **_network.fixed_settings(inventory, network),
+            **_network.collect_fixed_settings(inventory, network),
             "etcd-prefix in masters_api_server_flags": _get_etcd_prefix(inventory),
         },
         has_cloud_provider=inventory.setting("cluster_cloud_provider") == "external",
@@ -163,7 +165,7 @@ def topology(
             "fail_on_drift": inventory.setting("cluster_plan_fail_on_drift"),
             "approved": inventory.setting("cluster_plan_approved"),
         },
-        pools={name: plain(dataclasses.asdict(pool)) for name, pool in _pool_checks.pools(inventory).items()},
+        pools={name: to_plain(dataclasses.asdict(pool)) for name, pool in _pool_checks.read_pools(inventory).items()},
         networks={"pods": inventory.setting("cluster_pod_network"), "services": str(services)},
         services={"api": str(services[1]), "dns": network["dns"][0]},
         api=_build_api(inventory, service=str(services[1])),
@@ -199,7 +201,11 @@ def _build_image_references(inventory: Inventory, versions: Mapping[str, str]) -
 def _has_events_store(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
     """Return whether the hosts of etcd run a second one for Events."""
     chosen: str = inventory.setting("cluster_events_store")
-    if chosen == "auto" and inventory.scale.events_by_size and not _cluster_checks.masters_with_overrides(inventory):
+    if (
+        chosen == "auto"
+        and inventory.scale.events_by_size
+        and not _cluster_checks.find_masters_with_etcd_overrides(inventory)
+    ):
         chosen = by_size["cluster_events_store"]
     return chosen == "separate"
 
@@ -207,7 +213,7 @@ def _has_events_store(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
 def _get_etcd_prefix(inventory: Inventory) -> str:
     """Return where etcd has the objects. With another prefix, the cluster would look empty."""
     prefixes = {
-        inventory.of(host, "masters_api_server_flags", {}).get("etcd-prefix") or "/registry"
+        inventory.get_variable(host, "masters_api_server_flags", {}).get("etcd-prefix") or "/registry"
         for host in inventory.masters
     }
     return ", ".join(sorted(map(str, prefixes)))
@@ -219,7 +225,7 @@ def _find_public_name(inventory: Inventory, host: str) -> str:
     A name without a dot is taken as an alias that only SSH knows.
     """
     connection = inventory.connection(host).lower()
-    usable = not address_problem(connection) or (is_domain(connection) and "." in connection)
+    usable = not check_host_address(connection) or (is_domain(connection) and "." in connection)
     return connection if usable and connection != inventory.address(host) else ""
 
 
@@ -237,11 +243,11 @@ def _build_api(inventory: Inventory, *, service: str) -> Api:
 
     alt_names = _collect_api_alt_names(inventory)
     alt_names.add(service)
-    if host_and_port := endpoint(own_endpoint):
+    if host_and_port := parse_endpoint(own_endpoint):
         alt_names.add(host_and_port[0])
     if virtual_address:
         alt_names.add(virtual_address)
-    addresses = {name for name in alt_names if address(name)}
+    addresses = {name for name in alt_names if parse_ipv4_address(name)}
     return Api(
         port=port,
         local=f"https://{local_endpoint}",
@@ -288,22 +294,22 @@ def _build_host(
 ) -> Host:
     is_master = host in inventory.masters
     is_worker = inventory.is_worker(host)
-    taints = list(inventory.of(host, "node_taints", []))
+    taints = list(inventory.get_variable(host, "node_taints", []))
     if is_master and not is_worker and CONTROL_PLANE_TAINT not in taints:
         taints.append(CONTROL_PLANE_TAINT)
     is_dual_stack = len(network["pods"]) > 1
-    ipv6 = ipv6_address(inventory.of(host, "node_address_ipv6", "")) if is_dual_stack else None
+    ipv6 = parse_ipv6_address(inventory.get_variable(host, "node_address_ipv6", "")) if is_dual_stack else None
     return Host(
-        name=node_name(host),
+        name=to_node_name(host),
         address=inventory.address(host),
         address_ipv6=str(ipv6) if ipv6 else "",
-        address_is_set=bool(inventory.of(host, "node_address", "")),
+        address_is_set=bool(inventory.get_variable(host, "node_address", "")),
         outside=_find_public_name(inventory, host),
         peer_url=_format_url(inventory, host, _ports.ETCD_PEER),
         kinds=_list_kinds(inventory, host, network=network, events=events),
-        zone=inventory.of(host, "node_zone", ""),
-        region=inventory.of(host, "node_region", ""),
-        labels=dict(inventory.of(host, "node_labels", {})),
+        zone=inventory.get_variable(host, "node_zone", ""),
+        region=inventory.get_variable(host, "node_region", ""),
+        labels=dict(inventory.get_variable(host, "node_labels", {})),
         taints=taints,
         requirements=_build_requirements(inventory, host),
         expects=_build_expectations(inventory, host, binaries_directory=binaries_directory, network=network),
@@ -318,7 +324,7 @@ def _list_kinds(inventory: Inventory, host: str, *, network: Network, events: bo
     is_node = is_master or is_worker
 
     def is_enabled(variable: str) -> bool:
-        return bool(inventory.of(host, variable, False))
+        return bool(inventory.get_variable(host, variable, False))
 
     has_kind = {
         "etcd": is_member,
@@ -328,16 +334,16 @@ def _list_kinds(inventory: Inventory, host: str, *, network: Network, events: bo
         "node": is_node,
         "worker": is_worker,
     }
-    for option in _component_table.options():
+    for option in _component_table.list_option_variables():
         has_kind[option] = (is_node or is_member) and is_enabled(option)
     has_kind["metrics_server"] = is_master and is_enabled("addons_metrics_server")
-    for kind in _addon_table.kinds(inventory):
+    for kind in _addon_table.list_node_kinds(inventory):
         has_kind[kind] = is_node
     has_kind["pool_approver"] = is_master and is_enabled("cluster_pools")
     for runtime in _component_table.RUNTIMES:
         has_kind[runtime] = is_node and inventory.option(host, "container_runtime_name") == runtime
     has_kind[_component_table.STATIC_CONTAINERD] = is_node and is_enabled("container_runtime_static")
-    for kind in _network.kinds(inventory, host, network):
+    for kind in _network.list_node_kinds(inventory, host, network):
         has_kind[kind] = is_node
     return [kind for kind, applies in has_kind.items() if applies]
 
@@ -350,24 +356,26 @@ def _build_requirements(inventory: Inventory, host: str) -> Requirements:
         features=list(inventory.option(host, "node_features") or ()),
         cgroup_v1=kubelet_config.get("failCgroupV1") is False,
         firewall_configured=inventory.option(host, "node_firewall_networks") is not None,
-        allows_selinux=inventory.of(host, "node_allow_selinux_enforcing", False),
+        allows_selinux=inventory.get_variable(host, "node_allow_selinux_enforcing", False),
     )
 
 
 def _build_expectations(inventory: Inventory, host: str, *, binaries_directory: str, network: Network) -> Expectations:
     is_node = host in inventory.masters or inventory.is_worker(host)
-    installs_from_directory = inventory.of(host, "artifacts_source", "") == "directory"
-    replaces_containerd = "containerd" in inventory.of(host, "artifacts_extra", {})
+    installs_from_directory = inventory.get_variable(host, "artifacts_source", "") == "directory"
+    replaces_containerd = "containerd" in inventory.get_variable(host, "artifacts_extra", {})
     return Expectations(
         modules=list(inventory.option(host, "node_modules") or ()) if is_node else [],
         programs_directory=binaries_directory,
-        abilities=_network.abilities(inventory, host, network) if is_node else {},
+        abilities=_network.list_kernel_requirements(inventory, host, network) if is_node else {},
         moved_ports=_list_moved_ports(inventory, host, network),
-        own_resolver="resolvConf" in inventory.of(host, "workers_kubelet_config", {}),
+        own_resolver="resolvConf" in inventory.get_variable(host, "workers_kubelet_config", {}),
         own_programs=installs_from_directory or replaces_containerd,
     )
 
 
 def _list_moved_ports(inventory: Inventory, host: str, network: Network) -> list[int]:
-    moved = {port for port, (variable, key) in _ports.MOVABLE.items() if key in inventory.of(host, variable, {})}
+    moved = {
+        port for port, (variable, key) in _ports.MOVABLE.items() if key in inventory.get_variable(host, variable, {})
+    }
     return sorted(moved | _network.PLUGINS[network["plugin"]].list_moved_ports(inventory, host))

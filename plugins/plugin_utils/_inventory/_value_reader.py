@@ -28,11 +28,11 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import BOOLEANS, boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_closest_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._empty_values import Spec, is_empty
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 TYPE_NAMES = {
     "str": "text",
@@ -78,7 +78,7 @@ def read(value: Any, spec: Spec, *, place: str) -> Any:
     if kind not in _READERS:
         return value
     if not isinstance(value, (Mapping, list, tuple)):
-        value = plain(value)
+        value = to_plain(value)
     if "prepare" in spec:
         value = spec["prepare"](value)
     if spec.get("choices") and kind != "list":
@@ -86,7 +86,7 @@ def read(value: Any, spec: Spec, *, place: str) -> Any:
     return _READERS[kind](value, spec, place)
 
 
-def show_form(spec: Spec) -> str:
+def suggest_example(spec: Spec) -> str:
     """Return the remedy that shows a valid value."""
     if "example" in spec:
         example = spec["example"]
@@ -102,7 +102,7 @@ def show_form(spec: Spec) -> str:
 
 
 def _make_error(what: str, spec: Spec) -> VariableError:
-    return VariableError(Problem(what=what, remedy=show_form(spec)))
+    return VariableError(Problem(what=what, remedy=suggest_example(spec)))
 
 
 def _show(value: Any, spec: Spec) -> str:
@@ -111,7 +111,7 @@ def _show(value: Any, spec: Spec) -> str:
 
 def _make_type_error(value: Any, spec: Spec, place: str) -> VariableError:
     kind = spec.get("type", "str")
-    remedy = show_form(spec)
+    remedy = suggest_example(spec)
     if kind in ("list", "dict") and isinstance(value, str):
         remedy += ". With -e, quote a value that has spaces"
     return VariableError(
@@ -120,7 +120,7 @@ def _make_type_error(value: Any, spec: Spec, place: str) -> VariableError:
 
 
 def _read_choice(value: Any, spec: Spec, place: str) -> Any:
-    written = str(_text_values.whole_numbers(value)).strip().lower()
+    written = str(_text_values.convert_whole_floats(value)).strip().lower()
     for choice in spec["choices"]:
         if str(choice).lower() == written:
             return choice
@@ -151,7 +151,7 @@ def _read_number(value: Any, spec: Spec, place: str) -> int | float:
 
 def _parse_text(value: Any, parse: Callable[[Any], Any], spec: Spec, place: str) -> Any:
     parsed = parse(value)
-    if isinstance(value, str) and (reason := _text_values.size_problem(parsed)):
+    if isinstance(value, str) and (reason := _text_values.check_size(parsed)):
         raise _make_error(f"{place} {reason}", spec)
     return parsed
 
@@ -230,7 +230,7 @@ def _read_options(given: Mapping[str, Any], spec: Spec, place: str) -> dict[str,
         empty_value = None if given.get(key) is None else ""
         if key in given and empty_value in option.get("refuses", ()):
             what = f"{place}.{key} is empty, as from an environment variable that is not set"
-            raise VariableError(Problem(what=what, remedy=f"{show_form(option)}, or remove the key"))
+            raise VariableError(Problem(what=what, remedy=f"{suggest_example(option)}, or remove the key"))
     parts = [(item, options[key], f"{place}.{key}") for key, item in filled.items()]
     return dict(zip(filled, _read_parts(parts, parent=spec)))
 
@@ -242,7 +242,7 @@ def _advise(key: str, given: Mapping[str, Any], spec: Spec) -> str:
         if written in keys.split():
             return str(advice)
     unused = [option for option in spec["options"] if option not in given]
-    if intended := closest(written, unused):
+    if intended := find_closest_name(written, unused):
         return f"Did you mean {intended}?"
     return f"Remove it. The keys are {', '.join(spec['options'])}"
 

@@ -84,7 +84,7 @@ def _lower_flags(value: Any) -> Any:
 
 def _make_numbers_whole(value: Any) -> Any:
     parsed = _text_values.as_mapping(value)
-    return value if _text_values.size_problem(parsed) else _text_values.whole_numbers(parsed)
+    return value if _text_values.check_size(parsed) else _text_values.convert_whole_floats(parsed)
 
 
 TEXT: Spec = {"type": "str"}
@@ -263,7 +263,7 @@ STRUCTURES: Mapping[str, Spec] = {
 """Roles get these variables from the topology, or through the filter as_declared. So they also work with C(-e)."""
 
 
-def complete(name: str, spec: Spec) -> Spec:
+def complete_spec(name: str, spec: Spec) -> Spec:
     """Return the argument specification of a variable, with all else that is known of its type."""
     if name in STRUCTURES:
         return {**spec, **STRUCTURES[name]}

@@ -15,7 +15,12 @@ from typing import Any, Callable
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._timer_plan import is_calendar
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import ipv6_network, is_domain, is_path, network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
+    is_domain,
+    is_path,
+    parse_ipv4_network,
+    parse_ipv6_network,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _further_images
@@ -57,7 +62,7 @@ _NAMESPACE = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 
 
 @dataclasses.dataclass(frozen=True)
-class Rule:
+class ValueRule:
     """A rule for the value of a variable.
 
     Attributes:
@@ -73,14 +78,14 @@ class Rule:
     secret: bool = False
 
 
-def _require_range(description: str, minimum: float, maximum: float = _MAX_NUMBER) -> Rule:
+def _require_range(description: str, minimum: float, maximum: float = _MAX_NUMBER) -> ValueRule:
     upper_bound = "on" if maximum == _MAX_NUMBER else f"to {maximum}"
     # This also rejects NaN, which YAML allows.
-    return Rule(f"{description} from {minimum} {upper_bound}", lambda value: minimum <= value <= maximum)
+    return ValueRule(f"{description} from {minimum} {upper_bound}", lambda value: minimum <= value <= maximum)
 
 
-def _require_pattern(description: str, pattern: re.Pattern[str]) -> Rule:
-    return Rule(description, lambda value: pattern.fullmatch(value) is not None)
+def _require_pattern(description: str, pattern: re.Pattern[str]) -> ValueRule:
+    return ValueRule(description, lambda value: pattern.fullmatch(value) is not None)
 
 
 def _is_batch_size(value: Any) -> bool:
@@ -128,23 +133,23 @@ _TIMEOUT = _require_range("a number of seconds", 1, _WEEK)
 _SECONDS = _require_range("a number of seconds", 0)
 _RETENTION = _require_range("a number (0 keeps all)", 0)
 _BYTES = _require_range("a number of bytes", 0)
-_DAYS = _require_range("a number of days", 1, _pki_model.LONGEST_DAYS)
+_DAYS = _require_range("a number of days", 1, _pki_model.MAX_DAYS)
 # Ansible treats 0 as all hosts at once.
-_BATCH = Rule("a number of hosts from 1 on, or a percentage from 1% to 100%,", _is_batch_size, per_item=False)
+_BATCH = ValueRule("a number of hosts from 1 on, or a percentage from 1% to 100%,", _is_batch_size, per_item=False)
 
 # Long passphrases prevent brute-force attacks on a copy of the file, because ansible-vault uses only 10,000 rounds of
 # key derivation.
-_PASSPHRASE = Rule("a text of at least 16 characters", lambda value: value == "" or len(value) >= 16, secret=True)
+_PASSPHRASE = ValueRule("a text of at least 16 characters", lambda value: value == "" or len(value) >= 16, secret=True)
 
-RULES: Mapping[str, Rule] = {
+RULES: Mapping[str, ValueRule] = {
     "addons_coredns_replicas": _require_range("a number of pods", 1),
-    "addons_ingress_certificate": Rule(
+    "addons_ingress_certificate": ValueRule(
         "the name of a Secret in kube-system", lambda value: value == "" or is_domain(value)
     ),
-    "addons_ingress_flags": Rule("a flag, such as log.level, with a value or a list", _is_traefik_flag),
+    "addons_ingress_flags": ValueRule("a flag, such as log.level, with a value or a list", _is_traefik_flag),
     "addons_ingress_replicas": _require_range("a number of pods", 1),
-    "artifacts_accept_unpinned": Rule("PACKAGE or PACKAGE=VERSION, such as flannel,", _is_release),
-    "bundle_architectures": Rule("a list with amd64, arm64 or both", bool, per_item=False),
+    "artifacts_accept_unpinned": ValueRule("PACKAGE or PACKAGE=VERSION, such as flannel,", _is_release),
+    "bundle_architectures": ValueRule("a list with amd64, arm64 or both", bool, per_item=False),
     "bundle_control_architecture": _require_pattern("amd64 or arm64", re.compile(r"|amd64|arm64")),
     "bundle_images": _require_pattern(
         "an image with a tag, as NAME:TAG or NAME:TAG@DIGEST,", _further_images.REFERENCE
@@ -166,7 +171,7 @@ RULES: Mapping[str, Rule] = {
     "addons_ready_timeout": _TIMEOUT,
     "adopt_timeout": _TIMEOUT,
     "diagnose_lines": _require_range("a number of lines", 1, 10_000),
-    "drill_schedule": Rule("a systemd OnCalendar expression, such as weekly,", is_calendar),
+    "drill_schedule": ValueRule("a systemd OnCalendar expression, such as weekly,", is_calendar),
     "drill_snapshot": _require_pattern("latest, or the path of a snapshot,", _LINE),
     "drill_timeout": _TIMEOUT,
     "drill_unit": _require_pattern("a name of a unit, such as quorate-drill,", _UNIT),
@@ -175,13 +180,13 @@ RULES: Mapping[str, Rule] = {
     "etcd_ready_timeout": _TIMEOUT,
     "etcd_snapshot_destination_keep": _RETENTION,
     "etcd_snapshot_keep": _RETENTION,
-    "etcd_snapshot_schedule": Rule(
+    "etcd_snapshot_schedule": ValueRule(
         "a systemd OnCalendar expression, such as daily or *-*-* 02:00,",
         lambda value: value == "" or is_calendar(value),
     ),
     "etcd_snapshot_randomized_delay": _SECONDS,
     "etcd_snapshot_spread": _SECONDS,
-    "flannel_etcd_prefix": Rule("a path of plain names, such as /coreos.com/network,", is_path),
+    "flannel_etcd_prefix": ValueRule("a path of plain names, such as /coreos.com/network,", is_path),
     "heal_after": _SECONDS,
     "heal_every": _require_range("a number of seconds", 1),
     "heal_cooldown": _SECONDS,
@@ -194,7 +199,7 @@ RULES: Mapping[str, Rule] = {
         _LOG_ENDPOINT,
     ),
     "log_shipper_queue_size": _BYTES,
-    "masters_admission_config": Rule(
+    "masters_admission_config": ValueRule(
         "the name of an admission plugin and a mapping of its settings", _is_plugin_config
     ),
     "masters_admission_plugins": _require_pattern(
@@ -206,34 +211,34 @@ RULES: Mapping[str, Rule] = {
     "node_answer_timeout": _require_range("a number of seconds", 1),
     "node_package_lock_timeout": _require_range("a number of seconds", 1),
     "node_clock_skew": _require_range("a number of seconds", 0.1),
-    "node_firewall_networks": Rule(
+    "node_firewall_networks": ValueRule(
         "an IPv4 network, such as 192.0.2.0/24, or an IPv6 network",
-        lambda value: bool(network(value) or ipv6_network(value)),
+        lambda value: bool(parse_ipv4_network(value) or parse_ipv6_network(value)),
     ),
     "node_free_space": _BYTES,
-    "node_journald_config": Rule("a name of a setting of journald and its value on one line", _is_journald_setting),
+    "node_journald_config": ValueRule(
+        "a name of a setting of journald and its value on one line", _is_journald_setting
+    ),
     "node_modules": _require_pattern("a name of a kernel module, such as br_netfilter,", _KERNEL_MODULE),
-    "node_sysctls": Rule("a name of a kernel setting and a text or a number on one line", _is_sysctl),
+    "node_sysctls": ValueRule("a name of a kernel setting and a text or a number on one line", _is_sysctl),
     "pki_admin_groups": _require_pattern("a text of 1 to 64 characters", _SUBJECT),
     "pki_admin_name": _require_pattern("a text of 1 to 64 characters", _SUBJECT),
     "pki_archive_keep": _RETENTION,
     "pki_archive_passphrase": _PASSPHRASE,
-    "pki_authority_days": _require_range(
-        "a number of days", _pki_model.SHORTEST_AUTHORITY_DAYS, _pki_model.LONGEST_DAYS
-    ),
-    "pki_backup_schedule": Rule("a systemd OnCalendar expression, such as daily,", is_calendar),
+    "pki_authority_days": _require_range("a number of days", _pki_model.MIN_CA_DAYS, _pki_model.MAX_DAYS),
+    "pki_backup_schedule": ValueRule("a systemd OnCalendar expression, such as daily,", is_calendar),
     "pki_backup_unit": _require_pattern("a name of a unit, such as quorate-backup,", _UNIT),
     "pki_certificate_days": _DAYS,
     "pki_passphrase": _PASSPHRASE,
-    "pki_renew": Rule(f"{_pki_model.ALL}, or one or more of {', '.join(_pki_model.COMPONENTS)}", _are_renewable),
+    "pki_renew": ValueRule(f"{_pki_model.ALL}, or one or more of {', '.join(_pki_model.COMPONENTS)}", _are_renewable),
     "pki_renew_before_days": _DAYS,
-    "pki_renewal_schedule": Rule("a systemd OnCalendar expression, such as weekly,", is_calendar),
+    "pki_renewal_schedule": ValueRule("a systemd OnCalendar expression, such as weekly,", is_calendar),
     "pki_renewal_unit": _require_pattern("a name of a unit, such as quorate-renew,", _UNIT),
     "pki_user": _require_pattern("a name of letters, digits and .@_-", _USER),
     "pki_user_days": _DAYS,
     "pools_batch": _BATCH,
     "pools_certificate_days": _require_range("a number of days", 1, 365),
-    "pools_forget_after": Rule(
+    "pools_forget_after": ValueRule(
         "0, or a number of seconds from 30 on,", lambda value: value == 0 or 30 <= value <= _MAX_NUMBER
     ),
     "pools_ready_timeout": _TIMEOUT,
@@ -261,14 +266,14 @@ def find_unit(name: str) -> str:
     return match[1] if match else ""
 
 
-def reasons(name: str, value: Any, *, default: Any = None) -> Iterator[str]:
+def check_value(name: str, value: Any, *, default: Any = None) -> Iterator[str]:
     """Yield the errors in a value, one for each wrong part of it. Messages about a path use `default` as an example."""
     if name in MAY_BE_EMPTY and value in ("", None):
         return
     rule = RULES.get(name)
     if rule is None and name in HOST_PATHS and value is not None:
         example = default if isinstance(default, str) and default else "/srv/data"
-        rule = Rule(f"an absolute path of plain names, such as {example},", is_path)
+        rule = ValueRule(f"an absolute path of plain names, such as {example},", is_path)
     if rule is None:
         return
     parts = _split_value(value) if rule.per_item else [(" is", value)]

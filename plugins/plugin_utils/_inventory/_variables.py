@@ -28,7 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._val
 
 # Variables that the collection sets during a run. This includes facts, which Ansible also makes variables by default.
 RUNTIME_NAMES = ("cluster_topology", "*_plan", "pki_authorities")
-FOREIGN = "cluster_foreign_variables"
+FOREIGN_VARIABLE = "cluster_foreign_variables"
 
 # For these variables null does not mean the default. It turns a file off, like the empty text.
 NULL_IS_NONE = ("etcd_restore_path", "etcd_snapshot_destination", "node_firewall_networks", "status_directory")
@@ -37,7 +37,7 @@ NULL_IS_NONE = ("etcd_restore_path", "etcd_snapshot_destination", "node_firewall
 CHECKED_LATER = "addons_extra"
 
 # They differ from the name of a role by one letter, but are no misspellings.
-WORDS = ("clutter", "remote", "states")
+NOT_MISSPELLINGS = ("clutter", "remote", "states")
 
 # What people call a thing, and our words for it.
 SYNONYMS = {
@@ -66,7 +66,7 @@ _INVALID = object()
 
 
 @dataclasses.dataclass(frozen=True)
-class Declared:
+class DeclaredVariables:
     """All variables of the roles: the argument specification of each, by name."""
 
     specs: Mapping[str, Mapping[str, Any]]
@@ -93,11 +93,11 @@ class Declared:
             return True
         if spec.get("default") in ("", []):
             return False
-        is_meaningful = value == "" and _empty_values.says(spec, _empty_values.HAS_MEANING)
+        is_meaningful = value == "" and _empty_values.has_sentence(spec, _empty_values.HAS_MEANING)
         return not is_meaningful
 
     def type_of(self, name: str) -> _empty_values.Spec:
-        return _value_types.complete(name, self.specs[name])
+        return _value_types.complete_spec(name, self.specs[name])
 
     def read(self, name: str, value: Any) -> Any:
         """Return a value as the roles have to get it. Raises C(VariableError)."""
@@ -115,7 +115,7 @@ class Declared:
         return _value_reader.read("" if value is None else value, self.type_of(name), place=name)
 
 
-def declared(specifications: Mapping[str, Mapping[str, Any]]) -> Declared:
+def collect_declared(specifications: Mapping[str, Mapping[str, Any]]) -> DeclaredVariables:
     """Collect the variables of all roles. `specifications` has the content of meta/argument_specs.yml by role."""
     specs: dict[str, Mapping[str, Any]] = {}
     for content in specifications.values():
@@ -123,11 +123,11 @@ def declared(specifications: Mapping[str, Mapping[str, Any]]) -> Declared:
             for name, spec in (entry.get("options") or {}).items():
                 specs[name] = spec
                 specs.update(dict.fromkeys(spec.get("aliases") or (), spec))
-    return Declared(specs=specs, roles=tuple(sorted(specifications)))
+    return DeclaredVariables(specs=specs, roles=tuple(sorted(specifications)))
 
 
 @dataclasses.dataclass(frozen=True)
-class Checked:
+class CheckedVariables:
     """The valid variables of each host, converted to their type, and the problems with all others.
 
     C(doubtful) are unknown names that start like ours or resemble one of them, but may well belong to something else.
@@ -138,7 +138,7 @@ class Checked:
     doubtful: tuple[str, ...] = ()
 
 
-def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked:
+def check(hosts: Mapping[str, Mapping[str, Any]], *, known: DeclaredVariables) -> CheckedVariables:
     """Check the variables of each host."""
     values: dict[str, dict[str, Any]] = {}
     problems: list[Problem] = []
@@ -148,7 +148,7 @@ def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked
     samples: dict[str, Any] = {}
     for host, variables in hosts.items():
         valid_values = values.setdefault(host, {})
-        foreign = foreign_patterns(variables, known=known)
+        foreign = list_foreign_patterns(variables, known=known)
         for name, value in variables.items():
             if name not in known.specs:
                 hosts_by_unknown_name.setdefault((name, foreign), []).append(host)
@@ -162,14 +162,14 @@ def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked
             problems += [dataclasses.replace(problem, hosts=(host,)) for problem in value_problems]
     doubtful = set()
     for (name, foreign), names in hosts_by_unknown_name.items():
-        if problem := unknown(name, known=known, foreign=foreign, value=samples[name]):
+        if problem := check_misspelling(name, known=known, foreign=foreign, value=samples[name]):
             problems.append(dataclasses.replace(problem, hosts=tuple(names)))
-        elif not is_foreign(name, foreign) and (name.startswith(known.prefixes) or resembled(name, known=known)):
+        elif not is_foreign(name, foreign) and (name.startswith(known.prefixes) or find_similar(name, known=known)):
             doubtful.add(name)
-    return Checked(values=values, problems=tuple(problems), doubtful=tuple(sorted(doubtful)))
+    return CheckedVariables(values=values, problems=tuple(problems), doubtful=tuple(sorted(doubtful)))
 
 
-def _check_value(name: str, value: Any, *, known: Declared) -> tuple[Any, list[Problem]]:
+def _check_value(name: str, value: Any, *, known: DeclaredVariables) -> tuple[Any, list[Problem]]:
     try:
         result = known.read(name, value)
     except VariableError as error:
@@ -177,15 +177,15 @@ def _check_value(name: str, value: Any, *, known: Declared) -> tuple[Any, list[P
     spec = known.type_of(name)
     has_example = "example" in spec or (spec.get("default") and "{{" not in str(spec["default"]))
     # The words of a rule show the form too.
-    remedy = _value_reader.show_form(spec) if has_example else f"Correct {name}, or leave it out"
-    reasons = _variable_rules.reasons(name, result, default=known.default(name))
+    remedy = _value_reader.suggest_example(spec) if has_example else f"Correct {name}, or leave it out"
+    reasons = _variable_rules.check_value(name, result, default=known.default(name))
     return result, [Problem(what=f"{name}{reason}", remedy=remedy) for reason in reasons]
 
 
-def foreign_patterns(variables: Mapping[str, Any], *, known: Declared) -> tuple[str, ...]:
+def list_foreign_patterns(variables: Mapping[str, Any], *, known: DeclaredVariables) -> tuple[str, ...]:
     """Return the patterns of the variables that belong to something else. Those of a host add to the default."""
-    given = _text_values.as_list(variables.get(FOREIGN))
-    default = known.default(FOREIGN) if FOREIGN in known.specs else ()
+    given = _text_values.as_list(variables.get(FOREIGN_VARIABLE))
+    default = known.default(FOREIGN_VARIABLE) if FOREIGN_VARIABLE in known.specs else ()
     patterns = list(default)
     if isinstance(given, (list, tuple)):
         patterns.extend(given)
@@ -196,17 +196,19 @@ def is_foreign(name: str, patterns: Iterable[str]) -> bool:
     return any(fnmatch.fnmatchcase(name, pattern) for pattern in (*RUNTIME_NAMES, *patterns))
 
 
-def unknown(name: str, *, known: Declared, foreign: Iterable[str] = (), value: Any = None) -> Optional[Problem]:
+def check_misspelling(
+    name: str, *, known: DeclaredVariables, foreign: Iterable[str] = (), value: Any = None
+) -> Optional[Problem]:
     """Return the problem with a variable that no role declares.
 
     None unless it is likely a misspelling of one that they do.
     """
-    intended = "" if is_foreign(name, foreign) else resembled(name, known=known)
+    intended = "" if is_foreign(name, foreign) else find_similar(name, known=known)
     if not intended or _has_own_prefix(name, intended) or _has_other_type(value, spec=known.type_of(intended)):
         return None
     return Problem(
         what=f"{show(name)[1:-1]} is no variable of quorate.kubernetes and would have no effect",
-        remedy=f"Did you mean {intended}? If it belongs to something else, add it to {FOREIGN}",
+        remedy=f"Did you mean {intended}? If it belongs to something else, add it to {FOREIGN_VARIABLE}",
     )
 
 
@@ -221,7 +223,7 @@ def _has_own_prefix(name: str, intended: str) -> bool:
     has_same_letters = sorted(prefix) == sorted(role_prefix)
     if len(words) > 2 or has_same_letters:
         return False
-    return len(role_prefix) < 6 or prefix in WORDS or prefix.rstrip("sd") == role_prefix.rstrip("sd")
+    return len(role_prefix) < 6 or prefix in NOT_MISSPELLINGS or prefix.rstrip("sd") == role_prefix.rstrip("sd")
 
 
 def _has_other_type(value: Any, *, spec: Mapping[str, Any]) -> bool:
@@ -242,7 +244,7 @@ def _split_words(name: str) -> list[str]:
     return name.lower().replace("-", "_").split("_")
 
 
-def resembled(name: str, *, known: Declared) -> str:
+def find_similar(name: str, *, known: DeclaredVariables) -> str:
     """Return the variable of the roles that another name resembles; empty if there is none."""
     words = _split_words(name)
     role_prefixes = [role.split("_")[0] for role in known.roles]
@@ -275,12 +277,12 @@ def _is_short_for(word: str, full_word: str) -> bool:
     return len(word) > 2 and word != "time" and full_word.startswith(word)
 
 
-def suggest(name: str, *, known: Declared) -> str:
+def suggest(name: str, *, known: DeclaredVariables) -> str:
     """Return the variable that an unknown name may stand for: by its spelling, or else by its words.
 
     Empty if there is none.
     """
-    if intended := resembled(name, known=known):
+    if intended := find_similar(name, known=known):
         return intended
     normalized = "_".join(_split_words(name))
     translated = re.sub(rf"(?<=_)({'|'.join(SYNONYMS)})(?=_|$)", lambda match: SYNONYMS[match[1]], normalized)

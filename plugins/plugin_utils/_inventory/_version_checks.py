@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_closest_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _flags as _etcd_flags
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _versions
@@ -23,11 +23,11 @@ TITLES = {"kubernetes": "Kubernetes", "etcd": "etcd"}
 VARIABLES = {"kubernetes": "cluster_version", "etcd": "etcd in cluster_versions"}
 
 
-def problems(inventory: Inventory) -> Iterator[Problem]:
+def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Yield all errors in cluster_version and cluster_versions, and in the flags that depend on them."""
     text = inventory.setting("cluster_version")
     try:
-        _version.release(_version.parse(text))
+        _version.get_release(_version.parse(text))
     except _version.VersionError as error:
         remedy = f"Choose a known version (the newest tested is {_version.NEWEST.kubernetes}), quoted"
         if _is_from_record(inventory, "kubernetes"):
@@ -37,7 +37,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     for package, version in sorted(inventory.versions.items()):
         if reason := _check_package(package, version):
             yield _make_problem(f"cluster_versions {reason}", remedy="Correct cluster_versions, in group_vars/all.yml")
-    versions = valid_versions(inventory)
+    versions = select_valid_versions(inventory)
     if not versions:
         return
     yield from _check_consent(inventory, versions)
@@ -45,8 +45,8 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
         return
     kubernetes = _version.parse(versions["kubernetes"])
     etcd = _version.parse(versions["etcd"])
-    if reason := _version.etcd_problem(kubernetes=kubernetes, etcd=etcd):
-        remedy = f"Leave etcd out, for {_version.release(kubernetes).etcd}, or choose another"
+    if reason := _version.check_etcd_version(kubernetes=kubernetes, etcd=etcd):
+        remedy = f"Leave etcd out, for {_version.get_release(kubernetes).etcd}, or choose another"
         if _is_from_record(inventory, "etcd"):
             yield _make_record_problem(inventory, "etcd", reason)
         else:
@@ -54,13 +54,13 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _check_etcd_flags(inventory, etcd)
 
 
-def name_problems(inventory: Inventory, *, addons: Collection[str]) -> Iterator[Problem]:
+def check_package_names(inventory: Inventory, *, addons: Collection[str]) -> Iterator[Problem]:
     """Report packages of the user that would replace one of these add-ons."""
     if not addons:
         return
     for host in inventory.nodes:
-        for name in _component_table.namesakes(inventory.of(host, "artifacts_extra", {})):
-            kind = _component_table.of_addons()[name]
+        for name in _component_table.find_name_conflicts(inventory.get_variable(host, "artifacts_extra", {})):
+            kind = _component_table.get_addon_packages()[name]
             if kind in addons:
                 what = f"artifacts_extra has its own package {name}, but addons_{kind} needs this name"
                 yield Problem(
@@ -70,24 +70,26 @@ def name_problems(inventory: Inventory, *, addons: Collection[str]) -> Iterator[
                 )
 
 
-def warnings(inventory: Inventory) -> list[str]:
+def find_warnings(inventory: Inventory) -> list[str]:
     """Return a warning for each accepted version that is not supported."""
-    versions = valid_versions(inventory)
+    versions = select_valid_versions(inventory)
     accepted = inventory.setting(ACCEPTED)
     return [
         f"{TITLES[package]} {versions[package]} is not supported by this collection. {ACCEPTED} allows it. Do not use it in production."
-        for package, minor in _version.unsupported(versions).items()
+        for package, minor in _version.find_unsupported(versions).items()
         if f"{package}={minor}" in accepted
     ]
 
 
-def valid_versions(inventory: Inventory) -> dict[str, str]:
+def select_valid_versions(inventory: Inventory) -> dict[str, str]:
     """Return the version of each package, without those that are no version.
 
     Empty if the version of Kubernetes is not known.
     """
     try:
-        versions = _version.packages(_version.parse(inventory.setting("cluster_version")), inventory.versions)
+        versions = _version.resolve_package_versions(
+            _version.parse(inventory.setting("cluster_version")), inventory.versions
+        )
     except _version.VersionError:
         return {}
     return {
@@ -114,7 +116,7 @@ def _make_record_problem(inventory: Inventory, package: str, reason: str) -> Pro
 
 
 def _check_consent(inventory: Inventory, versions: Mapping[str, str]) -> Iterator[Problem]:
-    for package, minor in _version.unsupported(versions).items():
+    for package, minor in _version.find_unsupported(versions).items():
         if f"{package}={minor}" not in inventory.setting(ACCEPTED):
             supported = ", ".join(_version.SUPPORTED[package])
             source = f"{package} in {_versions.FILE}" if _is_from_record(inventory, package) else VARIABLES[package]
@@ -126,9 +128,11 @@ def _check_consent(inventory: Inventory, versions: Mapping[str, str]) -> Iterato
 
 def _check_etcd_flags(inventory: Inventory, etcd: _version.Version) -> Iterator[Problem]:
     for host in sorted({*inventory.etcd, *inventory.etcd_spares}):
-        for problem in _etcd_flags.problems(inventory.of(host, "etcd_flags", {}), (etcd.major, etcd.minor)):
+        for problem in _etcd_flags.find_problems(
+            inventory.get_variable(host, "etcd_flags", {}), (etcd.major, etcd.minor)
+        ):
             yield Problem(hosts=(host,), what=f"etcd_flags: {problem}", remedy="Correct etcd_flags")
-        if reason := _etcd_flags.quota_problem(inventory.of(host, "etcd_quota_bytes", 0)):
+        if reason := _etcd_flags.find_quota_problem(inventory.get_variable(host, "etcd_quota_bytes", 0)):
             yield Problem(hosts=(host,), what=f"etcd_quota_bytes {reason}", remedy="Correct etcd_quota_bytes")
 
 
@@ -137,7 +141,7 @@ def _check_package(package: str, version: Any) -> str:
         return "names kubernetes, whose version is cluster_version"
     if package not in _version.PACKAGES:
         others = [name for name in _version.PACKAGES if name != "kubernetes"]
-        intended = closest(package, others)
+        intended = find_closest_name(package, others)
         hint = f"did you mean {intended}?" if intended else f"known are {', '.join(others)}"
         return f"names {show(package)}; {hint}"
     if not isinstance(version, str):

@@ -45,7 +45,7 @@ _LEGACY_COMMON = {
     "pause": "3.10",
     "runc": "1.5.2",
 }
-UNRECORDED: Mapping[str, Mapping[str, str]] = {
+LEGACY_DEFAULTS: Mapping[str, Mapping[str, str]] = {
     "1.35": {KUBERNETES: "1.35.4", ETCD: "3.6.16", "coredns": "1.13.1", "crio": "1.35.10", **_LEGACY_COMMON},
     "1.36": {KUBERNETES: "1.36.4", ETCD: "3.6.16", "coredns": "1.14.7", "crio": "1.36.7", **_LEGACY_COMMON},
     "1.37": {KUBERNETES: "1.37.1", ETCD: "3.7.3", "coredns": "1.15.0", "crio": "1.37.2", **_LEGACY_COMMON},
@@ -54,7 +54,7 @@ UNRECORDED: Mapping[str, Mapping[str, str]] = {
 
 
 @dataclasses.dataclass(frozen=True)
-class Choice:
+class VersionChoice:
     """The versions of a run, by package.
 
     Attributes:
@@ -92,7 +92,7 @@ def is_valid(package: str, version: str) -> bool:
     return pattern.fullmatch(version) is not None
 
 
-def order(version: str) -> tuple[list[int], bool, list[tuple[int, str]]]:
+def make_sort_key(version: str) -> tuple[list[int], bool, list[tuple[int, str]]]:
     """Return the key by which versions of any package sort.
 
     A release follows its candidates, and precedes builds such as 1.9.1-flannel1.
@@ -104,9 +104,9 @@ def order(version: str) -> tuple[list[int], bool, list[tuple[int, str]]]:
     return numbers, is_final, parts
 
 
-def minor(version: str) -> list[int]:
+def parse_minor(version: str) -> list[int]:
     """Return the major and the minor number of a version."""
-    return order(version)[0][:2]
+    return make_sort_key(version)[0][:2]
 
 
 def choose(*, named: Mapping[str, str], recorded: Mapping[str, str], renewed: Collection[str] = ()) -> dict[str, str]:
@@ -117,9 +117,9 @@ def choose(*, named: Mapping[str, str], recorded: Mapping[str, str], renewed: Co
     kubernetes = named.get(KUBERNETES) or recorded.get(KUBERNETES) or _version.NEWEST.kubernetes
     defaults: Mapping[str, str] = {}
     with contextlib.suppress(_version.VersionError):  # the checks of the inventory report it
-        defaults = _version.release(_version.parse(kubernetes)).packages
-    wanted_minor = minor(kubernetes)
-    recorded_minor = minor(recorded.get(KUBERNETES, kubernetes))
+        defaults = _version.get_release(_version.parse(kubernetes)).packages
+    wanted_minor = parse_minor(kubernetes)
+    recorded_minor = parse_minor(recorded.get(KUBERNETES, kubernetes))
     keepable = set(_version.PACKAGES)
     if wanted_minor < recorded_minor:
         # Going back abandons an upgrade, and the versions that it has brought.
@@ -129,11 +129,11 @@ def choose(*, named: Mapping[str, str], recorded: Mapping[str, str], renewed: Co
     kept = {package: version for package, version in recorded.items() if package in keepable}
     for package in renewed:
         if package in kept and package in defaults:
-            kept[package] = max(kept[package], defaults[package], key=order)
+            kept[package] = max(kept[package], defaults[package], key=make_sort_key)
     return {**defaults, **kept, **named}
 
 
-def in_force(
+def update_record(
     recorded: Mapping[str, str], chosen: Mapping[str, str], *, masters: Collection[bool], members: Collection[bool]
 ) -> dict[str, str]:
     """Return the record after a run that has passed its checks.
@@ -143,7 +143,7 @@ def in_force(
     The checks have seen only the hosts of the run. So a new worker with another kubelet does not decide what masters
     get next.
     """
-    has_other_minor = minor(recorded.get(KUBERNETES, chosen[KUBERNETES])) != minor(chosen[KUBERNETES])
+    has_other_minor = parse_minor(recorded.get(KUBERNETES, chosen[KUBERNETES])) != parse_minor(chosen[KUBERNETES])
     unchecked: set[str] = set()
     if has_other_minor and not all(masters):
         unchecked.update(BY_MINOR)
@@ -155,12 +155,12 @@ def in_force(
     return {**recorded, **chosen, **kept}
 
 
-def of_checksums(files: Iterable[str]) -> dict[str, str]:
+def infer_from_checksums(files: Iterable[str]) -> dict[str, str]:
     """Infer from the checksum file which binaries a release without the record has installed last.
 
     Versions newer than the defaults of that release are only pinned.
     """
-    last_defaults = UNRECORDED[max(UNRECORDED)]
+    last_defaults = LEGACY_DEFAULTS[max(LEGACY_DEFAULTS)]
     # These releases agree on the others. An image has a line only if it came from an archive.
     packages = last_defaults.keys() - BY_MINOR - _version.IMAGES.keys()
     installed = []
@@ -169,12 +169,12 @@ def of_checksums(files: Iterable[str]) -> dict[str, str]:
         if len(parts) < 3:
             continue
         package, version = parts[:2]
-        if package in packages and order(version) <= order(last_defaults[package]):
+        if package in packages and make_sort_key(version) <= make_sort_key(last_defaults[package]):
             installed.append((package, version))
     return _select_newest(installed)
 
 
-def of_hosts(reported: Iterable[tuple[str, str]], *, kubernetes: str) -> dict[str, str]:
+def infer_from_hosts(reported: Iterable[tuple[str, str]], *, kubernetes: str) -> dict[str, str]:
     """Infer the versions of a cluster without a record from those that hosts report.
 
     Other packages have the default of the release that built the cluster.
@@ -182,9 +182,9 @@ def of_hosts(reported: Iterable[tuple[str, str]], *, kubernetes: str) -> dict[st
     C(kubernetes) is the version in the inventory, if it has one.
     """
     versions = _select_newest(reported)
-    running = minor(versions.get(KUBERNETES) or kubernetes or max(UNRECORDED))
+    running = parse_minor(versions.get(KUBERNETES) or kubernetes or max(LEGACY_DEFAULTS))
     minor_version = ".".join(str(number) for number in running)
-    return {**UNRECORDED.get(minor_version, {}), **versions}
+    return {**LEGACY_DEFAULTS.get(minor_version, {}), **versions}
 
 
 def _select_newest(releases: Iterable[tuple[str, str]]) -> dict[str, str]:
@@ -193,14 +193,14 @@ def _select_newest(releases: Iterable[tuple[str, str]]) -> dict[str, str]:
         for package, version in releases
         if package in _version.PACKAGES and is_valid(package, version)
     ]
-    return dict(sorted(valid, key=lambda release: order(release[1])))
+    return dict(sorted(valid, key=lambda release: make_sort_key(release[1])))
 
 
-def used(kinds: Iterable[Collection[str]]) -> list[str]:
+def list_used_packages(kinds: Iterable[Collection[str]]) -> list[str]:
     """Return the packages that hosts need. Each entry has the kinds of one host."""
     distinct_kinds = {frozenset(host_kinds) for host_kinds in kinds}
     names = []
-    for name, package in _component_table.artifacts().items():
+    for name, package in _component_table.build_artifact_table().items():
         for file, host_kinds in itertools.product(package["files"].values(), distinct_kinds):
             if host_kinds.intersection(file["kinds"]) and file.get("unless") not in host_kinds:
                 names.append(name)

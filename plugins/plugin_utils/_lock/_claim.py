@@ -18,7 +18,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Literal
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _history_files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 
 DIRECTORY = "/run/quorate-lock"
 RECORDS = _files.STATE_DIRECTORY + "/records.json"
@@ -162,7 +162,7 @@ def parse_answer(stdout: str, stderr: str) -> Answer:
     if words == ["granted"]:
         return Answer(records=_find_value(lines, prefix="records "))
     if not words or words[0] != "held":
-        return Answer(error=one_line(stderr) or "it gave no answer")
+        return Answer(error=to_one_line(stderr) or "it gave no answer")
     renewed = words[1] if len(words) > 1 else ""
     holder_json = words[2] if len(words) > 2 else ""
     try:
@@ -184,5 +184,5 @@ def _describe_holder(holder: Any) -> str:
     """Describe the holder of a claim for a message. A host may have returned anything."""
     if not isinstance(holder, Mapping):
         holder = {}
-    text = {key: one_line(str(holder.get(key) or "unknown")) for key in ("playbook", "user", "machine", "since")}
+    text = {key: to_one_line(str(holder.get(key) or "unknown")) for key in ("playbook", "user", "machine", "since")}
     return f"{text['playbook']} of {text['user']} on {text['machine']}, since {text['since']}"

@@ -8,14 +8,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import (
     TEXT,
-    by_name,
-    fields,
-    items,
+    expect_fields,
+    expect_list,
+    expect_mapping,
 )
 
 RUNNING = "running"
@@ -25,9 +25,9 @@ FAILED = "failed"
 _TEXT_FIELDS = ("run", "user", "machine", "since", "playbook", "limit", "commit", "until", "state", "failure")
 _FIELDS = {
     **dict.fromkeys(_TEXT_FIELDS, TEXT),
-    "absent": items(TEXT),
-    "changes": by_name(items(TEXT)),
-    "restarts": items(fields({"component": TEXT, "reason": TEXT, "hosts": items(TEXT)})),
+    "absent": expect_list(TEXT),
+    "changes": expect_mapping(expect_list(TEXT)),
+    "restarts": expect_list(expect_fields({"component": TEXT, "reason": TEXT, "hosts": expect_list(TEXT)})),
 }
 """Hosts keep their records, so a later version may only add fields."""
 
@@ -99,7 +99,7 @@ def merge_records(records: Iterable[Any], *, limit: int) -> list[dict[str, Any]]
 
     Of several copies of a record, the one that was written last counts. Invalid records are left out.
     """
-    find_problems = fields(_FIELDS)
+    find_problems = expect_fields(_FIELDS)
     valid: list[dict[str, Any]] = []
     for record in records:
         if not isinstance(record, Mapping):
@@ -122,15 +122,15 @@ def format_report(records: Sequence[Mapping[str, Any]]) -> list[str]:
 
 
 def _format_record(record: Mapping[str, Any]) -> Iterator[str]:
-    text = {name: one_line(record[name]) for name in _TEXT_FIELDS}
+    text = {name: to_one_line(record[name]) for name in _TEXT_FIELDS}
     limit = f" --limit {text['limit']}" if text["limit"] else ""
     commit = f", commit {text['commit']}" if text["commit"] else ""
     yield f"{text['since']} {text['playbook']}{limit}, by {text['user']} on {text['machine']}{commit}"
     for module, hosts in record["changes"].items():
-        yield f"  changed {one_line(module)} on {show_hosts(hosts)}"
+        yield f"  changed {to_one_line(module)} on {show_hosts(hosts)}"
     for restart in record["restarts"]:
-        component = one_line(restart["component"])
-        yield f"  restarted {component} on {show_hosts(restart['hosts'])} ({one_line(restart['reason'])})"
+        component = to_one_line(restart["component"])
+        yield f"  restarted {component} on {show_hosts(restart['hosts'])} ({to_one_line(restart['reason'])})"
     if record["state"] == FINISHED:
         absent = f", without {show_hosts(record['absent'])}" if record["absent"] else ""
         yield f"  finished at {text['until']}{absent}"

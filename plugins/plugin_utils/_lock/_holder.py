@@ -23,9 +23,9 @@ def describe_run(variables: Mapping[str, Any]) -> dict[str, str]:
 
     Nothing verifies these values. Extra variables are left out, because they may be secrets.
     """
-    options = _ansible.command_line()
+    options = _ansible.get_command_line()
     playbooks = [os.path.basename(str(path)) for path in options.get("args") or ()]
-    inventory_directory = _cluster_topology.of(variables)["inventory_directory"]
+    inventory_directory = _cluster_topology.get_topology(variables)["inventory_directory"]
     awx_revision = str(variables.get("awx_project_revision") or "")
     return {
         "user": _find_person(variables),

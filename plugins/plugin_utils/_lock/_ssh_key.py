@@ -51,7 +51,7 @@ def _configure_connection(connection: Any, key_text: str, *, cleanup: contextlib
     public_key_file.chmod(0o400)
 
     agent_socket = Path(os.environ.get(SOCKET, ""))
-    is_agent_of_ansible = agent_socket.is_relative_to(_ansible.setting("DEFAULT_LOCAL_TMP"))
+    is_agent_of_ansible = agent_socket.is_relative_to(_ansible.get_setting("DEFAULT_LOCAL_TMP"))
     if is_agent_of_ansible:
         private_key = key.private_bytes(
             serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()
@@ -67,7 +67,7 @@ def _configure_connection(connection: Any, key_text: str, *, cleanup: contextlib
 @contextlib.contextmanager
 def _run_agent(socket: str, *, key: bytes) -> Iterator[str]:
     """Run an SSH agent with this key during the block, and yield its socket. The key is written to no disk."""
-    executable = _ansible.setting("SSH_AGENT_EXECUTABLE") or "ssh-agent"
+    executable = _ansible.get_setting("SSH_AGENT_EXECUTABLE") or "ssh-agent"
     command = [executable, "-D", "-s", "-t", str(KEY_SECONDS), "-a", socket]
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as agent:
         try:

@@ -13,12 +13,12 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _scalars
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import MIB, Path
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import MIB, KeyPath
 
-LARGEST_OBJECT = 3 * MIB
+MAX_OBJECT_BYTES = 3 * MIB
 """An API server takes no larger request."""
 
-QUOTE = "Put it in quotes. YAML reads 1.0 as a number, and y, n, on and off as true or false"
+QUOTE_REMEDY = "Put it in quotes. YAML reads 1.0 as a number, and y, n, on and off as true or false"
 
 _KUSTOMIZE_FIELDS = frozenset(
     ("resources", "bases", "components", "patches", "configMapGenerator", "secretGenerator", "helmCharts")
@@ -39,11 +39,11 @@ _METADATA = frozenset(
 )
 _SECRET_KEY = re.compile(r"[-._a-zA-Z0-9]+")
 
-Findings = Iterator[tuple[Path, str, str]]
+ObjectProblems = Iterator[tuple[KeyPath, str, str]]
 """Where in the object, what is wrong, and the remedy."""
 
 
-def findings(manifest: Any) -> Findings:
+def check_object(manifest: Any) -> ObjectProblems:
     """Yield the problems of a value that should be a Kubernetes object."""
     if not isinstance(manifest, Mapping):
         what, remedy = _explain_non_mapping(manifest)
@@ -53,7 +53,7 @@ def findings(manifest: Any) -> Findings:
         remedy = "Save the output of kubectl kustomize in a file, and name this file"
         yield (), "a Kustomization is no object of a cluster", remedy
         return
-    problem = _manifests_plan.identity_problem(manifest)
+    problem = _manifests_plan.find_identity_problem(manifest)
     if problem:
         remedy = (
             "Each object needs apiVersion, kind and metadata.name as text. "
@@ -65,8 +65,8 @@ def findings(manifest: Any) -> Findings:
     if manifest["apiVersion"] == "v1" and manifest["kind"] == "Secret":
         problems.extend(_check_secret(manifest))
     request_body = json.dumps(manifest, ensure_ascii=False, separators=(",", ":")).encode("utf-8", "replace")
-    if len(request_body) > LARGEST_OBJECT:
-        what = f"it has more than {LARGEST_OBJECT // MIB} MiB, which no API server takes"
+    if len(request_body) > MAX_OBJECT_BYTES:
+        what = f"it has more than {MAX_OBJECT_BYTES // MIB} MiB, which no API server takes"
         problems.append(((), what, "Split the object"))
     for path, what, remedy in problems:
         yield path, f"{manifest['kind']} {show(manifest['metadata']['name'])}: {what}", remedy
@@ -93,26 +93,26 @@ def _is_text(value: Any) -> bool:
     return value is None or isinstance(value, str)
 
 
-def _check_metadata(metadata: Mapping[str, Any]) -> Findings:
+def _check_metadata(metadata: Mapping[str, Any]) -> ObjectProblems:
     if not _is_text(metadata.get("namespace")):
-        yield ("metadata", "namespace"), "its namespace is not text", QUOTE
+        yield ("metadata", "namespace"), "its namespace is not text", QUOTE_REMEDY
     for field in ("labels", "annotations"):
         entries = metadata.get(field)
         if isinstance(entries, Mapping):
             for key, value in entries.items():
                 if not _is_text(value):
-                    yield ("metadata", field, key), f"the value of {show(key)} in its {field} is not text", QUOTE
+                    yield ("metadata", field, key), f"the value of {show(key)} in its {field} is not text", QUOTE_REMEDY
         elif entries is not None:
             yield ("metadata", field), f"its {field} are no mapping", "Write them as NAME: VALUE"
 
 
-def _check_secret(secret: Mapping[str, Any]) -> Findings:
+def _check_secret(secret: Mapping[str, Any]) -> ObjectProblems:
     """Check the fields of a Secret, without quoting them.
 
     The API server would quote these values in its error, and a diff would show them. After a typing error, a key may be
     a value too.
     """
-    unknown: list[Path] = [(key,) for key in secret if key not in _SECRET_FIELDS]
+    unknown: list[KeyPath] = [(key,) for key in secret if key not in _SECRET_FIELDS]
     unknown += [("metadata", key) for key in secret["metadata"] if key not in _METADATA]
     for path in unknown:
         yield (
@@ -135,6 +135,6 @@ def _check_secret(secret: Mapping[str, Any]) -> Findings:
                     "Use letters, digits, -, _ and ., and put a space after the colon",
                 )
             elif not _is_text(value):
-                yield (field, key), f"a value of its {field} is not text", QUOTE
-            elif field == "data" and _scalars.from_base64(value or "") is None:
+                yield (field, key), f"a value of its {field} is not text", QUOTE_REMEDY
+            elif field == "data" and _scalars.decode_base64(value or "") is None:
                 yield (field, key), "a value of its data is not base64", "Encode it, or put it below stringData"

@@ -14,10 +14,10 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _scalars, _yaml
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
-    LARGEST_SOURCE,
+    MAX_SOURCE_BYTES,
     MIB,
     Document,
-    Unreadable,
+    ManifestReadError,
 )
 
 _BYTE_ORDER_MARKS = {codecs.BOM_UTF8: "UTF-8", codecs.BOM_UTF16_LE: "UTF-16LE", codecs.BOM_UTF16_BE: "UTF-16BE"}
@@ -27,17 +27,17 @@ _REST_OF_LINE = re.compile(r"[^\S\n]*\n?")
 _SURROGATE_ESCAPE = re.compile(r"\\u[dD][89a-fA-F]")
 _SEPARATOR = re.compile(r"^---(.*)\n", re.MULTILINE)
 
-Found = Document | Unreadable
+DocumentOrError = Document | ManifestReadError
 
 
-def too_large() -> Unreadable:
-    return Unreadable(f"it has more than {LARGEST_SOURCE // MIB} MiB", "Split it into several files")
+def build_size_error() -> ManifestReadError:
+    return ManifestReadError(f"it has more than {MAX_SOURCE_BYTES // MIB} MiB", "Split it into several files")
 
 
-def documents(content: bytes, *, is_file: bool) -> Iterator[Found]:
+def parse_documents(content: bytes, *, is_file: bool) -> Iterator[DocumentOrError]:
     """Yield each document that is not empty, or the error that says why it cannot be read."""
-    if len(content) > LARGEST_SOURCE:
-        yield too_large()
+    if len(content) > MAX_SOURCE_BYTES:
+        yield build_size_error()
         return
     text, encoding, damaged_line = _decode(content)
     for document in _parse_text(text, is_file=is_file):
@@ -47,8 +47,10 @@ def documents(content: bytes, *, is_file: bool) -> Iterator[Found]:
             and isinstance(document, Document)
             and "\ufffd" in json.dumps(document.value, ensure_ascii=False)
         ):
-            yield Unreadable(f"this is not {encoding}", "Save the file as UTF-8", line=max(damaged_line, document.line))
-        elif isinstance(document, Unreadable) or document.value is not None:
+            yield ManifestReadError(
+                f"this is not {encoding}", "Save the file as UTF-8", line=max(damaged_line, document.line)
+            )
+        elif isinstance(document, ManifestReadError) or document.value is not None:
             yield document
 
 
@@ -64,7 +66,7 @@ def _decode(content: bytes) -> tuple[str, str, int]:
         return content.decode(encoding, "replace"), encoding, valid_start.count("\n") + 1
 
 
-def _parse_text(text: str, *, is_file: bool) -> Iterator[Found]:
+def _parse_text(text: str, *, is_file: bool) -> Iterator[DocumentOrError]:
     yaml_start = 0
     if _JSON_START.match(text):
         yaml_start = yield from _parse_json(text)
@@ -80,14 +82,14 @@ def _skip(pattern: re.Pattern[str], text: str, start: int) -> int:
 
 def _parse_json_number(digits: str) -> Any:
     is_whole = len(digits) <= 20 and digits.lstrip("-").isdigit()
-    return _scalars.in_json(int(digits) if is_whole else float(digits))
+    return _scalars.convert_to_json(int(digits) if is_whole else float(digits))
 
 
 def _reject_constant(_word: str) -> None:
     raise ValueError("Python alone knows NaN and Infinity")
 
 
-def _parse_json(text: str) -> Generator[Found, None, int]:
+def _parse_json(text: str) -> Generator[DocumentOrError, None, int]:
     """Yield the values of a JSON stream, and return the position where YAML begins.
 
     YAML may look like JSON at first, but not for two values.
@@ -107,36 +109,38 @@ def _parse_json(text: str) -> Generator[Found, None, int]:
         except ValueError as error:
             if count < 2:
                 return _skip(_REST_OF_LINE, text, end)
-            yield Unreadable(
+            yield ManifestReadError(
                 "this is not valid JSON", "Check the commas, quotes and brackets", line=getattr(error, "lineno", line)
             )
             break
         except RecursionError:
-            yield _yaml.too_deep(line=line)
+            yield _yaml.build_depth_error(line=line)
             break
-        except Unreadable as error:
-            yield Unreadable(error.what, error.remedy, line=line)
+        except ManifestReadError as error:
+            yield ManifestReadError(error.what, error.remedy, line=line)
             break
         count += 1
-        reason = _text_values.size_problem(value)
+        reason = _text_values.check_size(value)
         if reason:
-            yield Unreadable(f"the document {reason}", "Split it, or look for a mistake in its brackets", line=line)
+            yield ManifestReadError(
+                f"the document {reason}", "Split it, or look for a mistake in its brackets", line=line
+            )
         elif _SURROGATE_ESCAPE.search(text, start, end):
-            valid_json = _scalars.valid_text(json.dumps(value, ensure_ascii=False))
+            valid_json = _scalars.replace_surrogates(json.dumps(value, ensure_ascii=False))
             yield Document(json.loads(valid_json), line)
         else:
             yield Document(value, line)
     return len(text)
 
 
-def _parse_yaml(text: str, *, line: int, is_file: bool) -> Iterator[Found]:
+def _parse_yaml(text: str, *, line: int, is_file: bool) -> Iterator[DocumentOrError]:
     """Yield the documents of a YAML stream.
 
     Documents are split by lines, before any YAML is parsed. The last line always gets an end, which the lookup file
     removes.
     """
     text = text.replace("\r\n", "\n").removesuffix("\n") + "\n"
-    aliases = _yaml.Aliases()
+    aliases = _yaml.AliasBudget()
     start = 0
     for separator in [*_SEPARATOR.finditer(text), None]:
         end, next_start = separator.span() if separator else (len(text), len(text))
@@ -144,8 +148,8 @@ def _parse_yaml(text: str, *, line: int, is_file: bool) -> Iterator[Found]:
         if separator and is_valid and start == end:
             continue  # the first line of a document stays a part of it
         try:
-            yield _yaml.document(text[start:end], line=line, aliases=aliases)
-        except Unreadable as error:
+            yield _yaml.parse_document(text[start:end], line=line, aliases=aliases)
+        except ManifestReadError as error:
             yield error
         # YAML lets a document begin in the line of its separator. Only kubectl does not, and variables have always been
         # read by YAML.
@@ -154,7 +158,7 @@ def _parse_yaml(text: str, *, line: int, is_file: bool) -> Iterator[Found]:
         line += text.count("\n", start, next_start)
         start = next_start
         if is_file and not is_valid:
-            yield Unreadable(
+            yield ManifestReadError(
                 "only a comment may follow --- in its line",
                 "Move the rest to the next line, or indent it",
                 line=line - 1,

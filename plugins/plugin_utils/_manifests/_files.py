@@ -14,13 +14,13 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _documents
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
-    LARGEST_SOURCE,
-    Reading,
-    Source,
-    Unreadable,
+    MAX_SOURCE_BYTES,
+    ManifestReadError,
+    ManifestSource,
+    ReadResult,
 )
 
 EXTENSIONS = (".json", ".yaml", ".yml")
@@ -29,7 +29,7 @@ VAULT_GROWTH = 5
 """An encrypted file is a little more than four times as large as its content."""
 
 
-def sources(entries: Iterable[str], *, directory: str, loader: Any, result: Reading) -> Iterator[Source]:
+def read_files(entries: Iterable[str], *, directory: str, loader: Any, result: ReadResult) -> Iterator[ManifestSource]:
     """Read the files that some paths and patterns name. What cannot be read is added to the problems of the result.
 
     Args:
@@ -42,18 +42,20 @@ def sources(entries: Iterable[str], *, directory: str, loader: Any, result: Read
     for entry in entries:
         try:
             names = _list_files(entry, directory)
-        except Unreadable as error:
-            result.add_problem(printable(entry) or '""', error.what, error.remedy)
+        except ManifestReadError as error:
+            result.add_problem(strip_unprintable(entry) or '""', error.what, error.remedy)
             continue
         if not names:
             result.warnings.append(
-                f"{printable(entry)} has no file that ends with {', '.join(EXTENSIONS)}. Subdirectories are not read."
+                f"{strip_unprintable(entry)} has no file that ends with {', '.join(EXTENSIONS)}. Subdirectories are not read."
             )
         for name in names:
             try:
-                yield Source(printable(name), _read_file(os.path.join(directory, name), loader), is_file=True)
-            except Unreadable as error:
-                result.add_problem(printable(name), error.what, error.remedy)
+                yield ManifestSource(
+                    strip_unprintable(name), _read_file(os.path.join(directory, name), loader), is_file=True
+                )
+            except ManifestReadError as error:
+                result.add_problem(strip_unprintable(name), error.what, error.remedy)
 
 
 def _list_files(entry: str, directory: str) -> list[str]:
@@ -65,9 +67,11 @@ def _list_files(entry: str, directory: str) -> list[str]:
 
 def _expand_pattern(entry: str, directory: str) -> list[str]:
     if not entry.strip() or not entry.isprintable():
-        raise Unreadable("this is no path", "Name a file or a directory")
+        raise ManifestReadError("this is no path", "Name a file or a directory")
     if entry.startswith(("http://", "https://")):
-        raise Unreadable("URLs are not read, because their content may change", "Download the file, and name its path")
+        raise ManifestReadError(
+            "URLs are not read, because their content may change", "Download the file, and name its path"
+        )
     name = os.path.expanduser(entry)
     path = os.path.join(directory, name)
     if os.path.lexists(path):
@@ -75,7 +79,7 @@ def _expand_pattern(entry: str, directory: str) -> list[str]:
     matches = glob.glob(name.replace("[^", "[!"), root_dir=directory, include_hidden=True)
     if matches:
         return sorted(matches, key=lambda match: os.fsencode(match).split(b"/"))
-    raise Unreadable(
+    raise ManifestReadError(
         f"the control node has no {os.path.normpath(path)}", f"Correct the path. A relative one begins at {directory}"
     )
 
@@ -99,8 +103,10 @@ def _expand_directory(name: str, directory: str) -> list[str]:
     ]
 
 
-def _build_read_error(error: OSError) -> Unreadable:
-    return Unreadable(f"it cannot be read: {error.strerror}", "Check its permissions, and the target if it is a link")
+def _build_read_error(error: OSError) -> ManifestReadError:
+    return ManifestReadError(
+        f"it cannot be read: {error.strerror}", "Check its permissions, and the target if it is a link"
+    )
 
 
 def _read_file(path: str, loader: Any) -> bytes:
@@ -108,9 +114,11 @@ def _read_file(path: str, loader: Any) -> bytes:
     try:
         status = os.stat(path)
         if not stat.S_ISREG(status.st_mode):
-            raise Unreadable("it is no regular file, so it could not be read twice", "Save the manifests in a file")
-        if status.st_size > LARGEST_SOURCE * VAULT_GROWTH:
-            raise _documents.too_large()
+            raise ManifestReadError(
+                "it is no regular file, so it could not be read twice", "Save the manifests in a file"
+            )
+        if status.st_size > MAX_SOURCE_BYTES * VAULT_GROWTH:
+            raise _documents.build_size_error()
         content = Path(path).read_bytes()
         if not content.startswith(b"$ANSIBLE_VAULT"):
             return content
@@ -124,4 +132,4 @@ def _read_file(path: str, loader: Any) -> bytes:
         raise _build_read_error(error) from None
     except AnsibleError:
         remedy = "Pass its password with --ask-vault-pass, --vault-password-file or --vault-id"
-        raise Unreadable("it is encrypted, and no vault password of this run opens it", remedy) from None
+        raise ManifestReadError("it is encrypted, and no vault password of this run opens it", remedy) from None

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._mod
 NETWORK_VARIABLES = InputNames("addons_network_objects", "addons_network_text", "addons_network_files")
 CLOUD_VARIABLES = InputNames("addons_cloud_objects", "addons_cloud_text", "addons_cloud_files")
 GENERAL_VARIABLES = InputNames("addons_objects", "addons_text", "addons_files")
-SETS = (NETWORK_VARIABLES, CLOUD_VARIABLES, GENERAL_VARIABLES)
+MANIFEST_VARIABLES = (NETWORK_VARIABLES, CLOUD_VARIABLES, GENERAL_VARIABLES)
 
 
 def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Problem], list[str]]:
@@ -34,7 +34,7 @@ def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Pr
     warnings: list[str] = []
     checked_inputs = []
     for names, objects, text, files in variables:
-        manifest_input = _reader.Given.from_variables(objects, text, files, directory=directory, names=names)
+        manifest_input = _reader.ManifestInput.from_variables(objects, text, files, directory=directory, names=names)
         # Mostly all masters have the same.
         if manifest_input in checked_inputs:
             continue
@@ -50,10 +50,10 @@ def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Pr
 
 def _find_variables(inventory: Inventory) -> Iterator[tuple[InputNames, Any, Any, Any]]:
     """Yield the names and values of the variables with manifests. Any master may be the one that applies them."""
-    for names in SETS:
+    for names in MANIFEST_VARIABLES:
         for master in inventory.masters:
-            objects = inventory.of(master, names.objects, None)
-            text = inventory.of(master, names.text, None)
-            files = inventory.of(master, names.files, None)
+            objects = inventory.get_variable(master, names.objects, None)
+            text = inventory.get_variable(master, names.text, None)
+            files = inventory.get_variable(master, names.files, None)
             if objects or text or files:
                 yield names, objects, text, files

@@ -11,18 +11,18 @@ from __future__ import annotations
 import dataclasses
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import SHOWN_PROBLEMS, Problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import MAX_SHOWN_PROBLEMS, Problem
 
 MIB = 2**20
 
-LARGEST_SOURCE = 32 * MIB
+MAX_SOURCE_BYTES = 32 * MIB
 """Bytes of a file or text. Large sets of CustomResourceDefinitions have a few MiB."""
 
-Path = tuple[str | int, ...]
+KeyPath = tuple[str | int, ...]
 """The keys and indexes that lead to a value."""
 
 
-class Unreadable(Exception):
+class ManifestReadError(Exception):
     """A part of a source cannot be read. C(line) is 0 if the code that raises it does not know it."""
 
     def __init__(self, what: str, remedy: str, *, line: int = 0) -> None:
@@ -42,7 +42,7 @@ class InputNames:
 
 
 @dataclasses.dataclass(frozen=True)
-class Source:
+class ManifestSource:
     """A file or a text with manifests. C(name) is for messages."""
 
     name: str
@@ -50,7 +50,7 @@ class Source:
     is_file: bool = False
 
     @classmethod
-    def from_text(cls, name: str, text: str) -> Source:
+    def from_text(cls, name: str, text: str) -> ManifestSource:
         # The lookup file escapes bytes that are not UTF-8. In ansible-core 2.18, text.encode() returns a type that
         # libyaml takes for a file.
         return cls(name, str.encode(text, "utf-8", "surrogateescape"))
@@ -64,7 +64,7 @@ class Document:
 
     value: Any = dataclasses.field(repr=False)
     line: int
-    lines: dict[Path, int] = dataclasses.field(default_factory=dict, repr=False)
+    lines: dict[KeyPath, int] = dataclasses.field(default_factory=dict, repr=False)
 
 
 class Manifest(dict[str, Any]):
@@ -75,7 +75,7 @@ class Manifest(dict[str, Any]):
 
 
 @dataclasses.dataclass
-class Reading:
+class ReadResult:
     """The objects of some sources. They are complete only if there are no problems."""
 
     objects: list[Manifest] = dataclasses.field(default_factory=list, repr=False)
@@ -83,7 +83,7 @@ class Reading:
     warnings: list[str] = dataclasses.field(default_factory=list)
 
     def format_problems(self) -> str:
-        lines = [f"{problem.what}. {problem.remedy}." for problem in self.problems[:SHOWN_PROBLEMS]]
+        lines = [f"{problem.what}. {problem.remedy}." for problem in self.problems[:MAX_SHOWN_PROBLEMS]]
         if len(self.problems) > len(lines):
             lines.append(f"And {len(self.problems) - len(lines)} more.")
         return "\n".join(["No object was changed, because the manifests cannot be used:", *lines])

@@ -21,19 +21,19 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
     Document,
     InputNames,
+    KeyPath,
     Manifest,
-    Path,
-    Reading,
-    Source,
-    Unreadable,
+    ManifestReadError,
+    ManifestSource,
+    ReadResult,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 _LOOKS_LIKE_PATH = re.compile(r"\s*[^\s{#]{0,999}(/|\.ya?ml|\.json)\S{0,999}\s*")
 
 
 @dataclasses.dataclass(frozen=True)
-class Given:
+class ManifestInput:
     """Objects that are applied together.
 
     A later one replaces an earlier one of the same name, in the order of these attributes.
@@ -48,14 +48,14 @@ class Given:
     """
 
     objects: Sequence[Any] = ()
-    rendered: Sequence[Source] = ()
+    rendered: Sequence[ManifestSource] = ()
     text: str = ""
     files: Sequence[str] = ()
     directory: str = "."
     names: InputNames = dataclasses.field(default_factory=InputNames)
 
     @classmethod
-    def from_variables(cls, objects: Any, text: Any, files: Any, *, directory: str, names: InputNames) -> Given:
+    def from_variables(cls, objects: Any, text: Any, files: Any, *, directory: str, names: InputNames) -> ManifestInput:
         """Build the input from the values of variables, which may be empty, or have text for a list."""
         paths = [str(file) for file in _text_values.as_list(files)]
         return cls(
@@ -63,16 +63,16 @@ class Given:
         )
 
 
-def read(manifest_input: Given, *, loader: Any = None) -> Reading:
+def read(manifest_input: ManifestInput, *, loader: Any = None) -> ReadResult:
     """Read all objects, and collect all problems. C(loader) is the DataLoader of Ansible, for encrypted files."""
-    result = Reading()
+    result = ReadResult()
     names = manifest_input.names
     # Through JSON, because templates return Ansible's own types, and vaulted values are decrypted only when they are
     # read.
-    plain_objects = json.loads(json.dumps(list(manifest_input.objects), default=plain))
+    plain_objects = json.loads(json.dumps(list(manifest_input.objects), default=to_plain))
     for number, value in enumerate(plain_objects):
         if value is not None:
-            _add_document(result, Document(value, 0), source=Source(f"{names.objects}[{number}]", b""))
+            _add_document(result, Document(value, 0), source=ManifestSource(f"{names.objects}[{number}]", b""))
     for source in manifest_input.rendered:
         _add_source(result, source)
     if _LOOKS_LIKE_PATH.fullmatch(manifest_input.text):
@@ -82,9 +82,9 @@ def read(manifest_input: Given, *, loader: Any = None) -> Reading:
             f"Put the path into {names.files}",
         )
     else:
-        _add_source(result, Source.from_text(names.text, manifest_input.text))
+        _add_source(result, ManifestSource.from_text(names.text, manifest_input.text))
     counts_before_files = len(result.objects), len(result.problems)
-    for source in _files.sources(
+    for source in _files.read_files(
         manifest_input.files, directory=manifest_input.directory, loader=loader, result=result
     ):
         _add_source(result, source)
@@ -98,22 +98,22 @@ def read(manifest_input: Given, *, loader: Any = None) -> Reading:
     return result
 
 
-def _format_place(source: Source, line: int) -> str:
+def _format_place(source: ManifestSource, line: int) -> str:
     return f"{source.name}, line {line}" if line else source.name
 
 
-def _add_source(result: Reading, source: Source) -> None:
-    for document in _documents.documents(source.content, is_file=source.is_file):
-        if isinstance(document, Unreadable):
+def _add_source(result: ReadResult, source: ManifestSource) -> None:
+    for document in _documents.parse_documents(source.content, is_file=source.is_file):
+        if isinstance(document, ManifestReadError):
             result.add_problem(_format_place(source, document.line), document.what, document.remedy)
         else:
             _add_document(result, document, source=source)
 
 
-def _add_document(result: Reading, document: Document, *, source: Source) -> None:
+def _add_document(result: ReadResult, document: Document, *, source: ManifestSource) -> None:
     """Add the valid objects of a document to the result, and the problems of the others."""
     for path, value in _flatten_lists(document):
-        problems = list(_checks.findings(value))
+        problems = list(_checks.check_object(value))
         for field_path, what, remedy in problems:
             result.add_problem(_locate(source, document, path, field_path), what, remedy)
         if not problems:
@@ -123,7 +123,7 @@ def _add_document(result: Reading, document: Document, *, source: Source) -> Non
             result.objects.append(manifest)
 
 
-def _locate(source: Source, document: Document, object_path: Path, field_path: Path = ()) -> str:
+def _locate(source: ManifestSource, document: Document, object_path: KeyPath, field_path: KeyPath = ()) -> str:
     """Describe where an object or its field is: by its line, or else by its position in a List."""
     line = document.lines.get(object_path + field_path) or document.lines.get(object_path)
     if line:
@@ -133,7 +133,7 @@ def _locate(source: Source, document: Document, object_path: Path, field_path: P
     return _format_place(source, document.line) + position
 
 
-def _flatten_lists(document: Document) -> Iterator[tuple[Path, Any]]:
+def _flatten_lists(document: Document) -> Iterator[tuple[KeyPath, Any]]:
     """Yield the objects of a document with their paths.
 
     For kubectl, whatever has items is a list. In a list of Ansible, its kind has to say so.
@@ -146,7 +146,7 @@ def _flatten_lists(document: Document) -> Iterator[tuple[Path, Any]]:
         return
     # The items of a response of the API, such as a PodList, have no type of their own.
     implied = {"apiVersion": value.get("apiVersion"), "kind": str(kind).removesuffix("List")}
-    waiting: deque[tuple[Path, Any]] = deque()
+    waiting: deque[tuple[KeyPath, Any]] = deque()
     for index, item in enumerate(value["items"] or ()):
         lacks_type = isinstance(item, dict) and not item.get("kind") and not item.get("apiVersion")
         typed_item = item | implied if lacks_type else item
@@ -160,14 +160,14 @@ def _flatten_lists(document: Document) -> Iterator[tuple[Path, Any]]:
             yield path, item
 
 
-def _drop_repeated(result: Reading) -> None:
+def _drop_repeated(result: ReadResult) -> None:
     """Keep the last of several objects with the same name, as kubectl does.
 
     To apply both would change the cluster in each run.
     """
     kept: dict[tuple[str, ...], Manifest] = {}
     for manifest in result.objects:
-        name = _manifests_plan.identity(manifest)
+        name = _manifests_plan.identify(manifest)
         key = name.key
         if key in kept and kept[key] != manifest:
             result.warnings.append(f"{name} of {manifest.place} replaces the one of {kept[key].place}, which differs.")

@@ -16,10 +16,10 @@ import re
 import struct
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Unreadable
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import ManifestReadError
 
-STANDARD = "tag:yaml.org,2002:"
-QUOTE = "Put it in quotes"
+STANDARD_TAG_PREFIX = "tag:yaml.org,2002:"
+QUOTE_REMEDY = "Put it in quotes"
 
 _KEYWORDS: dict[str, Any] = {
     **dict.fromkeys(("y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"), True),
@@ -47,7 +47,7 @@ _SURROGATE = re.compile("[\ud800-\udfff]")
 _TYPES: dict[str, tuple[type, ...]] = {"bool": (bool,), "int": (int,), "float": (int, float), "null": (type(None),)}
 
 
-def plain(text: str) -> Any:
+def parse_plain(text: str) -> Any:
     """Return the value of a scalar without quotes and without a tag. Dates and times of day are text."""
     if text in _KEYWORDS:
         return _KEYWORDS[text]
@@ -79,57 +79,57 @@ def _parse_float(digits: str, text: str) -> float | str:
     return text if math.isinf(number) else number
 
 
-def tagged(text: str, tag: str) -> Any:
+def parse_tagged(text: str, tag: str) -> Any:
     """Return the value of a scalar with a tag. Unknown tags make it text."""
     if tag == "!vault":
-        raise Unreadable(
+        raise ManifestReadError(
             "a value has the tag !vault, but single values are not decrypted here",
             "Encrypt the whole file with ansible-vault",
         )
-    name = tag.removeprefix(STANDARD) if tag.startswith(STANDARD) else ""
+    name = tag.removeprefix(STANDARD_TAG_PREFIX) if tag.startswith(STANDARD_TAG_PREFIX) else ""
     if name == "binary":
-        decoded = from_base64(text)
+        decoded = decode_base64(text)
         if decoded is None:
-            raise Unreadable("a value with the tag !!binary is not base64", "Correct the value")
-        return valid_text(decoded.decode("utf-8", "surrogateescape"))
-    value = plain(text) if name in _TYPES else text
+            raise ManifestReadError("a value with the tag !!binary is not base64", "Correct the value")
+        return replace_surrogates(decoded.decode("utf-8", "surrogateescape"))
+    value = parse_plain(text) if name in _TYPES else text
     is_too_large = name == "float" and isinstance(value, int) and value not in _INT64
     has_wrong_type = type(value) not in _TYPES.get(name, (str,))
     is_invalid_timestamp = name == "timestamp" and not _TIMESTAMP.fullmatch(text)
     if has_wrong_type or is_too_large or is_invalid_timestamp:
-        raise Unreadable(f"a value does not fit its tag !!{name}", "Correct the value, or remove the tag")
+        raise ManifestReadError(f"a value does not fit its tag !!{name}", "Correct the value, or remove the tag")
     return float(value) if name == "float" else value
 
 
-def from_base64(text: str) -> bytes | None:
+def decode_base64(text: str) -> bytes | None:
     """Return the bytes that Go decodes. It allows line ends, but no spaces and no missing padding."""
     bare = text.replace("\n", "").replace("\r", "")
     return base64.b64decode(bare) if len(bare) % 4 == 0 and _BASE64.fullmatch(bare) else None
 
 
-def valid_text(text: str) -> str:
+def replace_surrogates(text: str) -> str:
     """Return a text in which each part that is no character is replaced, as the JSON of Go does it."""
     return _SURROGATE.sub("\ufffd", text)
 
 
-def in_json(value: Any) -> Any:
+def convert_to_json(value: Any) -> Any:
     """Return a value after its way through JSON. There 1.0 is 1, and whole numbers beyond 64 bits lose digits."""
     if isinstance(value, int) and value not in _INT64:
         return float(value)
     if not isinstance(value, float):
         return value
     if not math.isfinite(value):
-        raise Unreadable("a value is infinite or not a number, which JSON cannot express", QUOTE)
+        raise ManifestReadError("a value is infinite or not a number, which JSON cannot express", QUOTE_REMEDY)
     integer = int(decimal.Decimal(repr(value)))
     return integer if value.is_integer() and integer in _INT64 else value
 
 
-def as_key(value: Any) -> str:
+def convert_to_key(value: Any) -> str:
     """Return the key of JSON for a key of YAML."""
     if isinstance(value, str):
         return value
     if isinstance(value, (dict, list)):
-        raise Unreadable(
+        raise ManifestReadError(
             "a key is a mapping or a list", "If this is {{ }}, put the value in quotes. Nothing here renders it"
         )
     if isinstance(value, bool):
@@ -137,7 +137,7 @@ def as_key(value: Any) -> str:
     if isinstance(value, float):
         return _format_float_key(value)
     if value is None or value not in _INT64:
-        raise Unreadable("a key is null, or too large a number", QUOTE)
+        raise ManifestReadError("a key is null, or too large a number", QUOTE_REMEDY)
     return str(value)
 
 

@@ -14,14 +14,14 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import DEEPEST, MOST_ITEMS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import MAX_DEPTH, MAX_ITEMS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _scalars
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
-    LARGEST_SOURCE,
+    MAX_SOURCE_BYTES,
     MIB,
     Document,
-    Path,
-    Unreadable,
+    KeyPath,
+    ManifestReadError,
 )
 
 # go-yaml is a translation of libyaml. Without libyaml, PyYAML is ten times as slow, and refuses some tabs.
@@ -30,7 +30,7 @@ _Parser: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
 LEVELS_WITH_LINES = 5
 """Enough for a label of an item of a List."""
 
-MOST_REPAIRS = 100
+MAX_REPAIRS = 100
 """Each makes the parser begin again."""
 
 _FORBIDDEN = re.compile("[^\t\n\r -~\x85\xa0-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
@@ -42,14 +42,14 @@ _COLON_PLACEHOLDER = "\U0010fffd"  # a character for private use
 _UNFINISHED = object()  # the value of an anchor whose node has not ended yet
 
 
-def too_deep(*, line: int = 0) -> Unreadable:
-    return Unreadable(
-        f"the document is nested more than {DEEPEST} levels deep", "Look for a mistake in its indentation", line=line
+def build_depth_error(*, line: int = 0) -> ManifestReadError:
+    return ManifestReadError(
+        f"the document is nested more than {MAX_DEPTH} levels deep", "Look for a mistake in its indentation", line=line
     )
 
 
 @dataclasses.dataclass
-class Aliases:
+class AliasBudget:
     """What the aliases of a source have stood for so far. A few of them can stand for billions of items."""
 
     items: int = 0
@@ -61,13 +61,13 @@ class Aliases:
         while level:
             self.items += len(level)
             self.characters += sum(len(item) for item in level if isinstance(item, str))
-            if self.items > MOST_ITEMS or self.characters > LARGEST_SOURCE:
-                what = f"the aliases stand for more than {MOST_ITEMS:,} items or {LARGEST_SOURCE // MIB} MiB"
-                raise Unreadable(what, "Look for aliases that repeat other aliases")
+            if self.items > MAX_ITEMS or self.characters > MAX_SOURCE_BYTES:
+                what = f"the aliases stand for more than {MAX_ITEMS:,} items or {MAX_SOURCE_BYTES // MIB} MiB"
+                raise ManifestReadError(what, "Look for aliases that repeat other aliases")
             containers = [item for item in level if isinstance(item, (dict, list))]
             depth += 1
-            if containers and depth > DEEPEST:
-                raise too_deep()
+            if containers and depth > MAX_DEPTH:
+                raise build_depth_error()
             level = []
             for container in containers:
                 level.extend(container)
@@ -75,12 +75,12 @@ class Aliases:
                     level.extend(container.values())
 
 
-def document(text: str, *, line: int, aliases: Aliases) -> Document:
+def parse_document(text: str, *, line: int, aliases: AliasBudget) -> Document:
     """Return the document in a text that begins at this line. Its value is None if it is empty."""
     text = text.removeprefix("\ufeff")
     forbidden = _FORBIDDEN.search(text)
     if forbidden:
-        raise Unreadable(
+        raise ManifestReadError(
             f"YAML does not allow the character U+{ord(forbidden[0]):04X}",
             "Remove it. If the file is UTF-16 or UTF-32, save it as UTF-8",
             line=line + text.count("\n", 0, forbidden.start()),
@@ -93,7 +93,7 @@ def document(text: str, *, line: int, aliases: Aliases) -> Document:
         except yaml.MarkedYAMLError as error:
             repairs += 1
             repaired = _repair(text, error)
-            if repairs > MOST_REPAIRS or repaired == text:
+            if repairs > MAX_REPAIRS or repaired == text:
                 raise _build_syntax_error(error, text=text, line=line) from None
             text = repaired
             aliases.items = before.items
@@ -112,14 +112,14 @@ def _repair(text: str, error: yaml.MarkedYAMLError) -> str:
     return text
 
 
-def _build_syntax_error(error: yaml.MarkedYAMLError, *, text: str, line: int) -> Unreadable:
+def _build_syntax_error(error: yaml.MarkedYAMLError, *, text: str, line: int) -> ManifestReadError:
     # The text of the error itself would quote the line.
     problem = str(error.problem).partition(", but")[0]
     line_offset = error.problem_mark.line if error.problem_mark else 0
     if error.context_mark and error.context_mark.line != line_offset:
         problem += f", {error.context} that begins in line {line + error.context_mark.line}"
     if text.lstrip().startswith("{"):
-        return Unreadable(
+        return ManifestReadError(
             f"this is neither JSON nor YAML: {problem}",
             "Check the commas, quotes and brackets",
             line=line + line_offset,
@@ -130,19 +130,19 @@ def _build_syntax_error(error: yaml.MarkedYAMLError, *, text: str, line: int) ->
         if character in nearby_lines:
             remedy = specific_remedy
             break
-    return Unreadable(f"this is not valid YAML: {problem}", remedy, line=line + line_offset)
+    return ManifestReadError(f"this is not valid YAML: {problem}", remedy, line=line + line_offset)
 
 
 class _Builder:
     """Builds values from the events of the parser."""
 
-    def __init__(self, text: str, *, line: int, aliases: Aliases, has_colons: bool) -> None:
+    def __init__(self, text: str, *, line: int, aliases: AliasBudget, has_colons: bool) -> None:
         self._parser = _Parser(text.encode())
         self._first_line = line
         self._aliases = aliases
         self._has_colons = has_colons
         self._anchors: dict[str, list[Any]] = {}
-        self._lines: dict[Path, int] = {}
+        self._lines: dict[KeyPath, int] = {}
         self._event: Any = None
 
     def build_document(self) -> Document:
@@ -155,7 +155,7 @@ class _Builder:
             value = self._build_value(())
             self._read_event()
             self._expect_end()
-        except Unreadable as error:
+        except ManifestReadError as error:
             error.line = error.line or self._get_line()
             raise
         return Document(value, line, self._lines)
@@ -169,7 +169,7 @@ class _Builder:
             line = self._get_line()
         except yaml.MarkedYAMLError as error:
             line = self._first_line + (error.problem_mark.line if error.problem_mark else 0)
-        raise Unreadable("more follows after the end of the document", remedy, line=line)
+        raise ManifestReadError("more follows after the end of the document", remedy, line=line)
 
     def _read_event(self) -> Any:
         self._event = self._parser.get_event()
@@ -178,13 +178,13 @@ class _Builder:
     def _get_line(self) -> int:
         return self._first_line + int(self._event.start_mark.line)
 
-    def _build_value(self, path: Path) -> Any:
+    def _build_value(self, path: KeyPath) -> Any:
         if len(path) <= LEVELS_WITH_LINES:
             self._lines.setdefault(path, self._get_line())
         value = self._build_node(path)
-        return value if isinstance(value, str) else _scalars.in_json(value)
+        return value if isinstance(value, str) else _scalars.convert_to_json(value)
 
-    def _build_node(self, path: Path) -> Any:
+    def _build_node(self, path: KeyPath) -> Any:
         event = self._event
         kind = type(event)
         if kind is yaml.AliasEvent:
@@ -195,8 +195,8 @@ class _Builder:
             self._anchors[event.anchor] = cell
         if kind is yaml.ScalarEvent:
             cell[0] = self._build_scalar(event)
-        elif len(path) >= DEEPEST:
-            raise too_deep()
+        elif len(path) >= MAX_DEPTH:
+            raise build_depth_error()
         else:
             cell[0] = self._build_mapping(path) if kind is yaml.MappingStartEvent else self._build_sequence(path)
         return cell[0]
@@ -204,39 +204,39 @@ class _Builder:
     def _build_scalar(self, event: Any) -> Any:
         text = event.value.replace(_COLON_PLACEHOLDER, ":") if self._has_colons else event.value
         if event.tag:
-            return _scalars.tagged(text, event.tag)
+            return _scalars.parse_tagged(text, event.tag)
         # Quoted scalars and blocks have a style.
         if event.style:
             return text
-        return _scalars.plain(text)
+        return _scalars.parse_plain(text)
 
     def _resolve_alias(self, *, depth: int) -> Any:
         if self._event.anchor not in self._anchors:
-            raise Unreadable(
+            raise ManifestReadError(
                 "an alias has no anchor before it in its document", "If a text begins with *, put it in quotes"
             )
         value = self._anchors[self._event.anchor][0]
         if value is _UNFINISHED:
-            raise Unreadable("an alias is inside its own anchor", "Remove the alias")
+            raise ManifestReadError("an alias is inside its own anchor", "Remove the alias")
         self._aliases.add(value, depth=depth)
         return value
 
-    def _build_sequence(self, path: Path) -> list[Any]:
+    def _build_sequence(self, path: KeyPath) -> list[Any]:
         items: list[Any] = []
         while type(self._read_event()) is not yaml.SequenceEndEvent:
             items.append(self._build_value((*path, len(items))))
         return items
 
-    def _build_mapping(self, path: Path) -> dict[str, Any]:
+    def _build_mapping(self, path: KeyPath) -> dict[str, Any]:
         """Build a mapping. Of equal keys the last one wins. That also holds for those that a merge brings."""
         mapping: dict[str, Any] = {}
         while type(self._read_event()) is not yaml.MappingEndEvent:
             event = self._event
-            key = _scalars.as_key(self._build_node((*path, "")))
+            key = _scalars.convert_to_key(self._build_node((*path, "")))
             if (
                 key == "<<"
                 and type(event) is yaml.ScalarEvent
-                and (event.implicit[0] or event.tag == f"{_scalars.STANDARD}merge")
+                and (event.implicit[0] or event.tag == f"{_scalars.STANDARD_TAG_PREFIX}merge")
             ):
                 mapping.update(self._build_merge((*path, key)))
                 continue
@@ -246,13 +246,13 @@ class _Builder:
             mapping[key] = self._build_value((*path, key))
         return mapping
 
-    def _build_merge(self, path: Path) -> dict[str, Any]:
+    def _build_merge(self, path: KeyPath) -> dict[str, Any]:
         """Return the entries that a merge key (<<) brings. Of several mappings, the first one wins."""
         is_list = type(self._read_event()) is yaml.SequenceStartEvent
         value = self._build_node(path)
         parts = value if is_list else [value]
         if not all(isinstance(part, dict) for part in parts):
-            raise Unreadable(
+            raise ManifestReadError(
                 "the key << merges something else than mappings", "Give it a mapping, or a list of mappings in brackets"
             )
         entries: dict[str, Any] = {}

@@ -19,46 +19,46 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 FACT = "host_observation"
 
 
-def current(task_vars: Mapping[str, Any]) -> Observation:
+def get_current(task_vars: Mapping[str, Any]) -> Observation:
     """Return the observation of the task's host. Empty if this run has none."""
-    return of_host(task_vars, run=run_of(task_vars))
+    return get_for_host(task_vars, run=get_run_id(task_vars))
 
 
-def of_host(variables: Mapping[str, Any], *, run: str) -> Observation:
+def get_for_host(variables: Mapping[str, Any], *, run: str) -> Observation:
     """Return the observation in the variables of a host. Empty if this run has none."""
     # The fact is a top-level variable only if Ansible injects facts.
     observation = (variables.get("ansible_facts") or {}).get(FACT) or variables.get(FACT) or {}
     return cast(Observation, observation) if observation.get("run") == run else {}
 
 
-def of_hosts(names: Iterable[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Observation]:
+def get_for_hosts(names: Iterable[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Observation]:
     """Return the observation of each host. Empty if this run has none, or if the host is not in the inventory."""
     observations = {}
     for name in names:
-        fact = _ansible.fact(hostvars, name, FACT) if name in hostvars else None
+        fact = _ansible.get_fact(hostvars, name, FACT) if name in hostvars else None
         if fact and fact.get("run") == run:
             observations[name] = cast(Observation, fact)
         else:
-            observations[name] = of_host(_ansible.raw_variables(hostvars, name), run=run)
+            observations[name] = get_for_host(_ansible.get_raw_variables(hostvars, name), run=run)
     return observations
 
 
-def of_cluster(topology: Topology, hostvars: Mapping[str, Any]) -> dict[str, Observation]:
+def get_for_cluster(topology: Topology, hostvars: Mapping[str, Any]) -> dict[str, Observation]:
     """Return the observations of all hosts of the cluster that this run has observed."""
-    observations = of_hosts(topology["hosts"], hostvars, run=topology["run"])
+    observations = get_for_hosts(topology["hosts"], hostvars, run=topology["run"])
     return {name: observation for name, observation in observations.items() if observation}
 
 
-def of_masters(task_vars: Mapping[str, Any]) -> list[Observation]:
+def get_for_masters(task_vars: Mapping[str, Any]) -> list[Observation]:
     """Return the observations of the masters, which tell what is in the API.
 
     Workers are not trusted with that: a compromised one could claim that RBAC objects exist.
     """
-    masters = [name for name, host in _cluster_topology.hosts_of(task_vars).items() if "master" in host["kinds"]]
-    return list(of_hosts(masters, task_vars.get("hostvars") or {}, run=run_of(task_vars)).values())
+    masters = [name for name, host in _cluster_topology.get_hosts(task_vars).items() if "master" in host["kinds"]]
+    return list(get_for_hosts(masters, task_vars.get("hostvars") or {}, run=get_run_id(task_vars)).values())
 
 
-def registered(hostvars: Mapping[str, Any], names: Iterable[str], variable: str, *, key: str) -> Mapping[str, Any]:
+def find_registered(hostvars: Mapping[str, Any], names: Iterable[str], variable: str, *, key: str) -> Mapping[str, Any]:
     """Return the registered result of a query that only one of the hosts made. Empty if there is none."""
     for name in names:
         result = hostvars[name].get(variable) or {}
@@ -68,12 +68,12 @@ def registered(hostvars: Mapping[str, Any], names: Iterable[str], variable: str,
     return {}
 
 
-def returned(result: Mapping[str, Any]) -> Sections:
+def get_returned_sections(result: Mapping[str, Any]) -> Sections:
     """Return the sections of the observation in the result of a module. HostAction has validated them."""
     return cast(Sections, result.get("observation") or {})
 
 
-def problem(result: Mapping[str, Any]) -> str:
+def find_problem(result: Mapping[str, Any]) -> str:
     """Validate the fact and the sections in the result of a module. Return the first error, or an empty string."""
     fact = (result.get("ansible_facts") or {}).get(FACT)
     if fact is not None:
@@ -86,13 +86,13 @@ def problem(result: Mapping[str, Any]) -> str:
     return _observation_shape.find_problem(sections, whole=False)
 
 
-def run_of(task_vars: Mapping[str, Any]) -> str:
+def get_run_id(task_vars: Mapping[str, Any]) -> str:
     """Return the ID of this run, which the module topology has created."""
-    topology = _cluster_topology.find(task_vars)
+    topology = _cluster_topology.find_topology(task_vars)
     return str(topology.get("run", "")) if topology else ""
 
 
-def merged(observation: Observation, part: Sections) -> Observation:
+def merge(observation: Observation, part: Sections) -> Observation:
     """Return a copy of the observation, with each section of C(part) merged into the section of the same name."""
     updated = dict(observation)
     for section, new_entries in part.items():
@@ -106,8 +106,8 @@ def merged(observation: Observation, part: Sections) -> Observation:
 
 def with_updated_facts(result: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """Return the result of a module, with the fact updated from the sections that the module returned."""
-    sections = returned(result)
+    sections = get_returned_sections(result)
     if not sections:
         return dict(result)
-    observation = merged(current(task_vars), sections)
+    observation = merge(get_current(task_vars), sections)
     return {**result, "ansible_facts": {FACT: observation}}

@@ -23,13 +23,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._net
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._system_packages import VIRTUAL_ADDRESS
 
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "mount", "nft", "openssl")
-BOOTSTRAP = "/etc/etcd/bootstrap.env"
+BOOTSTRAP_FILE = "/etc/etcd/bootstrap.env"
 SETTINGS = "/etc/kubernetes/cluster.json"
 _NETWORK_FILES = tuple(itertools.chain.from_iterable(plugin.contents for plugin in PLUGINS.values()))
 FIXED_SETTINGS = (SETTINGS, *_NETWORK_FILES)
 """The files in which a node has the settings that cannot change."""
 CONTENTS = (
-    BOOTSTRAP,
+    BOOTSTRAP_FILE,
     *FIXED_SETTINGS,
     "/etc/kubernetes/kube-apiserver/authorization.yaml",
     "/etc/kubernetes/pool-approver/pools.json",
@@ -38,7 +38,7 @@ CONTENTS = (
 )
 """The files whose content a host returns."""
 
-EVENTS_BOOTSTRAP = "/etc/etcd/events-bootstrap.env"
+EVENTS_BOOTSTRAP_FILE = "/etc/etcd/events-bootstrap.env"
 
 SettingReader = Callable[[str], Any]
 """Returns the value of a variable of the host; None if the inventory does not set it."""
@@ -69,7 +69,7 @@ def build_change_options(topology: Topology, name: str, read_setting: SettingRea
     return {
         **options,
         "commands": list(dict.fromkeys(commands)),
-        "contents": (*CONTENTS, EVENTS_BOOTSTRAP) if "etcd_events" in host["kinds"] else CONTENTS,
+        "contents": (*CONTENTS, EVENTS_BOOTSTRAP_FILE) if "etcd_events" in host["kinds"] else CONTENTS,
         "features": host["requirements"]["features"],
         "modules": host["expects"]["modules"],
         # A member without a write-ahead log has no data, even if etcd has created other files there.

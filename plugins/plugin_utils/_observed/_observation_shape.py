@@ -15,9 +15,9 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Report
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 
-LARGEST = 4 * 2**20
+MAX_OBSERVATION_BYTES = 4 * 2**20
 """The size limit of an observation.
 
 The task of every host has it in its memory. Its largest part is the Node, which etcd limits to 1.5 MiB.
@@ -35,7 +35,7 @@ def _build_scalar_shape(type_name: str, is_valid: Callable[[Any], bool]) -> Shap
     return check
 
 
-def nullable(shape: Shape) -> Shape:
+def allow_none(shape: Shape) -> Shape:
     """Return a shape that also accepts None."""
 
     def check(path: str, value: Any) -> Iterator[str]:
@@ -45,7 +45,7 @@ def nullable(shape: Shape) -> Shape:
     return check
 
 
-def items(shape: Shape) -> Shape:
+def expect_list(shape: Shape) -> Shape:
     """Return the shape of a list whose items all have one shape."""
 
     def check(path: str, value: Any) -> Iterator[str]:
@@ -58,7 +58,7 @@ def items(shape: Shape) -> Shape:
     return check
 
 
-def by_name(shape: Shape) -> Shape:
+def expect_mapping(shape: Shape) -> Shape:
     """Return the shape of a mapping with any strings as keys, and values of one shape."""
 
     def check(path: str, value: Any) -> Iterator[str]:
@@ -71,7 +71,7 @@ def by_name(shape: Shape) -> Shape:
     return check
 
 
-def fields(required: Mapping[str, Shape], optional: Mapping[str, Shape] | None = None) -> Shape:
+def expect_fields(required: Mapping[str, Shape], optional: Mapping[str, Shape] | None = None) -> Shape:
     """Return the shape of a mapping with these keys and no others."""
     known = {**required, **(optional or {})}
 
@@ -110,25 +110,25 @@ _SCALARS: Mapping[Any, Shape] = {
 }
 
 
-def of_type(annotation: Any) -> Shape:
+def build_shape(annotation: Any) -> Shape:
     """Return the shape for a type annotation. Raise KeyError for a type that cannot be validated."""
     if typing.is_typeddict(annotation):
         shapes = _build_field_shapes(annotation)
         required = {name: shape for name, shape in shapes.items() if name in annotation.__required_keys__}
-        return fields(required, optional=shapes)
+        return expect_fields(required, optional=shapes)
     origin = typing.get_origin(annotation)
     arguments = typing.get_args(annotation)
     if origin in (types.UnionType, typing.Union) and arguments[1:] == (types.NoneType,):
-        return nullable(of_type(arguments[0]))
+        return allow_none(build_shape(arguments[0]))
     if origin in (list, Sequence):
-        return items(of_type(arguments[0]))
+        return expect_list(build_shape(arguments[0]))
     if origin is dict and arguments[0] is str:
-        return by_name(of_type(arguments[1]))
+        return expect_mapping(build_shape(arguments[1]))
     return _SCALARS[annotation]
 
 
 def _build_field_shapes(typed_dict: Any) -> dict[str, Shape]:
-    return {name: of_type(annotation) for name, annotation in typing.get_type_hints(typed_dict).items()}
+    return {name: build_shape(annotation) for name, annotation in typing.get_type_hints(typed_dict).items()}
 
 
 SECTIONS = _build_field_shapes(Report)
@@ -151,10 +151,10 @@ REQUIRED_SECTIONS = {name: shape for name, shape in SECTIONS.items() if name not
 
 def find_problem(observation: Any, *, whole: bool) -> str:
     """Return the first error in an observation; empty if it is valid. Unless C(whole), any section may be missing."""
-    shape = fields(REQUIRED_SECTIONS, OPTIONAL_SECTIONS) if whole else fields({}, SECTIONS)
+    shape = expect_fields(REQUIRED_SECTIONS, OPTIONAL_SECTIONS) if whole else expect_fields({}, SECTIONS)
     error = next(shape("observation", observation), "")
     if error:
-        return one_line(error)
-    if len(json.dumps(observation, default=str)) > LARGEST:
-        return f"observation has more than {LARGEST // 2**20} MiB"
+        return to_one_line(error)
+    if len(json.dumps(observation, default=str)) > MAX_OBSERVATION_BYTES:
+        return f"observation has more than {MAX_OBSERVATION_BYTES // 2**20} MiB"
     return ""

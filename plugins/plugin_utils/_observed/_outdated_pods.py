@@ -9,25 +9,25 @@ import itertools
 from collections.abc import Iterator, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 
-RENEWS = "-e workers_drain=true"
+DRAIN_OPTION = "-e workers_drain=true"
 """The option with which site drains such nodes, and ends the pods that stay."""
 
 MAX_REASONS = 8
 MAX_SHOWN_PODS = 3
 
 
-def of(observation: Observation) -> dict[str, list[str]]:
+def read_reasons(observation: Observation) -> dict[str, list[str]]:
     """Return the outdated pods of a host by reason. All texts are safe to print."""
     reported = observation.get("outdated_pods", {})
     reasons = {}
     for reason, pods in itertools.islice(reported.items(), MAX_REASONS):
-        reasons[one_line(reason)] = [one_line(pod) for pod in pods]
+        reasons[to_one_line(reason)] = [to_one_line(pod) for pod in pods]
     return reasons
 
 
-def sentences(hosts: Mapping[str, Mapping[str, Sequence[str]]]) -> Iterator[tuple[str, tuple[str, ...]]]:
+def describe(hosts: Mapping[str, Mapping[str, Sequence[str]]]) -> Iterator[tuple[str, tuple[str, ...]]]:
     """Yield a sentence and the affected hosts for each reason. C(hosts) has the pods of each host by reason."""
     hosts_by_reason: dict[str, list[str]] = {}
     pods_by_reason: dict[str, list[str]] = {}

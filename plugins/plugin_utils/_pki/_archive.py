@@ -18,14 +18,14 @@ from collections.abc import Iterable, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _generations, _vault
 
-NAME = re.compile(r"\d{8}T\d{6}Z\.pki\.vault")
+NAME_PATTERN = re.compile(r"\d{8}T\d{6}Z\.pki\.vault")
 
 
 class ArchiveError(Exception):
     """An archive could not be created, or its content is wrong."""
 
 
-def files_of(directory: str) -> dict[str, bytes]:
+def read_directory(directory: str) -> dict[str, bytes]:
     """Read all files below a directory, by relative path. Links are followed. Locks and temporary files are skipped."""
     files = {}
     for parent, subdirectories, names in os.walk(directory, followlinks=True):
@@ -39,7 +39,7 @@ def files_of(directory: str) -> dict[str, bytes]:
     return files
 
 
-def packed(files: Mapping[str, bytes], *, below: str = "pki/") -> bytes:
+def pack(files: Mapping[str, bytes], *, below: str = "pki/") -> bytes:
     """Return the files as a compressed tar archive. The same files always result in the same bytes."""
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w") as archive:
@@ -51,7 +51,7 @@ def packed(files: Mapping[str, bytes], *, below: str = "pki/") -> bytes:
     return gzip.compress(buffer.getvalue(), mtime=0)
 
 
-def unpacked(content: bytes, *, below: str = "pki/") -> dict[str, bytes]:
+def unpack(content: bytes, *, below: str = "pki/") -> dict[str, bytes]:
     """Return the files of an archive, by relative path."""
     files: dict[str, bytes] = {}
     try:
@@ -67,39 +67,41 @@ def unpacked(content: bytes, *, below: str = "pki/") -> dict[str, bytes]:
     return files
 
 
-def encrypted(files: Mapping[str, bytes], passphrase: str) -> bytes:
+def create_archive(files: Mapping[str, bytes], passphrase: str) -> bytes:
     """Pack the files and encrypt the result."""
-    if not _vault.stripped(passphrase):
+    if not _vault.strip_passphrase(passphrase):
         raise ArchiveError("The passphrase is only white space. Correct pki_archive_passphrase.")
-    return _vault.encrypted(packed(files), passphrase)
+    return _vault.encrypt(pack(files), passphrase)
 
 
-def decrypted(content: bytes, passphrase: str) -> bytes:
+def decrypt(content: bytes, passphrase: str) -> bytes:
     """Decrypt an archive without unpacking it."""
     try:
-        return _vault.decrypted(content, passphrase)
+        return _vault.decrypt(content, passphrase)
     except _vault.VaultError as error:
         raise ArchiveError(str(error)) from None
 
 
 def open_archive(content: bytes, passphrase: str) -> dict[str, bytes]:
     """Decrypt an archive and return its files."""
-    return unpacked(decrypted(content, passphrase))
+    return unpack(decrypt(content, passphrase))
 
 
-def expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]:
+def select_expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]:
     """Return the names of all archives but the C(keep) newest ones.
 
     0 keeps all. The archive that was just saved, C(new), is the newest even if the clock is behind.
     """
     if not keep:
         return []
-    archives = [name for name in names if NAME.fullmatch(name)]
+    archives = [name for name in names if NAME_PATTERN.fullmatch(name)]
     archives.sort(key=lambda name: (name == new, name))
     return archives[:-keep]
 
 
-def replaceable(archives: Mapping[str, Mapping[str, bytes]], *, among: Iterable[str], pki_passphrase: str) -> list[str]:
+def select_deletable(
+    archives: Mapping[str, Mapping[str, bytes]], *, among: Iterable[str], pki_passphrase: str
+) -> list[str]:
     """Return the expired archives whose keys are all in an archive that stays.
 
     Snapshots in any place may need these keys.

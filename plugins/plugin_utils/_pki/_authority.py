@@ -34,7 +34,7 @@ FORMER = "former.crt"
 NEXT_CERTIFICATE = "next.crt"
 NEXT_KEY = "next.key"
 FORMER_KEY = "former.key"
-PROGRAM = "sign"
+EXTERNAL_SIGNER = "sign"
 """An executable in the directory of a CA that signs instead of its key, so that the key can be kept elsewhere."""
 
 SIGNING_KEY = "service_account/signing.key"
@@ -60,9 +60,9 @@ class IssuedPair:
     trusted: str
 
 
-def public_keys(content: bytes) -> str:
+def normalize_public_keys(content: bytes) -> str:
     """Restore the line ends of the public keys for tokens. Git or an editor may have changed them."""
-    return "".join(f"{line}\n" for line in _local.text(content).splitlines())
+    return "".join(f"{line}\n" for line in _local.decode_text(content).splitlines())
 
 
 class AuthorityStore:
@@ -126,7 +126,7 @@ class AuthorityStore:
 
     # --- trust
 
-    def trusted_certificates(self, authority: str) -> list[x509.Certificate]:
+    def read_trusted_certificates(self, authority: str) -> list[x509.Certificate]:
         """Return the certificates that hosts trust.
 
         By default that is only the signing certificate. If hosts trusted the root CA of a company, every certificate
@@ -139,7 +139,7 @@ class AuthorityStore:
 
     def trusted(self, authority: str) -> str:
         """Return the bundle that hosts trust, as PEM. The result is empty if the CA does not exist yet."""
-        return _x509.bundle_pem(self.trusted_certificates(authority))
+        return _x509.dump_bundle(self.read_trusted_certificates(authority))
 
     def chain(self, authority: str) -> str:
         """Return the trusted bundle with all certificates above it, up to the root, as PEM.
@@ -151,12 +151,12 @@ class AuthorityStore:
         # Hosts have to know the ancestors of the next CA before it signs.
         ancestors += _select_ancestors(self.certificates(f"{authority}/{NEXT_CERTIFICATE}"))
         # Sorted, so that pods do not get another bundle if only the order of the trusted certificates changes.
-        trusted = sorted(self.trusted_certificates(authority), key=_x509.fingerprint)
-        return _x509.bundle_pem([*trusted, *certificates[:1], *ancestors])
+        trusted = sorted(self.read_trusted_certificates(authority), key=_x509.fingerprint)
+        return _x509.dump_bundle([*trusted, *certificates[:1], *ancestors])
 
     def has_root(self, authority: str) -> bool:
         """Return whether the root certificate of the chain is available."""
-        entries = [*self.trusted_certificates(authority), *self.certificates(f"{authority}/{CERTIFICATE}")]
+        entries = [*self.read_trusted_certificates(authority), *self.certificates(f"{authority}/{CERTIFICATE}")]
         return any(entry.subject == entry.issuer for entry in entries)
 
     def known(self, authority: str) -> list[x509.Certificate]:
@@ -181,8 +181,8 @@ class AuthorityStore:
     def problems(self) -> Iterator[str]:
         """Yield a message for each secret that exists but cannot be used."""
         checks: dict[str, Callable[[], object]] = {
-            SIGNING_KEY: self.service_account_key,
-            ENCRYPTION_KEYS: self.encryption_keys,
+            SIGNING_KEY: self.read_service_account_key,
+            ENCRYPTION_KEYS: self.read_encryption_keys,
         }
         for authority in _model.ALL_AUTHORITIES:
             key = f"{authority}/{KEY}"
@@ -256,7 +256,7 @@ class AuthorityStore:
         else:
             issuer, key = self.signer(authority, certificate)
             leaf = _x509.sign(subject, public_key, issuer=issuer, key=key, life=life, now=_now())
-        return _x509.bundle_pem([leaf, *_select_intermediates(chain)])
+        return _x509.dump_bundle([leaf, *_select_intermediates(chain)])
 
     def issue(self, *, authority: str, common_name: str, organizations: Sequence[str], minutes: int) -> IssuedPair:
         """Create a key and a client certificate in memory."""
@@ -267,11 +267,11 @@ class AuthorityStore:
             subject,
             public_key=key.public_key(),
             life=datetime.timedelta(minutes=minutes),
-            certificate=self.certificate_for_clients(authority),
+            certificate=self.choose_client_ca_file(authority),
         )
-        return IssuedPair(certificate, _x509.private_pem(key).decode(), self.trusted(authority))
+        return IssuedPair(certificate, _x509.dump_private_key(key).decode(), self.trusted(authority))
 
-    def certificate_for_clients(self, authority: str) -> str:
+    def choose_client_ca_file(self, authority: str) -> str:
         """Return the name of the file with the CA that signs the certificates of L(issue).
 
         If the key of the CA is lost, the next CA signs as soon as hosts trust it. Otherwise a rotation could not
@@ -280,13 +280,13 @@ class AuthorityStore:
         if not self.is_without_key(authority):
             return CERTIFICATE
         next_chain = self.certificates(f"{authority}/{NEXT_CERTIFICATE}")
-        if next_chain and next_chain[0] in self.trusted_certificates(authority):
+        if next_chain and next_chain[0] in self.read_trusted_certificates(authority):
             return NEXT_CERTIFICATE
         return CERTIFICATE
 
     def find_external_signer(self, authority: str) -> str:
         """Return the path of the external signer of a CA, or an empty string."""
-        path = self.path(f"{authority}/{PROGRAM}")
+        path = self.path(f"{authority}/{EXTERNAL_SIGNER}")
         return path if os.access(path, os.X_OK) else ""
 
     def _load_signer(self, authority: str, certificate: str) -> tuple[x509.Certificate, _x509.PrivateKey]:
@@ -311,7 +311,7 @@ class AuthorityStore:
                 f"Put the key of {certificate} there as {names[0]}."
                 + (" If it is lost, replace the CA with the playbook rotate_ca." if certificate == CERTIFICATE else "")
             )
-        if not _x509.may_sign(chain[0]):
+        if not _x509.is_ca(chain[0]):
             raise AuthorityError(
                 f"The first certificate of {certificate} in {directory} is not that of an authority: it may not sign."
             )
@@ -319,16 +319,16 @@ class AuthorityStore:
 
     # --- other secrets
 
-    def service_account_key(self) -> str:
+    def read_service_account_key(self) -> str:
         """Return the key that signs tokens of service accounts, as unencrypted PEM."""
-        return _x509.private_pem(self._read_signing_key()).decode()
+        return _x509.dump_private_key(self._read_signing_key()).decode()
 
-    def service_account_key_id(self) -> str:
+    def read_service_account_key_id(self) -> str:
         """Return the key ID in tokens: the digest of the public key, in URL-safe base64 without padding."""
-        digest = bytes.fromhex(_x509.public_digest(self._read_signing_key().public_key()))
+        digest = bytes.fromhex(_x509.hash_public_key(self._read_signing_key().public_key()))
         return base64.urlsafe_b64encode(digest).decode().rstrip("=")
 
-    def readable_signing_keys(self) -> Iterator[bytes]:
+    def read_signing_keys(self) -> Iterator[bytes]:
         """Yield the service account signing key and the former one, as unencrypted PEM.
 
         Stop at a missing or damaged key. The task that needs the key reports it.
@@ -338,7 +338,7 @@ class AuthorityStore:
                 key = self.read_key(name)
                 if key is None:
                     break
-                yield _x509.private_pem(key)
+                yield _x509.dump_private_key(key)
 
     def _read_signing_key(self) -> _x509.PrivateKey:
         key = self.read_key(SIGNING_KEY)
@@ -346,21 +346,21 @@ class AuthorityStore:
             raise AuthorityError(f"There is no {self.path(SIGNING_KEY)}. The module authorities creates it.")
         return key
 
-    def service_account_trusted(self) -> str:
+    def read_service_account_public_keys(self) -> str:
         """Return the public keys that verify tokens of service accounts, as PEM.
 
         The result is empty if there are none yet.
         """
-        return public_keys(self.read(SIGNING_TRUSTED) or b"")
+        return normalize_public_keys(self.read(SIGNING_TRUSTED) or b"")
 
-    def encryption_keys(self) -> list[dict[str, str]]:
+    def read_encryption_keys(self) -> list[dict[str, str]]:
         """Return the keys that encrypt Secrets in etcd, as C(name) and C(secret) (32 bytes in base64).
 
         The first one encrypts new data.
         """
-        return [{"name": key["name"], "secret": key["secret"]} for key in self.encryption_entries()]
+        return [{"name": key["name"], "secret": key["secret"]} for key in self.read_encryption_entries()]
 
-    def encryption_entries(self, name: str = ENCRYPTION_KEYS) -> list[dict[str, Any]]:
+    def read_encryption_entries(self, name: str = ENCRYPTION_KEYS) -> list[dict[str, Any]]:
         """Return the encryption keys in a file, each also with C(created), in seconds since the epoch."""
         path = self.path(name)
         content = self.read(name)
@@ -369,7 +369,7 @@ class AuthorityStore:
         if content is None:
             raise AuthorityError(f"There is no {path}. The module authorities creates it.")
         try:
-            keys = json.loads(_vault.decrypted(content, self._passphrase))
+            keys = json.loads(_vault.decrypt(content, self._passphrase))
             return [
                 {"name": str(key["name"]), "secret": str(key["secret"]), "created": float(key.get("created", 0))}
                 for key in keys

@@ -33,11 +33,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 
 LOCK = ".lock"
 SECRETS = (_authority.SIGNING_KEY, _authority.ENCRYPTION_KEYS)
-ENDS_SOON_DAYS = 90
+EXPIRY_WARNING_DAYS = 90
 
 
 @dataclasses.dataclass(frozen=True)
-class Settings:
+class AuthoritySettings:
     """Options for new CAs.
 
     Attributes:
@@ -62,7 +62,7 @@ class AuthorityStep:
 class AuthorityMaker:
     """Finds and creates what is missing in the directory of a store."""
 
-    def __init__(self, store: _authority.AuthorityStore, settings: Settings, *, pools: bool = False) -> None:
+    def __init__(self, store: _authority.AuthorityStore, settings: AuthoritySettings, *, pools: bool = False) -> None:
         self._authorities = _model.ALL_AUTHORITIES if pools else _model.AUTHORITIES
         self._store = store
         self._settings = settings
@@ -75,7 +75,7 @@ class AuthorityMaker:
         authorities = [name for name in _model.AUTHORITIES if not self._store.exists(name)]
         return authorities + [name for name in SECRETS if not self._exists(name)]
 
-    def steps(self) -> list[AuthorityStep]:
+    def plan(self) -> list[AuthorityStep]:
         """Return all steps that are needed, in order."""
         steps = self._plan_directories()
         for authority in self._authorities:
@@ -96,9 +96,9 @@ class AuthorityMaker:
         done = []
         if _local.make_private_directory(root):
             done.append(_build_directory_step(root))
-        with _local.locked(os.path.join(root, LOCK)):
+        with _local.hold_lock(os.path.join(root, LOCK)):
             self._store.forget()
-            for step in self.steps():
+            for step in self.plan():
                 step.do()
                 done.append(step)
         self._store.forget()
@@ -121,11 +121,11 @@ class AuthorityMaker:
             if issuer.not_after <= time.time() + margin:
                 raise _authority.AuthorityError(
                     f"The authority {authority} in {directory} has expired or expires within a day, on "
-                    f"{_plan.day(issuer.not_after)}. Replace it with the playbook rotate_ca."
+                    f"{_plan.format_date(issuer.not_after)}. Replace it with the playbook rotate_ca."
                 )
-            if issuer.not_after - time.time() < ENDS_SOON_DAYS * _plan.DAY:
+            if issuer.not_after - time.time() < EXPIRY_WARNING_DAYS * _plan.DAY:
                 warnings.append(
-                    f"The authority {authority} in {directory} ends on {_plan.day(issuer.not_after)}. "
+                    f"The authority {authority} in {directory} ends on {_plan.format_date(issuer.not_after)}. "
                     "Rotate it before then, with the playbook rotate_ca."
                 )
             if not self._store.has_root(authority):
@@ -145,8 +145,8 @@ class AuthorityMaker:
     # --- planning
 
     def _check_days(self) -> None:
-        shortest = _model.SHORTEST_AUTHORITY_DAYS
-        longest = _model.LONGEST_DAYS
+        shortest = _model.MIN_CA_DAYS
+        longest = _model.MAX_DAYS
         if not shortest <= self._settings.days <= longest:
             raise _authority.AuthorityError(
                 f"CAs would be valid for {self._settings.days} days. Nothing was created. "
@@ -160,7 +160,7 @@ class AuthorityMaker:
             path = self._store.path(name).rstrip("/")
             if not os.path.isdir(path):
                 steps.append(_build_directory_step(path))
-            elif _local.mode_of(path) & 0o077:
+            elif _local.get_mode(path) & 0o077:
                 set_mode = functools.partial(_local.set_mode, path, _local.DIRECTORY_MODE)
                 steps.append(AuthorityStep(f"set mode 0700 of {path}", set_mode))
         return steps
@@ -195,7 +195,7 @@ class AuthorityMaker:
             path = self._store.path(name)
             if self._settings.passphrase and self._needs_encryption(name) and not os.path.islink(path):
                 steps.append(self._build_step("encrypt", name, functools.partial(self._encrypt, name)))
-            elif _local.mode_of(path) & 0o077:
+            elif _local.get_mode(path) & 0o077:
                 set_mode = functools.partial(_local.set_mode, path, _local.FILE_MODE)
                 steps.append(AuthorityStep(f"set mode 0600 of {path}", set_mode))
         return steps
@@ -216,9 +216,9 @@ class AuthorityMaker:
 
     def _trusts_itself(self, authority: str) -> bool:
         """Return whether the trusted bundle accepts a certificate in the chain of the CA."""
-        trusted = self._store.trusted_certificates(authority)
+        trusted = self._store.read_trusted_certificates(authority)
         for certificate in self._store.certificates(f"{authority}/{_authority.CERTIFICATE}"):
-            if any(certificate == anchor or _x509.issued(certificate, anchor) for anchor in trusted):
+            if any(certificate == anchor or _x509.is_issued_by(certificate, anchor) for anchor in trusted):
                 return True
         return False
 
@@ -238,7 +238,7 @@ class AuthorityMaker:
     def make_key(self, name: str) -> None:
         """Create a key of the configured type."""
         key = _x509.make_key(self._settings.key_type)
-        self.write(name, _x509.private_pem(key, self._settings.passphrase))
+        self.write(name, _x509.dump_private_key(key, self._settings.passphrase))
 
     def make_authority(
         self, authority: str, *, key_name: str = _authority.KEY, certificate_name: str = _authority.CERTIFICATE
@@ -248,11 +248,11 @@ class AuthorityMaker:
         if key is None:
             raise _authority.AuthorityError(f"The key {self._store.path(authority)}/{key_name} vanished. Run again.")
         # The name is unique, so that a rotated CA cannot be confused with the old one.
-        key_digest = _x509.public_digest(key.public_key())
+        key_digest = _x509.hash_public_key(key.public_key())
         name = f"{authority.replace('_', '-')}-ca-{key_digest[:8]}"
         now = datetime.datetime.now(tz=datetime.timezone.utc)
         certificate = _x509.make_authority(name, key, days=self._settings.days, now=now)
-        self.write(f"{authority}/{certificate_name}", _x509.bundle_pem([certificate]).encode())
+        self.write(f"{authority}/{certificate_name}", _x509.dump_bundle([certificate]).encode())
 
     def _make_trusted(self, authority: str) -> None:
         self.write(f"{authority}/{_authority.TRUSTED}", self._store.trusted(authority).encode())
@@ -261,24 +261,24 @@ class AuthorityMaker:
         key = self._store.read_key(_authority.SIGNING_KEY)
         if key is None:
             raise _authority.AuthorityError(f"The key {self._store.path(_authority.SIGNING_KEY)} vanished. Run again.")
-        self.write(_authority.SIGNING_TRUSTED, _x509.public_pem(key.public_key()).encode())
+        self.write(_authority.SIGNING_TRUSTED, _x509.dump_public_key(key.public_key()).encode())
 
     def _make_encryption_keys(self) -> None:
-        self.write_encryption_keys([new_encryption_key()])
+        self.write_encryption_keys([create_encryption_key()])
 
     def write_encryption_keys(self, keys: Sequence[Mapping[str, Any]], name: str = _authority.ENCRYPTION_KEYS) -> None:
         """Write the keys that encrypt Secrets, in their order."""
         content = json.dumps(list(keys), indent=1).encode() + b"\n"
-        self.write(name, _vault.encrypted(content, self._settings.passphrase))
+        self.write(name, _vault.encrypt(content, self._settings.passphrase))
 
     def _encrypt(self, name: str) -> None:
         content = self._store.read(name) or b""
         if name in _ENCRYPTION_FILES:
-            self.write(name, _vault.encrypted(content, self._settings.passphrase))
+            self.write(name, _vault.encrypt(content, self._settings.passphrase))
             return
         key = self._store.read_key(name)
         if key is not None:
-            self.write(name, _x509.private_pem(key, self._settings.passphrase))
+            self.write(name, _x509.dump_private_key(key, self._settings.passphrase))
 
 
 def _build_directory_step(path: str) -> AuthorityStep:
@@ -289,7 +289,7 @@ def _make_directory(path: str) -> None:
     _local.make_private_directory(path)
 
 
-def new_encryption_key(others: Iterable[Mapping[str, Any]] = ()) -> dict[str, Any]:
+def create_encryption_key(others: Iterable[Mapping[str, Any]] = ()) -> dict[str, Any]:
     """Return a new key for Secrets in etcd.
 
     It is newer than the others, also if the clock is behind: a rotation finds its stage from their order.
@@ -313,7 +313,7 @@ _AUTHORITY_FILES = (
 )
 
 
-def refuse_lost(
+def refuse_lost_secrets(
     maker: AuthorityMaker,
     store: _authority.AuthorityStore,
     hosts: Mapping[str, Optional[Mapping[str, Mapping[str, Any]]]],

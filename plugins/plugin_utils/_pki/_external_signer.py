@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pl
 if TYPE_CHECKING:
     from cryptography import x509
 
-SECONDS = 60.0
+TIMEOUT_SECONDS = 60.0
 
 
 class SignerError(Exception):
@@ -35,18 +35,23 @@ def sign(
     """Run the signer. Check that the issuer has signed, and that the certificate has exactly the wanted names."""
     request = {
         "authority": authority,
-        "issuer": _x509.bundle_pem(issuer),
+        "issuer": _x509.dump_bundle(issuer),
         "common_name": subject.common_name,
         "organizations": list(subject.organizations),
         "dns": list(subject.dns),
         "addresses": list(subject.addresses),
         "usages": list(subject.usages),
         "not_after": not_after.strftime("%Y-%m-%dT%H:%M:%SZ"),
-        "public_key": _x509.public_pem(public_key),
+        "public_key": _x509.dump_public_key(public_key),
     }
     try:
         completed = subprocess.run(
-            [executable], input=json.dumps(request), capture_output=True, text=True, check=False, timeout=SECONDS
+            [executable],
+            input=json.dumps(request),
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=TIMEOUT_SECONDS,
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         raise SignerError(f"{executable} could not sign a certificate for {subject.common_name}: {error}") from error
@@ -56,13 +61,13 @@ def sign(
             f"{completed.stderr.strip() or 'it gives no reason'}"
         )
     content = _x509.read_content(completed.stdout, issuer)
-    problem = _find_problem(content, subject, _x509.public_digest(public_key))
+    problem = _find_problem(content, subject, _x509.hash_public_key(public_key))
     if problem:
         raise SignerError(f"The certificate for {subject.common_name} from {executable} cannot be used: {problem}.")
     return _x509.read_bundle(completed.stdout)[0]
 
 
-def _find_problem(content: _plan.Content | None, subject: _x509.Subject, public_key: str) -> str:
+def _find_problem(content: _plan.CertificateContent | None, subject: _x509.Subject, public_key: str) -> str:
     """Return what is wrong with the certificate of an external signer, or an empty string."""
     if content is None:
         return "it returned no certificate"

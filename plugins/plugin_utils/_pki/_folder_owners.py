@@ -17,12 +17,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig, _owner, _x509
 
 
-def this_cluster(variables: Mapping[str, Any]) -> Optional[_owner.Owner]:
+def identify_cluster(variables: Mapping[str, Any]) -> Optional[_owner.DirectoryOwner]:
     """Return the cluster of a run, or None if a task runs without a topology."""
-    topology = _cluster_topology.find(variables)
+    topology = _cluster_topology.find_topology(variables)
     if not topology:
         return None
-    hosts = {name: _ansible.raw_variables(variables["hostvars"], name) for name in _list_control_hosts(topology)}
+    hosts = {name: _ansible.get_raw_variables(variables["hostvars"], name) for name in _list_control_hosts(topology)}
     if not hosts:
         return None
     first_host = next(iter(hosts.values()))
@@ -32,7 +32,7 @@ def this_cluster(variables: Mapping[str, Any]) -> Optional[_owner.Owner]:
         address = str(topology["hosts"][name]["address"])
         machines[address] = str(host_variables.get("ansible_host") or name)
     inventory = os.path.realpath(inventory_file) if inventory_file else ""
-    return _owner.Owner(str(topology["name"]), inventory, machines)
+    return _owner.DirectoryOwner(str(topology["name"]), inventory, machines)
 
 
 def check_authorities(
@@ -62,10 +62,10 @@ def check_authorities(
         last_owner = _read_kubeconfig_owner(kubeconfig, store)
     if last_owner is None:
         return []
-    cluster = this_cluster(variables)
+    cluster = identify_cluster(variables)
     if cluster is None or cluster.shares_a_machine(last_owner):
         return []
-    if cluster.is_same(last_owner) or _is_in_use(store, _cluster_topology.of(variables), observed):
+    if cluster.is_same(last_owner) or _is_in_use(store, _cluster_topology.get_topology(variables), observed):
         return [
             f"The CAs in {store.directory} were last used by {last_owner}. "
             "If that cluster still runs, each of the two accepts the certificates of the other. Then give this one "
@@ -82,7 +82,7 @@ def check_authorities(
 
 def claim_authorities(store: _authority.AuthorityStore, variables: Mapping[str, Any]) -> None:
     """Record that the CAs belong to the cluster of this run."""
-    cluster = this_cluster(variables)
+    cluster = identify_cluster(variables)
     if cluster:
         _write_owners(store.directory, [cluster])
 
@@ -92,7 +92,7 @@ def claim_backups(directory: str, variables: Mapping[str, Any], *, apply: bool) 
 
     Return a warning if another one does too. Then no backup may be deleted.
     """
-    cluster = this_cluster(variables)
+    cluster = identify_cluster(variables)
     if cluster is None:
         return []
     others = [owner for owner in _read_owners(directory) if not cluster.is_same(owner)]
@@ -128,21 +128,21 @@ def _is_in_use(store: _authority.AuthorityStore, topology: Topology, observed: M
     return False
 
 
-def _read_kubeconfig_owner(path: str, store: _authority.AuthorityStore) -> Optional[_owner.Owner]:
+def _read_kubeconfig_owner(path: str, store: _authority.AuthorityStore) -> Optional[_owner.DirectoryOwner]:
     """Return the cluster in a kubeconfig, if one of these CAs has signed its certificate."""
     try:
         kubeconfig, content = _kubeconfig.read(_local.read(path), store.known("kubernetes"))
-    except _kubeconfig.UnusableError:
+    except _kubeconfig.KubeconfigError:
         return None
     addresses = [urllib.parse.urlsplit(server).hostname or "" for server in kubeconfig.servers]
-    return _owner.Owner(kubeconfig.cluster, "", dict.fromkeys(addresses, "")) if content.issuer else None
+    return _owner.DirectoryOwner(kubeconfig.cluster, "", dict.fromkeys(addresses, "")) if content.issuer else None
 
 
-def _read_owners(directory: str) -> list[_owner.Owner]:
+def _read_owners(directory: str) -> list[_owner.DirectoryOwner]:
     return _owner.parse(_local.read(os.path.join(directory, _owner.FILE)) or b"")
 
 
-def _write_owners(directory: str, owners: list[_owner.Owner]) -> None:
+def _write_owners(directory: str, owners: list[_owner.DirectoryOwner]) -> None:
     # A read-only directory has to keep working.
     with contextlib.suppress(_local.LocalError):
         if _read_owners(directory) != owners:

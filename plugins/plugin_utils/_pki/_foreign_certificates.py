@@ -20,13 +20,13 @@ def refuse(store: _authority.AuthorityStore, hosts: Mapping[str, Mapping[str, Ce
         for authority, paths in _find_foreign_paths(store, certificates).items():
             for path in paths:
                 chain = _x509.read_bundle(certificates[path]["pem"] or "")
-                issuer = _x509.issuer_name(chain[0])
+                issuer = _x509.describe_issuer(chain[0])
                 hosts_by_issuer.setdefault((authority, issuer), set()).add(host)
     lines = []
     for (authority, issuer), names in sorted(hosts_by_issuer.items()):
         ca_file = f"{authority}/{_authority.CERTIFICATE}"
         local_chain = store.certificates(ca_file)
-        local_ca = _x509.subject_name(local_chain[0]) if local_chain else "missing"
+        local_ca = _x509.describe_subject(local_chain[0]) if local_chain else "missing"
         lines.append(f"{show_hosts(names)}: certificates of {issuer}, but {ca_file} is {local_ca}")
     if lines:
         details = "\n".join(lines)

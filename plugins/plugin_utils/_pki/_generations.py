@@ -27,7 +27,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 Files = Mapping[str, bytes]
 """The content of the files of pki, by their names in it."""
 
-ADDED, USED, ALONE = range(3)
+ADDED, USED, DROPPED = range(3)
 """The last stage of its rotation that the newest generation has passed."""
 
 _ERRORS = (_vault.VaultError, _x509.X509Error, AttributeError, LookupError, TypeError, ValueError)
@@ -43,7 +43,7 @@ class Generation:
 
 
 @dataclasses.dataclass(frozen=True)
-class Keys:
+class PkiGenerations:
     """The CAs and keys in one copy of pki_directory.
 
     Attributes:
@@ -63,7 +63,7 @@ class Keys:
         return frozenset(ids)
 
 
-def of(files: Files, passphrase: str) -> Keys:
+def read_generations(files: Files, passphrase: str) -> PkiGenerations:
     """Find the generation of each CA and key that can be read. C(passphrase) is pki_passphrase."""
     readers = {name: functools.partial(_read_ca_generation, files, name) for name in _model.ALL_AUTHORITIES}
     readers[_rotation.SERVICE_ACCOUNT] = functools.partial(_read_signing_key_generation, files, passphrase)
@@ -72,20 +72,20 @@ def of(files: Files, passphrase: str) -> Keys:
     for name, read in readers.items():
         with contextlib.suppress(*_ERRORS):
             generations[name] = read()
-    present = frozenset(_list_required_files(files)).difference(missing(files))
-    return Keys(generations, present)
+    present = frozenset(_list_required_files(files)).difference(find_missing_files(files))
+    return PkiGenerations(generations, present)
 
 
-def missing(files: Files) -> list[str]:
+def find_missing_files(files: Files) -> list[str]:
     """Return the required files that a copy lacks. A CA with an external signer needs no key."""
     available = set(files)
     for authority in _model.ALL_AUTHORITIES:
-        if f"{authority}/{_authority.PROGRAM}" in files:
+        if f"{authority}/{_authority.EXTERNAL_SIGNER}" in files:
             available.add(f"{authority}/{_authority.KEY}")
     return [name for name in _list_required_files(files) if name not in available]
 
 
-def behind(ours: Keys, theirs: Keys, *, seen: Collection[str] = ()) -> list[str]:
+def find_outdated(ours: PkiGenerations, theirs: PkiGenerations, *, seen: Collection[str] = ()) -> list[str]:
     """Return what our copy lacks, or has in an older state than theirs.
 
     The result is empty also for the copies of two clusters.
@@ -119,7 +119,7 @@ def can_replace(new: Files, old: Files, passphrase: str) -> bool:
             return False
         if not needed_ids <= available_ids:
             return False
-    return not behind(of(new, passphrase), of(old, passphrase))
+    return not find_outdated(read_generations(new, passphrase), read_generations(old, passphrase))
 
 
 def _list_required_files(files: Files) -> list[str]:
@@ -149,18 +149,18 @@ def _read_ca_generation(files: Files, authority: str) -> Generation:
         return Generation(next_chain[0], frozenset([next_chain[0], signing, *former]), ADDED)
 
     # rotation.json alone would mislead: a repair sets it back to the stage use, but trusts no former CA again.
-    is_rotating = authority in json.loads(files.get(_rotation.RUNNING) or b"{}")
+    is_rotating = authority in json.loads(files.get(_rotation.PROGRESS_FILE) or b"{}")
     trusts_former = any(fingerprint in former and fingerprint != signing for fingerprint in trusted)
-    stage = USED if is_rotating and trusts_former else ALONE
+    stage = USED if is_rotating and trusts_former else DROPPED
     return Generation(signing, frozenset([signing, *former]), stage)
 
 
 def _read_signing_key_generation(files: Files, passphrase: str) -> Generation:
-    trusted = _authority.public_keys(files[_authority.SIGNING_TRUSTED])
+    trusted = _authority.normalize_public_keys(files[_authority.SIGNING_TRUSTED])
     blocks = trusted.split(_rotation.PEM_END)[:-1]
     trusted_ids = [_hash_text(block + _rotation.PEM_END) for block in blocks]
     if len(trusted_ids) == 1:
-        stage = ALONE
+        stage = DROPPED
     elif _authority.NEXT_SIGNING_KEY in files:
         stage = ADDED
     else:
@@ -180,7 +180,7 @@ def _compute_key_id(pem: bytes, passphrase: str) -> str:
         key = _x509.read_private_key(pem, passphrase)
     except _x509.X509Error:
         return ""
-    return _hash_text(_x509.public_pem(key.public_key()))
+    return _hash_text(_x509.dump_public_key(key.public_key()))
 
 
 def _read_encryption_generation(files: Files, passphrase: str) -> Generation:
@@ -191,7 +191,7 @@ def _read_encryption_generation(files: Files, passphrase: str) -> Generation:
         stage = ADDED
     elif _compute_secret_ids(entries[1:]) <= former:
         # A dropped key that was put back for a snapshot is in both files.
-        stage = ALONE
+        stage = DROPPED
     else:
         stage = USED
     return Generation(_hash_text(newest["secret"]), _compute_secret_ids(entries) | former, stage)
@@ -204,7 +204,7 @@ def _read_all_secret_ids(files: Files, passphrase: str) -> frozenset[str]:
 
 
 def _read_encryption_keys(files: Files, name: str, passphrase: str) -> list[dict[str, Any]]:
-    return list(json.loads(_vault.decrypted(files.get(name, b"[]"), passphrase)))
+    return list(json.loads(_vault.decrypt(files.get(name, b"[]"), passphrase)))
 
 
 def _compute_secret_ids(entries: Iterable[Mapping[str, Any]]) -> frozenset[str]:

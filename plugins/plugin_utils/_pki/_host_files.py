@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 
 Value = TypeVar("Value")
 
-_STANDALONE_CLIENTS = [component for component, _identity in _component_table.identified()]
+_STANDALONE_CLIENTS = [component for component, _identity in _component_table.list_standalone_identities()]
 """The standalone components that have a client certificate."""
 
 ETCD = "etcd"
@@ -115,7 +115,7 @@ The front-proxy CA is reloaded, so it is no input.
 """
 
 
-def of_host(table: Mapping[str, Mapping[str, Value]], topology: Topology, host: str) -> dict[str, Value]:
+def select_for_host(table: Mapping[str, Mapping[str, Value]], topology: Topology, host: str) -> dict[str, Value]:
     """Return the entries of a table for one host.
 
     Its kinds come from the topology, because a compromised host could hide one.
@@ -124,8 +124,12 @@ def of_host(table: Mapping[str, Mapping[str, Value]], topology: Topology, host: 
     if "node" in kinds:
         kinds += topology["network"]["pki_kinds"]
     # Several standalone components may have one kind, so their entries are under their names.
-    installed = _component_table.on_host(kinds)
-    kinds += [component.name for component, _identity in _component_table.identified() if component.name in installed]
+    installed = _component_table.list_host_components(kinds)
+    kinds += [
+        component.name
+        for component, _identity in _component_table.list_standalone_identities()
+        if component.name in installed
+    ]
     entries: dict[str, Value] = {}
     for kind in kinds:
         entries.update(table.get(kind, {}))

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 
-MOST_TRIES = 4096
+MAX_COMBINATIONS = 4096
 """Enough for all combinations of 12 files. A compromised host could list thousands."""
 
 
@@ -21,7 +21,7 @@ def is_running(observation: Observation, name: str) -> bool:
     return unit.running and unit.process
 
 
-def started(observation: Observation, name: str) -> float:
+def get_start_time(observation: Observation, name: str) -> float:
     """Return when the process of a component was started, by the clock of its host."""
     return _get_facts(observation, name).unit.started
 
@@ -46,9 +46,9 @@ def was_started_with(
     # The record of a component does not say which of its files are inputs.
     # Any combination that gives the digest proves the content of `paths`.
     other_paths = sorted(set(facts.recorded) - {*paths, _model.Component(name).inputs_path})
-    for subset in itertools.islice(_generate_subsets(other_paths), MOST_TRIES):
+    for subset in itertools.islice(_generate_subsets(other_paths), MAX_COMBINATIONS):
         component = _model.Component(name, watch=(*paths, *subset))
-        if _model.inputs_digest(component, files) == facts.unit.inputs:
+        if _model.compute_inputs_digest(component, files) == facts.unit.inputs:
             return True
     return False
 
@@ -66,8 +66,8 @@ def has_reloaded(observation: Observation, name: str, path: str) -> bool:
     facts = _get_facts(observation, name)
     # The digest of a reload is computed like that of the inputs.
     component = _model.Component(name, watch=(path,))
-    return facts.reloaded == _model.inputs_digest(component, facts.files)
+    return facts.reloaded == _model.compute_inputs_digest(component, facts.files)
 
 
-def _get_facts(observation: Observation, name: str) -> _model.Facts:
-    return _model.facts_from_observation(_model.Component(name), observation)
+def _get_facts(observation: Observation, name: str) -> _model.ComponentFacts:
+    return _model.extract_facts(_model.Component(name), observation)

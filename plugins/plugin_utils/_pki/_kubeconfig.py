@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from cryptography import x509
 
 
-class UnusableError(Exception):
+class KubeconfigError(Exception):
     """A kubeconfig file cannot be used. Holds the reason."""
 
 
@@ -76,10 +76,10 @@ def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
     return yaml.safe_dump(json.loads(json.dumps(content)), sort_keys=False)
 
 
-def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tuple[Kubeconfig, _plan.Content]:
+def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tuple[Kubeconfig, _plan.CertificateContent]:
     """Parse the content of a file, and its certificate."""
     if text is None:
-        raise UnusableError("it is missing")
+        raise KubeconfigError("it is missing")
     try:
         parsed = yaml.safe_load(text)
         first, *rest = parsed["clusters"]
@@ -88,7 +88,7 @@ def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tupl
         key = _decode_base64(user["client-key-data"])
         content = _x509.read_content(certificate, authorities)
         private_key = _x509.read_private_key(key.encode())
-        key_digest = _x509.public_digest(private_key.public_key())
+        key_digest = _x509.hash_public_key(private_key.public_key())
         others = []
         for entry in rest:
             suffix = entry["name"][len(first["name"]) + 1 :]
@@ -102,13 +102,13 @@ def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tupl
             trusted=_decode_base64(first["cluster"]["certificate-authority-data"]),
         )
     except (yaml.YAMLError, LookupError, TypeError, ValueError, AttributeError, _x509.X509Error):
-        raise UnusableError("it cannot be read") from None
+        raise KubeconfigError("it cannot be read") from None
     if content is None or content.public_key != key_digest:
-        raise UnusableError("its certificate and key do not fit")
+        raise KubeconfigError("its certificate and key do not fit")
     return existing, content
 
 
-def reasons(
+def find_write_reasons(
     wanted: Kubeconfig,
     text: Optional[bytes],
     *,
@@ -121,16 +121,16 @@ def reasons(
     """Return why the file has to be written. The result is empty if it is up to date."""
     try:
         existing, content = read(text, authorities)
-    except UnusableError as error:
+    except KubeconfigError as error:
         return [str(error)]
     differences = _find_differences(existing, wanted, content, issuer)
-    expiry = _plan.lifetime_reason(content, issuer, days=days, renew_before_days=renew_before_days, now=now)
+    expiry = _plan.describe_wrong_lifetime(content, issuer, days=days, renew_before_days=renew_before_days, now=now)
     if expiry:
         differences.append(f"its certificate {expiry}")
     return differences
 
 
-def renewal(
+def plan_renewal(
     text: Optional[bytes],
     *,
     issuer: Optional[_plan.Issuer],
@@ -144,9 +144,9 @@ def renewal(
     """
     try:
         existing, content = read(text, authorities)
-    except UnusableError:
+    except KubeconfigError:
         return None
-    expiry = _plan.expiry_reason(content, issuer, days=content.days, renew_before_days=renew_before_days, now=now)
+    expiry = _plan.describe_expiry(content, issuer, days=content.days, renew_before_days=renew_before_days, now=now)
     if not expiry:
         return None
     # Somebody may have renamed the user in the file.
@@ -154,14 +154,14 @@ def renewal(
     return renewed, [f"its certificate {expiry}"]
 
 
-def with_kept_server(wanted: Kubeconfig, text: Optional[bytes]) -> Kubeconfig:
+def keep_server(wanted: Kubeconfig, text: Optional[bytes]) -> Kubeconfig:
     """Return the wanted content, with the server of the file if that is one of the other servers.
 
     A firewall may block the outer address of a master.
     """
     try:
         existing, _content = read(text, ())
-    except UnusableError:
+    except KubeconfigError:
         return wanted
     other_servers = [server for _name, server in wanted.others]
     if existing.server in other_servers and wanted.server not in other_servers:
@@ -169,14 +169,14 @@ def with_kept_server(wanted: Kubeconfig, text: Optional[bytes]) -> Kubeconfig:
     return wanted
 
 
-def other_cluster(wanted: Kubeconfig, text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> str:
+def find_foreign_server(wanted: Kubeconfig, text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> str:
     """Return the server of a file that belongs to another cluster, or an empty string.
 
     Such a file has another CA and none of the wanted servers.
     """
     try:
         existing, content = read(text, authorities)
-    except UnusableError:
+    except KubeconfigError:
         return ""
     shared_servers = set(existing.servers) & set(wanted.servers)
     if content.issuer or shared_servers:
@@ -184,17 +184,17 @@ def other_cluster(wanted: Kubeconfig, text: Optional[bytes], authorities: Iterab
     return existing.server
 
 
-def expiry_day(text: Optional[bytes]) -> str:
+def read_expiry_date(text: Optional[bytes]) -> str:
     """Return the last day on which the certificate is valid. The result is empty if the file cannot be read."""
     try:
         _existing, content = read(text, ())
-    except UnusableError:
+    except KubeconfigError:
         return ""
-    return _plan.day(content.not_after)
+    return _plan.format_date(content.not_after)
 
 
 def _find_differences(
-    existing: Kubeconfig, wanted: Kubeconfig, content: _plan.Content, issuer: Optional[_plan.Issuer]
+    existing: Kubeconfig, wanted: Kubeconfig, content: _plan.CertificateContent, issuer: Optional[_plan.Issuer]
 ) -> list[str]:
     differences = []
     if existing.cluster != wanted.cluster:

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x5
 PEER_CERTIFICATE = "/etc/etcd/pki/peer.crt"
 
 
-def problem(topology: Topology, observed: Mapping[str, Observation]) -> str:
+def find_problem(topology: Topology, observed: Mapping[str, Observation]) -> str:
     """Return why certificates must not be renewed for the new addresses in the inventory.
 
     The result is empty if they may.

@@ -20,7 +20,7 @@ So CAs from an archive can be used on any hosts.
 
 
 @dataclasses.dataclass(frozen=True)
-class Owner:
+class DirectoryOwner:
     """A cluster that uses a directory.
 
     Attributes:
@@ -38,14 +38,14 @@ class Owner:
         source = f" of {self.inventory}" if self.inventory else ""
         return f"the cluster {self.name}{source} on {', '.join(sorted(self.machines))}"
 
-    def shares_a_machine(self, other: Owner) -> bool:
+    def shares_a_machine(self, other: DirectoryOwner) -> bool:
         return any(
             _may_be_equal(target, other.machines[address])
             for address, target in self.machines.items()
             if address in other.machines
         )
 
-    def is_same(self, other: Owner) -> bool:
+    def is_same(self, other: DirectoryOwner) -> bool:
         """Return whether both are the same cluster.
 
         A cluster stays the same if it keeps a machine. On other machines it has to keep its name and its inventory
@@ -61,18 +61,18 @@ def _may_be_equal(first: str, second: str) -> bool:
     return first == second or not first or not second
 
 
-def parse(content: bytes) -> list[Owner]:
+def parse(content: bytes) -> list[DirectoryOwner]:
     """Return the clusters in a file. A damaged file has none."""
     owners = []
     try:
         for entry in json.loads(content):
             machines = {str(address): str(target) for address, target in entry["machines"].items()}
-            owners.append(Owner(str(entry["name"]), str(entry["inventory"]), machines))
+            owners.append(DirectoryOwner(str(entry["name"]), str(entry["inventory"]), machines))
     except (AttributeError, KeyError, TypeError, ValueError):
         return []
     return owners
 
 
-def render(owners: Iterable[Owner]) -> bytes:
+def render(owners: Iterable[DirectoryOwner]) -> bytes:
     entries = [dataclasses.asdict(owner) for owner in owners]
     return json.dumps(entries, indent=1, sort_keys=True).encode() + b"\n"

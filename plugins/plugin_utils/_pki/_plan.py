@@ -17,14 +17,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model imp
     KEY_MODE,
     Certificate,
     CertificateError,
-    Trust,
+    TrustBundle,
 )
 
 DAY = 86400.0
 
 
 @dataclasses.dataclass(frozen=True)
-class Content:
+class CertificateContent:
     """Content of an existing certificate. Digests are SHA-256 in hexadecimal.
 
     Attributes:
@@ -68,7 +68,7 @@ class Issuer:
 
 
 @dataclasses.dataclass(frozen=True)
-class Attributes:
+class FileAttributes:
     """Digest, mode, owner and group of an existing file."""
 
     digest: str
@@ -78,7 +78,7 @@ class Attributes:
 
 
 @dataclasses.dataclass(frozen=True)
-class Facts:
+class CertificateFacts:
     """Observed state of one certificate.
 
     Attributes:
@@ -90,9 +90,9 @@ class Facts:
     """
 
     recorded: bool = False
-    content: Optional[Content] = None
-    certificate: Optional[Attributes] = None
-    key: Optional[Attributes] = None
+    content: Optional[CertificateContent] = None
+    certificate: Optional[FileAttributes] = None
+    key: Optional[FileAttributes] = None
     key_matches: bool = False
 
 
@@ -125,7 +125,7 @@ class CertificateStep:
 # --- plan -------------------------------------------------------------------------------------------------------------
 
 
-def renewal_window(days: float, renew_before_days: float) -> float:
+def compute_renewal_window(days: float, renew_before_days: float) -> float:
     """Return how many seconds before its expiry a certificate is renewed: at most a third of its lifetime."""
     return min(renew_before_days, days / 3) * DAY
 
@@ -137,12 +137,12 @@ def expires_soon(not_after: float, *, days: float, renew_before_days: float, iss
     would renew it.
     """
     would_last_longer = min(now + days * DAY, issuer_ends) > not_after
-    return would_last_longer and not_after - now < renewal_window(days, renew_before_days)
+    return would_last_longer and not_after - now < compute_renewal_window(days, renew_before_days)
 
 
 def plan_certificate(
     wanted: Certificate,
-    facts: Facts,
+    facts: CertificateFacts,
     *,
     issuer: Optional[Issuer],
     now: float,
@@ -169,7 +169,7 @@ def plan_certificate(
         *_compare_subject(wanted, content),
         *_compare_issuer(content, issuer),
     ]
-    expiry = lifetime_reason(content, issuer, days=wanted.days, renew_before_days=renew_before_days, now=now)
+    expiry = describe_wrong_lifetime(content, issuer, days=wanted.days, renew_before_days=renew_before_days, now=now)
     if expiry:
         reasons.append(f"it {expiry}")
     if requested:
@@ -183,7 +183,7 @@ def plan_certificate(
 
 def plan_renewal(
     wanted: Certificate,
-    facts: Facts,
+    facts: CertificateFacts,
     *,
     issuer: Optional[Issuer],
     now: float,
@@ -198,7 +198,7 @@ def plan_renewal(
     content = facts.content
     if not facts.recorded or content is None:
         return None
-    expiry = expiry_reason(content, issuer, days=content.days, renew_before_days=renew_before_days, now=now)
+    expiry = describe_expiry(content, issuer, days=content.days, renew_before_days=renew_before_days, now=now)
     reasons = []
     if expiry:
         reasons.append(f"it {expiry}")
@@ -227,7 +227,7 @@ def _summarize(wanted: Certificate) -> str:
     return summary
 
 
-def plan_trust(wanted: Trust, file: Optional[Attributes], digest: Optional[str]) -> Optional[CertificateStep]:
+def plan_trust(wanted: TrustBundle, file: Optional[FileAttributes], digest: Optional[str]) -> Optional[CertificateStep]:
     """Return the change that a CA bundle needs, or None if it is as wanted.
 
     The digest is None if its CAs do not exist yet.
@@ -241,7 +241,7 @@ def plan_trust(wanted: Trust, file: Optional[Attributes], digest: Optional[str])
     return CertificateStep("trust", wanted.path, tuple(reasons)) if reasons else None
 
 
-def _compare_key(wanted: Certificate, facts: Facts, content: Content) -> list[str]:
+def _compare_key(wanted: Certificate, facts: CertificateFacts, content: CertificateContent) -> list[str]:
     if facts.key is None:
         return ["its key is missing"]
     if not facts.key_matches:
@@ -251,7 +251,7 @@ def _compare_key(wanted: Certificate, facts: Facts, content: Content) -> list[st
     return []
 
 
-def _compare_subject(wanted: Certificate, content: Content) -> list[str]:
+def _compare_subject(wanted: Certificate, content: CertificateContent) -> list[str]:
     reasons = []
     if content.common_name != wanted.common_name:
         reasons.append(f"common name differs ({content.common_name}, wanted {wanted.common_name})")
@@ -267,7 +267,7 @@ def _compare_subject(wanted: Certificate, content: Content) -> list[str]:
     return reasons
 
 
-def _has_other_issuer(content: Content, issuer: Optional[Issuer]) -> bool:
+def _has_other_issuer(content: CertificateContent, issuer: Optional[Issuer]) -> bool:
     """Return whether the CA was replaced.
 
     That may be because keys were compromised, so the key of the certificate is replaced too.
@@ -275,7 +275,7 @@ def _has_other_issuer(content: Content, issuer: Optional[Issuer]) -> bool:
     return issuer is not None and content.issuer != issuer.fingerprint
 
 
-def _has_other_identity(wanted: Certificate, content: Content) -> bool:
+def _has_other_identity(wanted: Certificate, content: CertificateContent) -> bool:
     """Return whether the certificate was issued to another identity.
 
     It then needs a new key: a cloned host must not keep the key of the original.
@@ -284,14 +284,14 @@ def _has_other_identity(wanted: Certificate, content: Content) -> bool:
     return content.common_name != wanted.common_name or bool(lost)
 
 
-def _compare_issuer(content: Content, issuer: Optional[Issuer]) -> list[str]:
+def _compare_issuer(content: CertificateContent, issuer: Optional[Issuer]) -> list[str]:
     if issuer is None or content.issuer != issuer.fingerprint:
         return ["issuer differs"]
     return ["intermediate authorities differ"] if content.chain != issuer.chain else []
 
 
-def expiry_reason(
-    content: Content, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float
+def describe_expiry(
+    content: CertificateContent, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float
 ) -> str:
     """Say when a certificate expires or expired. Return an empty string if that is no reason to renew it."""
     if issuer is None:
@@ -302,19 +302,19 @@ def expiry_reason(
     if not is_due:
         return ""
     verb = "expired" if content.not_after <= now else "expires"
-    return f"{verb} on {day(content.not_after)}"
+    return f"{verb} on {format_date(content.not_after)}"
 
 
-def lifetime_reason(
-    content: Content, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float
+def describe_wrong_lifetime(
+    content: CertificateContent, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float
 ) -> str:
     """Say that a certificate expires soon, or later than wanted. Otherwise return an empty string."""
     if content.not_after - now > (days + 1) * DAY:
-        return f"would be valid until {day(content.not_after)}, but {days} days are wanted"
-    return expiry_reason(content, issuer, days=days, renew_before_days=renew_before_days, now=now)
+        return f"would be valid until {format_date(content.not_after)}, but {days} days are wanted"
+    return describe_expiry(content, issuer, days=days, renew_before_days=renew_before_days, now=now)
 
 
-def _compare_file_pair(wanted: Certificate, facts: Facts) -> tuple[str, ...]:
+def _compare_file_pair(wanted: Certificate, facts: CertificateFacts) -> tuple[str, ...]:
     reasons = []
     for label, file, mode in (("certificate", facts.certificate, CERTIFICATE_MODE), ("key", facts.key, KEY_MODE)):
         if file is not None:
@@ -323,11 +323,11 @@ def _compare_file_pair(wanted: Certificate, facts: Facts) -> tuple[str, ...]:
     return tuple(reasons)
 
 
-def _compare_attributes(file: Attributes, *, owner: str, group: str, mode: str) -> list[str]:
+def _compare_attributes(file: FileAttributes, *, owner: str, group: str, mode: str) -> list[str]:
     pairs = (("owner", file.owner, owner), ("group", file.group, group), ("mode", file.mode, mode))
     return [f"{label} is {actual}, wanted {expected}" for label, actual, expected in pairs if actual != expected]
 
 
-def day(moment: float) -> str:
+def format_date(moment: float) -> str:
     """Format a time as a date in UTC."""
     return time.strftime("%Y-%m-%d", time.gmtime(moment))

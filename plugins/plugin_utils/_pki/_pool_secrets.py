@@ -29,18 +29,18 @@ class PoolSecretsRecord(TypedDict, total=False):
     trusted: list[str]  # fingerprints of the CAs
 
 
-def token(store: _authority.AuthorityStore, pool: str, version: int) -> str:
+def derive_token(store: _authority.AuthorityStore, pool: str, version: int) -> str:
     """Return the bootstrap token of a pool. Its ID stays, so a new version replaces the Secret of the former one."""
     key = store.read_key(_authority.TOKEN_KEY)
     if key is None:
         raise _authority.AuthorityError(
             f"There is no {store.path(_authority.TOKEN_KEY)}. Run the playbook site first, which prepares the pools."
         )
-    secret = hmac.digest(_x509.private_pem(key), f"{pool} {version}".encode(), "sha256")
-    return f"{token_id(pool)}.{_encode_base32(secret)[:16]}"
+    secret = hmac.digest(_x509.dump_private_key(key), f"{pool} {version}".encode(), "sha256")
+    return f"{derive_token_id(pool)}.{_encode_base32(secret)[:16]}"
 
 
-def token_id(pool: str) -> str:
+def derive_token_id(pool: str) -> str:
     return _encode_base32(hashlib.sha256(pool.encode()).digest())[:6]
 
 
@@ -48,33 +48,33 @@ def _encode_base32(data: bytes) -> str:
     return base64.b32encode(data).decode().lower()
 
 
-def signer(store: _authority.AuthorityStore) -> str:
+def read_signing_certificate(store: _authority.AuthorityStore) -> str:
     """Return the certificate with which the controller managers sign, as PEM. They refuse a file with more than one."""
-    return _x509.bundle_pem(store.certificates(f"{POOLS}/{_authority.CERTIFICATE}")[:1])
+    return _x509.dump_bundle(store.certificates(f"{POOLS}/{_authority.CERTIFICATE}")[:1])
 
 
-def kubelet_bundle(store: _authority.AuthorityStore) -> str:
+def build_kubelet_bundle(store: _authority.AuthorityStore) -> str:
     """Return the CAs of the certificates of all kubelets."""
     return store.trusted("kubernetes") + store.trusted(POOLS)
 
 
-def token_key(store: _authority.AuthorityStore) -> str:
+def read_token_key_digest(store: _authority.AuthorityStore) -> str:
     """Return the digest of the key that tokens are derived from, or an empty string."""
     key = store.read_key(_authority.TOKEN_KEY)
-    return _x509.public_digest(key.public_key()) if key else ""
+    return _x509.hash_public_key(key.public_key()) if key else ""
 
 
-def record(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) -> str:
+def render_record(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) -> str:
     """Return the content of C(RECORD). It has no secrets."""
     content = {
         "token_versions": {name: int(pool["token_version"]) for name, pool in pools.items()},
-        "token_key": token_key(store),
-        "trusted": [_x509.fingerprint(certificate) for certificate in store.trusted_certificates(POOLS)],
+        "token_key": read_token_key_digest(store),
+        "trusted": [_x509.fingerprint(certificate) for certificate in store.read_trusted_certificates(POOLS)],
     }
     return json.dumps(content, indent=2, sort_keys=True) + "\n"
 
 
-def recorded(observation: Observation) -> PoolSecretsRecord:
+def parse_record(observation: Observation) -> PoolSecretsRecord:
     """Return the record of a master. The result is empty if it has none, or a damaged one."""
     try:
         contents = observation.get("contents") or {}

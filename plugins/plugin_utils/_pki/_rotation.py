@@ -54,25 +54,29 @@ SERVICE_ACCOUNT = "service_account"
 ENCRYPTION = "encryption"
 NAMES = (*_model.ALL_AUTHORITIES, SERVICE_ACCOUNT, ENCRYPTION)
 
-RUNNING = "rotation.json"
+PROGRESS_FILE = "rotation.json"
 PEM_END = "-----END PUBLIC KEY-----\n"
 
 
-def unfinished(store: _authority.AuthorityStore) -> dict[str, str]:
+def read_unfinished(store: _authority.AuthorityStore) -> dict[str, str]:
     """Return the CAs and keys whose rotation has not ended, each with its last stage."""
-    return dict(json.loads(store.read(RUNNING) or b"{}"))
+    return dict(json.loads(store.read(PROGRESS_FILE) or b"{}"))
 
 
 def _is_cross_signed(certificate: x509.Certificate, *, ca: x509.Certificate, issuer: x509.Certificate) -> bool:
     """Return whether a certificate has the subject of one CA, and the signature of another."""
-    return certificate.subject == ca.subject and _x509.issued(certificate, issuer)
+    return certificate.subject == ca.subject and _x509.is_issued_by(certificate, issuer)
 
 
 class Rotation:
     """The rotation of each CA and key in a directory."""
 
     def __init__(
-        self, store: _authority.AuthorityStore, settings: _authority_apply.Settings, *, expired: Collection[str] = ()
+        self,
+        store: _authority.AuthorityStore,
+        settings: _authority_apply.AuthoritySettings,
+        *,
+        expired: Collection[str] = (),
     ) -> None:
         """Nothing is read yet. C(expired) names CAs that count as expired although their certificates are valid."""
         self._store = store
@@ -126,7 +130,7 @@ class Rotation:
 
     def carry_out(self, names: Collection[str], stage: str) -> list[AuthorityStep]:
         """Carry out a stage of those CAs and keys that have it next. Return the steps."""
-        with _local.locked(self._store.path(_authority_apply.LOCK)):
+        with _local.hold_lock(self._store.path(_authority_apply.LOCK)):
             self._store.forget()
             due = self.select_due(names, stage)
             # Plan everything first, so that an error comes before the first change.
@@ -154,13 +158,13 @@ class Rotation:
         return [name for name in self._read_progress() if name in names and self.find_next_stage(name) == ADD]
 
     def _read_progress(self) -> dict[str, str]:
-        return unfinished(self._store)
+        return read_unfinished(self._store)
 
     def _write_progress(self, stages: dict[str, str]) -> None:
         if stages:
-            self._maker.write(RUNNING, json.dumps(stages, indent=1).encode() + b"\n")
+            self._maker.write(PROGRESS_FILE, json.dumps(stages, indent=1).encode() + b"\n")
         else:
-            _local.remove(self._store.path(RUNNING))
+            _local.remove(self._store.path(PROGRESS_FILE))
 
     def can_cross_sign(self, authority: str) -> bool:
         """Return whether the old CA signs the certificate of the new one.
@@ -191,7 +195,7 @@ class Rotation:
         return self._build_step("add what the former CA signed to", f"{authority}/{CERTIFICATE}", add)
 
     def _add_cross_certificate(self, authority: str, cross_certificate: x509.Certificate) -> None:
-        with _local.locked(self._store.path(_authority_apply.LOCK)):
+        with _local.hold_lock(self._store.path(_authority_apply.LOCK)):
             self._store.forget()
             # A later rotation may have begun already.
             if self._read_progress().get(authority) != ADD:
@@ -203,14 +207,14 @@ class Rotation:
         """Return the names of the keys that no longer encrypt, but may be needed to read older values."""
         if self.find_next_stage(ENCRYPTION) != DROP:
             return []
-        return [key["name"] for key in self._store.encryption_entries()[1:]]
+        return [key["name"] for key in self._store.read_encryption_entries()[1:]]
 
     # --- CAs
 
     def _find_ca_stage(self, authority: str) -> str:
         next_chain = self._read_certificates(authority, NEXT_CERTIFICATE)
         if next_chain:
-            return USE if next_chain[0] in self._store.trusted_certificates(authority) else ADD
+            return USE if next_chain[0] in self._store.read_trusted_certificates(authority) else ADD
 
         former_cas = self._read_former_cas(authority)
         chain = self._read_certificates(authority, CERTIFICATE)
@@ -218,7 +222,9 @@ class Rotation:
         for certificate in chain[1:]:
             if any(_is_cross_signed(certificate, ca=chain[0], issuer=former) for former in former_cas):
                 return DROP
-        trusts_former = any(certificate in former_cas for certificate in self._store.trusted_certificates(authority))
+        trusts_former = any(
+            certificate in former_cas for certificate in self._store.read_trusted_certificates(authority)
+        )
         return DROP if trusts_former else ADD
 
     def _read_former_cas(self, authority: str) -> list[x509.Certificate]:
@@ -276,7 +282,7 @@ class Rotation:
 
     def _trust_next_ca(self, authority: str) -> None:
         new = self._read_certificates(authority, NEXT_CERTIFICATE)[:1]
-        self._write_certificates(f"{authority}/{TRUSTED}", [*self._store.trusted_certificates(authority), *new])
+        self._write_certificates(f"{authority}/{TRUSTED}", [*self._store.read_trusted_certificates(authority), *new])
 
     def _plan_use_ca(self, authority: str) -> list[AuthorityStep]:
         next_ca = self._read_certificates(authority, NEXT_CERTIFICATE)[:1]
@@ -303,7 +309,7 @@ class Rotation:
         # The order has no meaning to programs.
         # But they restart because their bundle has changed, and so they read their new certificates.
         new = self._read_certificates(authority, NEXT_CERTIFICATE)[:1]
-        self._write_certificates(f"{authority}/{TRUSTED}", [*new, *self._store.trusted_certificates(authority)])
+        self._write_certificates(f"{authority}/{TRUSTED}", [*new, *self._store.read_trusted_certificates(authority)])
 
     def _activate_next_ca(self, authority: str) -> None:
         new_ca, *ancestors = self._read_certificates(authority, NEXT_CERTIFICATE)
@@ -364,16 +370,16 @@ class Rotation:
 
     def _distrust_former_cas(self, authority: str) -> None:
         former = self._read_former_cas(authority)
-        kept = [entry for entry in self._store.trusted_certificates(authority) if entry not in former]
+        kept = [entry for entry in self._store.read_trusted_certificates(authority) if entry not in former]
         self._write_certificates(f"{authority}/{TRUSTED}", kept)
 
     # --- the key that signs tokens of service accounts
 
     def _find_signing_key_stage(self) -> str:
         new = self._store.read_key(NEXT_SIGNING_KEY)
-        trusted = self._store.service_account_trusted()
+        trusted = self._store.read_service_account_public_keys()
         if new:
-            return USE if _x509.public_pem(new.public_key()) in trusted else ADD
+            return USE if _x509.dump_public_key(new.public_key()) in trusted else ADD
         return DROP if trusted.count(PEM_END) > 1 else ADD
 
     def _plan_add_signing_key(self) -> list[AuthorityStep]:
@@ -383,7 +389,7 @@ class Rotation:
         return [*steps, self._build_step("add the new key to", SIGNING_TRUSTED, self._trust_next_signing_key)]
 
     def _trust_next_signing_key(self) -> None:
-        trusted = self._store.service_account_trusted() + self._read_public_pem(NEXT_SIGNING_KEY)
+        trusted = self._store.read_service_account_public_keys() + self._read_public_pem(NEXT_SIGNING_KEY)
         self._maker.write(SIGNING_TRUSTED, trusted.encode())
 
     def _plan_use_signing_key(self) -> list[AuthorityStep]:
@@ -405,25 +411,25 @@ class Rotation:
         key = self._store.read_key(name)
         if key is None:
             raise _authority.AuthorityError(f"The key {self._store.path(name)} vanished. Run again.")
-        return _x509.public_pem(key.public_key())
+        return _x509.dump_public_key(key.public_key())
 
     # --- the keys that encrypt Secrets
 
     def _find_encryption_stage(self) -> str:
-        keys = self._store.encryption_entries()
+        keys = self._store.read_encryption_entries()
         if len(keys) < 2:
             return ADD
         # The first key encrypts. A new key is appended, and the stage use moves it to the front.
         return USE if keys[0]["created"] < keys[-1]["created"] else DROP
 
     def _change_encryption_keys(self, stage: str) -> None:
-        keys = self._store.encryption_entries()
+        keys = self._store.read_encryption_entries()
         if stage == ADD:
-            keys.append(_authority_apply.new_encryption_key(keys))
+            keys.append(_authority_apply.create_encryption_key(keys))
             self._maker.write_encryption_keys(keys)
             return
 
-        former_keys = self._store.encryption_entries(FORMER_ENCRYPTION_KEYS)
+        former_keys = self._store.read_encryption_entries(FORMER_ENCRYPTION_KEYS)
         if stage == USE:
             self._maker.write_encryption_keys([keys[-1], *keys[:-1]])
             return
@@ -439,7 +445,7 @@ class Rotation:
         return self._store.certificates(f"{authority}/{name}")
 
     def _write_certificates(self, name: str, certificates: list[x509.Certificate]) -> None:
-        self._maker.write(name, _x509.bundle_pem(certificates).encode())
+        self._maker.write(name, _x509.dump_bundle(certificates).encode())
 
     def _build_step(self, description: str, name: str, do: Callable[[], None]) -> AuthorityStep:
         return AuthorityStep(f"{description} {self._store.path(name)}", do)

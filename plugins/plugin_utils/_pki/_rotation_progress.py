@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 )
 
 
-def behind(
+def find_outdated_hosts(
     store: _authority.AuthorityStore,
     topology: Topology,
     observations: Mapping[str, Observation],
@@ -68,7 +68,7 @@ class _HostChecker:
         for path, name in self._find_rotated_files(host).items():
             if path == _host_files.ENCRYPTION_CONFIG:
                 # Its content also depends on variables. The order of the keys says which one encrypts.
-                expected_names = [key["name"] for key in self._store.encryption_keys()]
+                expected_names = [key["name"] for key in self._store.read_encryption_keys()]
                 is_current = _get_named_keys(observation, _host_files.API_SERVER) == expected_names
             else:
                 file = (observation.get("files") or {}).get(path)
@@ -78,7 +78,7 @@ class _HostChecker:
 
     def check_certificates(self, host: str, observation: Observation) -> Iterator[str]:
         installed = observation.get("certificates") or {}
-        for path, authority in _host_files.of_host(_host_files.CERTIFICATES, self._topology, host).items():
+        for path, authority in _host_files.select_for_host(_host_files.CERTIFICATES, self._topology, host).items():
             if authority in self._names and not self._is_certificate_current(installed.get(path), authority):
                 yield f"{path} is outdated"
 
@@ -94,7 +94,7 @@ class _HostChecker:
     def check_processes(self, host: str, observation: Observation) -> Iterator[str]:
         paths = self._find_rotated_files(host)
         outdated = []
-        for component, inputs in _host_files.of_host(_host_files.READERS, self._topology, host).items():
+        for component, inputs in _host_files.select_for_host(_host_files.READERS, self._topology, host).items():
             is_affected = any(path in paths for path in inputs)
             if is_affected and not _inputs.was_started_with(observation, component, inputs):
                 outdated.append(component)
@@ -120,8 +120,8 @@ class _HostChecker:
 
     def _find_rotated_files(self, host: str) -> dict[str, str]:
         """Return the bundles and key files of a host that are checked, each with the name of its CA or key."""
-        names_by_path = _host_files.of_host(_host_files.BUNDLES, self._topology, host)
-        names_by_path.update(_host_files.of_host(_host_files.KEYS, self._topology, host))
+        names_by_path = _host_files.select_for_host(_host_files.BUNDLES, self._topology, host)
+        names_by_path.update(_host_files.select_for_host(_host_files.KEYS, self._topology, host))
         return {path: name for path, name in names_by_path.items() if name in self._names}
 
     def _get_expected_digest(self, path: str, name: str) -> str:
@@ -132,13 +132,13 @@ class _HostChecker:
 
     def _read_expected_content(self, path: str, name: str) -> str:
         if path in (_host_files.SIGNING_KEY, _host_files.CONTROLLER_SIGNING_KEY):
-            return self._store.service_account_key()
+            return self._store.read_service_account_key()
         if path == _host_files.KUBELET_CA:
-            return _pool_secrets.kubelet_bundle(self._store)
+            return _pool_secrets.build_kubelet_bundle(self._store)
         if path == _host_files.POOL_SIGNER:
-            return _pool_secrets.signer(self._store)
+            return _pool_secrets.read_signing_certificate(self._store)
         if path == _host_files.PUBLIC_KEYS:
-            return self._store.service_account_trusted()
+            return self._store.read_service_account_public_keys()
         if path == _host_files.KUBERNETES_CHAIN:
             return self._store.chain(name)
         return self._store.trusted(name)

@@ -35,7 +35,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority
 if TYPE_CHECKING:
     from cryptography import x509
 
-CHECKED = (
+CHECKED_BUNDLES = (
     ("etcd", _host_files.ETCD, _host_files.MEMBER_CA),
     ("etcd", _host_files.API_SERVER, _host_files.ETCD_CA),
     ("kubernetes", _host_files.API_SERVER, _host_files.KUBERNETES_CA),
@@ -47,7 +47,7 @@ Other components restart without a check of their peers, and a worker must not d
 
 
 @dataclasses.dataclass(frozen=True)
-class CutOff:
+class CutOffProcesses:
     """Processes that trust only a former CA, which signs nothing in the chain of the current one.
 
     Attributes:
@@ -66,7 +66,7 @@ class CutOff:
 
 
 @dataclasses.dataclass(frozen=True)
-class Repair:
+class RepairPlan:
     """What brings the cluster back.
 
     Attributes:
@@ -80,20 +80,22 @@ class Repair:
     downtime: str
 
 
-def find(store: _authority.AuthorityStore, topology: Topology, observations: Mapping[str, Observation]) -> list[CutOff]:
+def find_cut_off_processes(
+    store: _authority.AuthorityStore, topology: Topology, observations: Mapping[str, Observation]
+) -> list[CutOffProcesses]:
     """Return the processes that are proven to reject current certificates.
 
     A process that only does not answer is not among them.
     """
     hosts_by_ca: dict[tuple[str, x509.Certificate], dict[str, list[str]]] = {}
-    for authority, component, bundle in CHECKED:
+    for authority, component, bundle in CHECKED_BUNDLES:
         for former in _find_unlinked_cas(store, authority):
             former_digests = _compute_bundle_digests(store, authority, former)
             candidates = _list_digest_combinations(store, component, {bundle: former_digests})
             for host, observation in observations.items():
                 if not observation:
                     continue
-                inputs = _host_files.of_host(_host_files.READERS, topology, host).get(component)
+                inputs = _host_files.select_for_host(_host_files.READERS, topology, host).get(component)
                 if not inputs or not _is_older_than_bundle(observation, component, bundle):
                     continue
                 if any(
@@ -101,10 +103,10 @@ def find(store: _authority.AuthorityStore, topology: Topology, observations: Map
                 ):
                     hosts_by_component = hosts_by_ca.setdefault((authority, former), {})
                     hosts_by_component.setdefault(component, []).append(host)
-    return [CutOff(authority, former, hosts) for (authority, former), hosts in hosts_by_ca.items()]
+    return [CutOffProcesses(authority, former, hosts) for (authority, former), hosts in hosts_by_ca.items()]
 
 
-def plan(rotation: _rotation.Rotation, cut_off: Iterable[CutOff]) -> Repair:
+def plan(rotation: _rotation.Rotation, cut_off: Iterable[CutOffProcesses]) -> RepairPlan:
     """Plan the repair. Nothing is changed."""
     steps = {}
     warnings = []
@@ -125,7 +127,7 @@ def plan(rotation: _rotation.Rotation, cut_off: Iterable[CutOff]) -> Repair:
                 "So all etcd members and all API servers have to stop together, and the API is down meanwhile. "
                 "No data is lost. Run the playbook rotate_ca with -e rotate_accept_downtime=true"
             )
-    return Repair(steps, warnings, downtime)
+    return RepairPlan(steps, warnings, downtime)
 
 
 def _find_unlinked_cas(store: _authority.AuthorityStore, authority: str) -> list[x509.Certificate]:
@@ -140,7 +142,7 @@ def _find_unlinked_cas(store: _authority.AuthorityStore, authority: str) -> list
 
 
 def _accepts_chain(ca: x509.Certificate, chain: Iterable[x509.Certificate]) -> bool:
-    return any(certificate == ca or _x509.issued(certificate, ca) for certificate in chain)
+    return any(certificate == ca or _x509.is_issued_by(certificate, ca) for certificate in chain)
 
 
 def _is_older_than_bundle(observation: Observation, component: str, bundle: str) -> bool:
@@ -149,7 +151,7 @@ def _is_older_than_bundle(observation: Observation, component: str, bundle: str)
     After a reboot it has the digest of the last run, but has read the bundle that is there now.
     """
     file = (observation.get("files") or {}).get(bundle)
-    return bool(file and _inputs.started(observation, component) <= file["changed"])
+    return bool(file and _inputs.get_start_time(observation, component) <= file["changed"])
 
 
 def _list_digest_combinations(
@@ -160,7 +162,7 @@ def _list_digest_combinations(
     An API server has two bundles, and may have missed the rotation of both. C(known) narrows the digests of some paths.
     """
     choices = {}
-    for authority, reader, path in CHECKED:
+    for authority, reader, path in CHECKED_BUNDLES:
         if reader == component:
             choices[path] = known.get(path) or _compute_all_bundle_digests(store, authority)
     return [dict(zip(choices, digests)) for digests in itertools.product(*choices.values())]
@@ -170,7 +172,7 @@ def _compute_all_bundle_digests(store: _authority.AuthorityStore, authority: str
     """Return the digests of the current bundle, and of all bundles that hosts had between rotations."""
     former_cas = store.certificates(f"{authority}/{_authority.FORMER}")
     current_ca = store.certificates(f"{authority}/{_authority.CERTIFICATE}")[:1]
-    digests = {_hash_bundle(store.trusted_certificates(authority))}
+    digests = {_hash_bundle(store.read_trusted_certificates(authority))}
     for ca in former_cas + current_ca:
         digests.update(_compute_bundle_digests(store, authority, ca))
     return digests
@@ -184,7 +186,7 @@ def _compute_bundle_digests(store: _authority.AuthorityStore, authority: str, si
     own_cas = list(store.certificates(f"{authority}/{_authority.FORMER}"))
     for name in (_authority.CERTIFICATE, _authority.NEXT_CERTIFICATE):
         own_cas += store.certificates(f"{authority}/{name}")[:1]
-    extra_cas = [ca for ca in store.trusted_certificates(authority) if ca not in own_cas]
+    extra_cas = [ca for ca in store.read_trusted_certificates(authority) if ca not in own_cas]
 
     digests = set()
     for position in range(len(extra_cas) + 1):
@@ -195,4 +197,4 @@ def _compute_bundle_digests(store: _authority.AuthorityStore, authority: str, si
 
 
 def _hash_bundle(bundle: Iterable[x509.Certificate]) -> str:
-    return hashlib.sha256(_x509.bundle_pem(bundle).encode()).hexdigest()
+    return hashlib.sha256(_x509.dump_bundle(bundle).encode()).hexdigest()

@@ -17,38 +17,38 @@ class VaultError(Exception):
     """Why content cannot be decrypted. The caller adds which file it is."""
 
 
-def stripped(passphrase: str) -> str:
+def strip_passphrase(passphrase: str) -> str:
     """Return a passphrase as ansible-vault reads it, from a prompt or a file."""
     return passphrase.strip(string.whitespace)
 
 
-def spellings(passphrase: str) -> list[str]:
+def list_spellings(passphrase: str) -> list[str]:
     """Return the forms in which a passphrase may have been given when something was encrypted.
 
     A secret of a CI system often ends with a line break.
     """
-    bare = stripped(passphrase)
+    bare = strip_passphrase(passphrase)
     unique_forms = dict.fromkeys([passphrase, bare, f"{bare}\n"])
     return [form for form in unique_forms if form]
 
 
-def encrypted(content: bytes, passphrase: str) -> bytes:
+def encrypt(content: bytes, passphrase: str) -> bytes:
     """Encrypt content. Without a passphrase it stays as it is."""
     if not passphrase:
         return content
-    vault = _ansible.vault(stripped(passphrase) or passphrase)
+    vault = _ansible.create_vault(strip_passphrase(passphrase) or passphrase)
     return bytes(vault.encrypt(content))
 
 
-def decrypted(content: bytes, passphrase: str) -> bytes:
+def decrypt(content: bytes, passphrase: str) -> bytes:
     """Decrypt content. If it is not encrypted, it stays as it is."""
     if not is_encrypted(content):
         return content
     if not passphrase:
         raise VaultError("it is encrypted and there is no passphrase. Set pki_passphrase")
-    for spelling in spellings(passphrase):
+    for spelling in list_spellings(passphrase):
         with contextlib.suppress(AnsibleError):
-            return bytes(_ansible.vault(spelling).decrypt(content))
+            return bytes(_ansible.create_vault(spelling).decrypt(content))
     raise VaultError("the passphrase is wrong, or the file is damaged")
 
 

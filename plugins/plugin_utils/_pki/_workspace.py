@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 
 def refuse(directory: str, variables: Mapping[str, Any], *, allowed: bool) -> None:
     """Fail if the directory is in the workspace of a CI job, and no backup storage would keep the keys."""
-    topology = _cluster_topology.find(variables)
+    topology = _cluster_topology.find_topology(variables)
     if allowed or variables.get("ansible_check_mode") or (topology and topology.get("remote")):
         return
     workspaces = {

@@ -48,7 +48,7 @@ MISSING_LIBRARY = (
 )
 
 # The clock of a host may be slow, but the certificate must be valid there immediately.
-BACKDATED = datetime.timedelta(hours=1)
+CLOCK_SKEW = datetime.timedelta(hours=1)
 
 
 class X509Error(Exception):
@@ -88,7 +88,7 @@ def make_key(key_type: str) -> PrivateKey:
     raise X509Error(f"There is no key type {key_type}. Choose among {', '.join(_model.KEY_TYPES)}.")
 
 
-def key_type_of(key: object) -> str:
+def get_key_type(key: object) -> str:
     """Return the type of a public key, named like the option C(key_type)."""
     if isinstance(key, ec.EllipticCurvePublicKey):
         names = {curve.name: name for name, curve in _get_curves().items()}
@@ -98,7 +98,7 @@ def key_type_of(key: object) -> str:
     return "ed25519" if isinstance(key, ed25519.Ed25519PublicKey) else type(key).__name__
 
 
-def private_pem(key: PrivateKey, passphrase: str = "") -> bytes:
+def dump_private_key(key: PrivateKey, passphrase: str = "") -> bytes:
     """Return a key as PKCS#8, encrypted if there is a passphrase."""
     if not passphrase:
         return key.private_bytes(
@@ -119,7 +119,7 @@ def read_private_key(pem: bytes, passphrase: str = "") -> PrivateKey:
     """Read a key from PEM. The error contains only the cause, because the caller knows the file."""
     if is_encrypted(pem) and not passphrase:
         raise X509Error("it is encrypted and there is no passphrase. Set pki_passphrase")
-    spellings = _vault.spellings(passphrase) if is_encrypted(pem) else [""]
+    spellings = _vault.list_spellings(passphrase) if is_encrypted(pem) else [""]
     for spelling in spellings:
         try:
             key = serialization.load_pem_private_key(pem, spelling.encode() or None)
@@ -133,11 +133,11 @@ def read_private_key(pem: bytes, passphrase: str = "") -> PrivateKey:
     return key
 
 
-def public_pem(key: PublicKey) -> str:
+def dump_public_key(key: PublicKey) -> str:
     return key.public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo).decode()
 
 
-def public_digest(key: object) -> str:
+def hash_public_key(key: object) -> str:
     """Return the SHA-256 of a public key, in hexadecimal."""
     der = key.public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)  # type: ignore[attr-defined]
     return hashlib.sha256(der).hexdigest()
@@ -155,7 +155,7 @@ def read_bundle(pem: Union[str, bytes]) -> list[x509.Certificate]:
         raise X509Error(f"it holds no certificate that can be read ({error})") from None
 
 
-def bundle_pem(certificates: Iterable[x509.Certificate]) -> str:
+def dump_bundle(certificates: Iterable[x509.Certificate]) -> str:
     """Return the certificates as PEM, without duplicates."""
     texts = dict.fromkeys(entry.public_bytes(serialization.Encoding.PEM).decode() for entry in certificates)
     return "".join(texts)
@@ -165,7 +165,7 @@ def fingerprint(certificate: x509.Certificate) -> str:
     return certificate.fingerprint(hashes.SHA256()).hex()
 
 
-def subject_name(certificate: x509.Certificate) -> str:
+def describe_subject(certificate: x509.Certificate) -> str:
     """Return the name and key ID of a CA. Names alone need not be unique."""
     identifier = x509.SubjectKeyIdentifier.from_public_key(certificate.public_key()).digest
     with contextlib.suppress(x509.ExtensionNotFound):
@@ -173,7 +173,7 @@ def subject_name(certificate: x509.Certificate) -> str:
     return f"{certificate.subject.rfc4514_string()} (key ID {identifier.hex(':')})"
 
 
-def issuer_name(certificate: x509.Certificate) -> str:
+def describe_issuer(certificate: x509.Certificate) -> str:
     """Return the name and key ID of the CA that signed a certificate."""
     key_id = "unknown"
     with contextlib.suppress(x509.ExtensionNotFound):
@@ -185,10 +185,10 @@ def issuer_name(certificate: x509.Certificate) -> str:
 
 def is_key_of(key: PrivateKey, certificate: x509.Certificate) -> bool:
     """Return whether a private key belongs to a certificate."""
-    return public_digest(key.public_key()) == public_digest(certificate.public_key())
+    return hash_public_key(key.public_key()) == hash_public_key(certificate.public_key())
 
 
-def issued(certificate: x509.Certificate, authority: x509.Certificate) -> bool:
+def is_issued_by(certificate: x509.Certificate, authority: x509.Certificate) -> bool:
     """Return whether the CA signed the certificate."""
     try:
         certificate.verify_directly_issued_by(authority)
@@ -197,7 +197,7 @@ def issued(certificate: x509.Certificate, authority: x509.Certificate) -> bool:
     return True
 
 
-def may_sign(certificate: x509.Certificate) -> bool:
+def is_ca(certificate: x509.Certificate) -> bool:
     """Return whether the certificate is that of a CA."""
     try:
         return certificate.extensions.get_extension_for_class(x509.BasicConstraints).value.ca
@@ -217,21 +217,21 @@ def read_request(pem: str) -> x509.CertificateSigningRequest:
     return request
 
 
-def read_content(pem: str, authorities: Iterable[x509.Certificate]) -> Optional[_plan.Content]:
+def read_content(pem: str, authorities: Iterable[x509.Certificate]) -> Optional[_plan.CertificateContent]:
     """Parse a certificate, or None if it cannot be read."""
     try:
         leaf, *chain = read_bundle(pem)
         dns, addresses = _read_alternative_names(leaf)
-        return _plan.Content(
+        return _plan.CertificateContent(
             common_name="".join(_read_subject_values(leaf, NameOID.COMMON_NAME)),
             organizations=tuple(sorted(_read_subject_values(leaf, NameOID.ORGANIZATION_NAME))),
             dns=dns,
             addresses=addresses,
             usages=_read_usages(leaf),
-            key_type=key_type_of(leaf.public_key()),
+            key_type=get_key_type(leaf.public_key()),
             issuer=_find_issuer_fingerprint(leaf, authorities),
             chain=tuple(fingerprint(entry) for entry in chain),
-            public_key=public_digest(leaf.public_key()),
+            public_key=hash_public_key(leaf.public_key()),
             serial=f"{leaf.serial_number:x}",
             not_before=leaf.not_valid_before_utc.timestamp(),
             not_after=leaf.not_valid_after_utc.timestamp(),
@@ -246,7 +246,7 @@ def _read_subject_values(certificate: x509.Certificate, oid: x509.ObjectIdentifi
 
 def _find_issuer_fingerprint(certificate: x509.Certificate, authorities: Iterable[x509.Certificate]) -> str:
     for authority in authorities:
-        if issued(certificate, authority):
+        if is_issued_by(certificate, authority):
             return fingerprint(authority)
     return ""
 
@@ -277,7 +277,7 @@ def make_authority(common_name: str, key: PrivateKey, *, days: int, now: datetim
     """Create a root certificate. It may sign leaf certificates, and the certificate of the CA that replaces it."""
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name)])
     builder = _create_builder(
-        name, name, key.public_key(), start=now - BACKDATED, end=now + datetime.timedelta(days=days)
+        name, name, key.public_key(), start=now - CLOCK_SKEW, end=now + datetime.timedelta(days=days)
     )
     builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=1), critical=True)
     builder = builder.add_extension(_build_key_usage(signs_certificates=True), critical=True)
@@ -286,7 +286,7 @@ def make_authority(common_name: str, key: PrivateKey, *, days: int, now: datetim
 
 def may_sign_authorities(certificate: x509.Certificate) -> bool:
     """Return whether a CA may sign the certificates of other CAs."""
-    if not may_sign(certificate):
+    if not is_ca(certificate):
         return False
     constraints = certificate.extensions.get_extension_for_class(x509.BasicConstraints).value
     return constraints.path_length != 0
@@ -322,7 +322,7 @@ def sign(
     """Sign a leaf certificate with exactly the given names. It never expires after its issuer."""
     attributes = [x509.NameAttribute(NameOID.ORGANIZATION_NAME, name) for name in subject.organizations]
     attributes.append(x509.NameAttribute(NameOID.COMMON_NAME, subject.common_name))
-    start = max(now - BACKDATED, issuer.not_valid_before_utc)
+    start = max(now - CLOCK_SKEW, issuer.not_valid_before_utc)
     end = min(now + life, issuer.not_valid_after_utc)
     builder = _create_builder(x509.Name(attributes), issuer.subject, public_key, start=start, end=end)
     builder = builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)

@@ -62,25 +62,25 @@ def _read_template_comments() -> frozenset[str]:
     return frozenset(line for line in lines if line.lstrip().startswith("# "))
 
 
-def of_pool(pool: str, *, token: str, definition: Mapping[str, Any], agent: bytes) -> list[dict[str, Any]]:
+def build_pool_objects(pool: str, *, token: str, definition: Mapping[str, Any], agent: bytes) -> list[dict[str, Any]]:
     """Build the objects with the token and the definition of a pool.
 
     The definition is a Secret, because it may have the credentials of registries and of the log shipper.
     """
-    name = _model.secret_name(pool)
-    token_id = _pool_secrets.token_id(pool)
+    name = _model.get_secret_name(pool)
+    token_id = _pool_secrets.derive_token_id(pool)
     token_fields = {
         "token-id": token_id,
         "token-secret": token.partition(".")[2],
         "usage-bootstrap-authentication": "true",
-        "auth-extra-groups": _model.token_group(pool),
+        "auth-extra-groups": _model.get_token_group(pool),
     }
     content = json.dumps(definition, sort_keys=True).encode()
     if len(agent) + len(content) > MAX_SECRET_BYTES:
         agent = _program.compress(agent)
     # A node has no group but system:nodes.
     readers = [
-        {"apiGroup": RBAC, "kind": "Group", "name": group} for group in (_model.token_group(pool), "system:nodes")
+        {"apiGroup": RBAC, "kind": "Group", "name": group} for group in (_model.get_token_group(pool), "system:nodes")
     ]
     token_data = _encode_secret_data({key: value.encode() for key, value in token_fields.items()})
     return [
@@ -95,7 +95,7 @@ def of_pool(pool: str, *, token: str, definition: Mapping[str, Any], agent: byte
     ]
 
 
-def of_approver(topology: Topology, *, forget_after: int, flannel_prefix: str) -> dict[str, Any]:
+def build_approver_config(topology: Topology, *, forget_after: int, flannel_prefix: str) -> dict[str, Any]:
     """Build the ConfigMap of the approver. Unused spares and leaving hosts keep their names and addresses too."""
     hosts = [*topology["hosts"].values(), *topology["leaving"].values()]
     names = {host["name"] for host in hosts}.union(topology["expelled"])

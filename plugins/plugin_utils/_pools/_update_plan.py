@@ -13,46 +13,46 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 
-Summary = Mapping[str, Any]
+NodeSummary = Mapping[str, Any]
 
 
-def pool_of(node: Summary) -> str:
+def get_pool(node: NodeSummary) -> str:
     return str(node["labels"].get(_model.POOL, ""))
 
 
 def plan(
-    nodes: Iterable[Summary], *, pools: Mapping[str, Pool], revisions: Mapping[str, str], batch: str
+    nodes: Iterable[NodeSummary], *, pools: Mapping[str, Pool], revisions: Mapping[str, str], batch: str
 ) -> dict[str, Any]:
     """Compute the result of the filter pool_plan. C(nodes) are those of the module nodes_info."""
-    pool_nodes = [node for node in nodes if pool_of(node)]
-    known = [node for node in pool_nodes if pool_of(node) in pools]
-    outdated = [node for node in known if node["annotations"].get(_model.REVISION) != revisions.get(pool_of(node))]
+    pool_nodes = [node for node in nodes if get_pool(node)]
+    known = [node for node in pool_nodes if get_pool(node) in pools]
+    outdated = [node for node in known if node["annotations"].get(_model.REVISION) != revisions.get(get_pool(node))]
 
     # An interrupted or failed run has left these cordoned. They come first, so that no more nodes are out of use.
     resumed = [node["name"] for node in known if node["cordoned_by"] and node["ready"]]
     batches = [resumed] if resumed else []
     to_update = [node for node in outdated if node["ready"] and node["name"] not in resumed]
     for pool in pools:
-        names = [node["name"] for node in to_update if pool_of(node) == pool]
-        batches += _rollout_plan.batches(names, batch)
+        names = [node["name"] for node in to_update if get_pool(node) == pool]
+        batches += _rollout_plan.split_into_batches(names, batch)
 
     properties = []
     for node in known:
-        wanted = _approval_plan.properties(node["name"], _model.Pool(**pools[pool_of(node)]))
+        wanted = _approval_plan.build_node_properties(node["name"], _model.Pool(**pools[get_pool(node)]))
         if not _has_properties(node, wanted):
             properties.append(wanted)
     return {
         "batches": batches,
         "not_ready": [node["name"] for node in outdated if not node["ready"]],
         "properties": properties,
-        "without_pool": [node["name"] for node in pool_nodes if pool_of(node) not in pools],
+        "without_pool": [node["name"] for node in pool_nodes if get_pool(node) not in pools],
     }
 
 
-def _has_properties(node: Summary, wanted: Mapping[str, Any]) -> bool:
+def _has_properties(node: NodeSummary, wanted: Mapping[str, Any]) -> bool:
     """Whether a node has the wanted labels and taints."""
     live = {
         "metadata": {"labels": node["labels"], "annotations": node["annotations"]},
         "spec": {"taints": node["taints"]},
     }
-    return not _node_plan.metadata_patch(live, _node_plan.wanted(wanted))
+    return not _node_plan.build_metadata_patch(live, _node_plan.parse_node(wanted))

@@ -14,25 +14,25 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 
-LARGEST = 16000
+MAX_BYTES = 16000
 """Bytes. AWS takes 16 KB, and other clouds more."""
 
-UNIT = "/etc/systemd/system/pool-agent.service"
-START = (["systemctl", "daemon-reload"], ["systemctl", "enable", "--now", "--no-block", "pool-agent.service"])
+UNIT_PATH = "/etc/systemd/system/pool-agent.service"
+START_COMMANDS = (["systemctl", "daemon-reload"], ["systemctl", "enable", "--now", "--no-block", "pool-agent.service"])
 
 
-def servers(topology: Topology) -> list[str]:
+def list_api_servers(topology: Topology) -> list[str]:
     """List where a new machine finds the API. These are the masters only if no name outlives them."""
     api = topology["api"]
     return [api["endpoint"]] if api["has_own_endpoint"] else list(api["servers"].values())
 
 
-def files(join: Mapping[str, Any], *, loader: str, unit: str) -> dict[str, str]:
+def build_files(join: Mapping[str, Any], *, loader: str, unit: str) -> dict[str, str]:
     """Return the content of the files that the user data writes, by path."""
     return {
         "/etc/kubernetes/pool/join.json": json.dumps(join, indent=1) + "\n",
         "/etc/kubernetes/pool/load_agent.py": loader,
-        UNIT: unit,
+        UNIT_PATH: unit,
     }
 
 
@@ -48,17 +48,17 @@ def _represent_string(dumper: _Dumper, text: str) -> yaml.ScalarNode:
 _Dumper.add_representer(str, _represent_string)
 
 
-def cloud_config(content: Mapping[str, str]) -> str:
+def format_cloud_config(content: Mapping[str, str]) -> str:
     """Format user data for cloud-init that writes these files and starts the agent."""
     entries = [{"path": path, "permissions": "0600", "content": text} for path, text in content.items()]
-    config = {"write_files": entries, "runcmd": list(START)}
+    config = {"write_files": entries, "runcmd": list(START_COMMANDS)}
     return "#cloud-config\n" + yaml.dump(config, Dumper=_Dumper, sort_keys=False)
 
 
-def script(content: Mapping[str, str]) -> str:
+def format_script(content: Mapping[str, str]) -> str:
     """Format a shell script that writes these files and starts the agent."""
     lines = ["#!/bin/sh", "set -eu", "umask 022", "mkdir -p /etc/kubernetes/pool", "umask 077"]
     # printf is built into the shell, so the token is in the arguments of no process.
     lines += [f"printf %s {shlex.quote(text)} >{path}" for path, text in content.items()]
-    lines += [shlex.join(command) for command in START]
+    lines += [shlex.join(command) for command in START_COMMANDS]
     return "\n".join(lines) + "\n"

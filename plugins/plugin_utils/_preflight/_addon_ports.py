@@ -10,12 +10,17 @@ from collections.abc import Collection, Iterator
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, Addon
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    WARNING,
+    PreflightFacts,
+    PreflightFinding,
+)
 
 _INGRESS = BUILT_IN["ingress"]
 
 
-def check(facts: Facts) -> Iterator[Finding]:
+def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     """Report the ports of enabled add-ons that are in use."""
     if not facts.applies_inventory:
         return
@@ -28,10 +33,10 @@ def check(facts: Facts) -> Iterator[Finding]:
             message = (
                 f"{_describe_port(port)} {addon.product} needs this port. Stop that program, or give it another port."
             )
-            yield Finding(message, WARNING, (name,))
+            yield PreflightFinding(message, WARNING, (name,))
 
 
-def _check_ingress(facts: Facts) -> Iterator[Finding]:
+def _check_ingress(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     """Refuse to take a used port with a hostPort.
 
     A hostPort is a rule of the firewall. So nothing would fail, but the program would lose its clients.
@@ -42,7 +47,7 @@ def _check_ingress(facts: Facts) -> Iterator[Finding]:
     if not ingress_nodes:
         ingress_nodes = facts.topology["masters"]
     for name, port in _find_used_ports(facts, _INGRESS, nodes=ingress_nodes):
-        yield Finding(
+        yield PreflightFinding(
             f"{_describe_port(port)} Traefik would take its connections. "
             "Stop that program, or give Traefik an address with "
             "addons_load_balancer_addresses. To take the port all the same, set addons_ingress_host_ports: true.",
@@ -55,26 +60,26 @@ def _describe_port(port: int) -> str:
     return f"Its port {port} is in use, and 'ss -tlpn sport = {port}' shows the program."
 
 
-def _find_used_ports(facts: Facts, addon: Addon, *, nodes: Collection[str]) -> Iterator[tuple[str, int]]:
+def _find_used_ports(facts: PreflightFacts, addon: Addon, *, nodes: Collection[str]) -> Iterator[tuple[str, int]]:
     """Yield each node and port of the add-on on which another program listens."""
     is_new = _lacks_daemon_set(facts, addon.name)
-    wanted = [_ports.Port(addon.name, number, _ports.ALL) for number in addon.host_ports]
+    wanted = [_ports.Port(addon.name, number, _ports.ALL_ADDRESSES) for number in addon.host_ports]
     for name in nodes:
         observation = facts.observations.get(name)
         if not observation:
             continue
         # Where the add-on may run already, the listener may be its pod, or the runtime that reserves its hostPort.
         if is_new or "kubelet" not in observation["components"]:
-            for port in _ports.taken(wanted, observation["system"]["listeners"], started=()):
+            for port in _ports.find_taken(wanted, observation["system"]["listeners"], started=()):
                 yield name, port.number
 
 
-def _lacks_daemon_set(facts: Facts, addon: str) -> bool:
+def _lacks_daemon_set(facts: PreflightFacts, addon: str) -> bool:
     """Return whether the add-on has no DaemonSet yet. False if no master of the run can tell."""
     for name in facts.topology["masters"]:
         observation = facts.observations.get(name)
         if observation and "addons" in observation:
             texts = observation["addons"]["records"]
-            record = _model.parse(texts[addon]) if addon in texts else _model.Record()
+            record = _model.parse_record(texts[addon]) if addon in texts else _model.AddonRecord()
             return record is not None and all(identity.kind != "DaemonSet" for identity in record.objects)
     return False

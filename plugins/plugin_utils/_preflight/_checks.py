@@ -19,21 +19,21 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     Check,
-    Facts,
-    Finding,
+    PreflightFacts,
+    PreflightFinding,
     Severity,
-    on_each_host,
+    combine_host_checks,
 )
 
-MOST_LINES = 30
+MAX_LINES = 30
 
 CHECKS: tuple[Check, ...] = (
-    on_each_host(_immutable.check_identity, _fitness.check, _system_checks.check),
+    combine_host_checks(_immutable.check_identity, _fitness.check, _system_checks.check),
     _immutable.check_settings,
-    on_each_host(
+    combine_host_checks(
         _network_findings.check_kernel,
         _network_findings.check_proxy,
-        _network_findings.check_engine,
+        _network_findings.check_policy_engine,
         _network_findings.check_ipv6,
     ),
     _network_findings.check_virtual_address,
@@ -44,25 +44,25 @@ CHECKS: tuple[Check, ...] = (
 )
 
 
-def findings(facts: Facts) -> list[Finding]:
+def run_checks(facts: PreflightFacts) -> list[PreflightFinding]:
     """Run all checks."""
     return _collect_findings(CHECKS, facts)
 
 
-def of_hosts(facts: Facts) -> list[Finding]:
+def run_host_checks(facts: PreflightFacts) -> list[PreflightFinding]:
     """Run all checks but the one that compares the inventory with the settings that the cluster was built with."""
     checks = [check for check in CHECKS if check is not _immutable.check_settings]
     return _collect_findings(checks, facts)
 
 
-def _collect_findings(checks: Iterable[Check], facts: Facts) -> list[Finding]:
-    collected: list[Finding] = []
+def _collect_findings(checks: Iterable[Check], facts: PreflightFacts) -> list[PreflightFinding]:
+    collected: list[PreflightFinding] = []
     for check in checks:
         collected.extend(check(facts))
     return collected
 
 
-def lines(all_findings: Iterable[Finding], severity: Severity) -> list[str]:
+def format_findings(all_findings: Iterable[PreflightFinding], severity: Severity) -> list[str]:
     """Format the findings of one severity.
 
     Hosts with the same finding share a line. The number of these lines is limited, so that they fit on a screen.
@@ -76,8 +76,8 @@ def lines(all_findings: Iterable[Finding], severity: Severity) -> list[str]:
             hosts_by_text.setdefault(finding.text, []).extend(finding.hosts)
         else:
             cluster_lines.append(finding.text)
-    shown = list(hosts_by_text.items())[:MOST_LINES]
+    shown = list(hosts_by_text.items())[:MAX_LINES]
     host_lines = [f"{show_hosts(hosts)}: {text}" for text, hosts in shown]
-    if len(hosts_by_text) > MOST_LINES:
-        host_lines.append(f"... and {len(hosts_by_text) - MOST_LINES} more.")
+    if len(hosts_by_text) > MAX_LINES:
+        host_lines.append(f"... and {len(hosts_by_text) - MAX_LINES} more.")
     return host_lines + cluster_lines

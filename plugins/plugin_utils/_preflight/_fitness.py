@@ -12,18 +12,22 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan as _artifacts_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Kernel, Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Requirements
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    PreflightFacts,
+    PreflightFinding,
+)
 
-OLDEST_PYTHON = (3, 9)
+MIN_PYTHON = (3, 9)
 
 MEBIBYTE = 1 << 20
 GIBIBYTE = 1 << 30
 
-NEARLY_FULL = GIBIBYTE
+LOW_DISK_BYTES = GIBIBYTE
 """Warn if a disk has fewer free bytes than this. On a full disk etcd stops, and kubelet evicts pods even earlier."""
 
-MASTER_MEMORY = GIBIBYTE
-OTHER_MEMORY = GIBIBYTE // 2
+MIN_MASTER_MEMORY = GIBIBYTE
+MIN_OTHER_MEMORY = GIBIBYTE // 2
 """Memory that the programs of a new host need, without pods of users.
 
 The kernel keeps a part of the memory for itself.
@@ -36,11 +40,13 @@ ADVICE = {
 """Advice for each problem that etcd reports at C(/health)."""
 
 
-def check(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
-    return findings(observation, kinds=host["kinds"], requirements=host["requirements"])
+def check(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+    return check_requirements(observation, kinds=host["kinds"], requirements=host["requirements"])
 
 
-def findings(observation: Observation, *, kinds: Collection[str], requirements: Requirements) -> Iterator[Finding]:
+def check_requirements(
+    observation: Observation, *, kinds: Collection[str], requirements: Requirements
+) -> Iterator[PreflightFinding]:
     """Return the reasons why a host cannot be part of a cluster with these kinds."""
     messages = list(_check_platform(observation, clock_skew=requirements["clock_skew"]))
     if not observation["components"]:
@@ -51,7 +57,7 @@ def findings(observation: Observation, *, kinds: Collection[str], requirements: 
         messages += _check_kernel(
             observation["kernel"], features=requirements["features"], cgroup_v1=requirements["cgroup_v1"]
         )
-    return (Finding(text, ERROR) for text in messages)
+    return (PreflightFinding(text, ERROR) for text in messages)
 
 
 def _check_platform(observation: Observation, *, clock_skew: float) -> Iterator[str]:
@@ -63,7 +69,7 @@ def _check_platform(observation: Observation, *, clock_skew: float) -> Iterator[
         )
     # This is not a semantic version: there are 3.14.0rc2 and 3.11.2+.
     python_version = tuple(int(number) for number in re.findall(r"\d+", platform["python"])[:2])
-    if python_version < OLDEST_PYTHON:
+    if python_version < MIN_PYTHON:
         yield f"Its Python is {platform['python']}: install Python 3.9 or later."
     if abs(observation["clock_skew"]) > clock_skew:
         yield (
@@ -75,7 +81,7 @@ def _check_platform(observation: Observation, *, clock_skew: float) -> Iterator[
 def _check_services(observation: Observation, *, kinds: Collection[str]) -> Iterator[str]:
     """Report services of another installation, and components that the host should no longer have."""
     for name in observation["unmanaged_services"]:
-        if name in _component_table.on_host(kinds):
+        if name in _component_table.list_host_components(kinds):
             yield (
                 f"Its {name}.service is running, but this collection did not install it and would replace it. "
                 "If it is a part of another cluster, do not stop it, and "
@@ -83,7 +89,7 @@ def _check_services(observation: Observation, *, kinds: Collection[str]) -> Iter
                 "Otherwise stop and disable it, and rename its data directory."
             )
     # Former members of etcd are left out: other steps remove them.
-    unwanted = _component_table.on_host({"master", "node"}.difference(kinds))
+    unwanted = _component_table.list_host_components({"master", "node"}.difference(kinds))
     if former := [name for name in unwanted if name in observation["components"]]:
         yield (
             f"It still has {', '.join(former)} from its former group, which would keep running in an old version. Put it into that group again, or "
@@ -99,7 +105,7 @@ def _check_resources(observation: Observation, *, kinds: Collection[str], free_s
             yield f"{path} has {free / GIBIBYTE:.1f} GiB free, {free_space / GIBIBYTE:.1f} GiB are needed (node_free_space)."
     memory = observation["kernel"]["memory"]
     kind = "master" if "master" in kinds else "worker or an etcd node"
-    needed = MASTER_MEMORY if "master" in kinds else OTHER_MEMORY
+    needed = MIN_MASTER_MEMORY if "master" in kinds else MIN_OTHER_MEMORY
     if memory < needed:
         yield (
             f"It has {memory // MEBIBYTE} MiB of memory, but a {kind} needs {needed // MEBIBYTE} MiB for its own components: use a larger machine."
@@ -111,9 +117,9 @@ def _check_firewall_and_selinux(
 ) -> Iterator[str]:
     """Check firewalld and SELinux. The RHEL family enables both by default, and both can break a cluster."""
     if _firewall.FIREWALLD in observation["unmanaged_services"] and not requirements["firewall_configured"]:
-        yield _firewall.refusal(_firewall.FIREWALLD)
+        yield _firewall.format_refusal(_firewall.FIREWALLD)
     runs_haproxy = "node" in kinds or "node_metrics" in kinds
-    yield from _selinux.problems(
+    yield from _selinux.find_problems(
         observation["contents"], is_allowed=requirements["allows_selinux"], runs_haproxy=runs_haproxy
     )
 
@@ -148,7 +154,7 @@ def needs_apparmor_parser(observation: Observation, *, kinds: Collection[str]) -
     )
 
 
-def warnings(observation: Observation) -> list[str]:
+def find_warnings(observation: Observation) -> list[str]:
     """Return the warnings about a host that do not prevent a run: a sentence each."""
     etcd = observation.get("etcd")
     paths_by_free_bytes: dict[float, list[str]] = {}
@@ -159,7 +165,7 @@ def warnings(observation: Observation) -> list[str]:
     messages = [
         f"There are {free / MEBIBYTE:.0f} MiB free below {', '.join(paths)}. Free disk space: etcd and kubelet fail on a full disk."
         for free, paths in sorted(paths_by_free_bytes.items())
-        if free < NEARLY_FULL
+        if free < LOW_DISK_BYTES
     ]
     # Only before anything is installed, because moving the data later takes more than a setting.
     if etcd and etcd.get("sd_card") and not observation["components"]:

@@ -10,32 +10,40 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, printable, show_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
+    show_name,
+    strip_unprintable,
+    to_one_line,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _identity, _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import SETTINGS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    PreflightFacts,
+    PreflightFinding,
+)
 
 
-def check_identity(facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+def check_identity(facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     """Check that a host keeps its name and its etcd directories. A restore may change the directories."""
-    name = _identity.of(observation).name
+    name = _identity.read_identity(observation).name
     etcd = observation["etcd"]
     if name and name != host["name"]:
-        yield Finding(
+        yield PreflightFinding(
             f"It was built as {show_name(name)}, and a name cannot change. Give it that name in the inventory again, or correct its ansible_host. "
             "To rename it, remove it under its former name with the playbook remove first. If it belongs to another cluster, run reset with that inventory.",
             ERROR,
         )
     if not facts.restores and etcd and (former := etcd.get("elsewhere")):
-        yield Finding(
-            f"Its etcd member has its data in {one_line(' and '.join(former))}, but the inventory now names another directory. Restore the former values of "
+        yield PreflightFinding(
+            f"Its etcd member has its data in {to_one_line(' and '.join(former))}, but the inventory now names another directory. Restore the former values of "
             "etcd_data_directory and etcd_log_directory. To move the data, see docs/etcd.md#move-the-etcd-data-to-another-disk.",
             ERROR,
         )
 
 
-def check_settings(facts: Facts) -> Iterator[Finding]:
+def check_settings(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     """Compare the inventory with the settings that the cluster was built with.
 
     A new host has none. If the limit has only such hosts, the reports of the masters have them.
@@ -45,16 +53,16 @@ def check_settings(facts: Facts) -> Iterator[Finding]:
         files_by_host[name] = observation["contents"]
     for name, contents in files_by_host.items():
         for text in _compare_settings(facts, contents):
-            yield Finding(printable(text), ERROR, (name,))
+            yield PreflightFinding(strip_unprintable(text), ERROR, (name,))
 
 
-def _compare_settings(facts: Facts, contents: Mapping[str, str | None]) -> Iterator[str]:
+def _compare_settings(facts: PreflightFacts, contents: Mapping[str, str | None]) -> Iterator[str]:
     fixed = facts.topology["fixed_settings"]
     if facts.topology["is_new"]:
         # If a host belongs to a cluster, the CAs are lost, and the pod network with them. The module authorities
         # reports that.
         fixed = {name: value for name, value in fixed.items() if name != "cluster_pod_network"}
-    if changes := setting_changes(fixed, recorded=contents.get(SETTINGS) or ""):
+    if changes := describe_setting_changes(fixed, recorded=contents.get(SETTINGS) or ""):
         yield (
             f"The cluster was built with other settings: the inventory would change {', '.join(changes)}. Addresses and tokens of running pods and "
             "Services would become invalid. Restore the former values, or build another cluster and move your workloads there."
@@ -64,7 +72,7 @@ def _compare_settings(facts: Facts, contents: Mapping[str, str | None]) -> Itera
         yield from plugin.check_changes(facts.flannel_network, contents)
 
 
-def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
+def describe_setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
     """Return how the settings differ from the recorded ones.
 
     Args:
@@ -78,8 +86,8 @@ def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
     if not isinstance(former, dict):
         return []
     if former:
-        former = {**_network.UNRECORDED, **former}
-        settings = {**_network.UNRECORDED, **settings}
+        former = {**_network.IMPLICIT_FIXED_SETTINGS, **former}
+        settings = {**_network.IMPLICIT_FIXED_SETTINGS, **settings}
     return [
         f"{name} from {former[name] or 'empty'} to {value or 'empty'}"
         for name, value in settings.items()

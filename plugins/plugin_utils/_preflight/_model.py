@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 
 
@@ -27,7 +27,7 @@ NOTE = Severity.NOTE
 
 
 @dataclasses.dataclass(frozen=True)
-class Finding:
+class PreflightFinding:
     """A line for the user, with the remedy.
 
     It is printed after the names of its hosts. A finding about the whole cluster has none.
@@ -56,7 +56,7 @@ class VersionChange:
 
 
 @dataclasses.dataclass(frozen=True)
-class Facts:
+class PreflightFacts:
     """The input of all checks of the preflight.
 
     Attributes:
@@ -81,21 +81,21 @@ class Facts:
     witnesses: Mapping[str, Mapping[str, str]] = dataclasses.field(default_factory=dict)
 
 
-Check = Callable[[Facts], Iterable[Finding]]
+Check = Callable[[PreflightFacts], Iterable[PreflightFinding]]
 
-HostCheck = Callable[[Facts, Host, Observation], Iterable[Finding]]
+HostCheck = Callable[[PreflightFacts, Host, Observation], Iterable[PreflightFinding]]
 """Checks one host. L(combine_host_checks) makes a check of the cluster from it."""
 
 
-def on_each_host(*checks: HostCheck) -> Check:
+def combine_host_checks(*checks: HostCheck) -> Check:
     """Yield a check that runs these for each observed host, and names the host in their findings."""
 
-    def check_hosts(facts: Facts) -> Iterator[Finding]:
+    def check_hosts(facts: PreflightFacts) -> Iterator[PreflightFinding]:
         for name, observation in facts.observations.items():
             host = facts.topology["hosts"][name]
             for check in checks:
                 for finding in check(facts, host, observation):
                     # The texts quote what the host has returned.
-                    yield Finding(printable(finding.text), finding.severity, (name,))
+                    yield PreflightFinding(strip_unprintable(finding.text), finding.severity, (name,))
 
     return check_hosts

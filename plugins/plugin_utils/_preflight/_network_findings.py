@@ -15,16 +15,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._component_tabl
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Network, Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts, show_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addresses import VIRTUAL
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import POLICY
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addresses import VIRTUAL_INTERFACE
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import POLICY_KIND
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
     NOTE,
     WARNING,
-    Facts,
-    Finding,
+    PreflightFacts,
+    PreflightFinding,
 )
 
 
@@ -32,7 +32,7 @@ def _get_network(observation: Observation) -> Network:
     return observation.get("network") or {"abilities": {}}
 
 
-def common_abilities(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
+def find_common_abilities(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
     """Return the features that all probed kernels have."""
     answers: dict[str, set[str | None]] = {}
     for name, observation in observations.items():
@@ -41,32 +41,32 @@ def common_abilities(topology: Topology, observations: Mapping[str, Observation]
     return sorted(ability for ability, reasons in answers.items() if reasons == {""})
 
 
-def check_kernel(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+def check_kernel(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     """Check that the kernel has the features that the network needs."""
     for ability, needed in host["expects"]["abilities"].items():
         if needed and (reason := _get_network(observation)["abilities"].get(ability)):
-            yield Finding(_abilities.problem(ability, one_line(reason)), ERROR)
+            yield PreflightFinding(_abilities.format_problem(ability, to_one_line(reason)), ERROR)
 
 
-def check_proxy(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+def check_proxy(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     """Refuse to take kube-proxy away from a running node."""
     if OWN_PROXY in host["kinds"] and "kube-proxy" in observation["components"]:
-        yield Finding(
+        yield PreflightFinding(
             "It runs kube-proxy, and open connections to Services depend on its rules. Restore cluster_kube_proxy: true, or build another cluster "
             "and move your workloads there.",
             ERROR,
         )
 
 
-def check_engine(facts: Facts, _host: Host, observation: Observation) -> Iterator[Finding]:
+def check_policy_engine(facts: PreflightFacts, _host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     """Refuse to stop enforcing NetworkPolicies, unless the inventory asks for that."""
     network = facts.topology["network"]
     if (
         POLICY_ENGINE in observation["components"]
         and network["policy"] == "auto"
-        and POLICY not in network["node_kinds"]
+        and POLICY_KIND not in network["node_kinds"]
     ):
-        yield Finding(
+        yield PreflightFinding(
             "It enforces NetworkPolicies, but neither the inventory nor scale.json says so. Set cluster_network_policy to enforce, or to none.",
             ERROR,
         )
@@ -76,7 +76,7 @@ def _find_interface(host: Host, observation: Observation) -> str:
     return observation["system"]["addresses"].get(host["address"], "").partition(":")[0]
 
 
-def check_ipv6(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+def check_ipv6(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     """Check the IPv6 address and the routes of a dual-stack node."""
     probe = _get_network(observation).get("ipv6")
     if "node" not in host["kinds"] or not probe:
@@ -84,9 +84,11 @@ def check_ipv6(_facts: Facts, host: Host, observation: Observation) -> Iterator[
     wanted = host["address_ipv6"]
     is_new = "kubelet" not in observation["components"]
     if wanted not in probe["addresses"]:
-        usable = [address for address, interface in probe["addresses"].items() if not VIRTUAL.fullmatch(interface)]
-        present = one_line(", ".join(usable)) or "no global IPv6 address"
-        yield Finding(
+        usable = [
+            address for address, interface in probe["addresses"].items() if not VIRTUAL_INTERFACE.fullmatch(interface)
+        ]
+        present = to_one_line(", ".join(usable)) or "no global IPv6 address"
+        yield PreflightFinding(
             f"None of its interfaces has its node_address_ipv6 {wanted}. It has {present}. Correct the variable, or add the address.",
             ERROR,
         )
@@ -94,19 +96,19 @@ def check_ipv6(_facts: Facts, host: Host, observation: Observation) -> Iterator[
         "",
         probe["addresses"][wanted],
     ):
-        yield Finding(
+        yield PreflightFinding(
             f"The pod network needs {host['address']} and {wanted} on the same interface. Choose another node_address_ipv6.",
             ERROR,
         )
     for name in map(show_name, probe["advertised"]):
-        yield Finding(
+        yield PreflightFinding(
             f"It would lose the IPv6 routes of {name}, because a kernel that forwards packets ignores router advertisements. Set "
             f"net.ipv6.conf.{name}.accept_ra = 2 in its network configuration, or give it a static route.",
             ERROR if is_new else WARNING,
         )
 
 
-def check_virtual_address(facts: Facts) -> Iterator[Finding]:
+def check_virtual_address(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     """Check that the virtual address is free, and on the link of each master."""
     topology = facts.topology
     address = topology["api"]["virtual_address"]
@@ -130,24 +132,24 @@ def check_virtual_address(facts: Facts) -> Iterator[Finding]:
             text = f"cluster_api_virtual_address {address} is in use: another program has put it on this host. Stop that, or choose a free address."
         elif probe["owner"] and not is_ours:
             limit = f" If that is {show_hosts(absent)}, add it to the run." if absent else ""
-            text = f"cluster_api_virtual_address {address} is in use by the machine {one_line(probe['owner'])}. Choose a free address.{limit}"
+            text = f"cluster_api_virtual_address {address} is in use by the machine {to_one_line(probe['owner'])}. Choose a free address.{limit}"
         else:
             continue
-        yield Finding(text, ERROR, (name,))
+        yield PreflightFinding(text, ERROR, (name,))
 
 
-def policies(observation: Observation) -> list[str]:
+def list_policies(observation: Observation) -> list[str]:
     """Return the NetworkPolicies that a master has listed."""
-    return [one_line(name) for name in _get_network(observation).get("policies") or ()]
+    return [to_one_line(name) for name in _get_network(observation).get("policies") or ()]
 
 
-def unenforced(topology: Topology, names: Sequence[str]) -> str:
+def describe_unenforced(topology: Topology, names: Sequence[str]) -> str:
     """Say which of these NetworkPolicies have no effect; empty if all have. A CNI of the user may enforce them."""
     if not names:
         return ""
-    ignoring = [name for name in topology["nodes"] if POLICY not in topology["hosts"][name]["kinds"]]
+    ignoring = [name for name in topology["nodes"] if POLICY_KIND not in topology["hosts"][name]["kinds"]]
     network = topology["network"]
-    has_engine = POLICY in network["node_kinds"]
+    has_engine = POLICY_KIND in network["node_kinds"]
     if not ignoring or (not has_engine and (network["is_own"] or network["policy"] == "external")):
         return ""
     where = f" on {show_hosts(ignoring)}, because of node_ignores_network_policy" if has_engine else ""
@@ -155,29 +157,31 @@ def unenforced(topology: Topology, names: Sequence[str]) -> str:
     return f"nothing enforces the NetworkPolicies {', '.join(names[:3])}{more}{where}"
 
 
-def check_policies(facts: Facts) -> Iterator[Finding]:
+def check_policies(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     """Warn of NetworkPolicies without effect, and note what this run does with them."""
     topology = facts.topology
     observations = facts.observations
     listed_policies: set[str] = set()
     for master in topology["masters"]:
-        listed_policies.update(policies(observations.get(master, {})))
+        listed_policies.update(list_policies(observations.get(master, {})))
     names = sorted(listed_policies)
-    if problem := unenforced(topology, names):
-        yield Finding(f"{problem[0].upper()}{problem[1:]}. See docs/network.md#enforce-networkpolicies.", WARNING)
+    if problem := describe_unenforced(topology, names):
+        yield PreflightFinding(
+            f"{problem[0].upper()}{problem[1:]}. See docs/network.md#enforce-networkpolicies.", WARNING
+        )
     starting_nodes = []
     for name, observation in observations.items():
         runs_without_engine = (
             "kubelet" in observation.get("components", ()) and POLICY_ENGINE not in observation["components"]
         )
-        if POLICY in topology["hosts"][name]["kinds"] and runs_without_engine:
+        if POLICY_KIND in topology["hosts"][name]["kinds"] and runs_without_engine:
             starting_nodes.append(name)
     if starting_nodes:
         notes = _announce_enforcement(topology, observations, hosts=starting_nodes, names=names)
     else:
         notes = _explain_missing_enforcement(topology, observations)
     for text in notes:
-        yield Finding(text, NOTE)
+        yield PreflightFinding(text, NOTE)
 
 
 def _announce_enforcement(
@@ -194,14 +198,16 @@ def _announce_enforcement(
 
 def _explain_missing_enforcement(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
     """Return why a new cluster does not enforce NetworkPolicies."""
-    if not topology["is_new"] or topology["network"]["is_own"] or POLICY in topology["network"]["node_kinds"]:
+    if not topology["is_new"] or topology["network"]["is_own"] or POLICY_KIND in topology["network"]["node_kinds"]:
         return []
     answers = {
         name: _get_network(observation)["abilities"].get(_abilities.POLICIES, "")
         for name, observation in observations.items()
     }
     reasons = {
-        name: one_line(reason or "its configuration cannot be read") for name, reason in answers.items() if reason != ""
+        name: to_one_line(reason or "its configuration cannot be read")
+        for name, reason in answers.items()
+        if reason != ""
     }
     if not reasons:
         return []

@@ -7,13 +7,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import NOTE, Facts, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    NOTE,
+    PreflightFacts,
+    PreflightFinding,
+)
 
 FROM_INVENTORY = "the inventory"
 FROM_DEFAULTS = "the defaults of the collection"
 
 
-def check(facts: Facts) -> Iterator[Finding]:
+def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     """Note the versions that change, and the newer defaults that a limited upgrade leaves out."""
     topology = facts.topology
     recorded = topology.get("recorded_versions", {})
@@ -26,13 +30,13 @@ def check(facts: Facts) -> Iterator[Finding]:
             changes_by_source[source].append(f"{package} {recorded[package]} -> {versions[package]}")
     for source, changes in changes_by_source.items():
         if changes:
-            yield Finding(f"New versions from {source}: {', '.join(changes)}.", NOTE)
+            yield PreflightFinding(f"New versions from {source}: {', '.join(changes)}.", NOTE)
     if not facts.upgrades:
         return
     held_back = [package for package in packages if topology["upgrade_versions"][package] != versions[package]]
     if held_back:
         listed = ", ".join(f"{package} {topology['upgrade_versions'][package]}" for package in held_back)
-        yield Finding(
+        yield PreflightFinding(
             f"The limit leaves out masters or etcd members, so the run does not take the newer defaults {listed}.",
             NOTE,
         )

@@ -21,8 +21,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import (
     _selinux,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Folder, Observation, System
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import (
+    DirectoryAccess,
+    Observation,
+    System,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _addresses,
@@ -30,12 +34,17 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _network,
     _ports,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Plugin
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import NetworkPlugin
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    WARNING,
+    PreflightFacts,
+    PreflightFinding,
+)
 
 SUPPORTED_GLIBC = (2, 35)
-OLDEST_GLIBC = (2, 34)
+MIN_GLIBC = (2, 34)
 """Upstream builds the usual containerd for the first.
 
 Its binaries have needed no symbol that is newer than the second.
@@ -44,10 +53,10 @@ Its binaries have needed no symbol that is newer than the second.
 HIDDEN_FROM_ETCD = re.compile(r"/(home|root|run/user|tmp|var/tmp)(/|$)")
 
 
-def check(facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+def check(facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     """Run all checks of this file on one host."""
     yield from _check_address(host, observation)
-    yield from _check_ports(_ports.of_host(host, facts.topology["api"]), observation)
+    yield from _check_ports(_ports.list_host_ports(host, facts.topology["api"]), observation)
     yield from _check_firewall(host, observation)
     yield from _check_directories(host, observation)
     yield from _check_unit_overrides(host, observation, is_error=facts.applies_inventory)
@@ -58,29 +67,31 @@ def check(facts: Facts, host: Host, observation: Observation) -> Iterator[Findin
         yield from _check_glibc(host, observation["system"])
 
 
-def obstacles(host: Host, observation: Observation, *, plugin: Plugin) -> Iterator[Finding]:
+def check_running_node(host: Host, observation: Observation, *, plugin: NetworkPlugin) -> Iterator[PreflightFinding]:
     """Yield what keeps the pods of a running node from working."""
     yield from _check_address(host, observation)
     yield from _check_node(host, observation, plugin)
 
 
-def of_spare(host: Host, observation: Observation) -> Iterator[Finding]:
+def check_spare(host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     """Yield what keeps a spare from becoming a member of etcd."""
-    yield from _fitness.findings(observation, kinds=[*host["kinds"], "etcd"], requirements=host["requirements"])
+    yield from _fitness.check_requirements(
+        observation, kinds=[*host["kinds"], "etcd"], requirements=host["requirements"]
+    )
     yield from _check_address(host, observation)
-    yield from _check_ports(_ports.of_host({**host, "kinds": ["etcd"]}), observation)
+    yield from _check_ports(_ports.list_host_ports({**host, "kinds": ["etcd"]}), observation)
 
 
-def _check_address(host: Host, observation: Observation) -> Iterator[Finding]:
+def _check_address(host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     if host["address"] not in observation["system"]["addresses"]:
-        yield Finding(
+        yield PreflightFinding(
             f"None of its interfaces has its address {host['address']}, on which kubelet, the pod network and etcd have to listen. It has "
-            f"{_addresses.listed(_addresses.candidates(observation))}. Set node_address to one of these. Put a public address in ansible_host.",
-            WARNING if _identity.of(observation).address == host["address"] else ERROR,
+            f"{_addresses.format_addresses(_addresses.list_candidates(observation))}. Set node_address to one of these. Put a public address in ansible_host.",
+            WARNING if _identity.read_identity(observation).address == host["address"] else ERROR,
         )
 
 
-def _check_service_route(facts: Facts, host: Host, routes: Sequence[str]) -> Iterator[Finding]:
+def _check_service_route(facts: PreflightFacts, host: Host, routes: Sequence[str]) -> Iterator[PreflightFinding]:
     """Check that the host has a route to the Service network.
 
     The kernel looks for a route before the rules of kube-proxy replace the address. Another routing table may have one,
@@ -91,14 +102,14 @@ def _check_service_route(facts: Facts, host: Host, routes: Sequence[str]) -> Ite
     services = ipaddress.IPv4Network(facts.topology["networks"]["services"])
     with contextlib.suppress(ValueError):  # of a host that returns no networks
         if not any(services.subnet_of(ipaddress.IPv4Network(route)) for route in routes):
-            yield Finding(
+            yield PreflightFinding(
                 f"It has no default route, and none for the Service network {services}. So API servers and pods with hostNetwork would reach "
                 "no Service, such as a webhook. Add one, see docs/downloads.md#route-the-service-network.",
                 WARNING,
             )
 
 
-def _check_unit_overrides(host: Host, observation: Observation, *, is_error: bool) -> Iterator[Finding]:
+def _check_unit_overrides(host: Host, observation: Observation, *, is_error: bool) -> Iterator[PreflightFinding]:
     """Report systemd overrides that block a component.
 
     Playbooks other than site and upgrade go on, because they may be urgent. They stop only where they would write a
@@ -107,25 +118,25 @@ def _check_unit_overrides(host: Host, observation: Observation, *, is_error: boo
     overrides = observation.get("overrides")
     if not overrides:
         return
-    all_components = {component.name for component in _component_table.components()}
-    unwanted = all_components.difference(_component_table.on_host(host["kinds"]))
+    all_components = {component.name for component in _component_table.iter_components()}
+    unwanted = all_components.difference(_component_table.list_host_components(host["kinds"]))
     for name in sorted(overrides.keys() - unwanted):
         for text in overrides[name]["blocking"]:
-            yield Finding(one_line(text), ERROR if is_error else WARNING)
+            yield PreflightFinding(to_one_line(text), ERROR if is_error else WARNING)
 
 
-def _check_ports(wanted: Sequence[_ports.Port], observation: Observation) -> Iterator[Finding]:
+def _check_ports(wanted: Sequence[_ports.Port], observation: Observation) -> Iterator[PreflightFinding]:
     components = observation["components"]
     started = set(observation["unmanaged_services"])
     for name, component in components.items():
         if component["unit"]["active"] not in ("inactive", "failed", CRASH_LOOP):
             started.add(name)
-    ports = _ports.taken(wanted, observation["system"]["listeners"], started=started)
+    ports = _ports.find_taken(wanted, observation["system"]["listeners"], started=started)
     # The kernel keeps the port of a tunnel while its program is stopped.
     conflicts = {port.number: port for port in ports if port.protocol == "tcp" or port.component not in components}
     for port in conflicts.values():
         protocol = "UDP " if port.protocol == "udp" else ""
-        yield Finding(
+        yield PreflightFinding(
             f"Its {protocol}port {port.number} is in use, but {port.component} needs it. "
             f"'ss -tulpn sport = {port.number}' shows the program. If that is a part of another cluster, do not stop it, and read "
             "docs/comparison.md#migrate-from-kubeadm-or-kubespray.",
@@ -133,7 +144,7 @@ def _check_ports(wanted: Sequence[_ports.Port], observation: Observation) -> Ite
         )
 
 
-def _check_firewall(host: Host, observation: Observation) -> Iterator[Finding]:
+def _check_firewall(host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     firewall = observation["system"]["firewall"]
     if (
         not firewall
@@ -141,10 +152,12 @@ def _check_firewall(host: Host, observation: Observation) -> Iterator[Finding]:
         or _firewall.FIREWALLD in observation["unmanaged_services"]
     ):
         return
-    yield Finding(_firewall.refusal(one_line(firewall)), WARNING if observation["components"] else ERROR)
+    yield PreflightFinding(
+        _firewall.format_refusal(to_one_line(firewall)), WARNING if observation["components"] else ERROR
+    )
 
 
-def _check_directories(host: Host, observation: Observation) -> Iterator[Finding]:
+def _check_directories(host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     running = {name for name, component in observation["components"].items() if component["unit"]["process"]}
     for path, directory in observation["system"]["folders"].items():
         has_binaries = path == host["expects"]["programs_directory"]
@@ -157,14 +170,16 @@ def _check_directories(host: Host, observation: Observation) -> Iterator[Finding
         if problem:
             alternative = ", or choose another cluster_binaries_directory" if has_binaries else ""
             in_use = "etcd" in running if has_etcd_data else bool(running)
-            yield Finding(f"Its directory {path} {problem}{alternative}.", WARNING if in_use else ERROR)
+            yield PreflightFinding(f"Its directory {path} {problem}{alternative}.", WARNING if in_use else ERROR)
         if has_binaries and host["requirements"]["allows_selinux"]:
-            for text in _selinux.directory_problems(observation["contents"], directory=path, label=directory["label"]):
-                yield Finding(text, WARNING if running else ERROR)
+            for text in _selinux.find_directory_problems(
+                observation["contents"], directory=path, label=directory["label"]
+            ):
+                yield PreflightFinding(text, WARNING if running else ERROR)
 
 
 def _find_directory_problem(
-    directory: Folder, *, has_binaries: bool, has_etcd_data: bool, has_non_root_readers: bool
+    directory: DirectoryAccess, *, has_binaries: bool, has_etcd_data: bool, has_non_root_readers: bool
 ) -> str:
     if directory["unmounted"]:
         return f"would be on the wrong disk, because {directory['unmounted']} of /etc/fstab is not mounted: mount it"
@@ -181,12 +196,12 @@ def _find_directory_problem(
     return ""
 
 
-def _check_node(host: Host, observation: Observation, plugin: Plugin) -> Iterator[Finding]:
+def _check_node(host: Host, observation: Observation, plugin: NetworkPlugin) -> Iterator[PreflightFinding]:
     severity = WARNING if "kubelet" in observation["components"] else ERROR
-    return (Finding(text, severity) for text in _find_node_problems(host, observation["system"], plugin))
+    return (PreflightFinding(text, severity) for text in _find_node_problems(host, observation["system"], plugin))
 
 
-def _find_node_problems(host: Host, system: System, plugin: Plugin) -> Iterator[str]:
+def _find_node_problems(host: Host, system: System, plugin: NetworkPlugin) -> Iterator[str]:
     resolver = system["resolver"]
     cni = system["cni"]
     if resolver["loopback"] and not host["expects"]["own_resolver"]:
@@ -196,16 +211,16 @@ def _find_node_problems(host: Host, system: System, plugin: Plugin) -> Iterator[
         )
     if cni:
         yield from plugin.check_cni(cni)
-    yield from _kernel_modules.problems(system["unloadable_modules"])
+    yield from _kernel_modules.describe_problems(system["unloadable_modules"])
 
 
-def _check_glibc(host: Host, system: System) -> Iterator[Finding]:
+def _check_glibc(host: Host, system: System) -> Iterator[PreflightFinding]:
     version = tuple(int(number) for number in re.findall(r"\d{1,4}", system["glibc"])[:2])
     if version and version < SUPPORTED_GLIBC and _component_table.STATIC_CONTAINERD not in host["kinds"]:
         installed = ".".join(map(str, version))
         supported = ".".join(map(str, SUPPORTED_GLIBC))
-        yield Finding(
+        yield PreflightFinding(
             f"It has glibc {installed}, but the usual containerd is built for {supported}. "
             "Set container_runtime_static: true to install upstream's static build.",
-            ERROR if version < OLDEST_GLIBC and not host["expects"]["own_programs"] else WARNING,
+            ERROR if version < MIN_GLIBC and not host["expects"]["own_programs"] else WARNING,
         )

@@ -15,28 +15,37 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component, Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, Facts, Finding
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import SERVING
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    NOTE,
+    PreflightFacts,
+    PreflightFinding,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import API_COMPONENTS
 
-PACKAGES = _component_table.package_of_component()
+PACKAGES = _component_table.get_component_packages()
 """The package of each component whose version is compared."""
 
-KUBERNETES = tuple(name for name, package in PACKAGES.items() if package == "kubernetes")
+KUBERNETES_COMPONENTS = tuple(name for name, package in PACKAGES.items() if package == "kubernetes")
 """Components that have the version of Kubernetes."""
 
 # A node is not ready if one of these does not run.
-NODE = (*_component_table.of_role("container_runtime"), *_component_table.of_pod_network(), "kubelet")
+NODE_COMPONENTS = (
+    *_component_table.list_role_components("container_runtime"),
+    *_component_table.list_pod_network_components(),
+    "kubelet",
+)
 
-MEMBERS = tuple(_component_table.of_role("etcd"))
+ETCD_COMPONENTS = tuple(_component_table.list_role_components("etcd"))
 
-PROGRAM = re.compile(r"/(?P<version>[^/]+)/[^/]+$")
+BINARY_PATH = re.compile(r"/(?P<version>[^/]+)/[^/]+$")
 
 
-def check(facts: Facts) -> Iterator[Finding]:
+def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     """Check the change from the running versions to the wanted ones. The texts name their hosts."""
     change = facts.version_change
     if not change:
@@ -44,30 +53,30 @@ def check(facts: Facts) -> Iterator[Finding]:
     topology = facts.topology
     observations = change.observations
     etcd = change.etcd
-    observed_versions = {name: running_versions(observation) for name, observation in observations.items()}
+    observed_versions = {name: read_running_versions(observation) for name, observation in observations.items()}
     wanted = {"kubernetes": topology["versions"]["kubernetes"], "etcd": topology["versions"]["etcd"]}
     cluster = _translate_node_names(change.cluster, topology)
-    running = all_running_versions(observed_versions, cluster=cluster, etcd=etcd)
-    upgrades = any(differs(versions, wanted) for versions in observed_versions.values())
-    is_repair = repairs_api(cluster, observations, wants_events=bool(topology.get("etcd_events_urls")))
+    running = add_reported_versions(observed_versions, cluster=cluster, etcd=etcd)
+    upgrades = any(has_other_version(versions, wanted) for versions in observed_versions.values())
+    is_repair = is_api_repair(cluster, observations, wants_events=bool(topology.get("etcd_events_urls")))
     reasons = []
     # If only components change that do not depend on other hosts, the versions of hosts outside the run do not matter.
     if upgrades:
-        reasons += problems(running, absent=set(running) - set(observations), **wanted)
-    reasons += health_problems(
+        reasons += check_version_rules(running, absent=set(running) - set(observations), **wanted)
+    reasons += check_health(
         cluster={} if is_repair else cluster, etcd=etcd, observations=observations, upgrades=upgrades
     )
-    reasons += downgrade_problems(running, etcd=wanted["etcd"], observations=observations)
-    refused_minor_changes = [] if change.minor else other_minors(observed_versions, **wanted)
-    for text in errors(reasons, refused_minor_changes, **wanted):
-        yield Finding(text, ERROR)
-    for text in warnings(running, cluster=cluster, hosts=set(observations), **wanted):
-        yield Finding(text, NOTE)
+    reasons += check_etcd_downgrade(running, etcd=wanted["etcd"], observations=observations)
+    refused_minor_changes = [] if change.minor else describe_minor_changes(observed_versions, **wanted)
+    for text in format_errors(reasons, refused_minor_changes, **wanted):
+        yield PreflightFinding(text, ERROR)
+    for text in find_warnings(running, cluster=cluster, hosts=set(observations), **wanted):
+        yield PreflightFinding(text, NOTE)
 
 
 def _translate_node_names(cluster: Mapping[str, Any], topology: Topology) -> dict[str, Any]:
     """Return the result of cluster_info, with the name in the inventory in place of that of each Node."""
-    hosts = by_node_name(topology["hosts"])
+    hosts = index_by_node_name(topology["hosts"])
     translated = dict(cluster)
     for section, key in (("nodes", "name"), ("blocked_pods", "node")):
         if cluster.get(section):
@@ -75,11 +84,11 @@ def _translate_node_names(cluster: Mapping[str, Any], topology: Topology) -> dic
     return translated
 
 
-def running_versions(observation: Observation) -> dict[str, str]:
+def read_running_versions(observation: Observation) -> dict[str, str]:
     """Read the version of each component of a host from the path of its binary."""
     versions = {}
     for name, component in (observation.get("components") or {}).items():
-        match = PROGRAM.search(component.get("unit", {}).get("program", ""))
+        match = BINARY_PATH.search(component.get("unit", {}).get("program", ""))
         if match and _version.PATTERN.fullmatch(match["version"]):
             versions[name] = match["version"]
     return versions
@@ -87,10 +96,10 @@ def running_versions(observation: Observation) -> dict[str, str]:
 
 def _map_wanted_versions(*, kubernetes: str, etcd: str) -> dict[str, str]:
     """Return the wanted version of each component."""
-    return {**dict.fromkeys(KUBERNETES, kubernetes), **dict.fromkeys(MEMBERS, etcd)}
+    return {**dict.fromkeys(KUBERNETES_COMPONENTS, kubernetes), **dict.fromkeys(ETCD_COMPONENTS, etcd)}
 
 
-def differs(running: Mapping[str, str], versions: Mapping[str, str]) -> bool:
+def has_other_version(running: Mapping[str, str], versions: Mapping[str, str]) -> bool:
     """Return whether a host runs a component in another version than the wanted one.
 
     Packages without a wanted version are ignored.
@@ -102,7 +111,7 @@ def differs(running: Mapping[str, str], versions: Mapping[str, str]) -> bool:
     return False
 
 
-def other_minors(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str) -> list[str]:
+def describe_minor_changes(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str) -> list[str]:
     """Describe the components that run in another minor version than the wanted one, with their hosts."""
     wanted = _map_wanted_versions(kubernetes=kubernetes, etcd=etcd)
     messages: dict[str, list[str]] = {}
@@ -113,7 +122,7 @@ def other_minors(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, e
     return [f"{what} (on {show_hosts(hosts)})." for what, hosts in sorted(messages.items())]
 
 
-def errors(problems: Sequence[str], minor_changes: Sequence[str], *, kubernetes: str, etcd: str) -> list[str]:
+def format_errors(problems: Sequence[str], minor_changes: Sequence[str], *, kubernetes: str, etcd: str) -> list[str]:
     """Return the error message of a refused run, in lines; empty if there is no error.
 
     Args:
@@ -137,7 +146,7 @@ def errors(problems: Sequence[str], minor_changes: Sequence[str], *, kubernetes:
     return lines
 
 
-def all_running_versions(
+def add_reported_versions(
     running: Mapping[str, Mapping[str, str]], *, cluster: Mapping[str, Any], etcd: Mapping[str, Any]
 ) -> dict[str, dict[str, str]]:
     """Return the running versions on each host.
@@ -160,7 +169,7 @@ def all_running_versions(
     return versions_by_host
 
 
-def problems(
+def check_version_rules(
     running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str, absent: Collection[str] = ()
 ) -> list[str]:
     """Return the rules that this change of versions would break: a sentence each, with the hosts.
@@ -182,7 +191,7 @@ def problems(
         for host, versions in running.items()
         if "kube-apiserver" in versions
     }
-    mixed = _version.api_servers_problem([*servers.values(), target])
+    mixed = _version.check_api_server_skew([*servers.values(), target])
     if mixed and not messages:
         messages[mixed] = sorted(servers)
     older = sorted(host for host, version in servers.items() if host in absent and target.minors_ahead_of(version) > 0)
@@ -197,25 +206,27 @@ def problems(
 def _check_host_versions(versions: Mapping[str, Version], *, target: Version, etcd: Version) -> list[str]:
     reasons = []
     if "kube-apiserver" in versions:
-        reasons.append(_version.upgrade_problem(current=versions["kube-apiserver"], target=target))
+        reasons.append(_version.check_kubernetes_upgrade(current=versions["kube-apiserver"], target=target))
     if "kubelet" in versions:
-        reasons.append(_version.kubelet_problem(kubelet=versions["kubelet"], api_servers=[target]))
+        reasons.append(_version.check_kubelet_skew(kubelet=versions["kubelet"], api_servers=[target]))
         if "kube-proxy" in versions:
             reasons.append(
-                _version.proxy_problem(proxy=versions["kube-proxy"], kubelet=versions["kubelet"], api_servers=[target])
+                _version.check_proxy_skew(
+                    proxy=versions["kube-proxy"], kubelet=versions["kubelet"], api_servers=[target]
+                )
             )
     for name in _cluster_state.CONTROLLERS:
         # A component that is newer than the target is downgraded together with its API server.
         is_too_old = name in versions and target.minors_ahead_of(versions[name]) > 1
         if is_too_old:
-            reasons.append(_version.controller_problem(name, version=versions[name], api_servers=[target]))
+            reasons.append(_version.check_controller_skew(name, version=versions[name], api_servers=[target]))
     if "etcd" in versions:
         # The check of the inventory has refused a next minor version that the user has not accepted.
-        reasons.append(_version.etcd_upgrade_problem(current=versions["etcd"], target=etcd, accepts_next=True))
+        reasons.append(_version.check_etcd_upgrade(current=versions["etcd"], target=etcd, accepts_next=True))
     return list(dict.fromkeys(reasons))
 
 
-def health_problems(
+def check_health(
     *, cluster: Mapping[str, Any], etcd: Mapping[str, Any], observations: Mapping[str, Observation], upgrades: bool
 ) -> list[str]:
     """Return the health problems that prevent a version change, because the run does not repair them.
@@ -233,14 +244,14 @@ def health_problems(
     messages = []
     not_ready = {name: server["cause"] for name, server in (cluster.get("servers") or {}).items() if server["cause"]}
     for name, cause in sorted(not_ready.items()):
-        will_be_repaired = any(_is_repaired(observations.get(name), component) for component in SERVING)
+        will_be_repaired = any(_is_repaired(observations.get(name), component) for component in API_COMPONENTS)
         if len(not_ready) > 1 or not will_be_repaired:
             messages.append(f"The API server of {name} is not ready: {cause}")
     nodes = [node for node in cluster.get("nodes") or [] if node["name"] in observations]
     nodes_must_be_ready = upgrades or any(node["ready"] for node in nodes)
     for node in nodes:
         name = node["name"]
-        repaired = any(_is_repaired(observations[name], component) for component in NODE)
+        repaired = any(_is_repaired(observations[name], component) for component in NODE_COMPONENTS)
         if nodes_must_be_ready and not node["ready"] and not repaired:
             # A run that changes the minor version needs all masters.
             is_master = "kube-apiserver" in observations[name]["components"]
@@ -259,7 +270,7 @@ def health_problems(
     return messages
 
 
-def downgrade_problems(
+def check_etcd_downgrade(
     running: Mapping[str, Mapping[str, str]], *, etcd: str, observations: Mapping[str, Observation]
 ) -> list[str]:
     """Report stopped members that prevent a downgrade of etcd by a minor version: a sentence each.
@@ -275,19 +286,19 @@ def downgrade_problems(
     target = _version.parse(etcd)
     member_versions = []
     for versions in running.values():
-        member_versions += [versions[member] for member in MEMBERS if member in versions]
+        member_versions += [versions[member] for member in ETCD_COMPONENTS if member in versions]
     newer = [version for version in member_versions if _version.parse(version).minors_ahead_of(target) > 0]
     if not newer:
         return []
     advice = f"and etcd can be downgraded to {target.minor_version} only while all members run. Run the playbook site first, with etcd {max(newer)}"
     messages = []
     for name, observation in sorted(observations.items()):
-        stopped = [member for member in MEMBERS if _is_stopped(observation, member)]
+        stopped = [member for member in ETCD_COMPONENTS if _is_stopped(observation, member)]
         messages += [f"The {member} member on {name} does not run, {advice}." for member in stopped]
     return messages
 
 
-def repairs_api(cluster: Mapping[str, Any], observations: Mapping[str, Observation], *, wants_events: bool) -> bool:
+def is_api_repair(cluster: Mapping[str, Any], observations: Mapping[str, Observation], *, wants_events: bool) -> bool:
     """Return whether no API server is ready, and the run starts or removes the etcd for Events, which they need."""
     members = [observation for observation in observations.values() if _find_component(observation, "etcd-events")]
     is_down = all(server["cause"] for server in (cluster.get("servers") or {}).values())
@@ -310,7 +321,7 @@ def _find_component(observation: Optional[Observation], component: str) -> Optio
     return observation.get("components", {}).get(component) if observation else None
 
 
-def warnings(
+def find_warnings(
     running: Mapping[str, Mapping[str, str]],
     *,
     kubernetes: str,
@@ -330,11 +341,11 @@ def warnings(
     messages = []
     target = _version.parse(kubernetes)
     etcd_target = _version.parse(etcd)
-    newest = _version.release(target).kubernetes
+    newest = _version.get_release(target).kubernetes
     if target < _version.parse(newest):
         messages.append(f"Kubernetes {target} is older than {newest}, the default patch version of this collection.")
     members = {_version.parse(versions["etcd"]) for versions in running.values() if "etcd" in versions}
-    advice = [_version.etcd_upgrade_advice(current=member, target=etcd_target) for member in members]
+    advice = [_version.advise_etcd_upgrade(current=member, target=etcd_target) for member in members]
     messages += sorted(text for text in advice if text)
     for entry in cluster.get("deprecated") or []:
         removed = entry["removed_release"]

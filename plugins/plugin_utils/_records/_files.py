@@ -11,7 +11,7 @@ import os
 from collections.abc import Callable, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
@@ -44,13 +44,13 @@ def read(directory: str, name: str) -> str:
     if not directory:
         return ""
     content = _local.read(os.path.join(directory, name))
-    return _local.text(content or b"")
+    return _local.decode_text(content or b"")
 
 
 def write(directory: str, name: str, text: str) -> None:
     """Replace the entries of a record. Its comments stay."""
     old_text = read(directory, name)
-    _write_file(directory, name, _record.with_comments(text, of=old_text))
+    _write_file(directory, name, _record.preserve_comments(text, of=old_text))
 
 
 def update(directory: str, theirs: Mapping[str, str], *, source: str) -> UpdateResult:
@@ -73,7 +73,7 @@ def _update_record(directory: str, name: str, theirs: str, *, source: str, resul
     new_entries = set(_revision.list_entries(new_text))
     try:
         if old_entries - new_entries and _revision.is_edited(ours):
-            copy_name = f".{name}.backup-{time_stamp()}"
+            copy_name = f".{name}.backup-{format_timestamp()}"
             _write_file(directory, copy_name, ours)
             result.warnings.append(
                 f"{name} was older than that of {source}, and is up to date now. If you have edited it, do that again. "

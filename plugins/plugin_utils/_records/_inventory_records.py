@@ -13,7 +13,7 @@ import time
 from collections.abc import Iterable, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
@@ -47,7 +47,7 @@ def with_replacements(
 def forget_replacements(inventory: Inventory, *, directory: str) -> None:
     """Remove replacements from the record that the inventory contains by now."""
     recorded = [replacement for replacement in inventory.replacements if replacement.time != IN_THIS_RUN]
-    remaining = _replacement.remaining(members=inventory.named_members, replacements=recorded)
+    remaining = _replacement.select_pending(members=inventory.named_members, replacements=recorded)
     if remaining != recorded:
         settled = [replacement for replacement in recorded if replacement not in remaining]
         _files.write(directory, _replacement.FILE, _replacement.render(remaining, settled=settled))
@@ -61,20 +61,20 @@ def with_expulsions(inventory: Inventory, *, directory: str, further: Iterable[s
         remedy = f"Correct the file, or restore the one that the playbook remove wrote: {directory}"
         return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
     now = time.time()
-    expulsions = list(_expulsion.unexpired(recorded, now=now))
+    expulsions = list(_expulsion.select_unexpired(recorded, now=now))
     already_expelled = {expulsion.host for expulsion in expulsions}
-    hosts_by_node = {node_name(name.strip()): name.strip() for name in further}
+    hosts_by_node = {to_node_name(name.strip()): name.strip() for name in further}
     for node, host in hosts_by_node.items():
         if node not in already_expelled:
-            days = inventory.of(host, "pki_certificate_days", 0)
-            expulsions.append(_expulsion.expelled(node, now=now, days=days))
+            days = inventory.get_variable(host, "pki_certificate_days", 0)
+            expulsions.append(_expulsion.create_expulsion(node, now=now, days=days))
     return dataclasses.replace(inventory, expulsions=tuple(expulsions)), []
 
 
 def forget_expulsions(*, directory: str) -> None:
     """Remove hosts from the record whose certificates have expired long ago."""
     recorded = read_expulsions(directory)
-    remaining = _expulsion.needed(recorded, now=time.time())
+    remaining = _expulsion.select_to_keep(recorded, now=time.time())
     if remaining != recorded:
         _files.write(directory, _expulsion.FILE, _expulsion.render(remaining))
 
@@ -116,7 +116,7 @@ def record_addresses(inventory: Inventory, *, directory: str) -> None:
     for host, address in inventory.found_addresses.items():
         if host in unknown_hosts and address in used_addresses:
             continue
-        if host in hosts and inventory.of(host, "node_address", ""):
+        if host in hosts and inventory.get_variable(host, "node_address", ""):
             continue
         addresses[host] = address
     recorded = _addresses.parse(_files.read(directory, _addresses.FILE))
@@ -131,6 +131,6 @@ def read_checksums(path: str) -> dict[str, str]:
     """
     try:
         content = _local.read(path) if path else None
-        return _pins.parse_lock(_local.text(content or b""), path)
+        return _pins.parse_lock(_local.decode_text(content or b""), path)
     except (_local.LocalError, ArtifactError):
         return {}

@@ -74,7 +74,7 @@ class Memory:
 
 def derive_secrets(store: _authority.AuthorityStore) -> list[str]:
     """Return the secrets that sign and verify documents, the current one first."""
-    return [hmac.new(pem, b"records", "sha256").hexdigest() for pem in store.readable_signing_keys()]
+    return [hmac.new(pem, b"records", "sha256").hexdigest() for pem in store.read_signing_keys()]
 
 
 def refresh_pki(store: _authority.AuthorityStore) -> None:

@@ -119,7 +119,7 @@ def _combine(name: str, *, older: str, newer: str, are_concurrent: bool) -> str:
             if tuple(pick_subject(entry.split())) in newer_subjects:
                 continue
             # A replacement that is settled in their inventory may not be in ours yet.
-            if has_own_changes or entry in _replacement.settled(newer):
+            if has_own_changes or entry in _replacement.list_settled(newer):
                 lines.append(line)
     return "".join(f"{line}\n" for line in lines)
 

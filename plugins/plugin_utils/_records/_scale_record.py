@@ -53,7 +53,7 @@ def with_scale(
 def record(store: _authority.AuthorityStore, topology: Topology, *, apply: bool) -> list[str]:
     """Write the scale of a topology. Return the changes."""
     old = _read(store)
-    new = _scale.Scale(**topology["scale"]) if "scale" in topology else old
+    new = _scale.ScaleRecord(**topology["scale"]) if "scale" in topology else old
     if apply and new != old:
         try:
             _local.make_private_directory(store.directory)
@@ -63,16 +63,18 @@ def record(store: _authority.AuthorityStore, topology: Topology, *, apply: bool)
                 raise
             # A read-only directory has to keep working. The size then follows the inventory in both directions.
             return []
-    return _scale.steps(old, new)
+    return _scale.describe_changes(old, new)
 
 
-def _read(store: _authority.AuthorityStore) -> _scale.Scale:
+def _read(store: _authority.AuthorityStore) -> _scale.ScaleRecord:
     return _scale.parse(_local.read(store.path(_scale.FILE)))
 
 
-def _with_new_defaults(scale: _scale.Scale, abilities: Collection[str]) -> _scale.Scale:
+def _with_new_defaults(scale: _scale.ScaleRecord, abilities: Collection[str]) -> _scale.ScaleRecord:
     """Turn on each default for new clusters, unless it needs a feature that a kernel lacks."""
-    choices: dict[str, Any] = {name: name in abilities or name not in _abilities.NEEDS for name in _scale.CHOICES}
+    choices: dict[str, Any] = {
+        name: name in abilities or name not in _abilities.REQUIREMENTS for name in _scale.NEW_CLUSTER_DEFAULTS
+    }
     if not choices[_abilities.NFTABLES]:
         choices[_abilities.FLANNEL_NFTABLES] = False
     return dataclasses.replace(scale, **choices)
@@ -97,4 +99,4 @@ def _with_pod_network(inventory: Inventory, network: str) -> Inventory:
 
 
 def _count_problems(inventory: Inventory) -> int:
-    return len([*_topology.problems(inventory), *_flag_checks.problems(inventory)])
+    return len([*_topology.find_problems(inventory), *_flag_checks.find_problems(inventory)])

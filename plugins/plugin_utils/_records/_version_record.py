@@ -42,13 +42,13 @@ def with_versions(
     defaults = dict(inventory.defaults)
     if KUBERNETES not in named:
         defaults[CLUSTER_VERSION] = chosen[KUBERNETES]
-    choice = _versions.Choice(named=named, recorded=recorded, chosen=chosen, by_upgrade=by_upgrade, only=only)
+    choice = _versions.VersionChoice(named=named, recorded=recorded, chosen=chosen, by_upgrade=by_upgrade, only=only)
     return dataclasses.replace(inventory, defaults=defaults, choice=choice), list(_check_package_names(only))
 
 
 def _get_named_versions(inventory: Inventory) -> dict[str, str]:
     named = {package: str(version) for package, version in inventory.versions.items() if package != KUBERNETES}
-    if any(inventory.of(host, CLUSTER_VERSION, None) is not None for host in inventory.hosts):
+    if any(inventory.get_variable(host, CLUSTER_VERSION, None) is not None for host in inventory.hosts):
         named[KUBERNETES] = str(inventory.setting(CLUSTER_VERSION)).removeprefix("v")
     return named
 
@@ -56,7 +56,7 @@ def _get_named_versions(inventory: Inventory) -> dict[str, str]:
 def _get_upgrade_only(inventory: Inventory) -> list[str]:
     packages: set[str] = set()
     for host in inventory.hosts:
-        packages.update(str(package).strip() for package in inventory.of(host, UPGRADE_ONLY, ()))
+        packages.update(str(package).strip() for package in inventory.get_variable(host, UPGRADE_ONLY, ()))
     return sorted(packages)
 
 
@@ -90,7 +90,7 @@ def reconcile_versions(topology: Topology, memory: _memory.Memory, *, restores: 
     observed = _list_observed_versions(topology, memory)
     is_named = KUBERNETES in topology["named_versions"]
     named_kubernetes = topology["versions"][KUBERNETES] if is_named else ""
-    memory.versions = _versions.of_hosts(observed, kubernetes=named_kubernetes)
+    memory.versions = _versions.infer_from_hosts(observed, kubernetes=named_kubernetes)
     if memory.versions:
         memory.is_outdated = True
 
@@ -139,11 +139,11 @@ def record(topology: Topology, *, hosts: Collection[str]) -> dict[str, str]:
     chosen = {package: version for package, version in topology["versions"].items() if package in packages}
     masters_in_run = [name in hosts for name in topology["masters"]]
     members_in_run = [name in hosts for name in topology["etcd"]]
-    versions = _versions.in_force(recorded, chosen, masters=masters_in_run, members=members_in_run)
+    versions = _versions.update_record(recorded, chosen, masters=masters_in_run, members=members_in_run)
     if versions == old_versions or not directory:
         return {}
 
-    edited_text = _record.with_comments(_versions.render(versions), of=old_text)
+    edited_text = _record.preserve_comments(_versions.render(versions), of=old_text)
     text = _revision.advance(edited_text)
     try:
         _local.write_private(f"{directory}/{FILE}", text.encode())

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _options, _rclone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._rclone import StorageError, Unavailable
 
@@ -99,7 +99,7 @@ class BackupStorage:
         try:
             self._run("copyto", "--ignore-times", str(path), partial)
             output = self._run("hashsum", "sha256", "--download", partial).split()
-            expected = _files.sha256_of(str(path)).encode()
+            expected = _files.hash_file(str(path)).encode()
             if not output or output[0] != expected:
                 raise StorageError(f"{self.path} has returned other bytes for {name} than it was sent.")
             self._run("moveto", partial, self._locate(name))
@@ -141,4 +141,4 @@ class BackupStorage:
         for name, value in _options.normalize(self.settings).items():
             if _options.SECRET_OPTION.search(name) and value:
                 cause = cause.replace(value, "(secret)")
-        return ". ".join([one_line(cause).rstrip("."), *hints])
+        return ". ".join([to_one_line(cause).rstrip("."), *hints])

@@ -16,9 +16,9 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_closest_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
 
 with contextlib.suppress(ImportError):  # _x509.py reports it.
     from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
@@ -103,7 +103,7 @@ def normalize(settings: Mapping[str, Any]) -> dict[str, str]:
     for key, value in settings.items():
         name = str(key).lower().replace("-", "_")
         # A value from a vault or a file often ends with a line break.
-        text = "" if value is None else scalar(value).strip("\r\n")
+        text = "" if value is None else format_scalar(value).strip("\r\n")
         if name == "key_pem":
             text = re.sub(r"\r?\n", r"\\n", text)
         normalized[name] = text
@@ -253,7 +253,7 @@ def _suggest_option(name: str, backend: Backend) -> str:
         by_spelling[option.replace("_", "")] = option
     letters = re.sub(r"[\W_]", "", name)
     spelling = re.sub(rf"^(rclone)?(aws|{backend.name})?", "", letters)
-    return by_spelling.get(spelling) or by_spelling.get(closest(spelling, by_spelling), "")
+    return by_spelling.get(spelling) or by_spelling.get(find_closest_name(spelling, by_spelling), "")
 
 
 def _describe_unknown_type(written: str, backends: Sequence[Backend]) -> Problem:
@@ -263,6 +263,6 @@ def _describe_unknown_type(written: str, backends: Sequence[Backend]) -> Problem
     known_types: list[str] = []
     for backend in backends:
         known_types.extend(backend.names)
-    suggestion = TYPE_SYNONYMS.get(written.lower()) or closest(written.lower(), known_types)
+    suggestion = TYPE_SYNONYMS.get(written.lower()) or find_closest_name(written.lower(), known_types)
     remedy = f"Write {suggestion}" if suggestion else "Use one that 'rclone help backends' lists, such as s3 or sftp"
     return Problem(place=SETTINGS, what=f"this version of rclone has no type {show_name(written)}", remedy=remedy)

@@ -15,9 +15,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _authority_check, _reader
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _ca_check, _reader
 
 SNAPSHOTS = "snapshots/"
 UNUSED = (
@@ -37,12 +37,12 @@ class FetchResult(NamedTuple):
 def select_snapshots(paths: list[str]) -> list[str]:
     """Return the names of the snapshots among the sorted files of the backup storage, the oldest first."""
     names = [path.removeprefix(SNAPSHOTS) for path in paths if path.startswith(SNAPSHOTS)]
-    return [name for name in names if _snapshot_plan.NAME.fullmatch(name)]
+    return [name for name in names if _snapshot_plan.SNAPSHOT_NAME.fullmatch(name)]
 
 
 def build_state(topology: Topology, arguments: Mapping[str, Any]) -> _state.State:
     """Return the state for a task with the options passphrase, pki_directory, pki_passphrase and settings."""
-    remote: Remote = plain(topology["remote"])
+    remote: Remote = to_plain(topology["remote"])
     return _state.State(
         directory=Path(topology["directory"]),
         pki=Path(arguments["pki_directory"]).absolute(),
@@ -53,7 +53,7 @@ def build_state(topology: Topology, arguments: Mapping[str, Any]) -> _state.Stat
     )
 
 
-def fetch(read: _reader.Read, *, directory: str) -> FetchResult:
+def fetch(read: _reader.ParsedInventory, *, directory: str) -> FetchResult:
     """Update the directory of a cluster. Do nothing without a backup storage, or with invalid variables."""
     inventory = read.inventory
     path = inventory.setting("cluster_remote")
@@ -63,20 +63,20 @@ def fetch(read: _reader.Read, *, directory: str) -> FetchResult:
         warnings = [UNUSED] if inventory.setting("cluster_remote_settings") else []
         return FetchResult({}, warnings, problems=[])
     masters = sorted(inventory.groups.get("masters", ()))
-    store = _authority_check.store_of(read.settings, folder=directory) if masters else None
+    store = _ca_check.find_ca_store(read.settings, folder=directory) if masters else None
     if store is None:
         return FetchResult({}, warnings=[], problems=[])
 
-    pki_passphrase = inventory.of(masters[0], "pki_passphrase", "")
+    pki_passphrase = inventory.get_variable(masters[0], "pki_passphrase", "")
     state = _state.State(
         directory=Path(directory),
         pki=Path(store.directory),
         storage=_client.BackupStorage(path, inventory.setting("cluster_remote_settings")),
-        passphrase=inventory.of(masters[0], "pki_archive_passphrase", pki_passphrase),
+        passphrase=inventory.get_variable(masters[0], "pki_archive_passphrase", pki_passphrase),
         owner=_describe_owner(inventory, masters),
         take_over=inventory.setting("cluster_remote_take_over"),
         pki_passphrase=pki_passphrase,
-        older_keys=inventory.of(masters[0], "restore_older_keys", default=False),
+        older_keys=inventory.get_variable(masters[0], "restore_older_keys", default=False),
     )
     # A master that leaves still shows whose storage this is. What the run sends names only those that stay.
     next_owner = _describe_owner(inventory, inventory.masters or masters)

@@ -20,7 +20,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, TypedDict, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files as _records
@@ -146,7 +146,7 @@ class State:
 
     def fetch(self) -> tuple[list[str], list[str]]:
         """Take what others have changed from the newest archive. Return the files of the storage, and warnings."""
-        with _local.locked(str(self.directory / f"{BASE_FILE}.lock")):
+        with _local.hold_lock(str(self.directory / f"{BASE_FILE}.lock")):
             names = self._list_storage()
             base = self._read_base()
             is_storage_unchanged = bool(base.get("is_settled")) and base["name"] == _find_newest_archive(names)
@@ -157,7 +157,7 @@ class State:
 
     def send(self) -> str:
         """Store the state as the next archive, and return its name."""
-        with _local.locked(str(self.directory / f"{BASE_FILE}.lock")):
+        with _local.hold_lock(str(self.directory / f"{BASE_FILE}.lock")):
             # A run on other workers may have sent its records meanwhile.
             names = self._list_storage()
             history = self._read_history(names)
@@ -165,7 +165,7 @@ class State:
             number = self._choose_next_number(names)
             _records.advance(str(self.directory))
 
-            name = f"{ARCHIVE_DIRECTORY}/{number:06}-{time_stamp()}-{secrets.token_hex(2)}.vault"
+            name = f"{ARCHIVE_DIRECTORY}/{number:06}-{format_timestamp()}-{secrets.token_hex(2)}.vault"
             files = self._read_local_files()
             returns = history.returns + 1 if self.is_older() else history.returns
             seal = Seal(name, returns, seen=tuple(sorted(history.seen)))
@@ -173,8 +173,8 @@ class State:
                 OWNER_FILE: json.dumps(self.owner).encode(),
                 SEAL_FILE: json.dumps(dataclasses.asdict(seal)).encode(),
             }
-            archive = _archive.packed({**files, **metadata}, below="")
-            self.storage.write(name, _vault.encrypted(archive, self.passphrase))
+            archive = _archive.pack({**files, **metadata}, below="")
+            self.storage.write(name, _vault.encrypt(archive, self.passphrase))
 
             base = Base(
                 remote=self.storage.path,
@@ -233,7 +233,7 @@ class State:
         if may_take_keys and (self.older_keys or self.is_older()):
             self._take_missing_ca_keys(history)
         is_older, warnings = self._update_keys(names, history, may_take_keys=may_take_keys)
-        records = {name: _local.text(stored_files[name]) for name in _revision.SUBJECTS if name in stored_files}
+        records = {name: _local.decode_text(stored_files[name]) for name in _revision.SUBJECTS if name in stored_files}
         update = _records.update(str(self.directory), records, source=self.storage.path)
         warnings.extend(update.warnings)
 
@@ -338,7 +338,7 @@ class State:
             # Only the passphrase proves that the team has written it.
             if not _vault.is_encrypted(content):
                 raise _archive.ArchiveError("it is not encrypted")
-            files = _archive.unpacked(_archive.decrypted(content, self.passphrase), below="")
+            files = _archive.unpack(_archive.decrypt(content, self.passphrase), below="")
         except _archive.ArchiveError as error:
             raise StorageError(
                 f"{name} in {self.storage.path} cannot be opened: {str(error).rstrip('.')}. "
@@ -369,7 +369,7 @@ class State:
             content = _local.read(str(self.directory / name))
             if content is not None:
                 records[name] = content
-        pki_files = {f"{PKI}/{name}": content for name, content in _archive.files_of(str(self.pki)).items()}
+        pki_files = {f"{PKI}/{name}": content for name, content in _archive.read_directory(str(self.pki)).items()}
         return {**pki_files, **records}
 
     def _locate_in_pki(self, archive_path: str | Path) -> str:
@@ -382,8 +382,8 @@ class State:
         directory = self.directory / REPLACED_DIRECTORY
         _local.make_private_directory(str(directory))
         _local.write_private(str(directory / ".gitignore"), b"*\n")
-        path = directory / f"{time_stamp()}-{secrets.token_hex(2)}.pki.vault"
-        _local.write_private(str(path), _archive.encrypted(_state_plan.extract_pki(files), self.passphrase))
+        path = directory / f"{format_timestamp()}-{secrets.token_hex(2)}.pki.vault"
+        _local.write_private(str(path), _archive.create_archive(_state_plan.extract_pki(files), self.passphrase))
         return path
 
     def _replace_pki(self, old_files: Files, new_files: Files) -> None:
@@ -399,7 +399,7 @@ class State:
                 for parent in reversed(parents_up_to_pki):
                     _local.make_private_directory(self._locate_in_pki(parent))
                 _local.write_private(path, content)
-            if Path(name).name == _authority.PROGRAM and not os.access(path, os.X_OK):
+            if Path(name).name == _authority.EXTERNAL_SIGNER and not os.access(path, os.X_OK):
                 _local.set_mode(path, 0o700)
         for name in old_files.keys() - new_files.keys():
             _local.remove(self._locate_in_pki(name))

@@ -117,11 +117,11 @@ def hash_pki(files: Files) -> str | None:
 def build_history(archives: Iterable[Archive], pki_passphrase: str) -> History:
     """Go through the archives from the oldest to the newest. One with a seal stands for all before it."""
     history = History()
-    current_keys = _generations.of({}, pki_passphrase)
+    current_keys = _generations.read_generations({}, pki_passphrase)
     for archive in _sort_originals(archives):
-        keys = _generations.of(extract_pki(archive.files), pki_passphrase)
+        keys = _generations.read_generations(extract_pki(archive.files), pki_passphrase)
         seen = history.seen.union(keys.known, archive.seal.seen)
-        if not archive.seal.name and _generations.behind(keys, current_keys, seen=history.seen):
+        if not archive.seal.name and _generations.find_outdated(keys, current_keys, seen=history.seen):
             history = dataclasses.replace(history, latest=archive, seen=seen)
         else:
             returns = max(history.returns, archive.seal.returns)
@@ -141,13 +141,13 @@ def _sort_originals(archives: Iterable[Archive]) -> list[Archive]:
 
 def compare(local_files: Files, history: History, pki_passphrase: str) -> Comparison:
     """Compare the generations of the local CAs and keys with those of the backup storage."""
-    local = _generations.of(extract_pki(local_files), pki_passphrase)
-    stored = _generations.of(extract_pki(history.current.files), pki_passphrase)
+    local = _generations.read_generations(extract_pki(local_files), pki_passphrase)
+    stored = _generations.read_generations(extract_pki(history.current.files), pki_passphrase)
     shared_names = local.generations.keys() & stored.generations.keys()
     has_unseen_keys = any(local.generations[name].newest not in history.seen for name in shared_names)
     return Comparison(
-        is_behind=bool(_generations.behind(local, stored, seen=history.seen)),
-        is_ahead=has_unseen_keys or bool(_generations.behind(stored, local)),
+        is_behind=bool(_generations.find_outdated(local, stored, seen=history.seen)),
+        is_ahead=has_unseen_keys or bool(_generations.find_outdated(stored, local)),
     )
 
 
@@ -156,7 +156,7 @@ def find_missing_ca_keys(local_files: Files, history: History) -> dict[str, byte
     local = extract_pki(local_files)
     stored = extract_pki(history.current.files)
     keys = {}
-    for path in _generations.missing(local):
+    for path in _generations.find_missing_files(local):
         ca, name = path.split("/")
         if name == _authority.KEY and path in stored and _get_signer(local, ca) == _get_signer(stored, ca):
             keys[path] = stored[path]

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
@@ -118,6 +118,6 @@ def _render_code_block(lines: Iterable[str]) -> str:
     block = ["```text"]
     for line in lines:
         indent = "    " if line.startswith((" ", "`")) else ""
-        block.append(indent + one_line(line))
+        block.append(indent + to_one_line(line))
     block.append("```\n")
     return "\n".join(block)

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component, Ready
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep, interrupts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component, ReadinessChecks
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep, is_interrupting
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 
 
 def describe_interruptions(
@@ -20,7 +20,7 @@ def describe_interruptions(
     return [
         f"{host}: {component.name} {_describe_interruption(component, steps)}"
         for component, steps in zip(components, plans)
-        if interrupts(steps)
+        if is_interrupting(steps)
     ]
 
 
@@ -41,12 +41,14 @@ def _select_components(returned: Any, components: Sequence[Component]) -> dict[s
 
 def parse_reasons(returned: Any, components: Sequence[Component]) -> dict[str, str]:
     """Read why each component is restarted, one short line each. Masters store these in their history."""
-    return {name: one_line(str(reason)) for name, reason in _select_components(returned, components).items() if reason}
+    return {
+        name: to_one_line(str(reason)) for name, reason in _select_components(returned, components).items() if reason
+    }
 
 
 def parse_actions(returned: Any, components: Sequence[Component]) -> dict[str, str]:
     """Read what a host says that it has done with each component."""
-    return {name: one_line(str(action)) for name, action in _select_components(returned, components).items()}
+    return {name: to_one_line(str(action)) for name, action in _select_components(returned, components).items()}
 
 
 def describe_reasons(host: str, why: Mapping[str, str]) -> list[str]:
@@ -64,7 +66,7 @@ def describe_recoveries(
     ]
 
 
-def _describe_readiness_checks(ready: Ready) -> str:
+def _describe_readiness_checks(ready: ReadinessChecks) -> str:
     port = f"port {ready.port}" if ready.port else ""
     checks = [check for check in (ready.url, ready.object, port, *ready.paths) if check]
     description = ", ".join(checks) or "its process"

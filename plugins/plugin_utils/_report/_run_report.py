@@ -13,7 +13,12 @@ import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, printable, show, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
+    show,
+    show_hosts,
+    strip_unprintable,
+    to_one_line,
+)
 
 # Plays of one file in this directory belong together.
 STAGES = "stages"
@@ -99,7 +104,7 @@ def describe_long_tasks(running: Iterable[Started], *, since: float, now: float,
         if any(count_intervals(start, now) > count_intervals(start, since) for start in starts):
             seconds = now - min(start.at for start in starts)
             hosts = show_hosts(start.host for start in starts)
-            lines.append(f"Still running after {format_duration(seconds)} on {hosts}: {one_line(task)}")
+            lines.append(f"Still running after {format_duration(seconds)} on {hosts}: {to_one_line(task)}")
     return lines
 
 
@@ -154,7 +159,7 @@ def summarize(
 
 def _describe_left_out(failures: Sequence[Failure], *, took: str) -> list[str]:
     lines = [f"The run took {took}, and has done its plan on all hosts but these:"]
-    lines.extend(f"  {failure.host}: {one_line(failure.message)}" for failure in failures[:SHOWN_HOSTS])
+    lines.extend(f"  {failure.host}: {to_one_line(failure.message)}" for failure in failures[:SHOWN_HOSTS])
     hidden_hosts = [failure.host for failure in failures[SHOWN_HOSTS:]]
     if hidden_hosts:
         lines.append(f"  and {show_hosts(hidden_hosts)}, see above")
@@ -163,14 +168,14 @@ def _describe_left_out(failures: Sequence[Failure], *, took: str) -> list[str]:
 
 def _describe_failures(failures: Sequence[Failure], *, took: str) -> list[str]:
     first, *others = failures
-    text = [f"  {printable(line.expandtabs())}" for line in first.message.strip().splitlines()]
+    text = [f"  {strip_unprintable(line.expandtabs())}" for line in first.message.strip().splitlines()]
     if len(text) > SHOWN_MESSAGE:
         # The end often says what to do.
         half = SHOWN_MESSAGE // 2
         text = [*text[:half], f"  ({len(text) - 2 * half} more lines, see above)", *text[-half:]]
     if others:
         text.append(f"It also failed on {show_hosts(failure.host for failure in others)}.")
-    return [f"The run failed after {took} on {first.host}, in the task {show(one_line(first.task))}:", *text]
+    return [f"The run failed after {took} on {first.host}, in the task {show(to_one_line(first.task))}:", *text]
 
 
 def format_duration(seconds: float) -> str:

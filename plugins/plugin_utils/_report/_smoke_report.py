@@ -12,13 +12,17 @@ import textwrap
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, printable, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
+    show_hosts,
+    strip_unprintable,
+    to_one_line,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import (
     CHECKS,
     FAILED,
-    Finding,
-    Outcome,
-    count,
+    CheckOutcome,
+    SmokeFinding,
+    format_count,
 )
 
 SHOWN_FINDINGS = 5
@@ -26,14 +30,14 @@ MAX_TEXT_LENGTH = 1000
 WIDTH = 120
 
 
-def parse(result: Mapping[str, Any]) -> Outcome:
+def parse(result: Mapping[str, Any]) -> CheckOutcome:
     """Read the outcome of a check from the result of the module. After a failure, no further check can use a node."""
     if result.get("failed") or "outcome" not in result:
         message = _sanitize(result.get("msg") or "the module returned nothing")
         advice = "Remove this cause, and run the test again. The playbook status may say more."
-        return Outcome([], "not completed", [Finding((), message, advice)])
+        return CheckOutcome([], "not completed", [SmokeFinding((), message, advice)])
     outcome = result["outcome"]
-    return Outcome(
+    return CheckOutcome(
         nodes=[_sanitize(name) for name in outcome["nodes"]],
         summary=_sanitize(outcome["summary"]),
         findings=[_parse_finding(finding) for finding in outcome["findings"]],
@@ -42,23 +46,23 @@ def parse(result: Mapping[str, Any]) -> Outcome:
     )
 
 
-def _parse_finding(finding: Mapping[str, Any]) -> Finding:
+def _parse_finding(finding: Mapping[str, Any]) -> SmokeFinding:
     nodes = tuple(_sanitize(name) for name in finding["nodes"])
-    return Finding(nodes, _sanitize(finding["what"]), _sanitize(finding["cause"]))
+    return SmokeFinding(nodes, _sanitize(finding["what"]), _sanitize(finding["cause"]))
 
 
 def _sanitize(value: Any) -> str:
     single_line = " ".join(str(value).split())
-    return printable(single_line)[:MAX_TEXT_LENGTH]
+    return strip_unprintable(single_line)[:MAX_TEXT_LENGTH]
 
 
-def format_check(check: str, outcome: Outcome) -> str:
+def format_check(check: str, outcome: CheckOutcome) -> str:
     """Format the result of a check, without its findings."""
     state = outcome.state.upper() if outcome.state == FAILED else outcome.state
     return f"{state:<8} {CHECKS[check]:<16} {outcome.summary}"
 
 
-def format_report(outcomes: Mapping[str, Outcome]) -> list[str]:
+def format_report(outcomes: Mapping[str, CheckOutcome]) -> list[str]:
     """Format all checks with their findings."""
     lines = []
     for check, outcome in outcomes.items():
@@ -76,21 +80,21 @@ def format_report(outcomes: Mapping[str, Outcome]) -> list[str]:
     return lines
 
 
-def format_verdict(outcomes: Mapping[str, Outcome], *, cluster: str, preview: bool) -> str:
+def format_verdict(outcomes: Mapping[str, CheckOutcome], *, cluster: str, preview: bool) -> str:
     """Format the result of the whole test in one line."""
     failed = [check for check, outcome in outcomes.items() if outcome.findings]
     if failed:
         titles = ", ".join(CHECKS[check] for check in failed)
         first_finding = outcomes[failed[0]].findings[0]
-        headline = one_line(_format_headline(first_finding))
-        return f"{cluster} has failed {count(len(failed), 'check')} ({titles}). First: {headline}"
+        headline = to_one_line(_format_headline(first_finding))
+        return f"{cluster} has failed {format_count(len(failed), 'check')} ({titles}). First: {headline}"
     if preview:
         nodes = show_hosts(outcomes["nodes"].nodes)
         return f"Nothing was tested in check mode. A run would start pods on {nodes}, and remove them again."
     return f"{cluster} has passed the smoke test."
 
 
-def _format_headline(finding: Finding) -> str:
+def _format_headline(finding: SmokeFinding) -> str:
     return f"{show_hosts(finding.nodes)}: {finding.what}" if finding.nodes else finding.what
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import (
     CLUSTER,
     CONTROL_NODE,
@@ -237,12 +237,12 @@ def _format_places(places: Collection[str]) -> str:
 
 
 def _describe_operation(operation: _Operation, names: Sequence[str]) -> str:
-    listed = ", ".join(one_line(name) for name in names)
+    listed = ", ".join(to_one_line(name) for name in names)
     if not operation.kind:
         return listed
-    action = one_line(operation.action.replace("_", " "))
+    action = to_one_line(operation.action.replace("_", " "))
     if operation.kind in LISTED:
-        reason = f" ({one_line(operation.reason)})" if operation.reason else ""
+        reason = f" ({to_one_line(operation.reason)})" if operation.reason else ""
         return f"{action} {listed}{reason}"
     kind = operation.kind
     if len(names) != 1:

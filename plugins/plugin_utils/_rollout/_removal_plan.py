@@ -13,15 +13,15 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name, node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name, to_node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _volume_report
 
 ABANDON_HINT = "add -e remove_abandon_volumes=true"
 
 
 @dataclasses.dataclass(frozen=True)
-class Request:
+class RemovalRequest:
     """What the user wants to remove.
 
     Attributes:
@@ -83,7 +83,7 @@ class RemovalPlan:
     sentences: tuple[str, ...]
 
 
-def plan(request: Request, state: ClusterState, *, force: bool = False) -> RemovalPlan:
+def plan_removal(request: RemovalRequest, state: ClusterState, *, force: bool = False) -> RemovalPlan:
     """Plan the removal, and check it. C(force) skips the check of the quorum."""
     state = _with_inventory_names(request, state)
     members = _order_members(request, state)
@@ -114,14 +114,14 @@ def plan(request: Request, state: ClusterState, *, force: bool = False) -> Remov
     )
 
 
-def _with_inventory_names(request: Request, state: ClusterState) -> ClusterState:
+def _with_inventory_names(request: RemovalRequest, state: ClusterState) -> ClusterState:
     """Return the state with each node named as in the inventory or the request."""
-    host_names = by_node_name((*state.inventory, *request.names))
+    host_names = index_by_node_name((*state.inventory, *request.names))
     nodes = [{**node, "name": host_names.get(node["name"], node["name"])} for node in state.nodes]
     return dataclasses.replace(state, nodes=nodes)
 
 
-def _order_members(request: Request, state: ClusterState) -> tuple[str, ...]:
+def _order_members(request: RemovalRequest, state: ClusterState) -> tuple[str, ...]:
     """Return the members to remove, unhealthy ones first: their removal never costs quorum."""
     unhealthy_first = sorted(state.etcd, key=lambda member: bool(member["healthy"]))
     listed = [str(member["name"]) for member in unhealthy_first]
@@ -131,12 +131,12 @@ def _order_members(request: Request, state: ClusterState) -> tuple[str, ...]:
     return tuple(requested + unlisted)
 
 
-def _check_names(request: Request, state: ClusterState, *, members: Sequence[str]) -> Iterator[str]:
+def _check_names(request: RemovalRequest, state: ClusterState, *, members: Sequence[str]) -> Iterator[str]:
     """Yield a problem for the requested names that this run cannot remove."""
-    host_names = by_node_name(state.inventory)
+    host_names = index_by_node_name(state.inventory)
     for name in request.names:
-        if name not in state.inventory and node_name(name) in host_names:
-            yield f"{name} is {host_names[node_name(name)]} in the inventory. Use that name."
+        if name not in state.inventory and to_node_name(name) in host_names:
+            yield f"{name} is {host_names[to_node_name(name)]} in the inventory. Use that name."
 
     non_members = [name for name in request.names if name not in members]
     not_leaving = [name for name in non_members if name in state.inventory and name not in state.leaving]
@@ -180,7 +180,7 @@ def _check_quorum(state: ClusterState, members: Sequence[str]) -> Iterator[str]:
 
 
 def _describe_steps(
-    name: str, request: Request, state: ClusterState, *, is_member: bool, is_drained: bool
+    name: str, request: RemovalRequest, state: ClusterState, *, is_member: bool, is_drained: bool
 ) -> Iterator[str]:
     """Yield a phrase for each thing that happens to one host."""
     is_whole_host = name in request.hosts
@@ -206,12 +206,12 @@ def _describe_steps(
         yield "its Node object is deleted"
 
 
-def _describe_volumes(request: Request, state: ClusterState) -> tuple[list[str], str]:
+def _describe_volumes(request: RemovalRequest, state: ClusterState) -> tuple[list[str], str]:
     """Return lines about the volumes on the hosts, and a sentence that says how to confirm their loss."""
     if state.volumes_problem and request.hosts:
-        unknown = f"The hosts may have volumes, but the API did not list them: {one_line(state.volumes_problem)}"
+        unknown = f"The hosts may have volumes, but the API did not list them: {to_one_line(state.volumes_problem)}"
         return [unknown], f"Run again. To remove the hosts anyway, {ABANDON_HINT}"
-    lines = _volume_report.lines(state.volumes, request.hosts)
+    lines = _volume_report.format_lines(state.volumes, request.hosts)
     if lines:
         loss = "The data of these volumes stays on the hosts, and no backup has it. Their pods cannot move to another node:"
         return [loss, *lines], f"Copy the data that you need. To confirm, {ABANDON_HINT}"

@@ -35,7 +35,7 @@ REMOVE = "remove"
 
 API_SERVER = "kube-apiserver"
 EVENTS = "etcd-events"
-SERVING = ("etcd-load-balancer", API_SERVER)
+API_COMPONENTS = ("etcd-load-balancer", API_SERVER)
 """The API of a master is down without either, so they change in one step."""
 
 _JOIN_CONDITION = "before, all members are healthy; after, it has caught up and votes"
@@ -53,7 +53,7 @@ CONDITIONS: Mapping[str, str] = {
     REBOOT_HOSTS: "etcd and the API have to work without it; after, all its components are ready",
 }
 """What the run waits for around a step of each stage, in words for the printed plan."""
-DRAINED = "before, its pods have moved; "
+DRAIN_CONDITION = "before, its pods have moved; "
 
 
 @dataclasses.dataclass(frozen=True)
@@ -87,7 +87,7 @@ class RolloutStep:
     ends_pods: bool = False
 
 
-def text(step: RolloutStep) -> str:
+def describe_step(step: RolloutStep) -> str:
     """Describe a step for the printed plan."""
     by_action: dict[str, list[str]] = {}
     for component, action in step.actions.items():
@@ -98,7 +98,7 @@ def text(step: RolloutStep) -> str:
         change += f" ({reason})"
     conditions = CONDITIONS[step.stage]
     if step.drained:
-        conditions = DRAINED + conditions
+        conditions = DRAIN_CONDITION + conditions
     return f"{step.host}: {change}; {conditions}"
 
 
@@ -185,7 +185,7 @@ class HostPlan:
 
 
 @dataclasses.dataclass(frozen=True)
-class Cluster:
+class RolloutContext:
     """State of the cluster that determines the order of the steps.
 
     Attributes:
@@ -207,7 +207,7 @@ class Cluster:
     batch: str = "1"
 
 
-def steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
+def plan_steps(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[RolloutStep]:
     """Return all steps that need a fixed order, because they may interrupt the cluster."""
     masters = {host: plans[host].control_plane for host in sorted(plans) if _has_restart(plans[host].control_plane)}
     return [
@@ -225,12 +225,12 @@ def _plan_serially(stage: str, actions: Mapping[str, Mapping[str, str]]) -> list
     return [RolloutStep(stage, number, host, actions[host]) for number, host in enumerate(actions)]
 
 
-def _plan_etcd(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
+def _plan_etcd(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[RolloutStep]:
     actions = {host: plan.etcd for host, plan in plans.items()}
     return _plan_members(actions, cluster, component="etcd", join_stage=JOIN_ETCD, restart_stage=RESTART_ETCD)
 
 
-def _plan_events_etcd(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
+def _plan_events_etcd(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[RolloutStep]:
     actions = {host: plan.events for host, plan in plans.items()}
     returning = [host for host, component in cluster.down if component == EVENTS]
     # The run does not ask for the leader of this etcd. It transfers its leadership like any other.
@@ -239,7 +239,7 @@ def _plan_events_etcd(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[R
 
 
 def _plan_members(
-    actions: Mapping[str, str], cluster: Cluster, *, component: str, join_stage: str, restart_stage: str
+    actions: Mapping[str, str], cluster: RolloutContext, *, component: str, join_stage: str, restart_stage: str
 ) -> list[RolloutStep]:
     """Join returning members before new ones. Then restart: members that are down first, and the leader last."""
     joining = [host for host, action in actions.items() if action == JOIN]
@@ -251,17 +251,17 @@ def _plan_members(
     return joins + restarts
 
 
-def _plan_api_servers(masters: Mapping[str, Mapping[str, str]], cluster: Cluster) -> list[RolloutStep]:
+def _plan_api_servers(masters: Mapping[str, Mapping[str, str]], cluster: RolloutContext) -> list[RolloutStep]:
     """Restart the API servers that are down first. C(masters) has the actions on the control plane of each master."""
     servers = {}
-    for host in sorted(masters, key=lambda host: not _is_down(cluster, host, SERVING)):
-        actions = {name: masters[host][name] for name in SERVING if name in masters[host]}
+    for host in sorted(masters, key=lambda host: not _is_down(cluster, host, API_COMPONENTS)):
+        actions = {name: masters[host][name] for name in API_COMPONENTS if name in masters[host]}
         if actions:
             servers[host] = actions
     return _plan_serially(RESTART_API_SERVERS, servers)
 
 
-def _plan_controllers(masters: Mapping[str, Mapping[str, str]], cluster: Cluster) -> list[RolloutStep]:
+def _plan_controllers(masters: Mapping[str, Mapping[str, str]], cluster: RolloutContext) -> list[RolloutStep]:
     """Restart the leaders last, so that the leadership moves only once."""
     followers: dict[str, dict[str, str]] = {}
     leaders: dict[str, dict[str, str]] = {}
@@ -273,7 +273,7 @@ def _plan_controllers(masters: Mapping[str, Mapping[str, str]], cluster: Cluster
     return _plan_serially(RESTART_CONTROLLERS, followers) + _plan_serially(RESTART_LEADING_CONTROLLERS, leaders)
 
 
-def _plan_nodes(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
+def _plan_nodes(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[RolloutStep]:
     """Restart the nodes of the masters one at a time, and then the workers in batches."""
     hosts = [host for host in sorted(plans) if _has_restart(plans[host].node)]
     masters = [host for host in hosts if host in cluster.masters]
@@ -282,11 +282,11 @@ def _plan_nodes(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[Rollout
     return [_build_node_step(number, host, plans[host]) for host, number in batch_numbers.items()]
 
 
-def _plan_reboots(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
+def _plan_reboots(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[RolloutStep]:
     """Reboot masters and etcd hosts one at a time, and then the workers in batches."""
 
     def rank(host: str) -> tuple[bool, bool, bool]:
-        is_down = _is_down(cluster, host, ("etcd", EVENTS, *SERVING))
+        is_down = _is_down(cluster, host, ("etcd", EVENTS, *API_COMPONENTS))
         return not is_down, host == cluster.leader, host in cluster.leaders.values()
 
     hosts = [host for host in sorted(plans) if plans[host].reboot]
@@ -302,12 +302,12 @@ def _plan_reboots(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[Rollo
 def _assign_batches(serial_hosts: Sequence[str], workers: Sequence[str], *, size: str) -> dict[str, int]:
     """Return the batch number of each host. The serial hosts come first, each in a batch of its own."""
     numbers = {host: number for number, host in enumerate(serial_hosts)}
-    for number, batch in enumerate(batches(workers, size), start=len(serial_hosts)):
+    for number, batch in enumerate(split_into_batches(workers, size), start=len(serial_hosts)):
         numbers.update(dict.fromkeys(batch, number))
     return numbers
 
 
-def _is_down(cluster: Cluster, host: str, components: Iterable[str]) -> bool:
+def _is_down(cluster: RolloutContext, host: str, components: Iterable[str]) -> bool:
     return any((host, component) in cluster.down for component in components)
 
 
@@ -327,16 +327,16 @@ def _build_node_step(number: int, host: str, plan: HostPlan) -> RolloutStep:
 
 
 def _has_restart(actions: Mapping[str, str]) -> bool:
-    return _plan.host_action(actions) == _plan.RESTART
+    return _plan.choose_host_action(actions) == _plan.RESTART
 
 
-def batch_sizes(rollout: Sequence[RolloutStep], stage: str) -> list[int]:
+def count_batch_sizes(rollout: Sequence[RolloutStep], stage: str) -> list[int]:
     """Return the number of hosts in each batch of a stage, for C(serial) of a play."""
     batch_numbers = [step.batch for step in rollout if step.stage == stage]
     return [batch_numbers.count(number) for number in dict.fromkeys(batch_numbers)]
 
 
-def batch_setting(variables: Sequence[Mapping[str, Any]]) -> str:
+def read_batch_size(variables: Sequence[Mapping[str, Any]]) -> str:
     """Return the number or percentage of workers per batch, from the variables of the first worker that sets it."""
     for name in ("upgrade_batch", "workers_batch"):
         for host_variables in variables:
@@ -346,7 +346,7 @@ def batch_setting(variables: Sequence[Mapping[str, Any]]) -> str:
     return "1"
 
 
-def batches(hosts: Sequence[str], size: str) -> list[list[str]]:
+def split_into_batches(hosts: Sequence[str], size: str) -> list[list[str]]:
     """Split workers into a first batch of one, and batches of C(size), which has the format of Ansible's C(serial)."""
     if not hosts:
         return []

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollo
 
 VARIABLE = "container_runtime_rebuild"
 
-AFFECTED_COMPONENTS = (*_component_table.of_role("container_runtime"), "container-images", "kubelet")
+AFFECTED_COMPONENTS = (*_component_table.list_role_components("container_runtime"), "container-images", "kubelet")
 """The components that fail with damaged data."""
 
 
@@ -30,7 +30,7 @@ def format_options(hosts: Collection[str]) -> str:
 
 def advise(component: str, *, host: str, journal: str, inventory: str) -> str:
     """Return advice for a component that has not started. Empty unless the data of the runtime is damaged."""
-    if component not in AFFECTED_COMPONENTS or not _runtime_damage.find_in(journal):
+    if component not in AFFECTED_COMPONENTS or not _runtime_damage.find_damage(journal):
         return ""
     return (
         f"The data of the container runtime on {host} is damaged. This command rebuilds it, and keeps all volumes: "
@@ -67,7 +67,7 @@ def check(
         yield Problem(place="all hosts", what=what, remedy=f"Name one of {show_hosts(nodes)}")
 
 
-def add_to(plan: HostPlan) -> HostPlan:
+def add_to_plan(plan: HostPlan) -> HostPlan:
     """Return the plan of a host with the rebuild added.
 
     Only the play that restarts nodes ends pods, so kubelet counts as restarted even if it is down.

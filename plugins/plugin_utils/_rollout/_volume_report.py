@@ -8,20 +8,20 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 
 MAX_SHOWN_PER_HOST = 50
 
 
-def lines(volumes: Mapping[str, Any], hosts: Iterable[str]) -> list[str]:
+def format_lines(volumes: Mapping[str, Any], hosts: Iterable[str]) -> list[str]:
     """Return a line for each volume of these hosts.
 
     C(volumes) has a list for each node. It comes from a host, so it may have any form.
     """
     report = []
     for host in sorted(hosts):
-        host_volumes = volumes.get(node_name(host)) or []
+        host_volumes = volumes.get(to_node_name(host)) or []
         if not isinstance(host_volumes, list):
             host_volumes = [host_volumes]
         report += [f"  {host}: {_describe(volume)}" for volume in host_volumes[:MAX_SHOWN_PER_HOST]]
@@ -45,4 +45,4 @@ def _describe(volume: Any) -> str:
 def _read_field(volume: Any, key: str) -> str:
     if not isinstance(volume, Mapping):
         return ""
-    return one_line(str(volume.get(key) or ""))
+    return to_one_line(str(volume.get(key) or ""))

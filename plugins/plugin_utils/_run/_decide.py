@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._pl
     RESTART,
     START,
     UNCHANGED,
-    host_action,
+    choose_host_action,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
@@ -100,7 +100,7 @@ def runs_firewalld(observation: Observation) -> bool:
 
 
 def runs_other_version(observation: Observation, versions: Mapping[str, str]) -> bool:
-    return _upgrade.differs(_upgrade.running_versions(observation), versions)
+    return _upgrade.has_other_version(_upgrade.read_running_versions(observation), versions)
 
 
 def has_quorum(observation: Observation) -> bool:
@@ -157,7 +157,7 @@ def survey_hosts(
         with_options=[name for name in members if _has_options(topology, name, observations[name])],
         has_addons=bool(topology.get("addons")) or any(_has_addon_records(observations[name]) for name in masters),
         reboot_interrupted=[name for name, observation in observations.items() if has_reboot_record(observation)],
-        abilities=_network_findings.common_abilities(topology, observations) if topology.get("is_new") else [],
+        abilities=_network_findings.find_common_abilities(topology, observations) if topology.get("is_new") else [],
     )
     survey = _add_events_etcd(survey, topology, observations)
     survey = _add_pools(survey, topology, observations)
@@ -184,7 +184,7 @@ def _add_pools(survey: _model.Survey, topology: Topology, observations: Mapping[
     masters = list(survey.masters_to_compare)
     recorded_pools: set[str] = set()
     for name in masters:
-        recorded_pools.update(_pool_secrets.recorded(observations[name]).get("token_versions", ()))
+        recorded_pools.update(_pool_secrets.parse_record(observations[name]).get("token_versions", ()))
 
     pool_master = []
     # With an absent master, new machines could get a kubelet that is newer than an API server, or the address of a
@@ -211,7 +211,7 @@ def _add_own_network(
     # A run without masters adds workers to a cluster that works.
     has_network = not survey.masters_to_compare
     for name, observation in observations.items():
-        ready = _readiness.condition(observation.get("node") or {}, "Ready")
+        ready = _readiness.get_condition(observation.get("node") or {}, "Ready")
         if _readiness.NO_NETWORK in (ready.get("message") or ""):
             without_network.append(name)
         if ready.get("status") == "True":
@@ -285,9 +285,9 @@ def plan_changes(
         store_network=store_network,
         change_snapshot_timer=select(lambda plan: plan.snapshot_timer),
         change_options=select(lambda plan: plan.options),
-        start_control_plane=select(lambda plan: host_action(plan.control_plane) == START),
-        change_nodes=select(lambda plan: host_action(plan.node) != UNCHANGED),
-        start_nodes=select(lambda plan: host_action(plan.node) == START),
+        start_control_plane=select(lambda plan: choose_host_action(plan.control_plane) == START),
+        change_nodes=select(lambda plan: choose_host_action(plan.node) != UNCHANGED),
+        start_nodes=select(lambda plan: choose_host_action(plan.node) == START),
         uncordon_nodes=select(lambda plan: plan.cordoned and not plan.interrupts_node),
         resume_reboot=select(lambda plan: plan.rebooted and not plan.reboot),
         interrupt_etcd=[name for name in interrupt_etcd if name in topology["etcd"]],
@@ -301,14 +301,14 @@ def plan_order(steps: Sequence[RolloutStep], *, nodes: Sequence[str], starts_mas
 
     def build_stage(name: str) -> _model.Stage:
         hosts = [step.host for step in steps if step.stage == name]
-        return _model.Stage(hosts, _rollout_plan.batch_sizes(steps, name) or [1])
+        return _model.Stage(hosts, _rollout_plan.count_batch_sizes(steps, name) or [1])
 
     numbered_steps = []
     leading = {}
     node_steps = {}
     for number, step in enumerate(steps, 1):
         data = dataclasses.asdict(step)
-        data["text"] = f"{number}. {_rollout_plan.text(step)}"
+        data["text"] = f"{number}. {_rollout_plan.describe_step(step)}"
         numbered_steps.append(data)
         if step.stage == _rollout_plan.RESTART_LEADING_CONTROLLERS:
             leading[step.host] = list(step.actions)
@@ -387,7 +387,7 @@ def plan_replacement(
             spare already.
         has_events: whether the etcd for Events has a quorum.
     """
-    expected = set(_rollout_plan.SERVING) if resumes else set()
+    expected = set(_rollout_plan.API_COMPONENTS) if resumes else set()
     matching = [
         name for name in topology["masters"] if name in control_planes and set(control_planes[name]) <= expected
     ]

@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._node_plan import CORDONED_BY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
@@ -73,11 +73,13 @@ def build_plan(
         events_action = _rollout_plan.REMOVE
 
     node_actions = results.get(NODE, {}).get("actions") or {}
-    replaces_runtime = bool(_component_table.former_runtime(kinds, node_actions))
+    replaces_runtime = bool(_component_table.select_former_runtime(kinds, node_actions))
     pod_network = observation.get("pod_network")
-    renumbers = one_line(pod_network.get("stale", "")) if pod_network and NODE in results else ""
+    renumbers = to_one_line(pod_network.get("stale", "")) if pod_network and NODE in results else ""
     if renumbers:
-        network_components = [] if _component_table.OWN_NETWORK in kinds else _component_table.of_pod_network()
+        network_components = (
+            [] if _component_table.OWN_NETWORK in kinds else _component_table.list_pod_network_components()
+        )
         # They restart even if they are stopped, because only the play that restarts nodes ends pods.
         restarts = dict.fromkeys([*network_components, "kubelet"], RESTART)
         node_actions = {**node_actions, **restarts}
@@ -125,12 +127,12 @@ def with_new_pods(plan: HostPlan, observation: Observation) -> HostPlan:
 
     The plan stays as it is while kubelet or the container runtime is down, because evicted pods would not end.
     """
-    needed = {"kubelet", *_component_table.of_role("container_runtime")}
+    needed = {"kubelet", *_component_table.list_role_components("container_runtime")}
     installed = needed.intersection(observation["components"])
     if any(plan.node.get(name) == START for name in installed):
         return plan
     node_actions = {**plan.node, "kubelet": RESTART}
-    return dataclasses.replace(plan, node=node_actions, outdated_pods=list(_outdated_pods.of(observation)))
+    return dataclasses.replace(plan, node=node_actions, outdated_pods=list(_outdated_pods.read_reasons(observation)))
 
 
 def with_drains(
@@ -164,22 +166,22 @@ def order_steps(
     masters = topology["masters"]
     observations = collect_observations([*plans, *masters, *topology["etcd"]], hostvars, run=topology["run"])
     workers = [name for name in sorted(plans) if name not in masters and plans[name].interrupts_node]
-    etcd_info = _observation.registered(hostvars, observations, "etcd_cluster", key="leader")
-    cluster = _rollout_plan.Cluster(
+    etcd_info = _observation.find_registered(hostvars, observations, "etcd_cluster", key="leader")
+    cluster = _rollout_plan.RolloutContext(
         masters=masters,
         members=topology["etcd"],
         returning=frozenset(returning),
         leader=etcd_info.get("leader"),
         leaders=_find_controller_leaders(masters, hostvars, observations),
         down=_find_inactive_components(observations),
-        batch=_rollout_plan.batch_setting([hostvars[name] for name in workers]),
+        batch=_rollout_plan.read_batch_size([hostvars[name] for name in workers]),
     )
-    return _rollout_plan.steps(plans, cluster)
+    return _rollout_plan.plan_steps(plans, cluster)
 
 
 def collect_observations(hosts: Sequence[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Observation]:
     """Return the observations of those of the hosts that this run has observed."""
-    observations = _observation.of_hosts(hosts, hostvars, run=run)
+    observations = _observation.get_for_hosts(hosts, hostvars, run=run)
     return {name: observation for name, observation in observations.items() if observation}
 
 
@@ -188,9 +190,9 @@ def _find_controller_leaders(
 ) -> dict[str, str]:
     """Return the master that leads each controller. The API knows it by its hostname, and not by its inventory name."""
     by_hostname = {observations[name]["platform"]["hostname"]: name for name in observations if name in masters}
-    cluster_info = _observation.registered(hostvars, observations, "upgrade_cluster", key="leaders")
+    cluster_info = _observation.find_registered(hostvars, observations, "upgrade_cluster", key="leaders")
     if not cluster_info:
-        cluster_info = _observation.registered(hostvars, observations, "masters_cluster", key="leaders")
+        cluster_info = _observation.find_registered(hostvars, observations, "masters_cluster", key="leaders")
     leaders = cluster_info.get("leaders") or {}
     return {controller: by_hostname.get(hostname, hostname) for controller, hostname in leaders.items()}
 

@@ -15,7 +15,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, TypedDict, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import CLUSTER, Change, digest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
@@ -129,7 +129,7 @@ def build_document(
         "result": result,
         "not_compared": absent_hosts,
         "changes": entries,
-        "order": [one_line(line) for line in order],
+        "order": [to_one_line(line) for line in order],
         "hooks": {name: _sign(key, [name, file_digest]) for name, file_digest in sorted(hooks.items())},
         "key_id": _sign(key, "key_id"),
         "signature": "",
@@ -142,8 +142,8 @@ def _build_entries(changes: Iterable[Change], key: bytes) -> list[Entry]:
     """Group the changes, so that hosts with the same change share an entry."""
     groups: dict[tuple[str, str, str, tuple[str, ...]], dict[str, list[str]]] = {}
     for change in changes:
-        details = tuple(one_line(line) for line in change.details)
-        group = (one_line(change.kind), one_line(change.name), one_line(change.action), details)
+        details = tuple(to_one_line(line) for line in change.details)
+        group = (to_one_line(change.kind), to_one_line(change.name), to_one_line(change.action), details)
         contents_by_host = groups.setdefault(group, {})
         contents_by_host.setdefault(change.host, []).append(change.content)
 
@@ -215,7 +215,7 @@ def format_by_hosts(messages: Iterable[tuple[str, str]]) -> list[str]:
     lines = []
     for message, hosts in hosts_by_message.items():
         place = "cluster" if hosts == {CLUSTER} else show_hosts(hosts)
-        lines.append(f"{place}: {one_line(message)}")
+        lines.append(f"{place}: {to_one_line(message)}")
     hidden_count = len(lines) - MAX_SHOWN_DIFFERENCES
     if hidden_count > 0:
         return [*lines[:MAX_SHOWN_DIFFERENCES], f"And {hidden_count} more."]

@@ -34,7 +34,7 @@ def apply_predictions(task: _journal.Task, observation: Observation) -> Observat
             # A file that does not exist yet gets only what the digest of the inputs needs.
             observed_file: Mapping[str, Any] = observation["files"].get(path) or {}
             files[path] = {**observed_file, "digest": digest, "changed": time.time()}
-    return _observation.merged(observation, {"files": files})
+    return _observation.merge(observation, {"files": files})
 
 
 def _get_file_name(task: _journal.Task) -> str:

@@ -14,10 +14,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model im
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Etcd, EtcdEvents, Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan, _damage_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._damage_plan import EVENTS, OBJECTS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._damage_plan import EVENTS_ETCD, MAIN_ETCD
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import (
-    BOOTSTRAP,
-    EVENTS_BOOTSTRAP,
+    BOOTSTRAP_FILE,
+    EVENTS_BOOTSTRAP_FILE,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model
 
@@ -28,7 +28,7 @@ class RejoinError(Exception):
 
 def plan_named(topology: Topology, observations: Mapping[str, Observation], names: Sequence[str]) -> _model.Rejoin:
     """Plan the rejoin of the members that the user has named to the playbook maintain_etcd."""
-    members = _get_members(observations, OBJECTS)
+    members = _get_members(observations, MAIN_ETCD)
     if any(name not in members for name in names):
         return _model.Rejoin()
     if any(CORRUPT in (member["trouble"] or "") for member in members.values()):
@@ -42,7 +42,7 @@ def plan_named(topology: Topology, observations: Mapping[str, Observation], name
             )
     chosen = {
         component: _find_members_to_rejoin(topology, observations, names, component=component)
-        for component in (OBJECTS, EVENTS)
+        for component in (MAIN_ETCD, EVENTS_ETCD)
     }
     return plan(topology, observations, chosen)
 
@@ -51,8 +51,8 @@ def plan(
     topology: Topology, observations: Mapping[str, Observation], chosen: Mapping[str, Sequence[str]]
 ) -> _model.Rejoin:
     """Plan the rejoin of the chosen members of each etcd. Raise L(RejoinError) if a host is not ready for it."""
-    etcd = sorted(chosen.get(OBJECTS, ()))
-    events = sorted(chosen.get(EVENTS, ()))
+    etcd = sorted(chosen.get(MAIN_ETCD, ()))
+    events = sorted(chosen.get(EVENTS_ETCD, ()))
     hosts = sorted({*etcd, *events})
     for name in hosts:
         if name not in observations:
@@ -70,7 +70,7 @@ def _find_members_to_rejoin(
 ) -> list[str]:
     """Return those of the named members that are down, or have not finished joining."""
     members = _get_members(observations, component)
-    path = BOOTSTRAP if component == OBJECTS else EVENTS_BOOTSTRAP
+    path = BOOTSTRAP_FILE if component == MAIN_ETCD else EVENTS_BOOTSTRAP_FILE
     to_rejoin = []
     for name in dict.fromkeys(names):
         if name not in members:
@@ -84,15 +84,17 @@ def _find_members_to_rejoin(
     all_observed = len(members) == len(topology["etcd"])
     if to_rejoin and all_observed and not any(member["quorum"] for member in members.values()):
         damaged = [name for name, member in members.items() if member.get("damage")] or to_rejoin
-        remedy = _damage_plan.remedy(damaged, members=len(members), has_quorum=False)
-        raise RejoinError(f"{component} has no quorum. {_damage_plan.advice(remedy, damaged, component=component)}")
+        remedy = _damage_plan.choose_remedy(damaged, members=len(members), has_quorum=False)
+        raise RejoinError(
+            f"{component} has no quorum. {_damage_plan.describe_remedy(remedy, damaged, component=component)}"
+        )
     return to_rejoin
 
 
 def _get_members(observations: Mapping[str, Observation], component: str) -> dict[str, Etcd | EtcdEvents]:
     members: dict[str, Etcd | EtcdEvents] = {}
     for name, observation in observations.items():
-        member = observation.get("etcd") if component == OBJECTS else observation.get("etcd_events")
+        member = observation.get("etcd") if component == MAIN_ETCD else observation.get("etcd_events")
         if member:
             members[name] = member
     return members

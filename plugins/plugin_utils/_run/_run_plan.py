@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 
 FILE = "plan"
@@ -40,7 +40,7 @@ def load() -> _model.Plan:
 
 
 def serialize(plan: _model.Plan) -> dict[str, Any]:
-    return plain(dataclasses.asdict(plan))
+    return to_plain(dataclasses.asdict(plan))
 
 
 def build_view(variables: Mapping[str, Any]) -> dict[str, Any]:

@@ -17,8 +17,9 @@ import yaml
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variables
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 
 # Each version of Ansible has another kind of value for omit. This one is the same in all.
@@ -40,7 +41,7 @@ class ExpressionError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Value:
+class EvaluatedValue:
     """The value of a variable. C(differs) is true if Ansible would not come to the same one in a role."""
 
     value: Any
@@ -52,9 +53,9 @@ def _load_yaml(path: Path) -> Any:
 
 
 @functools.cache
-def known() -> _variables.Declared:
+def load_declared_variables() -> _variables.DeclaredVariables:
     """Return the variables that the roles declare."""
-    return _variables.declared(
+    return _variables.collect_declared(
         {path.parents[1].name: _load_yaml(path) for path in ROLES.glob("*/meta/argument_specs.yml")}
     )
 
@@ -71,7 +72,7 @@ def _load_by_role(pattern: str) -> dict[str, dict[str, Any]]:
 
 
 @functools.cache
-def role_defaults() -> dict[str, Any]:
+def load_role_defaults() -> dict[str, Any]:
     """Return the defaults of all roles. A specification lacks most of those that are expressions."""
     defaults = {}
     for variables in _load_by_role(DEFAULTS).values():
@@ -80,7 +81,7 @@ def role_defaults() -> dict[str, Any]:
 
 
 @functools.cache
-def of_role(role: str) -> dict[str, Any]:
+def load_role_variables(role: str) -> dict[str, Any]:
     """Return the defaults of a role, and the internal variables that they use, as Ansible would load them."""
     variables = {**_load_by_role(INTERNAL)[role], **_load_by_role(DEFAULTS)[role]}
     return {name: _prepare_templates(value) for name, value in variables.items()}
@@ -90,46 +91,46 @@ def of_role(role: str) -> dict[str, Any]:
 def _load_all_role_variables() -> dict[str, Any]:
     variables = {}
     for role in _load_by_role(DEFAULTS):
-        variables.update(of_role(role))
+        variables.update(load_role_variables(role))
     return variables
 
 
-def internal_names() -> frozenset[str]:
+def list_internal_names() -> frozenset[str]:
     """Return the variables of the roles that are no settings."""
-    return frozenset(_load_all_role_variables()).difference(role_defaults())
+    return frozenset(_load_all_role_variables()).difference(load_role_defaults())
 
 
 @functools.cache
-def own_flags(variable: str) -> frozenset[str]:
+def list_role_flags(variable: str) -> frozenset[str]:
     """Return the flags that a role sets in every cluster, and that this variable is merged over."""
     role = variable.partition("_")[0]
     names: set[str] = set()
     for internal_variable in (f"__{variable}", f"__{role}_tls_flags"):
         flags = _load_all_role_variables().get(internal_variable, {})
         # A flag with a conditional expression is set only in some clusters.
-        names.update(name for name, value in flags.items() if " else " not in str(value))
+        names.update(name for name, value in flags.items() if not _jinja.has_condition(value))
     return frozenset(names)
 
 
-def read_roles() -> None:
+def preload_roles() -> None:
     """Read the roles into the caches.
 
     Call this at the top of an action plugin. Ansible imports it before it forks, so the roles are then read once, and
     not in each task.
     """
-    known()
-    _load_all_role_variables()
+    load_declared_variables()
+    _load_fallback_variables()
 
 
-def tasks(path: str) -> list[dict[str, Any]]:
+def load_tasks(path: str) -> list[dict[str, Any]]:
     """Return the tasks of a file below the directory roles, not yet evaluated."""
     return list(_prepare_templates(_load_yaml(ROLES / path)))
 
 
-def task_arguments(path: str, module: str) -> dict[str, Any]:
+def load_task_arguments(path: str, module: str) -> dict[str, Any]:
     """Return the arguments of the first task in such a file that calls this module of the collection."""
     name = f"quorate.kubernetes.{module}"
-    return dict(next(task[name] for task in tasks(path) if name in task))
+    return dict(next(task[name] for task in load_tasks(path) if name in task))
 
 
 def _prepare_templates(value: Any) -> Any:
@@ -138,10 +139,30 @@ def _prepare_templates(value: Any) -> Any:
         return {key: _prepare_templates(item) for key, item in value.items()}
     if isinstance(value, list):
         return [_prepare_templates(item) for item in value]
-    if not isinstance(value, str):
-        return value
-    # The topology does not exist yet, but its directory is known.
-    return _ansible.trusted(value.replace("cluster_topology.directory", STATE_DIRECTORY))
+    return _ansible.trust_as_template(value) if isinstance(value, str) else value
+
+
+@functools.cache
+def _load_fallback_variables() -> dict[str, Any]:
+    """Return the variables of all roles, so that paths in the state directory work before the topology exists."""
+    return {name: _provide_directory(value) for name, value in _load_all_role_variables().items()}
+
+
+def _provide_directory(value: Any) -> Any:
+    """Put each template that needs only the directory of the topology into a scope that has it.
+
+    For all other templates, also those of the user, the topology has to stay undefined.
+    """
+    if isinstance(value, dict):
+        return {key: _provide_directory(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [_provide_directory(item) for item in value]
+    if isinstance(value, str) and _jinja.reads_only_attribute(
+        value, variable="cluster_topology", attribute="directory"
+    ):
+        scope = "{% with cluster_topology = {'directory': " + STATE_DIRECTORY + "} %}"
+        return _ansible.trust_as_template(scope + value + "{% endwith %}")
+    return value
 
 
 def is_plain(value: Any) -> bool:
@@ -172,17 +193,21 @@ class Evaluator:
 
     @functools.cached_property
     def _host_variables(self) -> dict[str, Any]:
-        non_empty = {name: value for name, value in self._variables.items() if not known().means_default(name, value)}
+        non_empty = {
+            name: value
+            for name, value in self._variables.items()
+            if not load_declared_variables().means_default(name, value)
+        }
         return {**non_empty, "omit": OMIT}
 
     @functools.cached_property
     def _templar_without_defaults(self) -> Any:
-        return _ansible.templar_with(self._templar, available_variables=self._host_variables)
+        return _ansible.copy_templar(self._templar, available_variables=self._host_variables)
 
     @functools.cached_property
     def _templar_with_defaults(self) -> Any:
-        return _ansible.templar_with(
-            self._templar, available_variables={**_load_all_role_variables(), **self._host_variables}
+        return _ansible.copy_templar(
+            self._templar, available_variables={**_load_fallback_variables(), **self._host_variables}
         )
 
     def given(self) -> Mapping[str, Any]:
@@ -201,13 +226,13 @@ class Evaluator:
                     self._host_variables[name] = value
 
     def as_in_roles(self, converted: Iterable[str]) -> dict[str, Any]:
-        """Return all variables that a task of the roles would have, with these converted as by L(for_roles)."""
+        """Return all variables that a task of the roles would have, with these converted as by L(evaluate_for_roles)."""
         variables = {**_load_all_role_variables(), **self._host_variables}
         for name in converted:
-            variables[name] = self.for_roles(name)
+            variables[name] = self.evaluate_for_roles(name)
         return variables
 
-    def evaluate(self, expression: Any) -> Value:
+    def evaluate(self, expression: Any) -> EvaluatedValue:
         """Return the value of an expression, or C(OMIT).
 
         The defaults are tried second, so that the filter C(default) keeps its meaning.
@@ -219,21 +244,21 @@ class Evaluator:
             value = self._render(self._templar_with_defaults, expression)
             needs_defaults = True
         cleaned = _drop_omitted(value)
-        return Value(cleaned, differs=needs_defaults or cleaned != value)
+        return EvaluatedValue(cleaned, differs=needs_defaults or cleaned != value)
 
-    def for_roles(self, name: str) -> Any:
+    def evaluate_for_roles(self, name: str) -> Any:
         """Return the value of a variable as the roles need it: converted to its type, or the default if it is empty."""
         value = self.evaluate(self._variables.get(name)).value
-        if value == OMIT or known().means_default(name, value):
-            value = self._render(self._templar_with_defaults, _load_all_role_variables()[name])
+        if value == OMIT or load_declared_variables().means_default(name, value):
+            value = self._render(self._templar_with_defaults, _load_fallback_variables()[name])
             # A default may be another variable, which may have a unit.
-            if not isinstance(value, str) or "unit" not in known().type_of(name):
+            if not isinstance(value, str) or "unit" not in load_declared_variables().type_of(name):
                 return value
-        return known().read(name, value)
+        return load_declared_variables().read(name, value)
 
     @staticmethod
     def _render(templar: Any, expression: Any) -> Any:
         try:
-            return plain(templar.template(expression))
+            return to_plain(templar.template(expression))
         except (AnsibleError, RecursionError) as error:
             raise ExpressionError(" ".join(str(error).split())) from None

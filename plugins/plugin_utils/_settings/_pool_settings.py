@@ -25,10 +25,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _variables,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
 
-OF_MACHINES = re.compile(
+MACHINE_VARIABLE = re.compile(
     rf"(artifacts|container_runtime|load_balancer|log_shipper|node|workers|{'|'.join(_network.PLUGINS)})_\w+"
 )
 
@@ -48,38 +48,40 @@ NOT_FOR_POOLS = {
 }
 
 
-def evaluator(templar: Any, task_vars: Mapping[str, Any], own: Mapping[str, Any]) -> _expressions.Evaluator:
+def make_evaluator(templar: Any, task_vars: Mapping[str, Any], own: Mapping[str, Any]) -> _expressions.Evaluator:
     """Create an evaluator for a machine with these variables of its own.
 
     The implicit localhost has the variables of the group all.
     """
     hostvars = task_vars["hostvars"]
-    common = _ansible.raw_variables(hostvars, "localhost")
-    extra = {name: common[name] for name in _ansible.extra_names(hostvars) if name in common}
+    common = _ansible.get_raw_variables(hostvars, "localhost")
+    extra = {name: common[name] for name in _ansible.get_extra_variable_names(hostvars) if name in common}
     return _expressions.Evaluator(templar, {**common, "hostvars": hostvars, **own, **extra})
 
 
-def of_pools(templar: Any, task_vars: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
+def read_settings(templar: Any, task_vars: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
     """Return the settings of each pool."""
-    given = _expressions.Evaluator(templar, task_vars).for_roles(_pool_checks.VARIABLE)
-    return _pool_checks.settings(plain(given))
+    given = _expressions.Evaluator(templar, task_vars).evaluate_for_roles(_pool_checks.VARIABLE)
+    return _pool_checks.extract_settings(to_plain(given))
 
 
 def _list_pools(
     inventory: Inventory, *, templar: Any, task_vars: Mapping[str, Any], folder: str
 ) -> Iterator[tuple[str, Mapping[str, Any], _expressions.Evaluator]]:
     """Yield the name and the settings of each pool, and an evaluator for its machines."""
-    for pool, settings in _pool_checks.settings(inventory.setting(_pool_checks.VARIABLE)).items():
+    for pool, settings in _pool_checks.extract_settings(inventory.setting(_pool_checks.VARIABLE)).items():
         variables = {**settings, "inventory_dir": folder, "inventory_hostname": pool}
-        yield pool, settings, evaluator(templar, task_vars, variables)
+        yield pool, settings, make_evaluator(templar, task_vars, variables)
 
 
-def kinds_of_pools(inventory: Inventory, *, templar: Any, task_vars: Mapping[str, Any], folder: str) -> list[list[str]]:
+def list_pool_kinds(
+    inventory: Inventory, *, templar: Any, task_vars: Mapping[str, Any], folder: str
+) -> list[list[str]]:
     """Return the kinds of the machines of each pool. A pool is left out if its kinds can be computed only later."""
     pool_kinds = []
     for _pool, _settings, machine in _list_pools(inventory, templar=templar, task_vars=task_vars, folder=folder):
         with contextlib.suppress(_expressions.ExpressionError):
-            pool_kinds.append(kinds(machine, ()))
+            pool_kinds.append(list_machine_kinds(machine, ()))
     return pool_kinds
 
 
@@ -94,38 +96,38 @@ def read_mappings(
             if name not in machine.given():
                 continue
             with contextlib.suppress(_expressions.ExpressionError):
-                value = machine.for_roles(name)
+                value = machine.evaluate_for_roles(name)
                 if isinstance(value, Mapping):
                     mappings[pool][name] = value
     return mappings
 
 
-def problems(
+def find_problems(
     inventory: Inventory,
     *,
     templar: Any,
     task_vars: Mapping[str, Any],
     folder: str,
-    check: Callable[[_value_checks.Settings], Iterator[Problem]],
+    check: Callable[[_value_checks.InventorySettings], Iterator[Problem]],
 ) -> Iterator[Problem]:
     """Yield the errors in the variables of each pool. C(check) finds those that a host with them would have."""
-    known = _expressions.known()
+    known = _expressions.load_declared_variables()
     for pool, settings, machine in _list_pools(inventory, templar=templar, task_vars=task_vars, folder=folder):
         if misplaced := list(_check_setting_names(settings)):
             for what, remedy in misplaced:
-                yield _pool_checks.problem(pool, what, remedy)
+                yield _pool_checks.make_problem(pool, what, remedy)
             continue
         values, errors = _evaluate_variables(machine)
         checked = _variables.check({pool: values}, known=known)
-        as_host = _value_checks.Settings(values=checked.values, given={pool: set(values)}, known=known)
+        as_host = _value_checks.InventorySettings(values=checked.values, given={pool: set(values)}, known=known)
         for problem in [*checked.problems, *check(as_host)]:
             yield dataclasses.replace(problem, hosts=(), place=f"pool {pool}")
         for name, reason in errors.items():
-            yield _pool_checks.problem(
+            yield _pool_checks.make_problem(
                 pool, f"{name} cannot be computed for its machines: {reason}", "Give it a value in settings of the pool"
             )
         for what, remedy in _check_required_urls(checked.values[pool]):
-            yield _pool_checks.problem(pool, what, remedy)
+            yield _pool_checks.make_problem(pool, what, remedy)
 
 
 def _check_required_urls(values: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
@@ -142,7 +144,7 @@ def _check_required_urls(values: Mapping[str, Any]) -> Iterator[tuple[str, str]]
 
 
 def _check_setting_names(settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    known = _expressions.known()
+    known = _expressions.load_declared_variables()
     for name, value in settings.items():
         if name not in known.specs:
             intended = _variables.suggest(name, known=known)
@@ -150,28 +152,34 @@ def _check_setting_names(settings: Mapping[str, Any]) -> Iterator[tuple[str, str
                 f"settings has {show(name)}, which is no variable of quorate.kubernetes",
                 f"Did you mean {intended}?" if intended else "Use variables of workers, such as workers_kubelet_config",
             )
-        elif name in NOT_FOR_POOLS or not OF_MACHINES.fullmatch(name):
+        elif name in NOT_FOR_POOLS or not MACHINE_VARIABLE.fullmatch(name):
             yield (
                 f"settings has {name}, which would have no effect there",
                 NOT_FOR_POOLS.get(name, "Set it in group_vars/all.yml"),
             )
-        elif problem := _empty_values.problem(name, value, spec=known.specs[name], is_literal=False):
+        elif problem := _empty_values.check_value(name, value, spec=known.specs[name], is_literal=False):
             yield problem
 
 
-def kinds(machine: _expressions.Evaluator, of_cluster: Sequence[str]) -> list[str]:
+def list_machine_kinds(machine: _expressions.Evaluator, of_cluster: Sequence[str]) -> list[str]:
     """Return the kinds of a machine, like those of a host in the topology."""
-    options = [name for name in _component_table.options() if name not in NOT_FOR_POOLS and machine.for_roles(name)]
-    if machine.for_roles("container_runtime_static"):
+    options = [
+        name
+        for name in _component_table.list_option_variables()
+        if name not in NOT_FOR_POOLS and machine.evaluate_for_roles(name)
+    ]
+    if machine.evaluate_for_roles("container_runtime_static"):
         options.append(_component_table.STATIC_CONTAINERD)
-    return ["node", "worker", machine.for_roles("container_runtime_name"), *options, *of_cluster]
+    return ["node", "worker", machine.evaluate_for_roles("container_runtime_name"), *options, *of_cluster]
 
 
-def given_names(machine: _expressions.Evaluator) -> list[str]:
+def list_set_variables(machine: _expressions.Evaluator) -> list[str]:
     """Return the variables of the roles of a worker that are set for a machine."""
-    specs = _expressions.known().specs
+    specs = _expressions.load_declared_variables().specs
     return [
-        name for name in machine.given() if name in specs and OF_MACHINES.fullmatch(name) and name not in NOT_FOR_POOLS
+        name
+        for name in machine.given()
+        if name in specs and MACHINE_VARIABLE.fullmatch(name) and name not in NOT_FOR_POOLS
     ]
 
 
@@ -179,13 +187,13 @@ def _evaluate_variables(machine: _expressions.Evaluator) -> tuple[dict[str, Any]
     """Return the values of a machine's variables that are not empty, and why others cannot be computed."""
     values = {}
     errors = {}
-    for name in given_names(machine):
+    for name in list_set_variables(machine):
         try:
             value = machine.evaluate(machine.given()[name]).value
         except _expressions.ExpressionError as error:
             if not any(fact in str(error) for fact in ("cluster_topology", "host_observation")):
                 errors[name] = str(error)
             continue
-        if value != _expressions.OMIT and not _expressions.known().means_default(name, value):
+        if value != _expressions.OMIT and not _expressions.load_declared_variables().means_default(name, value):
             values[name] = value
     return values, errors

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
@@ -48,7 +48,7 @@ def is_duration_flag(name: str) -> bool:
     return name not in NO_DURATIONS and DURATION_FLAG.fullmatch(name) is not None
 
 
-def problems(variable: str, value: Any) -> Findings:
+def find_problems(variable: str, value: Any) -> Findings:
     """Yield the errors in the value of a variable that has its type."""
     if variable.endswith("_flags"):
         yield from _check_flags(variable, value)
@@ -65,14 +65,14 @@ def _check_flags(variable: str, flags: Mapping[str, Any]) -> Findings:
             continue
         if isinstance(value, list) and None in value:
             yield f"{place} has an item without a value, which would become the text None", "Take the item out"
-        elif not flag_value(value):
-            if _empty_values.is_empty(value) and name in _expressions.own_flags(variable):
+        elif not format_flag_value(value):
+            if _empty_values.is_empty(value) and name in _expressions.list_role_flags(variable):
                 yield (
                     f"{place} is empty, which would remove a flag that the collection sets",
                     "Give it a value. To remove it, write null",
                 )
         elif is_duration_flag(name):
-            yield from _check_duration(place, flag_value(value))
+            yield from _check_duration(place, format_flag_value(value))
 
 
 def _check_configuration(place: str, value: Any, *, is_duration: bool = False) -> Findings:
@@ -90,7 +90,7 @@ def _check_configuration(place: str, value: Any, *, is_duration: bool = False) -
 
 def _check_duration(place: str, value: Any) -> Findings:
     if not (isinstance(value, str) and _duration.PATTERN.fullmatch(re.sub(r"^[+-]", "", value))):
-        text = flag_value(value)
+        text = format_flag_value(value)
         example = f"{text}s" if text.isdigit() else "1h30m"
         yield (
             f"{place} is {show(value)}, but a duration with a unit is needed",

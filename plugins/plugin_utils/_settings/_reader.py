@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _variables,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
     _expressions,
     _scopes,
@@ -54,7 +54,7 @@ SIZE_REMEDY = "Look for a mistake in its indentation or its aliases. See roles/c
 
 
 @dataclasses.dataclass(frozen=True)
-class Read:
+class ParsedInventory:
     """What the variables of an inventory say.
 
     Attributes:
@@ -67,7 +67,7 @@ class Read:
     """
 
     inventory: Inventory
-    settings: _value_checks.Settings
+    settings: _value_checks.InventorySettings
     converted: Mapping[str, list[str]]
     other_installer_settings: Mapping[str, Mapping[str, Any]]
     problems: list[Problem]
@@ -89,7 +89,7 @@ class _HostReading:
 
     values: dict[str, Any] = dataclasses.field(default_factory=dict)
     given: set[str] = dataclasses.field(default_factory=set)
-    results: dict[str, _expressions.Value] = dataclasses.field(default_factory=dict)
+    results: dict[str, _expressions.EvaluatedValue] = dataclasses.field(default_factory=dict)
     converted: list[str] = dataclasses.field(default_factory=list)
     other_installer_settings: dict[str, Any] = dataclasses.field(default_factory=dict)
     problems: list[tuple[str, str]] = dataclasses.field(default_factory=list)
@@ -109,10 +109,10 @@ class _Inspection:
 
     raw: Any
     size_problem: str
-    literal: _expressions.Value | None
+    literal: _expressions.EvaluatedValue | None
 
 
-class Reader:
+class InventoryReader:
     """Reads the variables of hosts that belong to the collection."""
 
     def __init__(
@@ -134,7 +134,7 @@ class Reader:
                 converted these.
             unneeded: variables that may be empty, because this run does not need them.
         """
-        self._known = _expressions.known()
+        self._known = _expressions.load_declared_variables()
         self._templar = templar
         self._task_vars = task_vars
         self._hostvars = task_vars["hostvars"]
@@ -145,13 +145,15 @@ class Reader:
         self._inspections: dict[int, _Inspection] = {}
         self._usable: dict[tuple[str, int], tuple[Any, bool]] = {}
 
-    def read(self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], folder: str) -> Read:
+    def read(
+        self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], folder: str
+    ) -> ParsedInventory:
         """Read the hosts of C(variables), which has what the inventory says about each.
 
         C(folder) is their C(inventory_dir).
         """
         fallbacks, overrides = self._split_task_variables()
-        common = _ansible.raw_variables(self._hostvars, CONTROL_NODE)
+        common = _ansible.get_raw_variables(self._hostvars, CONTROL_NODE)
         written = {}
         contexts = {}
         for name, host_variables in {CONTROL_NODE: common, **variables}.items():
@@ -178,9 +180,9 @@ class Reader:
             warnings += _scopes.find_ignored(inventory, written=written, common=written[CONTROL_NODE])
         given = {name: host.given for name, host in readings.items()}
         all_readings = {CONTROL_NODE: control_node, **readings}
-        return Read(
+        return ParsedInventory(
             inventory=inventory,
-            settings=_value_checks.Settings(values=checked.values, given=given, known=self._known),
+            settings=_value_checks.InventorySettings(values=checked.values, given=given, known=self._known),
             converted={name: host.converted for name, host in all_readings.items() if host.converted},
             other_installer_settings={name: host.other_installer_settings for name, host in readings.items()},
             problems=[*problems, *checked.problems],
@@ -219,7 +221,7 @@ class Reader:
         Ansible ends the value of C(-e NAME=VALUE) at a space. It keeps the words without an equals sign in
         C(_raw_params).
         """
-        extra = _ansible.extra_names(self._hostvars)
+        extra = _ansible.get_extra_variable_names(self._hostvars)
         texts = [name for name in extra if name in self._known.specs and isinstance(variables.get(name), str)]
         cut = [
             name for name in texts if self._known.type_of(name).get("type") == "list" and variables[name].endswith(",")
@@ -236,11 +238,11 @@ class Reader:
         if names:
             similar = {_variables.suggest(name, known=self._known) for name in names} - {""}
             hint = f" It has {show_hosts(similar)}." if similar else ""
-            yield f"quorate.kubernetes has no variable {show_hosts(names)}.{hint} Correct the name, or add it to {_variables.FOREIGN}."
+            yield f"quorate.kubernetes has no variable {show_hosts(names)}.{hint} Correct the name, or add it to {_variables.FOREIGN_VARIABLE}."
 
     def _split_task_variables(self) -> tuple[dict[str, Any], dict[str, Any]]:
         """Return the variables that the task adds to all hosts: fallbacks for the inventory, and overrides of it."""
-        host_variables = _ansible.raw_variables(self._hostvars, self._task_vars["inventory_hostname"])
+        host_variables = _ansible.get_raw_variables(self._hostvars, self._task_vars["inventory_hostname"])
         fallbacks = {}
         overrides = {}
         for name, value in self._task_vars.items():
@@ -253,7 +255,7 @@ class Reader:
                 if name not in host_variables:
                     overrides[name] = value
             elif not self._check_size(value):
-                usual_value = host_variables.get(name, _expressions.role_defaults().get(name))
+                usual_value = host_variables.get(name, _expressions.load_role_defaults().get(name))
                 # A value that is neither from the inventory nor from our defaults is from a role of the user.
                 if value != usual_value:
                     overrides[name] = value
@@ -267,7 +269,7 @@ class Reader:
                 self._read_variable(host, variable, value, evaluator=evaluator, context=context)
         # ceph-ansible has a network in a variable of this name.
         if "/" in str(host.values.get("cluster_network")):
-            foreign = _variables.foreign_patterns(host.values, known=self._known)
+            foreign = _variables.list_foreign_patterns(host.values, known=self._known)
             if _variables.is_foreign("cluster_network", foreign):
                 host.values.pop("cluster_network", None)
                 host.given.discard("cluster_network")
@@ -281,14 +283,16 @@ class Reader:
         if not self._is_repeated_read:
             # Facts that shadow a variable were refused before. The others are no settings, whatever their names look
             # like.
-            self._read_undeclared(host, raw, evaluator=evaluator, facts=_shadowing_facts.injected(self._hostvars, name))
+            self._read_undeclared(
+                host, raw, evaluator=evaluator, facts=_shadowing_facts.list_injected(self._hostvars, name)
+            )
         return host
 
     def _read_undeclared(
         self, host: _HostReading, raw: Mapping[str, Any], *, evaluator: _expressions.Evaluator, facts: Collection[str]
     ) -> None:
         """Collect the settings of other installers, and the variables that may be misspelled."""
-        foreign = _variables.foreign_patterns(host.values, known=self._known)
+        foreign = _variables.list_foreign_patterns(host.values, known=self._known)
         for variable, value in raw.items():
             is_result = isinstance(value, Mapping) and "changed" in value
             if variable in self._known.specs or variable in facts or variable.startswith("ansible_") or is_result:
@@ -326,7 +330,9 @@ class Reader:
                 continue
             spec = self._known.specs[name]
             is_usable = is_empty or self._is_usable(name, result.value, values[name])
-            is_replaceable = name not in SET_BY_PLAYBOOKS and name not in _ansible.extra_names(self._hostvars)
+            is_replaceable = name not in SET_BY_PLAYBOOKS and name not in _ansible.get_extra_variable_names(
+                self._hostvars
+            )
             if is_replaceable:
                 is_text = isinstance(result.value, str) and spec.get("type") in ("list", "dict", "bool")
                 if is_empty or is_text or result.differs or not is_usable:
@@ -354,7 +360,7 @@ class Reader:
 
     def _compute_value(
         self, host: _HostReading, name: str, raw: Any, *, evaluator: _expressions.Evaluator, context: Mapping[str, Any]
-    ) -> _expressions.Value | None:
+    ) -> _expressions.EvaluatedValue | None:
         """Evaluate a variable. Return None if its value is refused, or can be computed only later."""
         spec = self._known.specs[name]
         inspection = self._inspect(raw)
@@ -368,16 +374,16 @@ class Reader:
             is_secret = bool(spec.get("no_log"))
             host.problems += _explain_failure(name, str(error), expression=raw, context=context, is_secret=is_secret)
             return None
-        if not literal and (reason := _text_values.size_problem(result.value)):
+        if not literal and (reason := _text_values.check_size(result.value)):
             host.problems.append((f"{name} {reason}", SIZE_REMEDY))
             return None
         if self._is_repeated_read or name in self._unneeded:
             return result
-        is_literal = bool(literal) and (raw is None or name not in _ansible.extra_names(self._hostvars))
-        if problem := _empty_values.problem(name, result.value, spec=spec, is_literal=is_literal):
+        is_literal = bool(literal) and (raw is None or name not in _ansible.get_extra_variable_names(self._hostvars))
+        if problem := _empty_values.check_value(name, result.value, spec=spec, is_literal=is_literal):
             host.problems.append(problem)
             return None
-        if not literal and (facts := _ungathered_facts.missing(raw, variables=context)):
+        if not literal and (facts := _ungathered_facts.find_missing(raw, variables=context)):
             host.warnings.append(
                 f"{name} asks for {', '.join(facts)}, but the playbooks gather no facts. So it has the value for a host without them. Write it out."
             )
@@ -386,16 +392,16 @@ class Reader:
     def _check_size(self, value: Any) -> str:
         return self._inspect(value).size_problem
 
-    def _evaluate(self, value: Any, evaluator: _expressions.Evaluator) -> _expressions.Value:
+    def _evaluate(self, value: Any, evaluator: _expressions.Evaluator) -> _expressions.EvaluatedValue:
         return self._inspect(value).literal or evaluator.evaluate(value)
 
     def _inspect(self, value: Any) -> _Inspection:
         """Inspect a value, once for all hosts that share it."""
         if id(value) not in self._inspections:
-            size_problem = _text_values.size_problem(value)
+            size_problem = _text_values.check_size(value)
             literal = None
             if not size_problem and _expressions.is_plain(value):
-                literal = _expressions.Value(plain(value))
+                literal = _expressions.EvaluatedValue(to_plain(value))
             self._inspections[id(value)] = _Inspection(value, size_problem, literal)
         return self._inspections[id(value)]
 

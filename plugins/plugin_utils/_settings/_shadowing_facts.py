@@ -26,7 +26,7 @@ COLLECTION = Path(__file__).resolve().parents[3]
 OWN_FACTS = ("host_observation", "pki_authorities")
 """The facts that the collection sets itself."""
 
-OF_ANSIBLE = re.compile(
+ANSIBLE_VARIABLE = re.compile(
     r"inventory_(dir|file|hostname|hostname_short)|group_names|omit|ansible_(\w+_executable|control_path\w*|host_key_checking|private_key\w*)"
 )
 """Variables of Ansible that a run relies on, and that Ansible does not protect from facts."""
@@ -37,12 +37,12 @@ REMEDY = (
 )
 
 
-def injected(hostvars: Mapping[str, Any], host: str) -> frozenset[str]:
+def list_injected(hostvars: Mapping[str, Any], host: str) -> frozenset[str]:
     """Return the variables of a host whose value is a fact."""
-    return _ansible.fact_names(hostvars, host) if _ansible.setting("INJECT_FACTS_AS_VARS") else frozenset()
+    return _ansible.get_fact_names(hostvars, host) if _ansible.get_setting("INJECT_FACTS_AS_VARS") else frozenset()
 
 
-def problems(hostvars: Mapping[str, Any], hosts: Iterable[str]) -> list[Problem]:
+def find_problems(hostvars: Mapping[str, Any], hosts: Iterable[str]) -> list[Problem]:
     """Report each fact that replaces a variable which the run reads."""
     reported = []
     for host in hosts:
@@ -53,12 +53,12 @@ def problems(hostvars: Mapping[str, Any], hosts: Iterable[str]) -> list[Problem]
 
 
 def _find_shadowing(hostvars: Mapping[str, Any], host: str) -> list[str]:
-    names = injected(hostvars, host).difference(OWN_FACTS)
-    shadowing = {name for name in names if OF_ANSIBLE.fullmatch(name) or _is_collection_variable(name)}
+    names = list_injected(hostvars, host).difference(OWN_FACTS)
+    shadowing = {name for name in names if ANSIBLE_VARIABLE.fullmatch(name) or _is_collection_variable(name)}
     # An expression that names a fact of the module setup means this fact.
     others = {name for name in names - shadowing if not name.startswith(("ansible_", "discovered_interpreter_"))}
     if others:
-        shadowing |= others & _find_dependencies(_ansible.raw_variables(hostvars, host), facts=names)
+        shadowing |= others & _find_dependencies(_ansible.get_raw_variables(hostvars, host), facts=names)
     return sorted(shadowing)
 
 

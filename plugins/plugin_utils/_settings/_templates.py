@@ -36,7 +36,9 @@ def _build_template_variables(name: str, path: str) -> dict[str, Any]:
         owner = pwd.getpwuid(status.st_uid).pw_name
     except KeyError:
         owner = str(status.st_uid)
-    managed = str(_ansible.setting("DEFAULT_MANAGED_STR") or "Ansible managed").format(host=host, uid=owner, file=name)
+    managed = str(_ansible.get_setting("DEFAULT_MANAGED_STR") or "Ansible managed").format(
+        host=host, uid=owner, file=name
+    )
     return {
         "ansible_managed": modified.strftime(managed),
         "template_destpath": None,
@@ -66,12 +68,12 @@ class Templates:
         path = self._find_path(name)
         templar = self._get_templar(os.path.dirname(path))
         templar.available_variables = {**_build_template_variables(name, path), **self._variables}
-        content = _local.text(Path(self._action._loader.get_real_file(path)).read_bytes())
+        content = _local.decode_text(Path(self._action._loader.get_real_file(path)).read_bytes())
         if PRIVATE_KEY in content:
             raise AnsibleActionFail(
                 f"{path} contains a private key, so it is not sent to a host as a template. Correct the variable that names it."
             )
-        text = _ansible.trusted(content)
+        text = _ansible.trust_as_template(content)
         try:
             return str(templar.template(text, escape_backslashes=False))
         except AnsibleError as error:
@@ -104,7 +106,7 @@ class Templates:
                 search_path += [os.path.join(parent, "templates"), parent]
             # A template can also include another one as ROLE/templates/NAME, or by its absolute path.
             search_path += [str(ROLES), "/"]
-            self._templars[directory] = _ansible.templar_with(self._action._templar, searchpath=search_path)
+            self._templars[directory] = _ansible.copy_templar(self._action._templar, searchpath=search_path)
         return self._templars[directory]
 
     def _find_path(self, name: str) -> str:

@@ -20,10 +20,10 @@ INJECTED = re.compile(
     r"\bansible_(?:\w+(?=(?:\.|\[.)ipv[46])|(?:default_ipv|all_ipv|processor|mem|swap|distribution|product_)\w*"
     r"|(?:architecture|devices|dns|domain|env|fqdn|hostname|interfaces|kernel|local|machine|mounts|nodename|os_family)\b)"
 )
-OF_THE_COLLECTION = ("host_observation", "pki_authorities")
+OWN_FACTS = ("host_observation", "pki_authorities")
 
 
-def missing(value: Any, *, variables: Mapping[str, Any]) -> list[str]:
+def find_missing(value: Any, *, variables: Mapping[str, Any]) -> list[str]:
     """Return the missing facts in the expressions of a value, and in those of the variables that they use."""
     gathered = variables.get("ansible_facts") or {}
     missing_facts: set[str] = set()
@@ -53,7 +53,7 @@ def _extract_names(text: str) -> tuple[set[str], set[str], set[str]]:
     """Return the keys of C(ansible_facts), the facts that are read as variables, and all words in the expressions."""
     code = " ".join(EXPRESSION.findall(text))
     return (
-        set(IN_FACTS.findall(code)).difference(OF_THE_COLLECTION),
+        set(IN_FACTS.findall(code)).difference(OWN_FACTS),
         set(INJECTED.findall(code)),
         set(re.findall(r"\w+", code)),
     )

@@ -17,9 +17,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _group_checks
 
-KINDS = ("group_vars", "host_vars")
+VARS_DIRECTORIES = ("group_vars", "host_vars")
 # Endings of a file that was meant to be read. Other endings, such as .bak and .example, mark a copy.
-MEANT = re.compile(r"(\.(ya?ml|json|ylm|yam|yl|txt|ini|conf|cfg|vars))*", re.IGNORECASE)
+INTENDED_ENDING = re.compile(r"(\.(ya?ml|json|ylm|yam|yl|txt|ini|conf|cfg|vars))*", re.IGNORECASE)
 # Kubespray makes the first group itself, so its inventories have group_vars for a group that they do not define.
 WHOLE_CLUSTER = ("k8s_cluster", "k3s_cluster")
 
@@ -47,16 +47,16 @@ class _Targets:
         if alias := self.aliases.get(_normalize(stem)):
             return alias
         are_groups = "all" in self.in_cluster
-        return _group_checks.meant_group(stem) if are_groups else ""
+        return _group_checks.find_intended_group(stem) if are_groups else ""
 
 
-def vars_folders(sources: Sequence[str]) -> list[str]:
+def list_vars_directories(sources: Sequence[str]) -> list[str]:
     """Return the directories of an inventory in which Ansible reads group_vars and host_vars."""
     paths = [os.path.abspath(source) for source in sources if os.path.exists(source)]
     return sorted({path if os.path.isdir(path) else os.path.dirname(path) for path in paths})
 
 
-def unread_problems(
+def find_problems(
     *,
     read: Collection[str],
     others: Collection[str],
@@ -75,7 +75,7 @@ def unread_problems(
     """
     targets = {"group_vars": _collect_groups(groups, set(hosts)), "host_vars": _collect_hosts(groups, set(hosts))}
     for directory in sorted(read):
-        for kind in KINDS:
+        for kind in VARS_DIRECTORIES:
             yield from _find_shadowed_files(Path(directory, kind), names=targets[kind].in_cluster)
     for path, kind, directory_reason in _find_vars_directories(read, others):
         for file, reason in _find_unread_files(path, targets[kind], directory_reason=directory_reason):
@@ -111,10 +111,10 @@ def _find_vars_directories(read: Collection[str], others: Collection[str]) -> It
     """
     read_paths: set[str] = set()
     for directory in read:
-        read_paths.update(os.path.realpath(Path(directory, kind)) for kind in KINDS)
+        read_paths.update(os.path.realpath(Path(directory, kind)) for kind in VARS_DIRECTORIES)
     for directory in sorted({*read, *others}):
         for path in sorted(Path(directory).glob("[gGhH]*")):
-            kind = find_within_edits(path.name.lower(), KINDS, max_edits=1)
+            kind = find_within_edits(path.name.lower(), VARS_DIRECTORIES, max_edits=1)
             if not kind or not path.is_dir():
                 continue
             if os.path.realpath(path) not in read_paths:
@@ -130,11 +130,11 @@ def _normalize(name: str) -> str:
 
 def _find_unread_files(directory: Path, targets: _Targets, *, directory_reason: str) -> Iterator[tuple[Path, str]]:
     """Yield the files for groups or hosts of the cluster that Ansible does not read, each with the reason."""
-    extensions = _ansible.setting("YAML_FILENAME_EXTENSIONS")
+    extensions = _ansible.get_setting("YAML_FILENAME_EXTENSIONS")
     for entry in sorted(directory.glob("[!.]*")):
         stem = entry.name
         if _normalize(stem) not in targets.aliases:
-            stem = re.sub(MEANT.pattern + "$", "", stem, flags=re.IGNORECASE)
+            stem = re.sub(INTENDED_ENDING.pattern + "$", "", stem, flags=re.IGNORECASE)
         name = targets.find_intended(stem)
         if not name:
             continue
@@ -161,11 +161,13 @@ def _list_files(entry: Path, stem: str) -> Iterator[tuple[Path, str]]:
         yield entry, entry.name.removeprefix(stem)
     elif entry.is_dir():
         for file in sorted(entry.rglob("[!.]*")):
-            if file.is_file() and MEANT.fullmatch("".join(file.suffixes[-2:])):
+            if file.is_file() and INTENDED_ENDING.fullmatch("".join(file.suffixes[-2:])):
                 yield file, file.suffix
 
 
-def lost_variables(content: Any, *, declared: Collection[str], variables: Collection[Mapping[str, Any]]) -> list[str]:
+def find_lost_variables(
+    content: Any, *, declared: Collection[str], variables: Collection[Mapping[str, Any]]
+) -> list[str]:
     """Return the variables of the collection in the content of a file that no host has with this value."""
     if isinstance(content, str):
         content = dict.fromkeys(re.findall(r"(\w+) ?=", content), content)  # INI, which YAML reads as one text
@@ -186,7 +188,7 @@ def _find_shadowed_files(directory: Path, *, names: Collection[str]) -> Iterator
 
     Of a directory and files with the name of one group or host, Ansible reads the first one only, without a warning.
     """
-    endings = ["", *_ansible.setting("YAML_FILENAME_EXTENSIONS")]
+    endings = ["", *_ansible.get_setting("YAML_FILENAME_EXTENSIONS")]
     existing = {path.name for path in directory.glob("*")}
     for name in sorted(names):
         files = [name + ending for ending in endings if name + ending in existing]

@@ -24,11 +24,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 # Ansible does not look for hosts in the first three. The playbooks write the others.
 NO_SOURCES = ("group_vars", "host_vars", "vars_plugins", "pki", "snapshots", "monitoring", "status")
 # Endings that Ansible may skip in a directory, although people give them to an inventory. Other endings mark a copy.
-SKIPPED = (".ini", ".cfg", ".txt")
+SKIPPED_ENDINGS = (".ini", ".cfg", ".txt")
 # Endings of files that an inventory is generated from.
-GENERATORS = (".j2", ".template", ".tf", ".tfstate", ".tftpl", ".tmpl", ".tpl")
-YAML = ("", ".yml", ".yaml", ".json")
-LARGEST = 1 << 24  # bytes that are read of a file
+GENERATOR_ENDINGS = (".j2", ".template", ".tf", ".tfstate", ".tftpl", ".tmpl", ".tpl")
+YAML_ENDINGS = ("", ".yml", ".yaml", ".json")
+MAX_FILE_BYTES = 1 << 24  # bytes that are read of a file
 
 _GROUP_NAMES = "|".join(("all", *GROUPS))
 INVENTORY = re.compile(
@@ -41,10 +41,10 @@ INVENTORY = re.compile(
 )
 TASKS = re.compile(r"^- ", re.MULTILINE)
 
-UNPARSED = "Correct the file: the warnings of Ansible above say where. It must be UTF-8 without a byte order mark. If it is no inventory, move it away"
+UNPARSED_REMEDY = "Correct the file: the warnings of Ansible above say where. It must be UTF-8 without a byte order mark. If it is no inventory, move it away"
 
 
-def problems(
+def find_problems(
     sources: Sequence[str], *, parsed: Collection[str], used: Collection[str], unset: Collection[str]
 ) -> Iterator[Problem]:
     """Report the files of an inventory that Ansible has not read completely.
@@ -67,7 +67,7 @@ def problems(
             elif path == top and not path.exists():
                 yield Problem(place=str(path), what="this inventory does not exist", remedy="Correct the path after -i")
             elif path != top and _is_skipped(path):
-                if path.suffix in SKIPPED and _is_inventory(path):
+                if path.suffix in SKIPPED_ENDINGS and _is_inventory(path):
                     what = f"Ansible skips this inventory file, because its name ends with {path.suffix}"
                     yield Problem(
                         place=str(path),
@@ -76,14 +76,14 @@ def problems(
                     )
             elif str(path) in used or (path == top and _read_text(path).strip()) or _is_inventory(path):
                 what = "Ansible has not read this file to its end, so hosts, groups or variables are missing"
-                yield Problem(place=str(path), what=what, remedy=UNPARSED)
+                yield Problem(place=str(path), what=what, remedy=UNPARSED_REMEDY)
 
 
 def _list_files(path: Path) -> Iterator[Path]:
     if not path.is_dir():
         yield path
         return
-    patterns = _ansible.setting("INVENTORY_IGNORE_PATTERNS") or ()
+    patterns = _ansible.get_setting("INVENTORY_IGNORE_PATTERNS") or ()
     if not os.access(path, os.R_OK | os.X_OK):
         return
     for entry in sorted(path.iterdir()):
@@ -97,7 +97,7 @@ def _list_files(path: Path) -> Iterator[Path]:
 
 
 def _is_skipped(path: Path) -> bool:
-    return path.name.endswith(tuple(_ansible.setting("INVENTORY_IGNORE_EXTS")))
+    return path.name.endswith(tuple(_ansible.get_setting("INVENTORY_IGNORE_EXTS")))
 
 
 def _read_text(path: Path) -> str:
@@ -105,16 +105,16 @@ def _read_text(path: Path) -> str:
         if not path.is_file():
             return ""
         with path.open("rb") as file:
-            content = file.read(LARGEST)
+            content = file.read(MAX_FILE_BYTES)
     except OSError:
         return ""
-    return _local.text(content)
+    return _local.decode_text(content)
 
 
 def _is_inventory(path: Path) -> bool:
     """Return whether a file was meant as an inventory. Its folder may also have templates, hooks and certificates."""
     text = _read_text(path)
-    if set(path.suffixes).intersection(GENERATORS) or TASKS.search(text):
+    if set(path.suffixes).intersection(GENERATOR_ENDINGS) or TASKS.search(text):
         return False
     if text.startswith("#!"):
         return "--list" in text and os.access(path, os.X_OK)
@@ -123,7 +123,7 @@ def _is_inventory(path: Path) -> bool:
 
 def _check_yaml_inventory(path: Path, *, unset: Collection[str]) -> Iterator[Problem]:
     """Yield what Ansible leaves out of a YAML file that it accepts."""
-    if path.suffix not in YAML:
+    if path.suffix not in YAML_ENDINGS:
         return
     try:
         root = yaml.compose(_read_text(path), getattr(yaml, "CSafeLoader", yaml.SafeLoader))

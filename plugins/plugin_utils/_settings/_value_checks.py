@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _container_runtime
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import Declared
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import DeclaredVariables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _program_settings
 
 TEMPLATE = "_template"
@@ -38,7 +38,7 @@ IMAGE_IMPORTS = "container_runtime_images_unit_template"
 
 
 @dataclasses.dataclass(frozen=True)
-class Settings:
+class InventorySettings:
     """The variables of all hosts.
 
     Attributes:
@@ -50,7 +50,7 @@ class Settings:
 
     values: Mapping[str, Mapping[str, Any]]
     given: Mapping[str, Collection[str]]
-    known: Declared
+    known: DeclaredVariables
 
     def select_variables(self, names: Collection[str]) -> Iterator[tuple[str, dict[str, Any]]]:
         """Yield each host that sets at least one of these variables, with the values or defaults of all of them."""
@@ -61,8 +61,8 @@ class Settings:
                 yield host, {name: host_values.get(name, self.known.default(name)) for name in names}
 
 
-def problems(
-    settings: Settings,
+def find_problems(
+    settings: InventorySettings,
     *,
     pods: str,
     versions: Mapping[str, str],
@@ -96,9 +96,9 @@ def _make_problems(host: str, findings: Iterable[tuple[str, str]]) -> Iterator[P
         yield Problem(what=what, remedy=remedy, hosts=(host,))
 
 
-def _check_container_runtime(settings: Settings, versions: Mapping[str, str]) -> Iterator[Problem]:
+def _check_container_runtime(settings: InventorySettings, versions: Mapping[str, str]) -> Iterator[Problem]:
     for host, values in settings.select_variables(RUNTIME):
-        findings = _container_runtime.problems(
+        findings = _container_runtime.find_problems(
             values["container_runtime_name"],
             registries=values["container_runtime_registries"],
             proxy=values["container_runtime_proxy"],
@@ -107,11 +107,11 @@ def _check_container_runtime(settings: Settings, versions: Mapping[str, str]) ->
         )
         yield from _make_problems(host, findings)
     for host, values in settings.select_variables(("container_runtime_name",)):
-        findings = _container_runtime.version_problems(values["container_runtime_name"], versions)
+        findings = _container_runtime.find_version_problems(values["container_runtime_name"], versions)
         yield from _make_problems(host, findings)
 
 
-def _check_encryption(settings: Settings) -> Iterator[Problem]:
+def _check_encryption(settings: InventorySettings) -> Iterator[Problem]:
     for host, values in settings.select_variables(("masters_encrypted_resources",)):
         what = _check_encrypted_resources(values["masters_encrypted_resources"])
         if what:
@@ -127,7 +127,7 @@ def _check_encryption(settings: Settings) -> Iterator[Problem]:
             )
 
 
-def _check_artifact_source(settings: Settings, *, installs: bool) -> Iterator[Problem]:
+def _check_artifact_source(settings: InventorySettings, *, installs: bool) -> Iterator[Problem]:
     bundles = {host: values[BUNDLE] for host, values in settings.values.items() if values.get(BUNDLE)}
     for host, bundle in bundles.items():
         manifest = os.path.join(os.path.expanduser(os.path.expandvars(bundle)), _standalone.MANIFEST)
@@ -141,24 +141,24 @@ def _check_artifact_source(settings: Settings, *, installs: bool) -> Iterator[Pr
     for host, values in settings.select_variables(ARTIFACTS):
         source = {name.partition("_")[2]: value for name, value in values.items()}
         directory = os.path.expanduser(os.path.expandvars(source["directory"]))
-        findings = _artifacts_plan.source_problems(
+        findings = _artifacts_plan.find_source_problems(
             source, is_folder=not installs or host in bundles or os.path.isdir(directory)
         )
         yield from _make_problems(host, findings)
 
 
-def _check_component_settings(settings: Settings) -> Iterator[Problem]:
+def _check_component_settings(settings: InventorySettings) -> Iterator[Problem]:
     # Hosts share the values of their groups, so each is checked once.
     findings: dict[tuple[str, int], list[tuple[str, str]]] = {}
     for host, values in settings.values.items():
         for name, value in values.items():
             if isinstance(value, Mapping):
                 if (name, id(value)) not in findings:
-                    findings[name, id(value)] = list(_program_settings.problems(name, value))
+                    findings[name, id(value)] = list(_program_settings.find_problems(name, value))
                 yield from _make_problems(host, findings[name, id(value)])
 
 
-def _imports_archives(settings: Settings, host: str) -> bool:
+def _imports_archives(settings: InventorySettings, host: str) -> bool:
     """Return whether the unit of the collection imports the images of the cluster on this host.
 
     The default of artifacts_images depends on the source.
@@ -189,9 +189,9 @@ def _list_matching_entries(resource: str) -> set[str]:
     return {resource, f"*.{resource.partition('.')[2]}", "*.*"}
 
 
-def _check_unit_names(settings: Settings) -> Iterator[Problem]:
+def _check_unit_names(settings: InventorySettings) -> Iterator[Problem]:
     known = []
-    for component in _component_table.components():
+    for component in _component_table.iter_components():
         if not component.role:
             known.append(component.name)
             known += [f"{component.name}.{file}" for file in component.files]
@@ -208,7 +208,7 @@ def _check_unit_names(settings: Settings) -> Iterator[Problem]:
             )
 
 
-def _check_hooks(settings: Settings, tasks_problem: Callable[[str], str]) -> Iterator[Problem]:
+def _check_hooks(settings: InventorySettings, tasks_problem: Callable[[str], str]) -> Iterator[Problem]:
     known: dict[str, str] = {}
     for host, values in settings.values.items():
         for name, path in values.get(HOOKS, {}).items():
@@ -219,7 +219,7 @@ def _check_hooks(settings: Settings, tasks_problem: Callable[[str], str]) -> Ite
                 yield Problem(what=f"{HOOKS}.{name} is {show(path)}, but {known[path]}", remedy=remedy, hosts=(host,))
 
 
-def _check_templates(settings: Settings, has_template: Callable[[str], bool]) -> Iterator[Problem]:
+def _check_templates(settings: InventorySettings, has_template: Callable[[str], bool]) -> Iterator[Problem]:
     exists: dict[str, bool] = {}
     for host, values in settings.values.items():
         templates = {name: value for name, value in values.items() if name.endswith(TEMPLATE)}

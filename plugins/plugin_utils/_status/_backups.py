@@ -7,7 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts, newest_snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import (
+    ClusterFacts,
+    find_newest_snapshot_time,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     BACKUPS,
     DAY,
@@ -39,7 +42,7 @@ def _find_storage_problem(facts: ClusterFacts) -> str:
         return f"the backup storage cannot be read: {storage['problem'].rstrip('.')}"
     if not storage["snapshot"]:
         return f"there is no backup in {storage['path']}"
-    age = facts.now - newest_snapshot([storage["snapshot"]])
+    age = facts.now - find_newest_snapshot_time([storage["snapshot"]])
     if age > facts.settings.backup_days * DAY:
         return f"the last backup in {storage['path']} is {format_days(age)} old"
     return ""
@@ -70,7 +73,7 @@ def find_last_snapshot_time(facts: ClusterFacts) -> float:
     times = [facts.snapshot, facts.backup]
     storage = facts.topology.get("remote")
     if storage:
-        times.append(newest_snapshot([storage.get("snapshot")]))
+        times.append(find_newest_snapshot_time([storage.get("snapshot")]))
     times.extend(host.snapshot for host in facts.hosts.values())
     return max(times)
 

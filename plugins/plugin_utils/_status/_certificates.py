@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     KEYS,
     WARNING,
     StatusFinding,
-    count,
+    format_count,
     format_days,
     format_playbook,
 )
@@ -60,7 +60,7 @@ def _build_finding(
     first = certificates[0]
     what = f"{first.host}: the certificate of {first.component} {_describe_expiry(first.not_after, facts.now)}"
     if len(certificates) > 1:
-        what += f", and {count(len(certificates) - 1, 'other')} {others}"
+        what += f", and {format_count(len(certificates) - 1, 'other')} {others}"
     hosts = sorted({certificate.host for certificate in certificates})
     return StatusFinding(state, CERTIFICATES, what, format_playbook(facts, playbook), tuple(hosts))
 
@@ -79,7 +79,7 @@ def check_cas(facts: ClusterFacts) -> Iterator[StatusFinding]:
     if facts.is_outdated(KEY_KINDS):
         return
     for name, not_after in facts.authorities.items():
-        if not_after - facts.now < _authority_apply.ENDS_SOON_DAYS * DAY:
+        if not_after - facts.now < _authority_apply.EXPIRY_WARNING_DAYS * DAY:
             state = BROKEN if not_after <= facts.now else WARNING
             command = format_playbook(facts, "rotate_ca", f"-e rotate_only={name}")
             yield StatusFinding(state, CERTIFICATES, f"the CA {name} {_describe_expiry(not_after, facts.now)}", command)

@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     ETCD,
     WARNING,
     StatusFinding,
-    count,
+    format_count,
     format_playbook,
     format_ssh,
     group_hosts,
@@ -32,7 +32,7 @@ def describe_fault_tolerance(facts: ClusterFacts) -> str:
         return ""
     if not facts.etcd.spare:
         return "; no further member may fail"
-    return f"; {count(facts.etcd.spare, 'more member')} may fail"
+    return f"; {format_count(facts.etcd.spare, 'more member')} may fail"
 
 
 def check_etcd(facts: ClusterFacts) -> Iterator[StatusFinding]:

@@ -15,7 +15,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flag_checks import ADMISSION_PLUGINS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import MachineSettings
 
@@ -238,7 +238,7 @@ def _read_setting(setting: str, variables: Mapping[str, Any]) -> str | None:
             return _REMOVED
         if key.endswith("_flags") and isinstance(value, Mapping):
             value = _go_flags.normalize(value)
-    return flag_value(value)
+    return format_flag_value(value)
 
 
 def _build_note(what: str, setting: str) -> dict[str, str]:

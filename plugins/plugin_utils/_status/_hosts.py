@@ -32,7 +32,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     WARNING,
     StatusFinding,
     conjugate_be,
-    count,
+    format_count,
     format_playbook,
     format_ssh,
     group_hosts,
@@ -44,7 +44,7 @@ COMPONENT_CATEGORIES = {
     "etcd": ETCD,
     "etcd-events": ETCD,
     "etcd-snapshot": BACKUPS,
-    **dict.fromkeys((*_component_table.of_pod_network(), _component_table.POLICY_ENGINE), NETWORK),
+    **dict.fromkeys((*_component_table.list_pod_network_components(), _component_table.POLICY_ENGINE), NETWORK),
     "api-virtual-address": API,
     "etcd-load-balancer": API,
     "kube-apiserver": API,
@@ -164,12 +164,12 @@ def check_drift(facts: ClusterFacts) -> Iterator[StatusFinding]:
     for differences, names in damaged.items():
         what = f"{show_hosts(names)}: {differences[0]}"
         if len(differences) > 1:
-            what += f", and {count(len(differences) - 1, 'more difference')}"
+            what += f", and {format_count(len(differences) - 1, 'more difference')}"
         yield StatusFinding(WARNING, HOSTS, what, format_playbook(facts, "site", "--check", "--diff"), names)
 
 
 def _affects_pod_network(component: str, drift: str) -> bool:
-    if component in _component_table.of_pod_network():
+    if component in _component_table.list_pod_network_components():
         return True
     return bool(NEEDED_BY_PODS.search(drift) or _pod_network.KUBE_PROXY_DRIFT.search(drift))
 
@@ -177,7 +177,7 @@ def _affects_pod_network(component: str, drift: str) -> bool:
 def check_fitness(facts: ClusterFacts) -> Iterator[StatusFinding]:
     """Report full disks, wrong clocks and pending reboots."""
     observed = {name: host for name, host in facts.hosts.items() if not host.problem}
-    nearly_full = tuple(name for name, host in observed.items() if host.free < _fitness.NEARLY_FULL)
+    nearly_full = tuple(name for name, host in observed.items() if host.free < _fitness.LOW_DISK_BYTES)
     if nearly_full:
         what = f"less than 1 GiB is free on a disk of {show_hosts(nearly_full)}"
         yield StatusFinding(WARNING, HOSTS, what, format_ssh(facts, nearly_full, "df -h"), nearly_full)

@@ -55,7 +55,7 @@ def _find_missing_components(facts: ClusterFacts) -> Iterator[tuple[str, str]]:
     for name, host in facts.hosts.items():
         if not host.units:
             continue
-        for component in _component_table.on_host(facts.topology["hosts"][name]["kinds"]):
+        for component in _component_table.list_host_components(facts.topology["hosts"][name]["kinds"]):
             is_needed = component != "api-load-balancer" or facts.topology["api"]["balanced"]
             if is_needed and component not in host.units:
                 yield component, name

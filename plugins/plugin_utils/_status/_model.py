@@ -306,7 +306,7 @@ class ClusterFacts:
     etcd: EtcdState
     authorities: Mapping[str, float] = dataclasses.field(default_factory=dict)
     rotations: tuple[str, ...] = ()
-    cut_off: tuple[_rotation_repair.CutOff, ...] = ()
+    cut_off: tuple[_rotation_repair.CutOffProcesses, ...] = ()
     snapshot: float = 0.0
     backup: float = 0.0
     backup_has_keys: bool = False
@@ -348,6 +348,6 @@ def parse_time(value: Any, pattern: str = "%Y-%m-%dT%H:%M:%SZ") -> float:
         return 0.0
 
 
-def newest_snapshot(names: Iterable[Any]) -> float:
+def find_newest_snapshot_time(names: Iterable[Any]) -> float:
     """Return the time of the newest snapshot, by the names of the files; 0 if there is none."""
     return max((parse_time(name, "%Y%m%dT%H%M%SZ.db") for name in names), default=0.0)

@@ -9,7 +9,7 @@ import dataclasses
 import re
 from collections.abc import Collection, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
@@ -66,7 +66,7 @@ def check_conditions(facts: ClusterFacts) -> Iterator[StatusFinding]:
 
 
 def _format_describe_command(name: str) -> str:
-    return f"kubectl describe node {node_name(name)}"
+    return f"kubectl describe node {to_node_name(name)}"
 
 
 def _list_unplanned_taints(facts: ClusterFacts, name: str) -> list[str]:
@@ -107,7 +107,7 @@ def _check_cordons(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[S
     if cordoned:
         most_urgent = min(cordoned, key=lambda name: (name not in blocking, name))
         what = f"{show_hosts(cordoned)} {conjugate_be(cordoned)} cordoned"
-        yield StatusFinding(WARNING, NODES, what, f"kubectl uncordon {node_name(most_urgent)}", cordoned)
+        yield StatusFinding(WARNING, NODES, what, f"kubectl uncordon {to_node_name(most_urgent)}", cordoned)
 
 
 def _check_cloud_taints(facts: ClusterFacts) -> Iterator[StatusFinding]:
@@ -133,7 +133,7 @@ def _check_other_taints(facts: ClusterFacts, blocking: Collection[str]) -> Itera
         what = f"the taint {key} keeps pods off {show_hosts(names)}"
         if why_stale:
             what += f", although {why_stale}"
-        yield StatusFinding(WARNING, NODES, what, f"kubectl taint node {node_name(min(names))} {key}-", names)
+        yield StatusFinding(WARNING, NODES, what, f"kubectl taint node {to_node_name(min(names))} {key}-", names)
 
 
 def check_pools(facts: ClusterFacts) -> Iterator[StatusFinding]:

@@ -16,8 +16,8 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation, _problem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import deviations
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_DIRECTORY
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import list_deviations
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Unit
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
@@ -42,7 +42,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model 
     NodeState,
     SystemWorkload,
     VxlanTunnel,
-    newest_snapshot,
+    find_newest_snapshot_time,
     parse_time,
 )
 
@@ -60,7 +60,7 @@ _UNSAFE_IN_KEY = re.compile(r"^[^A-Za-z0-9]+|[^A-Za-z0-9./_-]")
 
 def sanitize_text(value: Any) -> str:
     """Return a text on one line, without control characters, and truncated. Other values give an empty text."""
-    return _problem.one_line(value) if isinstance(value, str) else ""
+    return _problem.to_one_line(value) if isinstance(value, str) else ""
 
 
 def sanitize_name(value: Any) -> str:
@@ -116,10 +116,10 @@ def parse_host(
     if not observation:
         problem = sanitize_text(result.get("msg")) or "it returned nothing"
         return HostState(login, problem=problem, unreachable=bool(result.get("unreachable")))
-    versions = _upgrade.running_versions(observation)
+    versions = _upgrade.read_running_versions(observation)
     certificates = sorted(observation["certificates"].items())
     reboot = observation["reboot"]
-    damage = list(_describe_damage(observation, directories={*binary_directories, CNI_FOLDER}))
+    damage = list(_describe_damage(observation, directories={*binary_directories, CNI_DIRECTORY}))
     runtime_damage = observation.get("runtime_damage", {})
     host = HostState(
         login,
@@ -131,10 +131,10 @@ def parse_host(
         clock_skew=observation.get("clock_skew", 0.0),
         free=min(observation["space"].values(), default=math.inf),
         damage=_sanitize_texts(damage),
-        policies=tuple(_network_findings.policies(observation)),
+        policies=tuple(_network_findings.list_policies(observation)),
         addresses=tuple(observation["system"]["addresses"]),
         overrides=tuple((sanitize_name(name), sanitize_text(what)) for name, what in _describe_overrides(observation)),
-        outdated_pods=_outdated_pods.of(observation),
+        outdated_pods=_outdated_pods.read_reasons(observation),
         runtime_damage={sanitize_name(name): sanitize_text(line) for name, line in runtime_damage.items()},
         dns=observation.get("dns"),
     )
@@ -154,7 +154,7 @@ def _add_components(host: HostState, observation: Observation) -> HostState:
             units[name] = sanitize_text(component["unit"]["active"])
         drift.extend((name, what) for what in _sanitize_texts(component.get("drift")))
         repairs.extend(_sanitize_texts(component.get("repairs")))
-        process_differences.extend((name, sanitize_text(what)) for what in deviations(component, observation))
+        process_differences.extend((name, sanitize_text(what)) for what in list_deviations(component, observation))
     return dataclasses.replace(
         host, units=units, drift=tuple(drift), repairs=tuple(repairs), deviations=tuple(process_differences)
     )
@@ -164,7 +164,7 @@ def _add_etcd_members(host: HostState, observation: Observation) -> HostState:
     etcd = observation.get("etcd")
     events = observation.get("etcd_events")
     if etcd:
-        snapshot_time = newest_snapshot([etcd.get("snapshot")])
+        snapshot_time = find_newest_snapshot_time([etcd.get("snapshot")])
         host = dataclasses.replace(host, free=min(host.free, etcd["free"]), snapshot=snapshot_time)
     if events:
         host = dataclasses.replace(
@@ -187,7 +187,7 @@ def _add_pod_network(
     network = observation["pod_network"]
     if not network:
         return host
-    obstacles = _system_checks.obstacles(wanted, observation, plugin=_network.PLUGINS[plugin])
+    obstacles = _system_checks.check_running_node(wanted, observation, plugin=_network.PLUGINS[plugin])
     return dataclasses.replace(
         host,
         subnet=sanitize_text(network["subnet"]),
@@ -195,7 +195,7 @@ def _add_pod_network(
         tunnel=_parse_tunnel(network["tunnel"]) if "tunnel" in network else None,
         silent=_sanitize_texts(network["silent"]),
         confined=bool(network["confined"]),
-        obstacles=tuple(_problem.printable(obstacle.text) for obstacle in obstacles),
+        obstacles=tuple(_problem.strip_unprintable(obstacle.text) for obstacle in obstacles),
     )
 
 
@@ -270,7 +270,7 @@ def parse_api(result: Any, *, hosts: Mapping[str, str]) -> ApiState:
     symptoms = {}
     if any(not server.cause for server in servers.values()):
         probe_results = _as_mapping(result.get("symptoms"))
-        for probe in _symptoms_model.QUESTIONS:
+        for probe in _symptoms_model.PROBE_NAMES:
             symptoms[probe] = _parse_probe_result(probe_results.get(probe), hosts=hosts)
     nodes = {}
     for entry in _as_mappings(result.get("nodes")):

@@ -11,7 +11,10 @@ import shlex
 from collections.abc import Collection, Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._client import ETCD_ARGUMENTS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import SUBNET_FILE, key_of_subnets
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
+    SUBNET_FILE,
+    build_lease_key,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings
@@ -106,7 +109,7 @@ def _format_new_subnet_command(facts: ClusterFacts, name: str) -> str:
         f"--cert={ETCD_ARGUMENTS['certificate']['default']}",
         f"--key={ETCD_ARGUMENTS['key']['default']}",
         "del",
-        key_of_subnets(str(prefix), subnets),
+        build_lease_key(str(prefix), subnets),
     ]
     # Without its lease flanneld starts again, and without its file it chooses other subnets. site replaces the pods.
     delete_file = format_ssh(facts, [name], f"sudo rm {SUBNET_FILE}")
@@ -216,7 +219,7 @@ def check_policies(facts: ClusterFacts) -> Iterator[StatusFinding]:
     for name in facts.topology["masters"]:
         if name in facts.hosts:
             policy_names.update(facts.hosts[name].policies)
-    what = _network_findings.unenforced(facts.topology, sorted(policy_names))
+    what = _network_findings.describe_unenforced(facts.topology, sorted(policy_names))
     if what:
         command = format_playbook(facts, "site", "--check", "-e cluster_network_policy=enforce")
         yield StatusFinding(WARNING, NETWORK, what, command)

@@ -47,11 +47,11 @@ def check_apparmor(facts: ClusterFacts) -> Iterator[StatusFinding]:
 def check_outdated_pods(facts: ClusterFacts) -> Iterator[StatusFinding]:
     """Report pods that still use a former container runtime or former network settings."""
     host_reasons = {name: host.outdated_pods for name, host in facts.hosts.items()}
-    for what, names in _outdated_pods.sentences(host_reasons):
-        yield StatusFinding(WARNING, NODES, what, format_playbook(facts, "site", _outdated_pods.RENEWS), names)
+    for what, names in _outdated_pods.describe(host_reasons):
+        yield StatusFinding(WARNING, NODES, what, format_playbook(facts, "site", _outdated_pods.DRAIN_OPTION), names)
     pool_reasons = {
         name: {node.outdated_pods: ()} for name, node in facts.api.nodes.items() if node.pool and node.outdated_pods
     }
-    for what, names in _outdated_pods.sentences(pool_reasons):
+    for what, names in _outdated_pods.describe(pool_reasons):
         drain = f"kubectl drain {min(names)} --ignore-daemonsets --delete-emptydir-data"
         yield StatusFinding(WARNING, NODES, f"{what}. Replace these machines, or drain and reboot them", drain, names)

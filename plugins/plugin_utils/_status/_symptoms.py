@@ -61,7 +61,7 @@ def get_state(symptom: Symptom) -> str:
 
 def generalize_cause(symptom: Symptom) -> Hashable:
     """Return a key that is the same for causes that differ only in names and numbers."""
-    return _problem.PARTICULAR.sub("", symptom.cause)
+    return _problem.HOST_SPECIFIC_TEXT.sub("", symptom.cause)
 
 
 def group_symptoms(

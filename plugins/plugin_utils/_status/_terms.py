@@ -82,13 +82,13 @@ class StatusFinding:
     check: str = ""
 
 
-def count(number: int, word: str) -> str:
+def format_count(number: int, word: str) -> str:
     """Return a number with its noun, such as "1 day" or "2 days"."""
     return f"{number} {word}" if number == 1 else f"{number} {word}s"
 
 
 def format_days(seconds: float) -> str:
-    return count(int(seconds // DAY), "day")
+    return format_count(int(seconds // DAY), "day")
 
 
 def conjugate_be(hosts: Collection[str]) -> str:

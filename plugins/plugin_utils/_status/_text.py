@@ -40,7 +40,7 @@ def format_size(report: StatusReport) -> str:
 
     def format_role(role: str, noun: str) -> str:
         number = sum(role in host["roles"] for host in report["hosts"])
-        return _terms.count(number, noun)
+        return _terms.format_count(number, noun)
 
     parts = [format_role("master", "master"), format_role("worker", "worker")]
     has_external_etcd = any(host["roles"] == ["etcd"] for host in report["hosts"])

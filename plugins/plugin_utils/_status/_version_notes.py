@@ -12,7 +12,11 @@ import datetime
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import is_valid, minor, order
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import (
+    is_valid,
+    make_sort_key,
+    parse_minor,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 
 
@@ -39,7 +43,7 @@ def _note_vulnerabilities(running: Mapping[str, str]) -> Iterator[str]:
 
 def _note_end_of_life(running: Mapping[str, str], *, today: str) -> Iterator[str]:
     for package, version in running.items():
-        release = ".".join(str(number) for number in minor(version))
+        release = ".".join(str(number) for number in parse_minor(version))
         end_date = _component_table.END_OF_LIFE.get(package, {}).get(release)
         if end_date and end_date < today:
             yield (
@@ -52,7 +56,7 @@ def _note_upgrades(facts: ClusterFacts, running: Mapping[str, str]) -> Iterator[
     upgrades = []
     for package, version in running.items():
         target = facts.topology["upgrade_versions"][package]
-        if order(target) > order(version):
+        if make_sort_key(target) > make_sort_key(version):
             upgrades.append(f"{package} {version} -> {target}")
     if upgrades:
         yield f"the playbook upgrade would install {', '.join(upgrades)}"
@@ -66,10 +70,10 @@ def _note_newer_patches(facts: ClusterFacts, running: Mapping[str, str]) -> Iter
     patches = []
     for package, version in running.items():
         candidates = [candidate for name, candidate in known if name == package and is_valid(name, candidate)]
-        same_minor = [candidate for candidate in candidates if minor(candidate) == minor(version)]
-        newest = max(same_minor, key=order, default=version)
+        same_minor = [candidate for candidate in candidates if parse_minor(candidate) == parse_minor(version)]
+        newest = max(same_minor, key=make_sort_key, default=version)
         target = facts.topology["upgrade_versions"][package]
-        if order(newest) > max(order(version), order(target)):
+        if make_sort_key(newest) > max(make_sort_key(version), make_sort_key(target)):
             patches.append(f"{package} {version} -> {newest}")
     if patches:
         yield f"newer patches are known: {', '.join(patches)}. Set them in the inventory, and run the playbook upgrade"

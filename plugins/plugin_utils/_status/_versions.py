@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
 
 def check_versions(facts: ClusterFacts) -> Iterator[StatusFinding]:
     wanted = facts.topology["versions"]
-    unsupported_packages = _version.unsupported(wanted)
+    unsupported_packages = _version.find_unsupported(wanted)
     mismatches = []
     unsupported = []
     for name, host in facts.hosts.items():
@@ -53,8 +53,8 @@ def _find_skew_violations(facts: ClusterFacts) -> Iterator[tuple[str, str]]:
     for name, versions in versions_by_host.items():
         # A compromised host may report another major version, which cannot be compared.
         with contextlib.suppress(_version.VersionError):
-            problem = _version.api_servers_problem(servers) if "kube-apiserver" in versions else ""
+            problem = _version.check_api_server_skew(servers) if "kube-apiserver" in versions else ""
             if "kubelet" in versions and not problem:
-                problem = _version.kubelet_problem(kubelet=versions["kubelet"], api_servers=servers)
+                problem = _version.check_kubelet_skew(kubelet=versions["kubelet"], api_servers=servers)
             if problem:
                 yield f"unsupported by Kubernetes: {problem}", name

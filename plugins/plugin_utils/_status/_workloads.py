@@ -137,7 +137,7 @@ def check_sandboxes(facts: ClusterFacts) -> Iterator[StatusFinding]:
     symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.SANDBOXES)
     for finding in _build_findings(symptoms, "pods get no sandbox on {nodes}, such as {subjects}"):
         hosts = [name for name in finding.hosts if name in facts.hosts]
-        if hosts and _runtime_damage.find_in(finding.what):
+        if hosts and _runtime_damage.find_damage(finding.what):
             rebuild = format_playbook(facts, "site", _runtime_rebuild.format_options(hosts[:1]))
             yield dataclasses.replace(finding, command=rebuild)
         else:

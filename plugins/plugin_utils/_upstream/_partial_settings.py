@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream._validation import Mistake
 
 CONFIG = "workers_kubelet_config"
@@ -91,5 +91,5 @@ def _check_thresholds(config: Mapping[str, Any], *, merges_eviction: bool) -> It
 
 def _find_lost(names: Iterable[Any], flag: Any) -> str:
     """Return those of the names that the value of a flag lacks, for a message."""
-    given = {re.split("[=<]", item)[0].strip() for item in flag_value(flag).split(",")}
+    given = {re.split("[=<]", item)[0].strip() for item in format_flag_value(flag).split(",")}
     return ", ".join(show_name(str(name)) for name in names if name not in given)

@@ -66,7 +66,7 @@ class Schema:
         return _version.parse(version).minor_version == _version.parse(self.version).minor_version
 
 
-def path_of(package: str, version: str) -> Path:
+def get_path(package: str, version: str) -> Path:
     return DIRECTORY / f"{package}-{_version.parse(version).minor_version}.json"
 
 

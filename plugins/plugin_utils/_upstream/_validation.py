@@ -18,7 +18,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _schema, _types
 
 # The other programs do not start with an unknown key.
@@ -52,7 +52,7 @@ class Validator:
             place = f"{show_name(written.partition('=')[0])} in {self._program.flags_variable}"
             if name != written and name in self._flags:
                 yield Mistake(f"{place} has an underscore, but flags are merged by their exact names", f"Write {name}")
-            text = "" if value is None else flag_value(value)
+            text = "" if value is None else format_flag_value(value)
             # _flag_checks refuses leading dashes.
             if text and not written.startswith("-"):
                 yield from self._validate_flag(name, text, place=place)

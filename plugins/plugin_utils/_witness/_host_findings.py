@@ -11,8 +11,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
@@ -35,15 +35,15 @@ def check_peers(
     members = _select_unknown(topology, _list_members(topology, reports), known=known_members)
     masters = _select_unknown(topology, _list_masters(topology, reports), known=known_masters)
 
-    in_inventory = {node_name(host) for host in topology["hosts"]}
+    in_inventory = {to_node_name(host) for host in topology["hosts"]}
     # A user may give a worker the label of a master.
     real_masters = [master for master in masters if master.runs or master.name not in in_inventory]
     by_kind = _group_by_kind([*members, *real_masters], in_inventory=in_inventory, lost=lost)
     for kind, peers in by_kind.items():
         roles = []
-        if any(node_name(master.name) in peers for master in masters):
+        if any(to_node_name(master.name) in peers for master in masters):
             roles.append("masters")
-        if any(node_name(member.name) in peers for member in members):
+        if any(to_node_name(member.name) in peers for member in members):
             roles.append("etcd members")
         yield _describe_peers(kind, list(peers.values()), roles=" and ".join(roles), spares=topology["etcd_spares"])
 
@@ -52,10 +52,10 @@ def _group_by_kind(
     peers: Sequence[Peer], *, in_inventory: Collection[str], lost: Collection[str]
 ) -> dict[Kind, dict[str, Peer]]:
     """Group peers by the kind of finding and by node name, so that a member that is a master too is named once."""
-    lost_nodes = {node_name(host) for host in lost}
+    lost_nodes = {to_node_name(host) for host in lost}
     by_kind: dict[Kind, dict[str, Peer]] = {}
     for peer in peers:
-        name = node_name(peer.name)
+        name = to_node_name(peer.name)
         if name in lost_nodes and not peer.runs:
             continue
         if name in in_inventory:
@@ -70,8 +70,8 @@ def _group_by_kind(
 
 
 def _describe_peers(kind: Kind, peers: Sequence[Peer], *, roles: str, spares: Collection[str]) -> Finding:
-    names = ",".join(one_line(peer.name) for peer in peers)
-    hosts = ", ".join(one_line(f"{peer.name} ({peer.address})") for peer in peers)
+    names = ",".join(to_one_line(peer.name) for peer in peers)
+    hosts = ", ".join(to_one_line(f"{peer.name} ({peer.address})") for peer in peers)
     remove = f"run the playbook remove with -e remove_hosts={names}"
     if kind == Kind.RUNNING_HOST:
         what = f"The inventory lacks {roles} that are running: {hosts}"
@@ -105,17 +105,17 @@ def check_addresses(
     If the run does reach such a host, its address in the inventory is a change that the user wants.
     """
     peers = [*_list_members(topology, reports), *_list_masters(topology, reports)]
-    running_at = {node_name(peer.name): peer.address for peer in peers if peer.runs}
+    running_at = {to_node_name(peer.name): peer.address for peer in peers if peer.runs}
     for host in unreachable:
         if host not in topology["hosts"]:
             continue
         expected = topology["hosts"][host].get("address", "")
-        actual = running_at.get(node_name(host), expected)
+        actual = running_at.get(to_node_name(host), expected)
         if expected and actual != expected:
             yield Finding(
                 Kind.RUNNING_HOST,
                 f"{host} cannot be reached, and has the address {expected} in the inventory, "
-                f"but it runs at {one_line(actual)}",
+                f"but it runs at {to_one_line(actual)}",
                 "Update the inventory",
             )
 
@@ -154,7 +154,7 @@ def _find_missing_nodes(topology: Topology, reports: Sequence[HostReport], *, go
     for report in reports:
         if report.host in topology["masters"]:
             nodes.update(report.nodes)
-    known = {node_name(host) for host in (*topology["nodes"], *gone)}
+    known = {to_node_name(host) for host in (*topology["nodes"], *gone)}
     return nodes - known
 
 
@@ -188,7 +188,7 @@ def _select_unknown(topology: Topology, peers: Sequence[Peer], *, known: Sequenc
     when it observes the host.
     """
     hosts = {**topology["leaving"], **topology["hosts"]}
-    names = {node_name(host) for host in known}
+    names = {to_node_name(host) for host in known}
     addresses = {hosts[host]["address"] for host in known if host in hosts}
     addresses.discard("")
-    return [peer for peer in peers if node_name(peer.name) not in names and peer.address not in addresses]
+    return [peer for peer in peers if to_node_name(peer.name) not in names and peer.address not in addresses]

@@ -23,12 +23,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import FIXED_SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import (
     BOOLEAN,
-    LARGEST,
+    MAX_OBSERVATION_BYTES,
     TEXT,
-    by_name,
-    fields,
-    items,
-    nullable,
+    allow_none,
+    expect_fields,
+    expect_list,
+    expect_mapping,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _host_files, _pool_secrets, _rotation
 
@@ -49,20 +49,20 @@ SIGNING_KEYS = (_host_files.SIGNING_KEY, _host_files.CONTROLLER_SIGNING_KEY)
 
 PEM_BLOCK = re.compile(r"-----BEGIN [A-Z ]+-----([^-]*)-----END")
 
-_PEERS_SHAPE = items(fields({"name": TEXT, "address": TEXT, "runs": BOOLEAN}))
-_PEER_LIST_SHAPE = nullable(fields({"is_current": BOOLEAN, "others": _PEERS_SHAPE}))
-ANSWER_SHAPE = fields(
+_PEERS_SHAPE = expect_list(expect_fields({"name": TEXT, "address": TEXT, "runs": BOOLEAN}))
+_PEER_LIST_SHAPE = allow_none(expect_fields({"is_current": BOOLEAN, "others": _PEERS_SHAPE}))
+ANSWER_SHAPE = expect_fields(
     {
-        "components": items(TEXT),
-        "encryption_keys": items(TEXT),
-        "nodes": items(TEXT),
-        "contents": by_name(TEXT),
-        "digests": by_name(TEXT),
+        "components": expect_list(TEXT),
+        "encryption_keys": expect_list(TEXT),
+        "nodes": expect_list(TEXT),
+        "contents": expect_mapping(TEXT),
+        "digests": expect_mapping(TEXT),
         "members": _PEER_LIST_SHAPE,
         "masters": _PEER_LIST_SHAPE,
         "endpoints": _PEERS_SHAPE,
     },
-    {"versions": items(TEXT)},
+    {"versions": expect_list(TEXT)},
 )
 
 
@@ -162,7 +162,7 @@ def parse(host: str, answer: Any) -> HostReport:
     problem = next(ANSWER_SHAPE("its answer", answer), "")
     if problem:
         return HostReport(host, error=problem)
-    if len(json.dumps(answer)) > LARGEST:
+    if len(json.dumps(answer)) > MAX_OBSERVATION_BYTES:
         return HostReport(host, error="its answer is too long")
 
     contents = dict(answer["contents"])
@@ -171,7 +171,7 @@ def parse(host: str, answer: Any) -> HostReport:
     for master_path, member_path in member_paths.items():
         contents[master_path] = contents.get(master_path) or contents.get(member_path, "")
 
-    pools = _pool_secrets.recorded(answer)
+    pools = _pool_secrets.parse_record(answer)
     trusted = {name: list_pem_ids(contents.get(path, "")) for name, path in BUNDLES.items()}
     trusted[_rotation.ENCRYPTION] = answer["encryption_keys"]
     trusted[POOLS] = pools.get("trusted", [])

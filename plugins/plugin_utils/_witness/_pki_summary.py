@@ -46,14 +46,14 @@ def summarize(store: _authority.AuthorityStore) -> PkiSummary:
     token_key = ""
     for name in filter(store.exists, _model.ALL_AUTHORITIES):
         with skip_damaged:
-            ca_certificates[name] = _x509.bundle_pem(store.known(name))
+            ca_certificates[name] = _x509.dump_bundle(store.known(name))
             trusted[name] = _host_report.list_pem_ids(store.trusted(name))
     with skip_damaged:
-        trusted[_rotation.SERVICE_ACCOUNT] = _host_report.list_pem_ids(store.service_account_trusted())
+        trusted[_rotation.SERVICE_ACCOUNT] = _host_report.list_pem_ids(store.read_service_account_public_keys())
     with skip_damaged:
-        trusted[_rotation.ENCRYPTION] = [key["name"] for key in store.encryption_entries()]
+        trusted[_rotation.ENCRYPTION] = [key["name"] for key in store.read_encryption_entries()]
     with skip_damaged:
-        token_key = _pool_secrets.token_key(store)
+        token_key = _pool_secrets.read_token_key_digest(store)
 
     generations = dict(trusted)
     for name in trusted:
@@ -61,7 +61,7 @@ def summarize(store: _authority.AuthorityStore) -> PkiSummary:
             generations[name] = _list_generations(store, name)
 
     stages = {}
-    for name, stage in _rotation.unfinished(store).items():
+    for name, stage in _rotation.read_unfinished(store).items():
         ids = generations.get(name)
         stages[name] = {"stage": stage, "new": ids[0] if ids else ""}
 
@@ -71,7 +71,7 @@ def summarize(store: _authority.AuthorityStore) -> PkiSummary:
         generations=generations,
         trusted=trusted,
         stages=stages,
-        signing_keys=[hashlib.sha256(pem).hexdigest() for pem in store.readable_signing_keys()],
+        signing_keys=[hashlib.sha256(pem).hexdigest() for pem in store.read_signing_keys()],
         token_key=token_key,
     )
 
@@ -81,9 +81,9 @@ def _list_generations(store: _authority.AuthorityStore, name: str) -> list[str]:
     if name == _rotation.SERVICE_ACCOUNT:
         files = (_authority.NEXT_SIGNING_KEY, _authority.SIGNING_KEY, _authority.FORMER_SIGNING_KEY)
         keys = [store.read_key(file) for file in files]
-        return [_x509.public_digest(key.public_key()) for key in keys if key]
+        return [_x509.hash_public_key(key.public_key()) for key in keys if key]
     if name == _rotation.ENCRYPTION:
-        entries = [*store.encryption_entries(), *store.encryption_entries(_authority.FORMER_ENCRYPTION_KEYS)]
+        entries = [*store.read_encryption_entries(), *store.read_encryption_entries(_authority.FORMER_ENCRYPTION_KEYS)]
         entries.sort(key=lambda entry: -entry["created"])
         return [entry["name"] for entry in entries]
     upcoming = store.certificates(f"{name}/{_authority.NEXT_CERTIFICATE}")[:1]

@@ -38,7 +38,7 @@ SECRETS, CONFIG_MAPS, RECORDS = "/registry/secrets/", "/registry/configmaps/", "
 ADDONS, DEPLOYMENTS = "/played/addons/", "/played/deployments/"
 TOKEN = "bootstrap.kubernetes.io/token"
 
-Keys = tuple[_encryption.Key | None, ...]
+Keys = tuple[_encryption.EncryptionKey | None, ...]
 
 
 @functools.lru_cache
@@ -48,12 +48,12 @@ def _keys(configuration: str) -> Keys:
     entries = [
         key for provider in resources[0]["providers"] for one in provider.values() for key in one.get("keys", [None])
     ]
-    return tuple(entry and _encryption.Key.of(entry) for entry in entries)
+    return tuple(entry and _encryption.EncryptionKey.from_entry(entry) for entry in entries)
 
 
 @functools.lru_cache
 def _plain(content: bytes, keys: Keys) -> bytes | None:
-    if not _encryption.encrypted_by(content):
+    if not _encryption.parse_prefix(content):
         return content
     return next(filter(None, (_encryption.decrypt(content, key) for key in keys if key)), None)
 
@@ -104,7 +104,7 @@ class Server(Member):
         """The tokens of pools that its API server accepts."""
         stored = {} if self.api_problem() else self._storage().values
         found = [
-            _objects.data(_plain(content, self._keys()))
+            _objects.parse_data(_plain(content, self._keys()))
             for path, content in stored.items()
             if "/bootstrap-token-" in path
         ]
@@ -240,7 +240,7 @@ class Server(Member):
         server, objects = self._server(given), json.loads(given["documents"])
         if not (record := given.get("record")):
             return result
-        digest = _object_record.wanted_digest(objects, manager="quorate")
+        digest = _object_record.compute_wanted_digest(objects, manager="quorate")
         result["changed"] = _applied(server._storage(), record) != digest
         if not given.get(CHECK):
             values = {path: plain for one in objects for path, plain in _stored(one).items()}
@@ -251,11 +251,11 @@ class Server(Member):
 
     def node(self, given):
         if given.get(CHECK) and not self._ready_server(given.get("server", "")):
-            return _node_plan.report_without_server(given)
+            return _node_plan.build_result_without_server(given)
         self._server(given)
-        wants = _node_plan.all_wanted(given)
+        wants = _node_plan.parse_nodes(given)
         nodes = self.nodes({*(want.name for want in wants), *given.get("wait_ready", ())})
-        changes = _node_plan.changes(given.get("state", "present"), wants, nodes, by="quorate", force=False)
+        changes = _node_plan.plan_changes(given.get("state", "present"), wants, nodes, by="quorate", force=False)
         for change in () if given.get(CHECK) else (one for one in changes if one.before):
             host, after = self.other(change.name), change.after
             kept = {"status": host.state["node"]["status"]}
@@ -265,13 +265,15 @@ class Server(Member):
                 "spec": {"taints": None, "unschedulable": None, **after["spec"]},
             }
             host.save()
-        late = {name: line for name in given.get("wait_ready", ()) for line in _node_plan.not_ready([name], nodes)}
-        result = {**_node_plan.report(changes), "waiting": [], "daemonset_pods": [], "not_ready": late}
+        late = {
+            name: line for name in given.get("wait_ready", ()) for line in _node_plan.describe_not_ready([name], nodes)
+        }
+        result = {**_node_plan.build_result(changes), "waiting": [], "daemonset_pods": [], "not_ready": late}
         return {**result, "failed": True, "msg": ". ".join(late.values())} if late and not given.get(CHECK) else result
 
     def nodes_info(self, given):
         self._server(given)
-        result = {"nodes": _node_plan.summaries(self.nodes().values())}
+        result = {"nodes": _node_plan.summarize_nodes(self.nodes().values())}
         if given.get("volumes"):
             result["volumes"] = {
                 host.name: host.state["volumes"] for host in self.everyone() if host.state.get("volumes")
@@ -289,7 +291,7 @@ class Server(Member):
 
     def api_servers_info(self, given):
         causes = {name: self._problem_at(url) for name, url in given["servers"].items()}
-        problem = _api_servers.stop_problem(causes) if given.get("required") in (True, "True") else ""
+        problem = _api_servers.find_stop_problem(causes) if given.get("required") in (True, "True") else ""
         return {"servers": causes, **({"failed": True, "msg": problem} if problem else {})}
 
     def cluster_info(self, given):
@@ -308,9 +310,9 @@ class Server(Member):
             **{name: [] for name in ("deprecated", "webhooks", "blocked_pods")},
         }
         if "nodes" in given.get("gather", ["nodes"]):
-            result["nodes"] = _node_plan.summaries(self.nodes().values() if leader else ())
+            result["nodes"] = _node_plan.summarize_nodes(self.nodes().values() if leader else ())
         if given.get("symptoms"):
-            result["symptoms"] = {question: {} for question in _symptoms_model.QUESTIONS if leader}
+            result["symptoms"] = {question: {} for question in _symptoms_model.PROBE_NAMES if leader}
         if given.get("etcd_endpoints"):
             result["etcd"] = self.etcd_info({"endpoints": given["etcd_endpoints"], "required": False})
         return result

@@ -75,7 +75,7 @@ class Cluster:
         self.watch: Callable[[str, str, dict, dict], None] | None = None
         """Gets host, module, arguments and answer after each call."""
         for minor in MINORS:
-            for package, entry in _component_table.artifacts().items():
+            for package, entry in _component_table.build_artifact_table().items():
                 architecture = "any" if entry.get("control_node") else "amd64"
                 (
                     programs := folder / "programs" / package / _component_table.versions(minor)[package] / architecture

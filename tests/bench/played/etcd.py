@@ -51,7 +51,7 @@ def _identity(*words: str) -> int:
 
 
 def values_of(snapshot: Path) -> dict[str, bytes]:
-    return {value.path: value.content for value in _snapshot.values(snapshot)}
+    return {value.path: value.content for value in _snapshot.read_values(snapshot)}
 
 
 class Store:
@@ -99,7 +99,7 @@ class Store:
         live = {identity: host for identity, host in self.live().items() if identity in voters}
         return live if 2 * len(live) > len(voters) else {}
 
-    def cluster(self) -> _model.Cluster:
+    def read_cluster(self) -> _model.EtcdCluster:
         live, ready = self.live(), self.ready()
         leader = self.leader if self.leader in ready else next(iter(ready), 0)
         members, health = [], {}
@@ -110,13 +110,15 @@ class Store:
             )
             if identity in live:
                 version = live[identity].version(self.instance.unit)
-                status = _model.Status(identity, version, "3.6.0", leader, 2, 5, 2**20, 2**20, 2**31, one["learner"])
-                health[identity] = _model.Health(
+                status = _model.MemberStatus(
+                    identity, version, "3.6.0", leader, 2, 5, 2**20, 2**20, 2**31, one["learner"]
+                )
+                health[identity] = _model.MemberHealth(
                     True, identity in ready, "" if identity in ready else "it is a learner", status
                 )
             elif one["name"]:
-                health[identity] = _model.Health(live=False, ready=False, cause="connection refused")
-        return _model.Cluster(self.identity, tuple(members), health)
+                health[identity] = _model.MemberHealth(live=False, ready=False, cause="connection refused")
+        return _model.EtcdCluster(self.identity, tuple(members), health)
 
 
 class Member(Machine):
@@ -180,7 +182,7 @@ class Member(Machine):
 
     def etcd_info(self, given):
         try:
-            return {"reachable": True, **_client.describe(self._reach(given).cluster())}
+            return {"reachable": True, **_client.describe_cluster(self._reach(given).read_cluster())}
         except _model.EtcdError as error:
             if given.get("required", True):
                 raise
@@ -192,7 +194,7 @@ class Member(Machine):
 
     def etcd_quorum(self, given):
         guard = _Guard(self, given)
-        result = guard.answer()
+        result = guard.wait_until_allowed()
         if given.get("required", True) and not result["allowed"]:
             return {**result, "failed": True, "msg": result["explanation"]}
         transferee = guard.transfer_leadership(apply=not given.get(CHECK)) if result["allowed"] else None
@@ -205,30 +207,30 @@ class Member(Machine):
             and state in ("learner", "present")
             and (not self.state["certificates"] or member.needs_earlier_tasks())
         ):
-            plan = _member_plan.check_mode_steps(given["name"], learner=state == "learner")
+            plan = _member_plan.predict_steps(given["name"], learner=state == "learner")
             return {"changed": True, "plan": plan, "initial_cluster": "", "cluster": {}}
         steps = member.plan() if given.get(CHECK) else []
         plan = [str(step) for step in steps] if given.get(CHECK) else member.apply_all()
-        cluster = _client.describe(member.cluster) if member.cluster else {}
+        cluster = _client.describe_cluster(member.cluster) if member.cluster else {}
         return {
             "changed": bool(plan),
             "plan": plan,
-            "initial_cluster": member.initial_cluster(steps),
+            "initial_cluster": member.build_initial_cluster(steps),
             "cluster": cluster,
         }
 
     def etcd_access(self, given):
         """Users with the roles that etcd has by itself. Only flannel_store: etcd needs others."""
-        wanted = _access_plan.parse(_parameters(etcd_access, given))
+        wanted = _access_plan.parse_options(_parameters(etcd_access, given))
         if wanted.roles:
             raise NotImplementedError("Played members have no roles.")
-        if given.get(CHECK) and not _Client(self, given).reachable():
+        if given.get(CHECK) and not _Client(self, given).is_reachable():
             return {"changed": True, "plan": []}
         store = self._reach(given)
-        current = _access_plan.Access(
+        current = _access_plan.AccessControl(
             {}, {name: frozenset(roles) for name, roles in store.users.items()}, store.requires_user
         )
-        plan = [str(step) for step in _access_plan.plan(wanted, current, own_user="root")]
+        plan = [str(step) for step in _access_plan.plan_access(wanted, current, own_user="root")]
         if not given.get(CHECK):
             store.users = {
                 name: sorted(roles)
@@ -257,7 +259,7 @@ class Member(Machine):
         return {"plan": []}
 
     def etcd_encryption_info(self, given):
-        found = [_encryption.encrypted_by(content) for content in self._reach(given).values.values()]
+        found = [_encryption.parse_prefix(content) for content in self._reach(given).values.values()]
         keys = Counter(name for _provider, name in filter(None, found))
         return {"keys": dict(keys), "unencrypted": found.count(None), "paths": ["secrets"] if keys else []}
 
@@ -270,7 +272,7 @@ class Member(Machine):
             nodes = {host.name: host.state["node"] for host in self.everyone() if host.state["node"]}
             path.parent.mkdir(parents=True, exist_ok=True)
             snapshots.write(path, {**self._reach(given).values, NODES: json.dumps(nodes).encode()})
-            result["removed"] = _snapshot_plan.expired(
+            result["removed"] = _snapshot_plan.list_expired(
                 [one.name for one in path.parent.iterdir()], int(given.get("keep", 0))
             )
             for name in result["removed"]:
@@ -332,13 +334,13 @@ class _Client:
     def store(self) -> Store:
         return self._host._reach(self._given)
 
-    def cluster(self) -> _model.Cluster:
-        return self.store().cluster()
+    def read_cluster(self) -> _model.EtcdCluster:
+        return self.store().read_cluster()
 
-    def quorum_endpoint(self) -> str:
-        return next(one.clients[0] for one in self.cluster().members if one.clients)
+    def find_quorum_endpoint(self) -> str:
+        return next(one.clients[0] for one in self.read_cluster().members if one.clients)
 
-    def reachable(self) -> bool:
+    def is_reachable(self) -> bool:
         return self._host.etcd_info({**self._given, "required": False})["reachable"]
 
     def move_leader(self, transferee: int, **_options) -> None:
@@ -352,7 +354,7 @@ class _Guard(etcd_quorum.EtcdQuorum):
         super().__init__(_parameters(etcd_quorum, given), check_mode=bool(given.get(CHECK)))
         self._played, self._client = host, _Client(host, given)
 
-    def _runs(self, unit: str) -> bool:
+    def _is_running(self, unit: str) -> bool:
         return self._played.runs(unit.removesuffix(".service"))
 
 
@@ -362,16 +364,18 @@ class _Membership(etcd_member.EtcdMember):
         self._played, self._client = host, _Client(host, given)
         self._unit = self._params["unit"].removesuffix(".service")
 
-    def _host(self) -> _member_plan.Host:
+    def _observe_host(self) -> _member_plan.MemberHost:
         ids = self._played.state["data"].get(self._unit)
         data = (
-            _member_plan.Data(filled=True, member=ids["member"], cluster=ids["cluster"]) if ids else _member_plan.Data()
+            _member_plan.MemberData(filled=True, member=ids["member"], cluster=ids["cluster"])
+            if ids
+            else _member_plan.MemberData()
         )
         running, damage = (
             self._played.runs(self._unit),
             self._played.damage(self._unit) if self._params["rejoin"] else "",
         )
-        return _member_plan.Host(
+        return _member_plan.MemberHost(
             self._params["name"], tuple(self._params["peer_urls"]), data, running=running, damage=damage
         )
 

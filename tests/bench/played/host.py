@@ -37,7 +37,7 @@ class Host(Server):
         except (
             Failure,
             _etcd_model.EtcdError,
-            _member_plan.Refused,
+            _member_plan.MemberChangeRefused,
             _node_plan.NodeError,
             _version.VersionError,
         ) as error:
@@ -130,14 +130,14 @@ class Host(Server):
 
     def components(self, given):
         components = [_model.parse(entry) for entry in given["components"]]
-        plans = _plan.plans(components, self.state)
-        actions = _plan.actions(components, plans)
+        plans = _plan.plan_all(components, self.state)
+        actions = _plan.summarize_actions(components, plans)
         result = {"changed": any(plans), "plan": [str(step) for steps in plans for step in steps], "actions": actions}
         result["repairs"] = {
-            one.name: reason for one, steps in zip(components, plans) if (reason := _plan.repair_reason(steps))
+            one.name: reason for one, steps in zip(components, plans) if (reason := _plan.get_repair_reason(steps))
         }
         result["reasons"] = {
-            one.name: reason for one, steps in zip(components, plans) if (reason := _plan.restart_reason(steps))
+            one.name: reason for one, steps in zip(components, plans) if (reason := _plan.get_restart_reason(steps))
         }
         if given.get(CHECK):
             return result

@@ -201,7 +201,7 @@ class Machine:
                 _model.File(one["path"], one["content"], _pki_model.CERTIFICATE_MODE, one["owner"], one["group"])
             )
             self._write(_model.File(one["key"], "", "0600", one["owner"], one["group"]))
-            about = {"key": one["key"], "key_matches": True, "public_key": _x509.public_digest(KEY.public_key())}
+            about = {"key": one["key"], "key_matches": True, "public_key": _x509.hash_public_key(KEY.public_key())}
             self.state["certificates"][one["path"]] = {"pem": one["content"], "authority": one["authority"], **about}
         for one in given.get("trust", ()):
             self._write(_model.File(one["path"], one["content"], one["mode"], one["owner"], one["group"]))
@@ -245,7 +245,7 @@ class Machine:
             *(_model.File(path, text, "0700") for path, text in given["files"].items()),
             *(_model.File(*one, "0600") for one in texts.items()),
         ]
-        (link,) = _timer_plan.links(f"{name}.timer", given["timer"])
+        (link,) = _timer_plan.list_links(f"{name}.timer", given["timer"])
         if not given.get(CHECK):
             for file in files:
                 self._write(file)
@@ -295,8 +295,8 @@ class Machine:
                 "group": "root",
                 "changed": 0,
             }
-        inputs = _model.inputs_digest(component, files)
-        for file in (*component.written(), _model.inputs_file(component, inputs)):
+        inputs = _model.compute_inputs_digest(component, files)
+        for file in (*component.written(), _model.build_inputs_file(component, inputs)):
             self._write(file)
         # The units of the operating system among them run once.
         has_process = bool(component.unit) and "Type=oneshot" not in component.unit
@@ -311,9 +311,11 @@ class Machine:
             inputs=inputs,
             started=time.time(),
         )
-        record = _observe.record_of(component)
+        record = _observe.build_record(component)
         naming = [
-            (_observe.KEY_NAMES[file.path], file.content) for file in component.files if file.path in _observe.KEY_NAMES
+            (_observe.KEY_NAME_PATTERNS[file.path], file.content)
+            for file in component.files
+            if file.path in _observe.KEY_NAME_PATTERNS
         ]
         self.state["components"][component.name] = {
             "unit": dataclasses.asdict(unit),

@@ -45,5 +45,5 @@ def add_programs(programs: Path) -> None:
     for package in PACKAGES:
         for version in sorted(path.name for path in (programs / package).iterdir()):
             (folder := programs / package / raised(version) / "amd64").mkdir(parents=True, exist_ok=True)
-            for name in _component_table.artifacts()[package]["files"]:
+            for name in _component_table.build_artifact_table()[package]["files"]:
                 (folder / name).write_text(f"{package} {raised(version)} {name}")

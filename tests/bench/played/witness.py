@@ -27,7 +27,9 @@ def testify(host: Server, question: dict) -> dict:
             store, is_current = host.reach([LOCAL, *question["endpoints"]]), True
         return store and {
             "is_current": is_current,
-            "others": _peers.members(store.cluster().members, expected=question["members"], probe=probe),
+            "others": _peers.find_unexpected_members(
+                store.read_cluster().members, expected=question["members"], probe=probe
+            ),
         }
 
     def masters():
@@ -39,7 +41,9 @@ def testify(host: Server, question: dict) -> dict:
         balancer = state["contents"].get(question["balancer"], "")
         return {
             "is_current": has_api,
-            "others": _peers.masters(nodes, balancer=balancer, expected=question["masters"], probe=probe),
+            "others": _peers.find_unexpected_masters(
+                nodes, balancer=balancer, expected=question["masters"], probe=probe
+            ),
         }
 
     storage = "".join(state["contents"].get(path, "") for path in question["storage"])
@@ -47,13 +51,15 @@ def testify(host: Server, question: dict) -> dict:
     programs = question.get("programs")
     units = "\n".join(state["contents"].get(path, "") for path in programs["files"]) if programs else ""
     return {
-        **({"versions": _versions.named(units, directory=programs["directory"])} if programs else {}),
+        **({"versions": _versions.find_versions(units, directory=programs["directory"])} if programs else {}),
         "components": sorted(state["components"]),
         "contents": {path: state["contents"].get(path, "") for path in question["contents"]},
         "digests": {path: state["files"][path]["digest"] for path in question["digests"] if path in state["files"]},
         "encryption_keys": state["components"].get(API_SERVER, {}).get("named_keys", []),
         "members": members() if OBJECTS.unit in state["components"] else None,
         "masters": masters() if API_SERVER in state["components"] else None,
-        "endpoints": _peers.endpoints(storage, expected=list(question["members"].values()), probe=probe),
+        "endpoints": _peers.find_unexpected_endpoints(
+            storage, expected=list(question["members"].values()), probe=probe
+        ),
         "nodes": [name for name, own in labels.items() if POOL not in own] if question["nodes"] else [],
     }

@@ -179,7 +179,7 @@ class Cluster:
 
     def client(self) -> _client.Client:
         """The API client of the modules."""
-        return _client.client_of(self.access())
+        return _client.build_module_client(self.access())
 
     def run_module(self, module: str, *, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
         """Run a module against this cluster, without its action plugin. Return its result."""

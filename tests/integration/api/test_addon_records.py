@@ -6,7 +6,7 @@ import dataclasses
 import json
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import identity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import identify
 
 
 def thing(kind, name, version="v1", **rest):
@@ -14,7 +14,7 @@ def thing(kind, name, version="v1", **rest):
 
 
 def names(*things):
-    return [dataclasses.asdict(identity(one)) for one in things]
+    return [dataclasses.asdict(identify(one)) for one in things]
 
 
 def apply(cluster, *things):
@@ -22,7 +22,9 @@ def apply(cluster, *things):
 
 
 def record(cluster, name, **fields):
-    assert cluster.run_module("addon_records", records={name: _model.text_of(_model.Record(**fields))})["changed"]
+    assert cluster.run_module("addon_records", records={name: _model.serialize_record(_model.AddonRecord(**fields))})[
+        "changed"
+    ]
 
 
 def test_only_own_objects_without_data_are_deleted(cluster):
@@ -97,7 +99,7 @@ def test_shared_definition_of_somebody_else_stays(cluster):
 
 def test_load_balancer_needs_an_address(cluster):
     apply(cluster, service := thing("Service", "pending", spec={"type": "LoadBalancer", "ports": [{"port": 80}]}))
-    record(cluster, "address", health=(_model.Sign(identity(service)),))
+    record(cluster, "address", health=(_model.HealthCondition(identify(service)),))
     assert "it has no address" in cluster.run_module("addon_records", healthy="address", wait_timeout=1)["msg"]
     cluster.patch(
         "/api/v1/namespaces/default/services/pending/status",
@@ -125,7 +127,10 @@ def test_health_is_awaited_and_reported(cluster):
             metadata={"labels": {"owner": "helm", "name": "web", "version": "1", "status": "pending-install"}},
         )
     )
-    sign, lost = _model.Sign(identity(thing("Node", "sign")), "Ready"), identity(thing("Deployment", "lost", "apps/v1"))
+    sign, lost = (
+        _model.HealthCondition(identify(thing("Node", "sign")), "Ready"),
+        identify(thing("Deployment", "lost", "apps/v1")),
+    )
     record(cluster, "signs", health=(sign,), objects=(lost,), releases=("default/web",))
     result = cluster.run_module("addon_records", healthy="signs", wait_timeout=1)
     assert result["failed"]
@@ -156,7 +161,7 @@ def test_only_a_preview_accepts_what_earlier_add_ons_would_create(cluster):
 
 
 def test_status_counts_a_record_but_no_other_config_map_with_its_label(cluster):
-    cluster.run_module("addon_records", records={"real": _model.text_of(_model.Record())})
+    cluster.run_module("addon_records", records={"real": _model.serialize_record(_model.AddonRecord())})
     cluster.kubectl("create", "configmap", "copy", f"--namespace={_model.NAMESPACE}")
     cluster.kubectl("label", "configmap", "copy", f"{_model.LABEL}=copied", f"--namespace={_model.NAMESPACE}")
     found = cluster.run_module("cluster_info", servers={"m1": cluster.server}, gather=["addons"])["addon_records"]

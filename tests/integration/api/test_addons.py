@@ -181,7 +181,7 @@ def flannel(cluster: harness.Cluster) -> Patch:
     for name in (OWN, OTHER):
         cluster.create_node(name)
         cluster.kubectl("annotate", "node", name, "quorate.test/kept=yes", f"{ANNOTATION}=192.0.2.1")
-    client = _client.client_of(cluster.access(user=f"system:flannel:{OWN}", group="quorate:flannel"))
+    client = _client.build_module_client(cluster.access(user=f"system:flannel:{OWN}", group="quorate:flannel"))
 
     def patch_status(node: str, patch: dict[str, Any]) -> str:
         path = f"/api/v1/nodes/{node}/status"

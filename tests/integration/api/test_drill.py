@@ -85,9 +85,9 @@ class Backup:
 def saved(tmp_path_factory: pytest.TempPathFactory) -> Backup:
     folder, running = tmp_path_factory.mktemp("control"), tmp_path_factory.mktemp("api")
     store = _authority.AuthorityStore(str(folder / "pki"))
-    _authority_apply.AuthorityMaker(store, _authority_apply.Settings("", 365, "ecdsa-p256")).carry_out()
+    _authority_apply.AuthorityMaker(store, _authority_apply.AuthoritySettings("", 365, "ecdsa-p256")).carry_out()
     harness.Authority(folder / "client").issue("operator", common_name="root")
-    resources = [{"resources": ["secrets"], "providers": [{"secretbox": {"keys": store.encryption_keys()}}]}]
+    resources = [{"resources": ["secrets"], "providers": [{"secretbox": {"keys": store.read_encryption_keys()}}]}]
     configuration = {
         "apiVersion": "apiserver.config.k8s.io/v1",
         "kind": "EncryptionConfiguration",
@@ -118,9 +118,9 @@ def saved(tmp_path_factory: pytest.TempPathFactory) -> Backup:
         count = [*etcdctl, "get", "/registry/", "--prefix", "--limit=1", f"--rev={revision}", "--write-out=json"]
         objects = json.loads(subprocess.run(count, capture_output=True, check=True).stdout)["count"]
     (folder / f"snapshots/{NAME}.pki.vault").write_bytes(
-        _archive.encrypted(_archive.files_of(store.directory), PASSPHRASE)
+        _archive.create_archive(_archive.read_directory(store.directory), PASSPHRASE)
     )
-    return Backup(folder, store.encryption_keys()[0], objects)
+    return Backup(folder, store.read_encryption_keys()[0], objects)
 
 
 @pytest.fixture

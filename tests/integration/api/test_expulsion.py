@@ -28,7 +28,7 @@ def client(cluster: harness.Cluster, user: str, group: str = "") -> _client.Clie
     pair = _authority.AuthorityStore(str(cluster.folder / "pki")).issue(
         authority="kubernetes", common_name=user, organizations=[group] if group else [], minutes=5
     )
-    context = _client.client_context(_client.Identity(**dataclasses.asdict(pair)))
+    context = _client.build_tls_context(_client.ClientCredentials(**dataclasses.asdict(pair)))
     return _client.Client(cluster.server, context=context, patience=0)
 
 

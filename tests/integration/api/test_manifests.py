@@ -189,7 +189,7 @@ def test_record_shows_whether_objects_are_up_to_date(
 
     def is_up_to_date() -> bool:
         return _object_record.observe(cluster.client()) == {
-            "test": _object_record.wanted_digest(objects, manager="quorate")
+            "test": _object_record.compute_wanted_digest(objects, manager="quorate")
         }
 
     with harness.SimulatedKubelets(cluster, "record", nodes=["record-1"]):

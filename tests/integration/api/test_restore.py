@@ -35,14 +35,14 @@ LARGE = base64.b64encode(os.urandom(300_000)).decode()
 def make_pki(folder):
     authority, store = harness.Authority(folder / "pki"), _authority.AuthorityStore(str(folder / "pki"))
     _authority_apply.AuthorityMaker(
-        store, _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256"), pools=True
+        store, _authority_apply.AuthoritySettings(passphrase="", days=30, key_type="ecdsa-p256"), pools=True
     ).carry_out()
     return authority, store
 
 
 def start(folder, authority, store):
     """A cluster with the keys of a folder pki, configured as by the role masters."""
-    providers = [{"secretbox": {"keys": store.encryption_keys()}}, {"identity": {}}]
+    providers = [{"secretbox": {"keys": store.read_encryption_keys()}}, {"identity": {}}]
     resources = encryption_resources(["secrets"], providers=providers)
     config = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration", "resources": resources}
     (folder / "encryption.json").write_text(json.dumps(config))
@@ -116,7 +116,9 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         pools = [
             one
             for name in ("web", "ended")
-            for one in _objects.of_pool(name, token=_pool_secrets.token(old, name, 1), definition={}, agent=b"")
+            for one in _objects.build_pool_objects(
+                name, token=_pool_secrets.derive_token(old, name, 1), definition={}, agent=b""
+            )
         ]
         token = secret("robot", type=_tokens.SECRET_TYPE)
         token["metadata"]["annotations"] = {"kubernetes.io/service-account.name": "robot"}
@@ -143,9 +145,11 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         )
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "snapshot", "save", snapshot)
         in_etcd = {path: content for path, content in stored(cluster).items() if path.startswith("/registry/secrets/")}
-    assert {value.path: value.content for value in _snapshot.values(snapshot) if value.resource == "secrets"} == in_etcd
-    plan = _restore_plan.Plan(_restore_plan.Current(None, [], frozenset(), None, {}), None)
-    for value in _snapshot.values(snapshot):
+    assert {
+        value.path: value.content for value in _snapshot.read_values(snapshot) if value.resource == "secrets"
+    } == in_etcd
+    plan = _restore_plan.RestorePlan(_restore_plan.CurrentCredentials(None, [], frozenset(), None, {}), None)
+    for value in _snapshot.read_values(snapshot):
         plan.transform(value)
     assert list(map(str, [*plan.service_networks, *plan.node_subnets])) == [
         "10.96.0.0/16",
@@ -153,7 +157,7 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         "fd00::/64",
     ]
     (backups / "20260101T000001Z.pki.vault").write_bytes(
-        _archive.encrypted(_archive.files_of(old.directory), "passphrase")
+        _archive.create_archive(_archive.read_directory(old.directory), "passphrase")
     )
 
     authority, new = make_pki(after)
@@ -163,12 +167,12 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         "token": "test",
         "peer_urls": "http://127.0.0.1:1",
     }
-    prepared, revision = prepare(after, snapshot), _snapshot_plan.revision_at(time.time())
+    prepared, revision = prepare(after, snapshot), _snapshot_plan.compute_minimum_revision(time.time())
     # It checks the structure of the file too.
     etcd("etcdutl", "snapshot", "status", prepared)
     etcd(
         "etcdutl",
-        *_snapshot_plan.restore_arguments(member, path=str(prepared), target=str(after / "etcd"), bump=revision),
+        *_snapshot_plan.build_restore_arguments(member, path=str(prepared), target=str(after / "etcd"), bump=revision),
     )
     with start(after, authority, new) as cluster:
         listed = cluster.api.get(f"{SYSTEM}/secrets")
@@ -177,17 +181,17 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         assert (secrets["large"], secrets["changed"]) == ({"a": LARGE}, {"a": base64.b64encode(b"second").decode()})
         assert int(listed["metadata"]["resourceVersion"]) > revision
         new_token = entry_of(cluster, "secrets/robot", "token")
-        signers = [_tokens.key_id(base64.b64decode(one).decode()) for one in (old_token, new_token)]
+        signers = [_tokens.read_key_id(base64.b64decode(one).decode()) for one in (old_token, new_token)]
         assert signers == [
-            *_tokens.key_ids(old.service_account_trusted()),
-            *_tokens.key_ids(new.service_account_trusted()),
+            *_tokens.compute_key_ids(old.read_service_account_public_keys()),
+            *_tokens.compute_key_ids(new.read_service_account_public_keys()),
         ]
         assert entry_of(cluster, "configmaps/kube-root-ca.crt", "ca.crt") == new.trusted("kubernetes")
         assert entry_of(cluster, "configmaps/extension-apiserver-authentication", "client-ca-file") == new.trusted(
             "kubernetes"
         )
-        keys = set(filter(None, map(_encryption.encrypted_by, stored(cluster).values())))
-        assert keys == {("secretbox", new.encryption_keys()[0]["name"])}
+        keys = set(filter(None, map(_encryption.parse_prefix, stored(cluster).values())))
+        assert keys == {("secretbox", new.read_encryption_keys()[0]["name"])}
         # etcd splits and joins the pages of the copy.
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "del", "/registry/", "--prefix")
         last = json.loads(etcd("etcdctl", f"--endpoints={cluster.etcd}", "put", "/last", "1", "--write-out=json"))[
@@ -196,7 +200,7 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "compact", "--physical", str(last))
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "snapshot", "save", after / "again.db")
     etcd("etcdutl", "snapshot", "status", after / "again.db")
-    assert [value.content for value in _snapshot.values(after / "again.db") if value.path == "/last"] == [b"1"]
+    assert [value.content for value in _snapshot.read_values(after / "again.db") if value.path == "/last"] == [b"1"]
 
 
 def pod(name, *, node, labels=None, owner="ReplicaSet"):
@@ -242,9 +246,9 @@ def test_run_waits_until_each_other_node_has_followed_or_is_not_ready(cluster):
         )
 
     assert run(check_mode=True)["changed"]
-    assert _model.label(cluster.get("node", "restored-pool"), _model.RESTORED_AT) == ""
+    assert _model.get_label(cluster.get("node", "restored-pool"), _model.RESTORED_AT) == ""
     assert "restored-gone, restored-pool" in run()["waiting"][0]
-    told = _model.label(cluster.get("node", "restored-pool"), _model.RESTORED_AT)
+    told = _model.get_label(cluster.get("node", "restored-pool"), _model.RESTORED_AT)
     cluster.patch("/api/v1/nodes/restored-pool", {"metadata": {"annotations": {_model.REFRESHED: told}}})
     assert run()["waiting"][0].startswith("restored-gone:")
     assert run(since=1)["waiting"] == [], "by then it has read the new state by itself"

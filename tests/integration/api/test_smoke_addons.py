@@ -75,8 +75,8 @@ def begin(cluster, monkeypatch):
     wait = _cluster.wait
 
     def create(meanwhile=lambda: None, *, seconds=0):
-        objects = _objects.Objects(_objects.PREFIX + secrets.token_hex(3), "example.com/coredns", lifetime=600)
-        api = _cluster.Cluster(cluster.client(), objects.namespace)
+        objects = _objects.SmokeTestObjects(_objects.PREFIX + secrets.token_hex(3), "example.com/coredns", lifetime=600)
+        api = _cluster.SmokeTestClient(cluster.client(), objects.namespace)
         for thing in objects.build_prerequisites():
             api.apply(thing)
         monkeypatch.setattr(
@@ -94,7 +94,9 @@ def provision(cluster, name, claim):
         "claimRef": {key: claim[key] for key in ("name", "namespace", "uid")},
         "local": {"path": f"/srv/{name}"},
         "nodeAffinity": {
-            "required": _objects.on_hostname(NODE)["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
+            "required": _objects.build_hostname_affinity(NODE)["nodeAffinity"][
+                "requiredDuringSchedulingIgnoredDuringExecution"
+            ]
         },
         "persistentVolumeReclaimPolicy": "Retain",
         "storageClassName": _objects.STORAGE_CLASS,
@@ -235,7 +237,7 @@ def test_each_kind_of_route_has_to_answer(cluster, begin, monkeypatch, served, e
     checks = begin()
     monkeypatch.setattr(
         _web,
-        "problem",
+        "check_request",
         lambda _address, host: "" if host in str(cluster.get(served, "--all-namespaces")) else "HTTP 404",
     )
     assert said(checks.check_ingress()).startswith(expected)

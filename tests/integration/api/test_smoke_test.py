@@ -75,7 +75,7 @@ def scheduler_and_kubelets(cluster: harness.Cluster) -> Iterator[None]:
             process.kill()
 
 
-def run_check(cluster: harness.Cluster, check: str, *, wait_timeout: float = 120) -> _model.Outcome:
+def run_check(cluster: harness.Cluster, check: str, *, wait_timeout: float = 120) -> _model.CheckOutcome:
     """Run a check in a network that answers every query."""
     unused: dict[str, Any] = {
         "api_servers": {},
@@ -84,7 +84,7 @@ def run_check(cluster: harness.Cluster, check: str, *, wait_timeout: float = 120
         "sample": 10,
         "cordoned": False,
     }
-    settings = _checks.Settings(
+    settings = _checks.SmokeTestSettings(
         cluster.server,
         f"{_objects.PREFIX}a",
         "example.com/coredns",
@@ -93,7 +93,7 @@ def run_check(cluster: harness.Cluster, check: str, *, wait_timeout: float = 120
         wait_timeout=wait_timeout,
         **unused,
     )
-    return _checks.Checks(settings, connect=lambda _server: cluster.client(), ask=lambda _query: "").run(
+    return _checks.SmokeTest(settings, connect=lambda _server: cluster.client(), ask=lambda _query: "").run(
         check, preview=False
     )
 
@@ -107,7 +107,8 @@ def test_all_checks(cluster: harness.Cluster) -> None:
     before = [node["spec"] for node in cluster.get("nodes", *NODES)["items"]]
     with scheduler_and_kubelets(cluster):
         outcomes = {
-            check: run_check(cluster, check, wait_timeout=1 if check == "logs" else 120) for check in _model.checks(())
+            check: run_check(cluster, check, wait_timeout=1 if check == "logs" else 120)
+            for check in _model.select_checks(())
         }
     # There is no kubelet that could answer.
     finding = outcomes.pop("logs").findings[0]
@@ -159,7 +160,7 @@ def run_playbook(cluster: harness.Cluster, folder: Path, *options: str) -> tuple
 
 
 def test_playbook_removes_what_a_killed_run_has_left_also_if_it_fails(cluster: harness.Cluster, tmp_path: Path) -> None:
-    killed = _objects.Objects(f"{_objects.PREFIX}killed", "example.com/coredns", lifetime=600)
+    killed = _objects.SmokeTestObjects(f"{_objects.PREFIX}killed", "example.com/coredns", lifetime=600)
     foreign = [
         {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": f"{_objects.PREFIX}mine"}},
         {

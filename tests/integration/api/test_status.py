@@ -98,16 +98,16 @@ class Status:
         """The example cluster with the answers of the API server, some seconds from now."""
         nodes = self.cluster.api.get("/api/v1/nodes")["items"]
         source = _reader.ApiReader(
-            {"m1": self.cluster.server}, context=_client.context_of(access or self.cluster.access())
+            {"m1": self.cluster.server}, context=_client.build_module_context(access or self.cluster.access())
         )
-        answers = {question: {} for question in _symptoms_model.QUESTIONS}
+        answers = {question: {} for question in _symptoms_model.PROBE_NAMES}
         for question in questions:
             context = _reader.ProbeContext(source, time.time() + later, "cluster.local", nodes)
             answers[question] = dataclasses.asdict(_observe.run_probe(_observe.PROBES[question], context))
         result = {
             "servers": {"m1": {"version": "1.37.1"}},
             "addons": [{"name": "coredns"}],
-            "nodes": _node_plan.summaries(nodes),
+            "nodes": _node_plan.summarize_nodes(nodes),
         }
         facts = examples.facts()
         hosts = {
@@ -181,7 +181,7 @@ def test_module_asks_everything_and_changes_nothing(cluster, status):
     )
     dns = result["symptoms"].pop("dns")
     assert result["symptoms"] == {
-        one: {"symptoms": [], "failure": "", "limits": []} for one in _symptoms_model.QUESTIONS if one != "dns"
+        one: {"symptoms": [], "failure": "", "limits": []} for one in _symptoms_model.PROBE_NAMES if one != "dns"
     }
     assert [one["cause"] for one in dns["symptoms"]] == ["does not exist"]
     assert cluster.api.get("/api/v1/pods")["items"] == []

@@ -180,7 +180,7 @@ def test_definitions_from_each_source(servers, checkout, tmp_path):
     of_addons = [
         name.removeprefix("artifacts/")
         for name in found["needed"]
-        if name.split("/")[1] in _component_table.of_addons()
+        if name.split("/")[1] in _component_table.get_addon_packages()
     ]
     assert of_addons == [KEY, "traefik/3.7.99/amd64/traefik.tar", "traefik/3.7.99/arm64/traefik.tar"]
 

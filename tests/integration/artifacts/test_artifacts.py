@@ -23,12 +23,12 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.filter.artifact_packages import artifact_packages
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RequestCache
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import ArtifactResolver
 from tests.self_signed import write_certificate
 
 ROOT = Path(__file__).resolve().parents[3]
-PACKAGES = _component_table.artifacts()
+PACKAGES = _component_table.build_artifact_table()
 VERSIONS = _component_table.versions(_component_table.KUBERNETES[-1])
 KUBERNETES, ETCD, RUNC, FLANNEL = (VERSIONS[name] for name in ("kubernetes", "etcd", "runc", "flannel"))
 CNI_PLUGINS, FLANNEL_CNI = VERSIONS["cni_plugins"], VERSIONS["flannel_cni"]
@@ -441,8 +441,10 @@ def test_module_without_the_role(site: Site) -> None:
 
 
 def find_crictl(extra: dict[str, Any], runtime: str = "containerd") -> list[_plan.Artifact]:
-    target = _plan.Target(frozenset({"node", runtime}), VERSIONS, "amd64", "/opt", images=False)
-    return [artifact for artifact in _plan.expand(artifact_packages(extra), target) if artifact.file == "crictl"]
+    target = _plan.ArtifactTarget(frozenset({"node", runtime}), VERSIONS, "amd64", "/opt", images=False)
+    return [
+        artifact for artifact in _plan.expand_catalogue(artifact_packages(extra), target) if artifact.file == "crictl"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -479,8 +481,8 @@ def test_crictl_may_be_absent_but_not_altered(
     }
 
     def resolve(run: str) -> list[str]:
-        memory = RunMemory(str(site.folder / run), host="w1")
-        resolver = Resolver(
+        memory = RequestCache(str(site.folder / run), host="w1")
+        resolver = ArtifactResolver(
             {**settings, "cache": str(site.folder / run / "cache")}, check=False, progress=print, memory=memory
         )
         return [entry.digest for entry in resolver.resolve([crictl], everything=[crictl], observed={})]

@@ -37,11 +37,11 @@ OWN_IMAGE = f"{IMAGES}/shop/web:2"
 def wheels(tmp_path_factory):
     """The proxy answers only for upstream, so pip gets its files from a directory."""
     folder = tmp_path_factory.mktemp("wheels")
-    _control.wheels(
+    _control.download_wheels(
         folder,
         ansible=metadata.version("ansible-core"),
-        python=_standalone.python_version(),
-        architecture=_standalone.architecture(),
+        python=_standalone.get_python_version(),
+        architecture=_standalone.get_architecture(),
     )
     return folder
 
@@ -172,7 +172,7 @@ def test_from_upstream_to_an_empty_control_node(servers, wheels, tmp_path):  # n
 
 def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path):  # noqa: F811
     previous = {**_component_table.versions(_component_table.KUBERNETES[-2]), **UNPINNED}
-    for package, about in _component_table.artifacts().items():
+    for package, about in _component_table.build_artifact_table().items():
         for version in {VERSIONS.get(package), previous.get(package)}:
             for name in [
                 f"{package}/{version}/{architecture}/{file}"
@@ -261,12 +261,14 @@ def test_image_of_another_architecture_is_refused(servers, tmp_path, monkeypatch
         "SSL_CERT_FILE": str(servers.certificate),
     }.items():
         monkeypatch.setenv(name, value)
-    target = _plan.Target(kinds=None, versions={"pause": "1"}, architecture="arm64", destination="/opt", images=True)
-    (artifact,) = _plan.expand({"pause": _component_table.artifacts()["pause"]}, target)
-    cache, image = _cache.Cache(str(tmp_path / "cache")), f"{IMAGES}/pause:1"
+    target = _plan.ArtifactTarget(
+        kinds=None, versions={"pause": "1"}, architecture="arm64", destination="/opt", images=True
+    )
+    (artifact,) = _plan.expand_catalogue({"pause": _component_table.build_artifact_table()["pause"]}, target)
+    cache, image = _cache.ArtifactCache(str(tmp_path / "cache")), f"{IMAGES}/pause:1"
     with pytest.raises(_plan.ArtifactError, match="only for amd64"):
-        _skopeo.archive(
-            artifact, pulled=image, tagged=image, lock_file=_cache.LockFile("", cache), cache=cache, progress=print
+        _skopeo.fetch_archive(
+            artifact, pulled=image, tagged=image, lock_file=_cache.ChecksumFile("", cache), cache=cache, progress=print
         )
 
 

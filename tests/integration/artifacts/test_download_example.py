@@ -13,8 +13,8 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RequestCache
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import ArtifactResolver
 from tests.cluster import registry
 from tests.cluster.upstream import IMAGES, Tunnel, Upstream, archive, sha256
 from tests.manual import pages
@@ -153,8 +153,10 @@ def stored(folder):
 def found_by_a_run(folder, **source):
     """The files that a run finds and verifies for a host with all roles."""
     kinds = frozenset(["master", "etcd", "node", "containerd", "network_policy"])
-    target = _plan.Target(kinds=kinds, versions=VERSIONS, architecture="arm64", destination="/opt/quorate", images=True)
-    wanted = _plan.expand(_component_table.artifacts(), target)
+    target = _plan.ArtifactTarget(
+        kinds=kinds, versions=VERSIONS, architecture="arm64", destination="/opt/quorate", images=True
+    )
+    wanted = _plan.expand_catalogue(_component_table.build_artifact_table(), target)
     own = folder / source["source"]
     own.mkdir()
     checksums = shutil.copy(folder / "inventory/artifacts.lock.txt", own)
@@ -166,7 +168,7 @@ def found_by_a_run(folder, **source):
         "digests": folder / "collection" / DIGESTS,
     }
     settings.update(source, cache=str(own / "cache"), lock_file=checksums)
-    resolver = Resolver(settings, check=False, progress=print, memory=RunMemory(str(own), host="m1"))
+    resolver = ArtifactResolver(settings, check=False, progress=print, memory=RequestCache(str(own), host="m1"))
     return {entry.artifact.key for entry in resolver.resolve(wanted, everything=wanted, observed={})}
 
 

@@ -17,8 +17,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pin_plan, _pins, _upstream
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RequestCache
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import ArtifactResolver
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from tests import sigstore, web_server
 from tests.cluster import registry
@@ -177,13 +177,13 @@ def cosign(real_cosign, tmp_path, monkeypatch):
 
 
 def release(package):
-    return _pin_plan.release(
-        package, VERSIONS[package], catalogue=_component_table.artifacts(), architectures=["amd64"]
+    return _pin_plan.build_release(
+        package, VERSIONS[package], catalogue=_component_table.build_artifact_table(), architectures=["amd64"]
     )
 
 
 def examine(package, *, verify=False, keys=ROOT / "roles/pin/files", official=None):
-    return _upstream.Upstream(official or {}, keys=keys, progress=print).examine(release(package), verify=verify)
+    return _upstream.UpstreamClient(official or {}, keys=keys, progress=print).examine(release(package), verify=verify)
 
 
 def expected(package, *names):
@@ -435,8 +435,12 @@ class Checkout:
 
     def fetch(self, *packages):
         """Download packages for an ARM host, as site does."""
-        target = _plan.Target(kinds=None, versions=VERSIONS, architecture="arm64", destination="/opt", images=False)
-        wanted = _plan.expand({name: _component_table.artifacts()[name] for name in packages}, target)
+        target = _plan.ArtifactTarget(
+            kinds=None, versions=VERSIONS, architecture="arm64", destination="/opt", images=False
+        )
+        wanted = _plan.expand_catalogue(
+            {name: _component_table.build_artifact_table()[name] for name in packages}, target
+        )
         settings = {
             "source": "official",
             "directory": "",
@@ -446,8 +450,10 @@ class Checkout:
             "digests": "",
         }
         settings.update(cache=str(self.folder / "cache"), lock_file=str(self.file))
-        memory = RunMemory(str(self.folder / "run"), host="m1")
-        resolver = Resolver(settings, check=False, progress=print, memory=memory, inventory="-i inventory/hosts.yml")
+        memory = RequestCache(str(self.folder / "run"), host="m1")
+        resolver = ArtifactResolver(
+            settings, check=False, progress=print, memory=memory, inventory="-i inventory/hosts.yml"
+        )
         return resolver.resolve(wanted, everything=wanted, observed={})
 
 
@@ -502,7 +508,7 @@ def test_without_arguments_it_pins_what_the_inventory_lacks(servers, gpg, checko
     versions = {name: VERSIONS[name] for name in ("runc", "coredns", "crio", "otelcol_contrib")}
     checkout.set(cluster_versions=versions, cluster_pools=pools, pin_architectures=["amd64"])
     known = _pins.parse_official(digests.LIST.read_text())
-    unlisted = [] if _pins.official_name(release("flannel_cni").downloads[0][0]) in known else ["flannel"]
+    unlisted = [] if _pins.get_official_key(release("flannel_cni").downloads[0][0]) in known else ["flannel"]
     wanted = {**expected("runc", "runc"), **expected("flannel_cni", *unlisted)}
     wanted.update(expected("crio", "crio", "conmon", "crun", "pinns", "crictl"))
     for version in ("0.28.0", DEFAULTS["flannel"]):

@@ -35,9 +35,9 @@ class ControlNode:
         (folder / "hosts").write_text("master ansible_connection=local\n")
         (folder / "vault-password").write_text("vault")
         (folder / "group_vars/all/vault.yml").write_bytes(
-            _vault.encrypted(f"vault_word: {TEST_SECRET}".encode(), "vault")
+            _vault.encrypt(f"vault_word: {TEST_SECRET}".encode(), "vault")
         )
-        (folder / "vault.yml").write_bytes(_vault.encrypted(f"word: {TEST_SECRET}".encode(), "vault"))
+        (folder / "vault.yml").write_bytes(_vault.encrypt(f"word: {TEST_SECRET}".encode(), "vault"))
         (folder / "helm").write_text(f'#!/bin/sh\necho "$$ $*" >>{folder}/calls\nexec {self.binary} "$@"\n')
         (folder / "helm").chmod(0o755)
 

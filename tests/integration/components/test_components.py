@@ -197,7 +197,7 @@ def test_process_that_was_started_with_a_modified_file_is_restarted(host: Host, 
 def test_run_after_an_interrupted_one_restarts_the_component(host: Host, server: Server, written: int | None) -> None:
     """The interrupted run has written some or all files, but not restarted the process."""
     component = _model.parse(server.definition("second"))
-    inputs = _model.inputs_file(component, "digest of the interrupted run")
+    inputs = _model.build_inputs_file(component, "digest of the interrupted run")
     for file in [*component.written(), inputs][:written]:
         host.write(file.path, file.content)
     assert (
@@ -361,7 +361,9 @@ def test_systemd_passes_flags_unchanged(host: Host, server: Server) -> None:
     }
     definition = server.definition()
     command = next(line for line in definition["unit"].splitlines() if line.startswith("ExecStart="))
-    definition["unit"] = definition["unit"].replace(command, f"{command} \\\n{_unit_arguments.unit_arguments(flags)}")
+    definition["unit"] = definition["unit"].replace(
+        command, f"{command} \\\n{_unit_arguments.format_unit_arguments(flags)}"
+    )
     host.apply(definition)
     (pid,) = host.unit(server.name, "MainPID")
     words = host.ssh(f"cat /proc/{pid}/cmdline").split("\0")

@@ -53,4 +53,4 @@ def test_artifact_record_keeps_its_content(disk: Path, monkeypatch: pytest.Monke
     (disk / "filling").write_bytes(b"x" * (BYTES - 3 * 4096))
     with pytest.raises(_host.HostError, match="unchanged"):
         _observe.add_to_record({f"/opt/{number}": "0755" for number in range(10_000)})
-    assert _observe.record() == {"/opt/one": "0755"}
+    assert _observe.read_record() == {"/opt/one": "0755"}

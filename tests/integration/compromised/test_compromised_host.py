@@ -84,7 +84,7 @@ class ControlNode:
         self.inventory = folder / "inventory"
         self.victim = folder / "victim"
         self.victim.mkdir()
-        settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+        settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
         _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(self.inventory / "pki")), settings).carry_out()
         (self.folder / "secret.j2").write_text(
             f"-----BEGIN PRIVATE KEY-----\n{SECRET}\n-----END PRIVATE KEY-----\n", encoding="ascii"

@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.action.etcd_bootstrap import BOOTSTRAP, decisions
+from ansible_collections.quorate.kubernetes.plugins.action.etcd_bootstrap import BOOTSTRAP_FILE, decide_for_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import Decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import BootstrapDecision
 
 from .harness import Cluster, Host, wait_until
 from .test_member import VOTERS, add_learner, join, remove_member
@@ -22,26 +22,26 @@ def has_exited(host: Host) -> bool:
 
 def observation(cluster: Cluster, host: Host) -> dict[str, Any]:
     """The host facts that the decisions need. systemd reports a unit in a crash loop as activating."""
-    member_id, cluster_id = _etcd_observe.etcd_ids(str(host.data / "member/wal"))
+    member_id, cluster_id = _etcd_observe.read_hex_ids(str(host.data / "member/wal"))
     return {
         "run": "now",
         "probes": {WAL: "filled" if (host.data / "member/wal").exists() else "absent"},
-        "contents": {BOOTSTRAP: "ETCD_INITIAL_CLUSTER_STATE=existing\n"},
+        "contents": {BOOTSTRAP_FILE: "ETCD_INITIAL_CLUSTER_STATE=existing\n"},
         "components": {
             "etcd": {"unit": {"active": "activating" if has_exited(host) else "active" if host.process else "inactive"}}
         },
         "etcd": {
-            "quorum": _etcd_observe.etcd_quorum(f"{host.client_url}/health", str(cluster.authority.folder)),
+            "quorum": _etcd_observe.has_quorum(f"{host.client_url}/health", str(cluster.authority.folder)),
             "member": member_id,
             "cluster": cluster_id,
         },
     }
 
 
-def decide(cluster: Cluster, *hosts: Host) -> dict[str, Decision]:
+def decide(cluster: Cluster, *hosts: Host) -> dict[str, BootstrapDecision]:
     topology = {"run": "now", "etcd": [host.name for host in hosts], "masters": [], "hosts": {}}
     hostvars = {host.name: {"ansible_facts": {"host_observation": observation(cluster, host)}} for host in hosts}
-    return decisions(topology, hostvars, data=WAL, cluster="", token="t")
+    return decide_for_hosts(topology, hostvars, data=WAL, cluster="", token="t")
 
 
 def actions(cluster: Cluster, *hosts: Host) -> str:

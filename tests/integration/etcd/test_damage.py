@@ -53,6 +53,6 @@ def test_damage_is_recognized(cluster: harness.Cluster, version: str) -> None:
         host.start()
         host.process.wait(120)
         host.wipe()
-        if not _damage.among(_failure_cause.causes(host.log.splitlines())):
-            unrecognized[name] = _failure_cause.excerpt(host.log.splitlines())
+        if not _damage.find_evidence(_failure_cause.find_causes(host.log.splitlines())):
+            unrecognized[name] = _failure_cause.build_excerpt(host.log.splitlines())
     assert unrecognized == {}

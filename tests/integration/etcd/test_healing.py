@@ -20,10 +20,10 @@ from .harness import NEWER, OLDER, Cluster, Host, binaries, wait_until
 SCRIPT = Path(__file__).resolve().parents[3] / "roles/etcd/files/save_snapshot.py"
 
 
-def views(cluster: Cluster, *hosts: Host) -> dict[str, _healing_plan.View]:
+def views(cluster: Cluster, *hosts: Host) -> dict[str, _healing_plan.MemberView]:
     """The result of etcd_info on each host, which queries only the local member. A host without a process counts as unreachable."""
     return {
-        host.name: _healing_plan.view_of(
+        host.name: _healing_plan.parse_view(
             cluster.module("etcd_info", via=host, endpoints=[], required=False) if host.process else None
         )
         for host in hosts
@@ -44,11 +44,11 @@ def add_spare(cluster: Cluster, host: Host, *, replaces: list[str], **options: A
 @pytest.mark.parametrize("version", [OLDER, NEWER])
 def test_spare_replaces_a_dead_member(cluster: Cluster, version: str) -> None:
     hosts = cluster.bootstrap("e1", "e2", "e3", version=version)
-    assert _healing_plan.state(views(cluster, *hosts)).dead == ()
+    assert _healing_plan.merge_views(views(cluster, *hosts)).dead == ()
     cluster.etcdctl("put", "a", "b", host=hosts[0])
     hosts[1].stop(signal.SIGKILL)
     wait_until(
-        lambda: _healing_plan.state(views(cluster, *hosts)).dead == ("e2",), "the other members report e2 as dead"
+        lambda: _healing_plan.merge_views(views(cluster, *hosts)).dead == ("e2",), "the other members report e2 as dead"
     )
 
     spare = cluster.host("s1", version=version)
@@ -61,7 +61,7 @@ def test_spare_replaces_a_dead_member(cluster: Cluster, version: str) -> None:
     assert cluster.members(hosts[0]) == {"e1": "voter", "e3": "voter", "s1": "voter"}
     assert cluster.etcdctl("get", "a", "--print-value-only", host=spare).strip() == "b"
     assert not add_spare(cluster, spare, replaces=["e2"])["changed"]
-    assert _healing_plan.state(views(cluster, hosts[0], hosts[2], spare)).dead == ()
+    assert _healing_plan.merge_views(views(cluster, hosts[0], hosts[2], spare)).dead == ()
 
     # The dead host boots again with its data. It is no longer a member, so etcd exits.
     old_member = hosts[1]
@@ -76,17 +76,17 @@ def test_spare_replaces_a_dead_member(cluster: Cluster, version: str) -> None:
 def test_member_that_does_not_respond_is_dead(cluster: Cluster) -> None:
     hosts = cluster.bootstrap("e1", "e2", "e3")
     hosts[2].freeze()
-    wait_until(lambda: _healing_plan.state(views(cluster, *hosts[:2])).dead == ("e3",), "e3 is reported as dead")
+    wait_until(lambda: _healing_plan.merge_views(views(cluster, *hosts[:2])).dead == ("e3",), "e3 is reported as dead")
     hosts[2].unfreeze()
-    wait_until(lambda: _healing_plan.state(views(cluster, *hosts)).dead == (), "e3 is healthy again")
+    wait_until(lambda: _healing_plan.merge_views(views(cluster, *hosts)).dead == (), "e3 is healthy again")
 
 
 def test_no_member_is_replaced_without_quorum(cluster: Cluster) -> None:
     hosts = cluster.bootstrap("e1", "e2", "e3")
     for host in hosts[1:]:
         host.stop(signal.SIGKILL)
-    wait_until(lambda: bool(_healing_plan.state(views(cluster, *hosts)).problem), "e1 has lost its quorum")
-    assert "Without quorum no member is replaced" in _healing_plan.state(views(cluster, *hosts)).problem
+    wait_until(lambda: bool(_healing_plan.merge_views(views(cluster, *hosts)).problem), "e1 has lost its quorum")
+    assert "Without quorum no member is replaced" in _healing_plan.merge_views(views(cluster, *hosts)).problem
     refused = add_spare(cluster, cluster.host("s1"), replaces=["e2", "e3"], wait=1)
     assert refused["failed"]
 
@@ -103,7 +103,7 @@ def test_two_of_five_members_are_replaced(cluster: Cluster) -> None:
     hosts = cluster.bootstrap("e1", "e2", "e3", "e4", "e5")
     for host in hosts[3:]:
         host.stop(signal.SIGKILL)
-    wait_until(lambda: _healing_plan.state(views(cluster, *hosts)).dead == ("e4", "e5"), "two are dead")
+    wait_until(lambda: _healing_plan.merge_views(views(cluster, *hosts)).dead == ("e4", "e5"), "two are dead")
     for name in ("s1", "s2"):
         spare = cluster.host(name)
         joined = add_spare(cluster, spare, replaces=["e4", "e5"])
@@ -144,7 +144,7 @@ def test_script_saves_a_valid_snapshot_and_deletes_the_oldest(
         "etcd_snapshot", path=str(path), state="verified", etcdutl=str(binaries(version) / "etcdutl"), unit=""
     )
     assert verified["snapshot"]["keys"] == 1
-    assert _snapshot_plan.expired([path.name, "99991231T000000Z.db"], 1) == [path.name], (
+    assert _snapshot_plan.list_expired([path.name, "99991231T000000Z.db"], 1) == [path.name], (
         "the playbook backup does not recognize the file name"
     )
 

@@ -94,11 +94,11 @@ def bootstrap_with_more_data_than_quota(cluster: Cluster, *names: str) -> list[H
 
 def health_problem(cluster: Cluster) -> str | None:
     """The health problem that host_facts reports for the first member."""
-    return _etcd_observe.etcd_trouble(f"{cluster.hosts['m1'].client_url}/health", str(cluster.authority.folder))
+    return _etcd_observe.read_health_problem(f"{cluster.hosts['m1'].client_url}/health", str(cluster.authority.folder))
 
 
 def has_quorum(cluster: Cluster) -> bool:
-    return _etcd_observe.etcd_quorum(f"{cluster.hosts['m1'].client_url}/health", str(cluster.authority.folder))
+    return _etcd_observe.has_quorum(f"{cluster.hosts['m1'].client_url}/health", str(cluster.authority.folder))
 
 
 def test_health_problem_of_members_without_quorum_and_stopped_members(cluster: Cluster) -> None:
@@ -118,7 +118,7 @@ def test_metrics_tell_how_full_a_database_is(cluster: Cluster, version: str) -> 
     fill(cluster, keys=15, size=100_000)
 
     def percent() -> float:
-        return _etcd_observe.percent_of_quota(f"{host.client_url}/metrics", str(cluster.authority.folder))
+        return _etcd_observe.read_quota_usage(f"{host.client_url}/metrics", str(cluster.authority.folder))
 
     def expected() -> float:
         return 100 * cluster.module("etcd_info")["members"][0]["database_size"] / (4 << 20)
@@ -205,10 +205,10 @@ def readiness_path() -> str:
 
 def http_status(cluster: Cluster, host: Host, path: str) -> int:
     pki = cluster.authority.folder
-    context = _http.tls_context(
+    context = _http.create_tls_context(
         ca=str(pki / "ca.crt"), certificate=str(pki / "operator.crt"), key=str(pki / "operator.key")
     )
-    return _http.http_request(f"{host.client_url}{path}", context=context, timeout=5).status
+    return _http.send_request(f"{host.client_url}{path}", context=context, timeout=5).status
 
 
 def bootstrap_with_corrupt_member(cluster: Cluster) -> Host:

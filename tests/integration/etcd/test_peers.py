@@ -16,10 +16,12 @@ from .harness import NEWER, OLDER, binaries
 def test_members_that_the_inventory_lacks(cluster, version):
     own, second, third = cluster.bootstrap("m1", "m2", "m3", version=version)
     files = [str(cluster.authority.folder / name) for name in ("ca.crt", "operator.crt", "operator.key")]
-    connection = _client.Connection((own.client_url,), *files, etcdctl=str(binaries(version) / "etcdctl"))
+    connection = _client.EtcdConnection((own.client_url,), *files, etcdctl=str(binaries(version) / "etcdctl"))
 
     def testimony():
-        found = _peers_observe.members(connection, expected={"m1": urllib.parse.urlsplit(own.peer_url).hostname})
+        found = _peers_observe.observe_members(
+            connection, expected={"m1": urllib.parse.urlsplit(own.peer_url).hostname}
+        )
         return found and (found["is_current"], {one["name"]: one["runs"] for one in found["others"]})
 
     assert testimony() == (True, {"m2": True, "m3": True})

@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 from .harness import NEWER, OLDER, Cluster, Host, continuous_writes, wait_until
 
 NAMES = ("m1", "m2", "m3")
-SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
 
 
 class Pki:
@@ -31,7 +31,7 @@ class Pki:
         self._keys = {name: _x509.make_key("ecdsa-p256") for name in (*NAMES, "operator")}
         self._addresses = {name: (cluster.host(name).address, "127.0.0.1") for name in NAMES}
         for name, key in self._keys.items():
-            (cluster.authority.folder / f"{name}.key").write_bytes(_x509.private_pem(key))
+            (cluster.authority.folder / f"{name}.key").write_bytes(_x509.dump_private_key(key))
         self._install()
 
     def rotate(self, *stages: str) -> None:

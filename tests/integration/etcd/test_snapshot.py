@@ -221,7 +221,7 @@ def test_control_node_reads_what_etcd_writes_and_etcd_restores_its_copy(
     }
     snapshot(cluster, tmp_path / "saved.db")
     host.stop()
-    assert {value.path: value.content for value in _snapshot.values(tmp_path / "saved.db")} == expected
+    assert {value.path: value.content for value in _snapshot.read_values(tmp_path / "saved.db")} == expected
 
     _snapshot.copy(tmp_path / "saved.db", tmp_path / "copy.db", change=lambda value: value.content.lower())
     bring_back(tmp_path / "copy.db", minimum_revision=10**14)

@@ -65,7 +65,7 @@ def test_files_have_the_objects_that_kubectl_reads(seed, tmp_path):
     assert FILES * 0.05 < len(refused) < FILES * 0.5, "The samples need both kinds of files."
     differences, stricter = [], 0
     for name, content in contents.items():
-        ours = _reader.read(_reader.Given(files=[f"{name}.yaml"], directory=str(tmp_path)))
+        ours = _reader.read(_reader.ManifestInput(files=[f"{name}.yaml"], directory=str(tmp_path)))
         theirs = [thing for thing in objects if thing.get("metadata", {}).get("name", "").startswith(f"{name}-")]
         if name in refused:
             is_right = bool(ours.problems)
@@ -110,6 +110,6 @@ def test_paths_name_the_files_that_kubectl_reads_in_its_order(paths, tmp_path):
         path.write_text(f"{{apiVersion: v1, kind: Namespace, metadata: {{name: n{number}}}}}")
     (tmp_path / "app/link.yaml").symlink_to("../outside")
     objects, errors = kubectl(tmp_path, *paths)
-    ours = _reader.read(_reader.Given(files=paths, directory=str(tmp_path)))
+    ours = _reader.read(_reader.ManifestInput(files=paths, directory=str(tmp_path)))
     assert (ours.problems, errors) == ([], "")
     assert [one["metadata"]["name"] for one in ours.objects] == [one["metadata"]["name"] for one in objects]

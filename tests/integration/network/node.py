@@ -19,13 +19,13 @@ SANDBOXES = Path("/run/sandboxes.json")
 """In place of a container runtime. The scenario troubles asks a real one."""
 
 FUNCTIONS = {
-    "losses": _flanneld.losses,
-    "repairs": _flanneld.repairs,
+    "losses": _flanneld.describe_drift,
+    "repairs": _flanneld.describe_repairs,
     "prepare_start": _flanneld.prepare_start,
     "repair": _flanneld.repair,
-    "outdated_pods": lambda _pid: "".join(reason for reason, _pod in _flanneld.outdated_pods()),
+    "outdated_pods": lambda _pid: "".join(reason for reason, _pod in _flanneld.find_outdated_pods()),
     "observe": lambda _pid: _pod_network.observe(None, deleted=False, probe=True),
-    "proxy_rules": lambda _pid: _rules.of_proxy(["mode: iptables"]),
+    "proxy_rules": lambda _pid: _rules.find_missing_proxy_rules(["mode: iptables"]),
 }
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import (
     _partial_settings,
     _schema,
@@ -67,7 +67,7 @@ def test_schema_has_all_that_the_help_documents() -> None:
 def test_types_of_flags(flag: str) -> None:
     for value in VALUES:
         is_refused = any(mistake.is_error for mistake in make_validator("kubelet").validate_flags({flag: value}))
-        done = run("kubelet", f"--{flag}={flag_value(value)}", "--help")
+        done = run("kubelet", f"--{flag}={format_flag_value(value)}", "--help")
         assert is_refused == (done.returncode != 0), value
 
 

@@ -186,7 +186,7 @@ def test_by_default_this_machine_downloads_what_the_inventory_needs(distribution
         for path in (tmp_path / "staging").rglob("*")
         if path.is_file()
     }
-    found = _packages.repositories(files, lambda name: files[name].read_bytes())
+    found = _packages.read_repositories(files, lambda name: files[name].read_bytes())
     assert [(one.architecture, one.requested) for one in found] == [
         ("amd64", ["apparmor", "tool"]),
         ("arm64", ["apparmor", "tool"]),

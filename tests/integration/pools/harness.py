@@ -72,9 +72,9 @@ def start(folder: Path, pools: dict[str, _model.Pool], *, forget_after: int = 0)
     authority = harness.Authority(folder / "pki")
     store = _authority.AuthorityStore(str(folder / "pki"))
     _authority_apply.AuthorityMaker(
-        store, _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256"), pools=True
+        store, _authority_apply.AuthoritySettings(passphrase="", days=30, key_type="ecdsa-p256"), pools=True
     ).carry_out()
-    (folder / "bundle.crt").write_text(_pool_secrets.kubelet_bundle(store))
+    (folder / "bundle.crt").write_text(_pool_secrets.build_kubelet_bundle(store))
     (folder / "approver.zip").write_bytes(_program.load("approver").build_archive())
     api_flags = [
         f"--client-ca-file={folder}/bundle.crt",
@@ -93,7 +93,7 @@ def start(folder: Path, pools: dict[str, _model.Pool], *, forget_after: int = 0)
     with harness.start_cluster(
         folder, authority=authority, api_flags=api_flags, controller_flags=[*signers, controllers]
     ) as cluster:
-        tokens = {name: _pool_secrets.token(store, name, 1) for name in pools}
+        tokens = {name: _pool_secrets.derive_token(store, name, 1) for name in pools}
         target = Target(cluster.api, store.trusted("kubernetes"), tokens, NETWORK, ("m1", f"{NETWORK}.11"))
         running = Pools(
             cluster, target, folder / "approver.zip", authority.issue("approver", common_name="quorate:pool-approver")
@@ -111,7 +111,7 @@ def start(folder: Path, pools: dict[str, _model.Pool], *, forget_after: int = 0)
                 )
             )
         )
-        settings = _objects.of_approver(
+        settings = _objects.build_approver_config(
             topology(pools), forget_after=forget_after, flannel_prefix="flannel.alpha.coreos.com/"
         )
         running.apply(
@@ -120,11 +120,11 @@ def start(folder: Path, pools: dict[str, _model.Pool], *, forget_after: int = 0)
                 *(
                     one
                     for name in pools
-                    for one in _objects.of_pool(name, token=tokens[name], definition={}, agent=b"")
+                    for one in _objects.build_pool_objects(name, token=tokens[name], definition={}, agent=b"")
                 ),
             ]
         )
         cluster.create_node("m1")
-        secret = f"/api/v1/namespaces/kube-system/secrets/{_model.secret_name('web')}"
+        secret = f"/api/v1/namespaces/kube-system/secrets/{_model.get_secret_name('web')}"
         harness.wait_for(lambda: Machine(target, "web-1").request(secret).status == 200, description="the token")
         yield running

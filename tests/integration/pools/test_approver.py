@@ -53,7 +53,7 @@ def report(machine, **values):
 
 
 def release_of(pools):
-    return _model.label(pools.cluster.api.get("/api/v1/nodes/web-1"), _model.RELEASE)
+    return _model.get_label(pools.cluster.api.get("/api/v1/nodes/web-1"), _model.RELEASE)
 
 
 def release(pools, **options):

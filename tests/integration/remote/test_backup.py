@@ -26,7 +26,7 @@ def test_backup_saves_both_parts_or_fails(tmp_path):
     # As at the end of a rotation.
     cluster.playbook("backup", "--limit=m1", '--extra-vars={"__backup_if_set_up": true}').ok()
     [archive], [snapshot] = saved.glob("*.pki.vault"), saved.glob("*.db")
-    assert _archive.open_archive(archive.read_bytes(), PASSPHRASE) == _archive.files_of(str(pki))
+    assert _archive.open_archive(archive.read_bytes(), PASSPHRASE) == _archive.read_directory(str(pki))
     assert (store / "snapshots" / snapshot.name).read_bytes() == snapshot.read_bytes()
 
     # The mount point is empty. The snapshot must not go there without its keys.

@@ -49,7 +49,7 @@ def send_without_seal(store, *copies):
     for files in copies:
         name = f"state/{len(list(store.rglob('*.vault'))) + 1:06}-20260101T000000Z-aa.vault"
         content = {**{f"pki/{path}": one for path, one in files.items()}, _state.OWNER_FILE: json.dumps(OWNER).encode()}
-        (store / name).write_bytes(_vault.encrypted(_archive.packed(content, below=""), PASSPHRASE))
+        (store / name).write_bytes(_vault.encrypt(_archive.pack(content, below=""), PASSPHRASE))
 
 
 def fetch(state, **changes):
@@ -57,7 +57,7 @@ def fetch(state, **changes):
 
 
 def pki(state):
-    return _archive.files_of(str(state.pki))
+    return _archive.read_directory(str(state.pki))
 
 
 def replaced(state):

@@ -114,10 +114,13 @@ def test_settings_that_work_are_not_refused(path, settings, warning):
 
 def fetch(folder, **variables):
     values = {"m1": {"pki_archive_passphrase": PASSWORD, **variables}}
-    defaults = {name: _expressions.known().default(name) for name in _expressions.known().specs}
-    settings = _value_checks.Settings(values, values, _expressions.known())
+    defaults = {
+        name: _expressions.load_declared_variables().default(name)
+        for name in _expressions.load_declared_variables().specs
+    }
+    settings = _value_checks.InventorySettings(values, values, _expressions.load_declared_variables())
     return _remote_state.fetch(
-        _reader.Read(Inventory({"masters": ["m1"]}, values, {}, defaults), settings, {}, {}, [], []),
+        _reader.ParsedInventory(Inventory({"masters": ["m1"]}, values, {}, defaults), settings, {}, {}, [], []),
         directory=str(folder),
     )
 

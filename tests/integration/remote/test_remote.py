@@ -53,7 +53,7 @@ def fetch(state, *, take_over=False):
 
 
 def content(state):
-    files = _archive.files_of(str(state.directory)).items()
+    files = _archive.read_directory(str(state.directory)).items()
     return {
         name: _revision.REVISION_COMMENT.sub("", data.decode())
         for name, data in files
@@ -140,13 +140,14 @@ def test_other_masters_can_take_over(store, anna):
 def test_master_that_leaves_opens_the_remote_for_the_last_time(store, anna):
     old, new = OWNER["masters"][0], "192.0.2.9"
     values = {name: {"pki_archive_passphrase": PASSPHRASE} for name in (old, new)}
-    defaults = {name: _expressions.known().default(name) for name in _expressions.known().specs} | {
-        "cluster_remote": str(store)
-    }
+    defaults = {
+        name: _expressions.load_declared_variables().default(name)
+        for name in _expressions.load_declared_variables().specs
+    } | {"cluster_remote": str(store)}
 
     def run_with(**groups):
-        settings = _value_checks.Settings(values, values, _expressions.known())
-        read = _reader.Read(Inventory(groups, values, {}, defaults), settings, {}, {}, [], [])
+        settings = _value_checks.InventorySettings(values, values, _expressions.load_declared_variables())
+        read = _reader.ParsedInventory(Inventory(groups, values, {}, defaults), settings, {}, {}, [], [])
         remote, _warnings, problems = _remote_state.fetch(read, directory=str(anna.directory))
         assert not problems
         return dataclasses.replace(anna, owner=remote["owner"])
@@ -156,7 +157,7 @@ def test_master_that_leaves_opens_the_remote_for_the_last_time(store, anna):
 
 
 def test_archive_without_the_passphrase_is_refused(store, anna):
-    (store / "state/000002-20260101T000000Z-00.vault").write_bytes(_archive.packed({KEY: b"forged"}, below=""))
+    (store / "state/000002-20260101T000000Z-00.vault").write_bytes(_archive.pack({KEY: b"forged"}, below=""))
     with pytest.raises(StorageError, match="not encrypted"):
         fetch(anna)
 

@@ -57,7 +57,7 @@ def project(tmp_path):
     keys.write(tmp_path / "inventory/pki", keys.made())
     (tmp_path / "vault 100%").write_text("password of the vault")
     (tmp_path / "secret.yml").write_bytes(
-        _vault.encrypted(f"pki_archive_passphrase: {PASSPHRASE}".encode(), "password of the vault")
+        _vault.encrypt(f"pki_archive_passphrase: {PASSPHRASE}".encode(), "password of the vault")
     )
     return tmp_path
 
@@ -129,7 +129,7 @@ def test_timer_that_is_set_up_as_its_page_says_saves_the_keys(project):
     (project / "ansible.cfg").write_text(settings.replace("~", str(project)))
     (project / ".vault-password").write_text("password of the vault\n")
     (project / path).parent.mkdir()
-    secret = _vault.encrypted(PASSPHRASE.encode(), "password of the vault").decode()
+    secret = _vault.encrypt(PASSPHRASE.encode(), "password of the vault").decode()
     (project / path).write_text(f"{variable}: !vault |\n{textwrap.indent(secret, '  ')}")
     code, output = schedule(project, "schedule_backup")
     assert code == 0, output

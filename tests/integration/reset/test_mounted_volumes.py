@@ -32,8 +32,10 @@ def planned(tmp_path, monkeypatch):
     """Plans a reset that sees nothing of this machine but the temporary directory."""
 
     def observe(directories):
-        runtime = _reset_plan.Runtime(mounts=tuple(_reset_observe.mounted(directories)), directories=tuple(directories))
-        return _reset_plan.Observed(runtime=runtime)
+        runtime = _reset_plan.PodRemains(
+            mounts=tuple(_reset_observe.find_mount_points(directories)), directories=tuple(directories)
+        )
+        return _reset_plan.ResetObservation(runtime=runtime)
 
     def plan(**options):
         reset = _host_reset.HostReset(

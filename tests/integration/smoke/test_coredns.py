@@ -38,7 +38,7 @@ def unpack(folder: Path) -> Path:
     with tarfile.open(archive) as image:
         (layer,) = json.load(image.extractfile("manifest.json"))[0]["Layers"]
         with tarfile.open(fileobj=image.extractfile(layer)) as files:
-            program.write_bytes(files.extractfile(_objects.PROGRAM.lstrip("/")).read())
+            program.write_bytes(files.extractfile(_objects.COREDNS_BINARY.lstrip("/")).read())
     program.chmod(0o755)
     return program
 
@@ -54,7 +54,7 @@ def pod(program: Path, corefile: str, address: str) -> Iterator[None]:
             # The check of logs looks for this line too.
             assert any("CoreDNS-" in line for line in process.stdout)
             assert _cluster.wait(
-                lambda: "refused" not in _dns.problem(_dns.Query(address, 1053, "a", True, "a")), seconds=30
+                lambda: "refused" not in _dns.check_query(_dns.DnsQuery(address, 1053, "a", True, "a")), seconds=30
             )
             yield
         finally:
@@ -64,11 +64,15 @@ def pod(program: Path, corefile: str, address: str) -> Iterator[None]:
 @pytest.fixture(scope="module")
 def _pods(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     program = unpack(tmp_path_factory.mktemp("coredns"))
-    client = _objects.client_corefile(
+    client = _objects.build_client_corefile(
         "client-a", targets={"server-a": f"{SERVER}:1053", "dead": f"{NOBODY}:1053"}, domain="cluster.local"
     )
     with contextlib.ExitStack() as stack:
-        for corefile, address in ((_objects.server_corefile("server-a"), SERVER), (client, CLIENT), (CLUSTER_DNS, DNS)):
+        for corefile, address in (
+            (_objects.build_server_corefile("server-a"), SERVER),
+            (client, CLIENT),
+            (CLUSTER_DNS, DNS),
+        ):
             stack.enter_context(pod(program, corefile, address))
         # These refuse TCP, and drop UDP.
         for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM):
@@ -81,21 +85,21 @@ def test_queries(monkeypatch: pytest.MonkeyPatch) -> None:
     """One test, because the addresses and the port are fixed."""
 
     def problem(name: str, expected: str, *, tcp: bool, record: int = _dns.TXT, address: str = CLIENT) -> str:
-        return _dns.problem(_dns.Query(address, _objects.PORT, name, tcp, expected, record))
+        return _dns.check_query(_dns.DnsQuery(address, _objects.PORT, name, tcp, expected, record))
 
     for tcp in (True, False):
-        assert problem(_objects.question(), "client-a", tcp=tcp) == ""
-        assert problem(_objects.question("server-a"), "server-a", tcp=tcp) == ""
-        assert "'server-a'" in problem(_objects.question("server-a"), "server-b", tcp=tcp)
-        assert problem(_objects.question("dead"), "server", tcp=tcp) in ("SERVFAIL", "no answer")
-        assert problem(_objects.question(), "client-a", tcp=tcp, address=NOBODY) == (
+        assert problem(_objects.build_query_name(), "client-a", tcp=tcp) == ""
+        assert problem(_objects.build_query_name("server-a"), "server-a", tcp=tcp) == ""
+        assert "'server-a'" in problem(_objects.build_query_name("server-a"), "server-b", tcp=tcp)
+        assert problem(_objects.build_query_name("dead"), "server", tcp=tcp) in ("SERVFAIL", "no answer")
+        assert problem(_objects.build_query_name(), "client-a", tcp=tcp, address=NOBODY) == (
             "Connection refused" if tcp else "no answer"
         )
         assert problem("web.shop.svc.cluster.local", "10.96.0.70", tcp=tcp, record=_dns.A) == ""
         assert "10.96.0.70" in problem("web.shop.svc.cluster.local", "10.96.0.7", tcp=tcp, record=_dns.A)
-    large = _objects.question("server-a", large=True)
+    large = _objects.build_query_name("server-a", large=True)
     assert problem(large, "server-a", tcp=True) == ""
     # The answer is too large for a packet, so UDP gets none.
     assert problem(large, "server-a", tcp=False) != ""
     monkeypatch.setitem(_web.PORTS, "http", _objects.HEALTH_PORT)
-    assert _web.problem(SERVER, "ingress.smoke.test") == ""
+    assert _web.check_request(SERVER, "ingress.smoke.test") == ""

@@ -101,7 +101,7 @@ def remove(run: Run) -> None:
         raise Unhealthy("No API server is ready.")
     name = run.step.value("remove_hosts")
     if name not in run.topology["expelled"]:
-        ban = _expulsion.expelled(name, now=time.time(), days=0)
+        ban = _expulsion.create_expulsion(name, now=time.time(), days=0)
         _inventory_records.add_expulsions([ban], directory=run.checkout.directory)
     run.call(cluster_records)
     _prepare(run)
@@ -134,7 +134,7 @@ def restore(run: Run) -> None:
         cluster.change_host(master, api_server=None)
     for master in run.masters:
         master.is_installed = True
-    values = {value.path: value.content for value in _snapshot.values(Path(prepared))}
+    values = {value.path: value.content for value in _snapshot.read_values(Path(prepared))}
     data = dataclasses.asdict(cluster.snapshots[os.path.basename(snapshot)])
     data["secret"] = values[SECRET_PATH]
     if TOKEN_PATH not in values:
@@ -222,22 +222,22 @@ def _apply(run: Run) -> None:
     if cluster.setup.pool:
         version = run.inventory.token_version
         old_record = _files.read(run.checkout.directory, _tokens.FILE)
-        new_record = _tokens.raised(old_record, {POOL: version})
+        new_record = _tokens.raise_versions(old_record, {POOL: version})
         if new_record != old_record:
             _files.write(run.checkout.directory, _tokens.FILE, new_record)
-        cluster.change_etcd(token=_pool_secrets.token(store, POOL, version), token_version=version)
+        cluster.change_etcd(token=_pool_secrets.derive_token(store, POOL, version), token_version=version)
 
 
 def _start_api_servers(run: Run, store: _authority.AuthorityStore) -> None:
     """Start those that are down, and then restart the others one at a time."""
     bans = _bans.find(run.variables, store)
     api_server = ApiServer(
-        signing_key=store.service_account_key(),
-        public_keys=store.service_account_trusted(),
-        encryption_keys=tuple(key["name"] for key in store.encryption_entries()),
+        signing_key=store.read_service_account_key(),
+        public_keys=store.read_service_account_public_keys(),
+        encryption_keys=tuple(key["name"] for key in store.read_encryption_entries()),
         authorization="".join(f"# {line}\n" for line in bans.lines.values()),
     )
-    pool_record = _pool_secrets.record(store, run.topology["pools"]) if run.cluster.setup.pool else ""
+    pool_record = _pool_secrets.render_record(store, run.topology["pools"]) if run.cluster.setup.pool else ""
     for master in sorted(run.masters, key=lambda host: host.api_server is not None):
         former = master.api_server
         if former not in (None, api_server):
@@ -255,7 +255,7 @@ def _require_other_api_servers(run: Run, master: Host) -> None:
 
 
 def _write_secret(run: Run) -> None:
-    key = run.open_pki().encryption_entries()[0]
+    key = run.open_pki().read_encryption_entries()[0]
     plain = snapshots.stored_object({"password": "secret"}, kind="Opaque")
     run.cluster.change_etcd(secret=snapshots.encrypted(plain, key))
 
@@ -289,7 +289,11 @@ def _encode_values(etcd: Etcd) -> dict[str, bytes]:
     }
     if etcd.token:
         token_id, token_secret = etcd.token.split(".")
-        token = {"token-id": token_id, "token-secret": token_secret, "auth-extra-groups": _pool_model.token_group(POOL)}
+        token = {
+            "token-id": token_id,
+            "token-secret": token_secret,
+            "auth-extra-groups": _pool_model.get_token_group(POOL),
+        }
         values[TOKEN_PATH] = snapshots.stored_object(token, kind="bootstrap.kubernetes.io/token")
     if etcd.token_version:
         settings = json.dumps({"pools": {POOL: {"token_version": etcd.token_version}}})

@@ -140,8 +140,8 @@ class Run:
         """Do what the action topology does with the backup storage, the bans and pki."""
         if self.cluster.setup.remote:
             self.topology["remote"] = self._fetch()
-        bans = _expulsion.unexpired(_inventory_records.read_expulsions(self.checkout.directory), now=time.time())
-        for problem in _expulsion.problems(self.topology["hosts"], bans):
+        bans = _expulsion.select_unexpired(_inventory_records.read_expulsions(self.checkout.directory), now=time.time())
+        for problem in _expulsion.find_problems(self.topology["hosts"], bans):
             raise Refused(problem.what)
         self.topology["expelled"] = {ban.host: str(ban) for ban in bans}
         store = self.open_pki()
@@ -187,7 +187,7 @@ class Run:
         if not host.is_master:
             return _host_report.HostReport(host.name, components=components)
 
-        pools = _pool_secrets.recorded({"contents": {_pool_secrets.RECORD: host.pool_record}})
+        pools = _pool_secrets.parse_record({"contents": {_pool_secrets.RECORD: host.pool_record}})
         trusted = {ca: _host_report.list_pem_ids(own.bundle) for ca, own in host.identities.items()}
         trusted["pools"] = pools.get("trusted", [])
         unlisted = [master for master in self.cluster.masters if master.name not in self.inventory.masters]

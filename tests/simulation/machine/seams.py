@@ -77,24 +77,24 @@ class Seams:
         monkeypatch.setattr(_local, "read", self._read)
         monkeypatch.setattr(_local, "write_private", self._write)
         monkeypatch.setattr(_local, "remove", self._remove)
-        monkeypatch.setattr(_local, "locked", contextlib.nullcontext)
+        monkeypatch.setattr(_local, "hold_lock", contextlib.nullcontext)
         monkeypatch.setattr(_run_lock, "lock_exclusively", contextlib.nullcontext)
         monkeypatch.setattr(_client, "BackupStorage", always(self._cluster.storage))
-        monkeypatch.setattr(_archive, "files_of", lambda _directory: dict(self.run.checkout.pki))
-        monkeypatch.setattr(_archive, "packed", lambda files, **_options: marshal.dumps(dict(files)))
-        monkeypatch.setattr(_archive, "unpacked", lambda content, **_options: marshal.loads(content))  # noqa: S302
+        monkeypatch.setattr(_archive, "read_directory", lambda _directory: dict(self.run.checkout.pki))
+        monkeypatch.setattr(_archive, "pack", lambda files, **_options: marshal.dumps(dict(files)))
+        monkeypatch.setattr(_archive, "unpack", lambda content, **_options: marshal.loads(content))  # noqa: S302
         vault = SimpleNamespace(
             encrypt=lambda content: model.VAULT_HEADER + os.urandom(model.SALT_BYTES) + content,
             decrypt=lambda content: content[len(model.VAULT_HEADER) + model.SALT_BYTES :],
         )
-        monkeypatch.setattr(_ansible, "vault", always(vault))
+        monkeypatch.setattr(_ansible, "create_vault", always(vault))
 
     def _leave_out_other_subjects(self, monkeypatch: pytest.MonkeyPatch) -> None:
         """The model has no versions and no size, and its processes always run with the files of their host."""
         monkeypatch.setattr(_version_record, "reconcile_versions", always(()))
         monkeypatch.setattr(_scale_record, "record", lambda *_arguments, **_options: [])
-        monkeypatch.setattr(_rotation_progress, "behind", always({}))
-        monkeypatch.setattr(_rotation_repair, "find", always(()))
+        monkeypatch.setattr(_rotation_progress, "find_outdated_hosts", always({}))
+        monkeypatch.setattr(_rotation_repair, "find_cut_off_processes", always(()))
 
     def _cache_pure_functions(self, monkeypatch: pytest.MonkeyPatch) -> None:
         """These still run, but only once for the same input."""
@@ -107,7 +107,7 @@ class Seams:
 
         monkeypatch.setattr(_pki_summary, "summarize", _cache(_pki_summary.summarize, key=by_pki))
         monkeypatch.setattr(_memory, "derive_secrets", _cache(_memory.derive_secrets, key=by_pki))
-        monkeypatch.setattr(_generations, "of", _cache(_generations.of, key=by_files))
+        monkeypatch.setattr(_generations, "read_generations", _cache(_generations.read_generations, key=by_files))
         hash_parts = _cache(_state_plan.hash_parts, key=by_files)
         monkeypatch.setattr(_state_plan, "hash_parts", lambda files: dict(hash_parts(files)))
         read_bundle = functools.cache(_x509.read_bundle)

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x5
 from tests.cluster import secrets
 
 KEY_TYPES = ("ecdsa-p256", "ecdsa-p384", "rsa-2048")
-KEYS = {name: _x509.private_pem(_x509.make_key(name)).decode() for name in KEY_TYPES}
+KEYS = {name: _x509.dump_private_key(_x509.make_key(name)).decode() for name in KEY_TYPES}
 SECRETS = {
     **KEYS,
     "encryption key": base64.b64encode(bytes(range(200, 232))).decode(),
@@ -70,7 +70,7 @@ def test_single_line_of_a_key_is_found(tmp_path: Path, name: str, line: int) -> 
 
 @pytest.mark.parametrize("key_type", KEY_TYPES)
 def test_unknown_private_key_is_found(tmp_path: Path, key_type: str) -> None:
-    key = _x509.private_pem(_x509.make_key(key_type)).decode()
+    key = _x509.dump_private_key(_x509.make_key(key_type)).decode()
     assert found_secrets(tmp_path, {form: write(key) for form, write in FORMS.items()}) == {
         form: {secrets.ANY_PRIVATE_KEY} for form in FORMS
     }
@@ -79,8 +79,8 @@ def test_unknown_private_key_is_found(tmp_path: Path, key_type: str) -> None:
 def test_public_data_is_ignored(tmp_path: Path) -> None:
     now = datetime.datetime.now(tz=datetime.timezone.utc)
     keys = [_x509.read_private_key(pem.encode()) for pem in KEYS.values()]
-    certificates = _x509.bundle_pem(_x509.make_authority("any", key, days=1, now=now) for key in keys)
-    public = "\n".join([certificates, *(_x509.public_pem(key.public_key()) for key in keys)])
+    certificates = _x509.dump_bundle(_x509.make_authority("any", key, days=1, now=now) for key in keys)
+    public = "\n".join([certificates, *(_x509.dump_public_key(key.public_key()) for key in keys)])
     assert found_secrets(tmp_path, {form: write(public) for form, write in FORMS.items()}) == {
         form: set() for form in FORMS
     }

@@ -9,7 +9,7 @@ from lab.process import LabError
 from tests.new_version import __main__ as command
 from tests.new_version import table
 
-NEWEST, NEXT = _version.NEWEST.packages, _version.NEXT["kubernetes"]
+NEWEST, NEXT = _version.NEWEST.packages, _version.NEXT_MINOR["kubernetes"]
 DEPENDENCIES = """
 dependencies:
   - {name: "coredns-kube-up", version: 1.0.0}
@@ -44,7 +44,7 @@ def test_a_new_minor_version_takes_no_package_back() -> None:
             id="minor",
         ),
         pytest.param(
-            {"etcd": f"{_version.NEXT['etcd']}.0"}, ["etcd gets", "ETCD_SUPPORTED"], id="minor version of etcd"
+            {"etcd": f"{_version.NEXT_MINOR['etcd']}.0"}, ["etcd gets", "ETCD_SUPPORTED"], id="minor version of etcd"
         ),
         pytest.param(
             {"coredns": "1.100.0"}, ["coredns gets", "coredns:v1.100.0 to IMAGES"], id="image without a digest"

@@ -20,7 +20,7 @@ INVENTORY = Path(runtimes.__file__).parents[1] / "molecule/runtimes/inventory/gr
 @pytest.mark.parametrize("package", sorted(runtimes.VERSIONS))
 def test_a_package_has_all_files_that_the_collection_installs(package: str) -> None:
     built = [*runtimes.SOURCES[package], *runtimes.COPIED.get(package, ()), *runtimes.OF_THIS_MACHINE.get(package, ())]
-    assert sorted(built) == sorted(_component_table.artifacts()[package]["files"])
+    assert sorted(built) == sorted(_component_table.build_artifact_table()[package]["files"])
 
 
 def test_the_scenario_uses_the_versions_that_are_built() -> None:

@@ -72,7 +72,7 @@ def test_each_certificate_of_a_host_has_its_key_and_owner_in_the_table() -> None
 
 def test_each_key_that_reaches_the_pki_directory_is_in_the_table(tmp_path: Path) -> None:
     store = _authority.AuthorityStore(str(tmp_path / "pki"))
-    settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
     _authority_apply.AuthorityMaker(store, settings, pools=True).carry_out()
 
     def keys() -> dict[str, bytes]:
@@ -96,7 +96,7 @@ def test_each_secret_file_that_a_role_sends_is_in_the_table() -> None:
     secret_file = re.compile(r"- path: (\S+)\n(?: +#.*\n)* +secret:")
     sent = {path for text in sources("roles/*/vars/**/*.yml").values() for path in secret_file.findall(text)}
     from_the_inventory = {"/etc/kubernetes/log-shipper/secrets.yaml"}
-    assert {path for row in ROWS for path in row.copies} == sent - from_the_inventory | {_agent.JOIN}
+    assert {path for row in ROWS for path in row.copies} == sent - from_the_inventory | {_agent.JOIN_PATH}
     # The pattern finds all of them.
     assert len(sent) == sum(
         len(re.findall(r"^ +secret:", text, re.MULTILINE)) for text in sources("roles/*/vars/**/*.yml").values()

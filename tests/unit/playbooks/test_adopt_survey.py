@@ -26,7 +26,7 @@ answer = hosts["private"] if re.search(r'private\W+true', module) else next((hos
 if answer is None:
     sys.exit(255)
 mask = re.search(r"mask\W+([0-9a-f]{64})", module)[1]
-print(json.dumps({"masked": runpy.run_path(hosts["masking"])["masked"](answer, mask)}))
+print(json.dumps({"masked": runpy.run_path(hosts["masking"])["apply_mask"](answer, mask)}))
 """
 ADMIT = """
 - hosts: all
@@ -88,7 +88,7 @@ def test_inventory_of_the_survey_is_admitted_and_no_key_is_logged(run, tmp_path)
     assert '"mask"' not in output
     assert (tmp_path / "surveyed/pki/kubernetes/ca.crt").read_text() == certificate("ca")
     scale = _scale.parse((tmp_path / "surveyed/pki/scale.json").read_bytes())
-    assert scale == _scale.Scale(snapshots=True, local_etcd=True, pool_checks=True, dns_port=53)
+    assert scale == _scale.ScaleRecord(snapshots=True, local_etcd=True, pool_checks=True, dns_port=53)
 
 
 def test_unreachable_host_fails_the_survey_which_still_reports(run, tmp_path):

@@ -70,7 +70,7 @@ def run(
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
     """The folder of an inventory, with CAs."""
-    settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
     _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(tmp_path / "prod/pki")), settings).carry_out()
     return tmp_path / "prod"
 

@@ -58,7 +58,7 @@ class ControlNode:
             yaml.safe_dump({"masters": {"hosts": masters}, "workers": {"hosts": dict.fromkeys(masters)}}),
             encoding="utf-8",
         )
-        settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+        settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
         _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(self.inventory / "pki")), settings).carry_out()
 
     def run(self, **variables: str) -> tuple[int, str]:

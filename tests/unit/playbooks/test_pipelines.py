@@ -126,7 +126,7 @@ def test_files_of_the_project_and_encrypted_values_reach_a_job(cluster, tmp_path
     (own.inventory / "rack.txt").write_text("b")
     (own.inventory / "group_vars").mkdir()
     (own.inventory / "group_vars/masters.yml").write_text(
-        f"room: !vault {json.dumps(_vault.encrypted(b'cellar', SECRET).decode())}"
+        f"room: !vault {json.dumps(_vault.encrypt(b'cellar', SECRET).decode())}"
     )
     (password := tmp_path / "password").write_text(SECRET)
     own.variables["node_labels"] = {"rack": "{{ lookup('file', inventory_dir ~ '/rack.txt') }}", "room": "{{ room }}"}

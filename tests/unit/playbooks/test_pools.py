@@ -81,7 +81,7 @@ COMMON = {
 
 NEW_OPTION = """
 PACKAGES += (Package(name="probe", version="1.0.0"),)
-COMPONENTS += (Component(name="probe", package="probe", kinds=("node_probe",)),)
+COMPONENTS += (ComponentRow(name="probe", package="probe", kinds=("node_probe",)),)
 """
 
 
@@ -107,8 +107,8 @@ def run(folder, common):
     (collection / "plugins/action/manifests.py").write_text(FAKE_ACTION)
     (probe := folder / "programs/probe/1.0.0/amd64/probe").parent.mkdir(parents=True)
     probe.write_text("probe")
-    target = _plan.Target(None, _component_table.versions("1.37"), "amd64", "/opt", images=True)
-    for artifact in _plan.expand(_component_table.artifacts(), target):
+    target = _plan.ArtifactTarget(None, _component_table.versions("1.37"), "amd64", "/opt", images=True)
+    for artifact in _plan.expand_catalogue(_component_table.build_artifact_table(), target):
         (folder / "programs" / artifact.key).parent.mkdir(parents=True, exist_ok=True)
         (folder / "programs" / artifact.key).write_text(artifact.key)
     (folder / "inventory").mkdir()
@@ -163,7 +163,7 @@ def published(tmp_path_factory):
 
 def files_of(published, pool, name="web-1"):
     definition = json.loads(published[2][f"quorate-pool-{pool}"]["definition.json"])
-    components = _machine.components(definition, name=name, address="10.0.1.7", resolver="/etc/resolv.conf")
+    components = _machine.build_components(definition, name=name, address="10.0.1.7", resolver="/etc/resolv.conf")
     return {file.path: file.content for component in components for file in component.written()}
 
 
@@ -184,7 +184,7 @@ def test_machine_gets_the_images_of_addons_except_those_for_volumes(published):
     paths = [
         file["path"]
         for file in definition["programs"]["amd64"]["files"]
-        if file["path"].split("/")[-3] in _component_table.of_addons()
+        if file["path"].split("/")[-3] in _component_table.get_addon_packages()
     ]
     assert [os.path.basename(path) for path in paths] == ["metallb_controller.tar", "metallb_speaker.tar"]
     assert all(path in files_of(published, "web")["/etc/systemd/system/container-images.service"] for path in paths)

@@ -175,7 +175,7 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
     inventory, plugins = tmp_path / "inventory", tmp_path / "plugins"
     plugins.mkdir()
     (plugins / "fake.py").write_text(FAKE_CONNECTION, encoding="utf-8")
-    settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
     _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(inventory / "pki")), settings).carry_out()
     hosts = {name: {"ansible_host": address} for name, address in HOSTS.items()}
     variables = {

@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 from tests import snapshots
 from tests.unit.playbooks.test_control_node_files import role, run
 
-SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
 SECRET = "/registry/secrets/shop/password"
 PASSPHRASE = "passphrase of the archives"
 
@@ -42,23 +42,23 @@ def rotate(store):
 
 def backup(store, day, values=None):
     """Returns the name of the key that encrypts."""
-    key, folder = store.encryption_keys()[0], Path(store.directory).with_name("snapshots")
+    key, folder = store.read_encryption_keys()[0], Path(store.directory).with_name("snapshots")
     snapshots.write(
         folder / f"2026010{day}T000000Z.db", {SECRET: snapshots.encrypted(b"secret", key), **(values or {})}
     )
     (folder / f"2026010{day}T000001Z.pki.vault").write_bytes(
-        _archive.encrypted(_archive.files_of(store.directory), PASSPHRASE)
+        _archive.create_archive(_archive.read_directory(store.directory), PASSPHRASE)
     )
     return key["name"]
 
 
 def preflight(tmp_path, *options, **variables):
-    before = _archive.files_of(str(tmp_path / "prod/pki"))
+    before = _archive.read_directory(str(tmp_path / "prod/pki"))
     given = json.dumps({"restore_snapshot": "latest", "restore_confirmed": "kubernetes", **variables})
     result = run(
         tmp_path / "prod/hosts.yml", {**role("restore", "preflight"), "run_once": True}, options=[*options, "-e", given]
     )
-    assert _archive.files_of(str(tmp_path / "prod/pki")) == before
+    assert _archive.read_directory(str(tmp_path / "prod/pki")) == before
     return result
 
 
@@ -103,7 +103,7 @@ def test_checkout_that_is_older_than_the_snapshot_is_refused_without_any_running
     tomorrow = datetime.datetime.now(tz=datetime.UTC) + datetime.timedelta(days=1)
     newer = _x509.make_authority("tomorrow", _x509.make_key("ecdsa-p256"), days=30, now=tomorrow)
     objects = {
-        "kube-root-ca.crt": {"ca.crt": _x509.bundle_pem([newer])},
+        "kube-root-ca.crt": {"ca.crt": _x509.dump_bundle([newer])},
         "quorate-pool-approver": {"settings.json": json.dumps({"pools": {"web": {"token_version": 2}}})},
     }
     name = backup(
@@ -125,6 +125,6 @@ def test_checkout_that_is_older_than_the_snapshot_is_refused_without_any_running
 
 
 def test_snapshot_with_other_networks_is_refused(store, tmp_path):
-    backup(store, 1, {"/registry/minions/w1": snapshots.with_networks(_objects.POD_CIDRS, "10.128.1.0/24")})
+    backup(store, 1, {"/registry/minions/w1": snapshots.with_networks(_objects.POD_CIDRS_FIELD, "10.128.1.0/24")})
     code, output = preflight(tmp_path)
     assert (code, "Nothing was changed" in output, "10.128.1.0/24" in output) == (2, True, True), output

@@ -177,7 +177,9 @@ def play(tmp_path: Path) -> Play:
 def test_lost_connection_is_reported_and_stops_the_run(plan: Mapping[str, str], lost: str, play: Play) -> None:
     """A lost connection is a failed task, so the rescue section reports it. No other host takes a further step."""
     plans = dict.fromkeys(HOSTS, _rollout_plan.HostPlan(control_plane=CONTROL_PLANE, **plan))
-    code, output, calls = play(lost=lost, steps=_rollout_plan.steps(plans, _rollout_plan.Cluster(masters=HOSTS)))
+    code, output, calls = play(
+        lost=lost, steps=_rollout_plan.plan_steps(plans, _rollout_plan.RolloutContext(masters=HOSTS))
+    )
     assert "m1: it became unreachable" not in output
     assert code != 0, output
     assert "m2: The connection to this host was lost: no route to host" in output, output
@@ -191,7 +193,7 @@ def test_lost_connection_is_reported_and_stops_the_run(plan: Mapping[str, str], 
 def test_each_controller_restarts_once_and_leaders_restart_last(leaders: Mapping[str, str], play: Play) -> None:
     controllers = ("kube-controller-manager", "kube-scheduler")
     plans = {host: _rollout_plan.HostPlan(control_plane=dict.fromkeys(controllers, "restart")) for host in HOSTS}
-    steps = _rollout_plan.steps(plans, _rollout_plan.Cluster(masters=HOSTS, leaders=leaders))
+    steps = _rollout_plan.plan_steps(plans, _rollout_plan.RolloutContext(masters=HOSTS, leaders=leaders))
     code, output, calls = play(steps=steps)
     assert code == 0, output
     restarted = [(call.partition(":")[0], name) for call in calls for name in controllers if f" {name}" in call]
@@ -201,7 +203,9 @@ def test_each_controller_restarts_once_and_leaders_restart_last(leaders: Mapping
 
 def test_hosts_take_the_steps_in_the_order_of_the_plan_and_a_downgrade_is_prepared_first(play: Play) -> None:
     plans = dict.fromkeys(HOSTS, _rollout_plan.HostPlan(etcd="restart", control_plane={"kube-apiserver": "restart"}))
-    code, output, calls = play(steps=_rollout_plan.steps(plans, _rollout_plan.Cluster(masters=HOSTS, leader="m1")))
+    code, output, calls = play(
+        steps=_rollout_plan.plan_steps(plans, _rollout_plan.RolloutContext(masters=HOSTS, leader="m1"))
+    )
     assert code == 0, output
     member = ("etcd_quorum restart", "components etcd", "etcd_quorum confirm")
     assert [call for call in calls if "etcd_member" not in call] == [
@@ -227,7 +231,9 @@ def test_nodes_are_drained_as_the_order_says(play: Play) -> None:
         "m2": _rollout_plan.HostPlan(etcd="restart", reboot="a new kernel", drain=True),
         "m3": _rollout_plan.HostPlan(node=node, replaces_runtime=True),
     }
-    code, output, calls = play(plays=NODES, steps=_rollout_plan.steps(plans, _rollout_plan.Cluster(masters=HOSTS)))
+    code, output, calls = play(
+        plays=NODES, steps=_rollout_plan.plan_steps(plans, _rollout_plan.RolloutContext(masters=HOSTS))
+    )
     assert code == 0, output
     assert sorted(calls) == ["m2: node", "m3: host_reset", "m3: node"]
 
@@ -256,12 +262,12 @@ def test_programs_with_an_expired_ca_are_stopped_before_it_is_replaced(
     """They would reject each other if they were restarted one at a time."""
     store = _authority.AuthorityStore(str(tmp_path / "pki"))
     _authority_apply.AuthorityMaker(
-        store, _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+        store, _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
     ).carry_out()
     long_ago = datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=20)
     for name in expired:
         certificate = _x509.make_authority(name, store.signer(name)[1], days=10, now=long_ago)
-        (tmp_path / f"pki/{name}/ca.crt").write_text(_x509.bundle_pem([certificate]), encoding="ascii")
+        (tmp_path / f"pki/{name}/ca.crt").write_text(_x509.dump_bundle([certificate]), encoding="ascii")
     code, output, calls = play(plays=ROTATION)
     assert code == 0, output
     assert [name for call in calls for name in ("kube-apiserver", "etcd") if name in call] == [

@@ -14,7 +14,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import QUESTIONS
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import PROBE_NAMES
 from tests import observations
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -56,7 +56,7 @@ def observation(kinds: list[str], **states: str) -> dict[str, Any]:
                 "program": "",
             }
         }
-        for name in _component_table.on_host(kinds)
+        for name in _component_table.list_host_components(kinds)
     }
     observed = {
         "components": units,
@@ -78,7 +78,7 @@ def cluster(*unhealthy: str) -> dict[str, Any]:
         "nodes": [{"name": name, "ready": True} for name in (*MASTERS, *WORKERS)],
         "addons": [{"kind": "Deployment", "name": "coredns", "reason": ""}],
         "etcd": {"reachable": True, "members": members, "quorum": {"spare": 1 - len(unhealthy)}},
-        "symptoms": {question: {} for question in QUESTIONS},
+        "symptoms": {question: {} for question in PROBE_NAMES},
         "unread": [],
     }
 

@@ -57,7 +57,7 @@ def cluster(request, tmp_path_factory):
     found.variables["cluster_version"] = former["kubernetes"]
     for package, version in former.items():
         (programs := found.folder / "programs" / package / version / "amd64").mkdir(parents=True, exist_ok=True)
-        for name in _component_table.artifacts()[package]["files"]:
+        for name in _component_table.build_artifact_table()[package]["files"]:
             (programs / name).write_text(str(programs / name))
     (remote := found.folder / "remote").mkdir()
     del found.variables["etcd_snapshot_destination"]

@@ -79,7 +79,7 @@ def test_template_has_exactly_the_declared_images(addon):
 def test_each_image_gets_into_a_bundle(addon):
     variables = {**DEFAULTS, addon.switch: True}
     inventory = Inventory({"masters": ["m1"]}, {"m1": variables}, {}, {})
-    further = _further_images.packages(_further_images.references(inventory))
+    further = _further_images.build_packages(_further_images.list_references(inventory))
     for variable, package in addon.images.items():
         if package:
             assert package in fact()["images"]
@@ -125,7 +125,7 @@ def test_component_table_has_exactly_the_declared_kinds_and_packages():
         assert addon.switch == f"addons_{addon.kind}"
         packages = [package for package in addon.images.values() if package]
         declared.update(dict.fromkeys([*packages, *addon.definitions], addon.kind))
-    assert _component_table.of_addons() == declared
+    assert _component_table.get_addon_packages() == declared
 
 
 def test_each_addon_has_a_smoke_test():

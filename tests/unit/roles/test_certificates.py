@@ -63,7 +63,7 @@ class ControlNode:
 
     def __init__(self, pki: Path, *, asked_names: list[str]) -> None:
         self._pki = pki
-        settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+        settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
         _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(pki)), settings).carry_out()
         subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name) for name in asked_names[:1]])
         builder = x509.CertificateSigningRequestBuilder(subject)
@@ -133,8 +133,8 @@ def random_inventory(source: random.Random) -> Inventory:
 def test_host_gets_only_certificates_with_its_own_names(seed: int, tmp_path: Path) -> None:
     """Each host asks for the names of all hosts."""
     cluster = random_inventory(randomness(seed))
-    assert list(_topology.problems(cluster)) == []
-    topology = _topology.topology(cluster)
+    assert list(_topology.find_problems(cluster)) == []
+    topology = _topology.build_topology(cluster)
     control_node = ControlNode(tmp_path, asked_names=[*topology["hosts"]])
     api = {*topology["api"]["names"], *topology["api"]["addresses"]}
     for host, entry in topology["hosts"].items():
@@ -177,14 +177,14 @@ def test_malformed_host_name_is_converted_or_one_error(malformation: str) -> Non
     for _number in range(50):
         name = MALFORMATIONS[malformation](source, random_name(source))
         cluster = inventory({"masters": ["first"], "workers": [name]})
-        problems = list(_topology.problems(cluster))
+        problems = list(_topology.find_problems(cluster))
         if (
             name[0].isalnum()
             and ".." not in name
             and set(name) <= set(string.ascii_letters + string.digits + "._-")
             and len(name) <= 253
         ):
-            node = _topology.topology(cluster)["hosts"][name]["name"]
+            node = _topology.build_topology(cluster)["hosts"][name]["name"]
             entry = {
                 "path": "/etc/x.crt",
                 "authority": "etcd",
@@ -223,7 +223,7 @@ def test_malformed_name_in_a_certificate_is_an_error(malformation: str) -> None:
 
 def test_control_node_makes_no_key_for_a_host(tmp_path: Path) -> None:
     """Hosts make their keys themselves, and the control node only signs. With RSA keys of its own it would need many seconds."""
-    topology = _topology.topology(inventory({"masters": ["m1", "m2", "m3"], "workers": ["w1", "w2"]}))
+    topology = _topology.build_topology(inventory({"masters": ["m1", "m2", "m3"], "workers": ["w1", "w2"]}))
     definitions = {host: certificates_of(host, topology) for host in topology["hosts"]}
     control_node = ControlNode(tmp_path, asked_names=["x"])
     with mock.patch.object(_x509, "make_key", side_effect=AssertionError("the control node made a key")):

@@ -82,7 +82,7 @@ def test_default_settings_do_not_restart_containerd(components: dict[str, Compon
     unit = found["containerd"].unit.replace(
         "\n\n[Service]", "\nStartLimitIntervalSec=60\nStartLimitBurst=20\n\n[Service]"
     )
-    inputs = _model.inputs_digest(dataclasses.replace(found["containerd"], unit=unit), {})
+    inputs = _model.compute_inputs_digest(dataclasses.replace(found["containerd"], unit=unit), {})
     assert inputs == "0ae9cbcea95fb27ea10cdf5c381ea46ba1a30efcd69c32223b3ae26946c87db0"
     assert found["container-images"].state == "absent"
 
@@ -111,7 +111,7 @@ def test_docker_imports_images(components: dict[str, Components]) -> None:
 @pytest.mark.parametrize("runtime", _component_table.RUNTIMES)
 def test_each_runtime_runs_the_components_of_the_table(components: dict[str, Components], runtime: str) -> None:
     started = {name for name, component in components[runtime].items() if component.state == "started"}
-    assert started == set(_component_table.on_host([runtime]))
+    assert started == set(_component_table.list_host_components([runtime]))
 
 
 def test_configuration_of_crio(components: dict[str, Components]) -> None:

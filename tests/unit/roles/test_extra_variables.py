@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._expressions import ROLES, known
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._expressions import (
+    ROLES,
+    load_declared_variables,
+)
 
 EXPRESSION = re.compile(r"\{\{.*?\}\}(?!\})|\{%.*?%\}", re.DOTALL)
 PARSED = re.compile(r"( \| default\(.*?\))? \| quorate\.kubernetes\.as_(list|mapping|declared)| and | is not none")
@@ -12,7 +15,7 @@ MERGED = re.compile(r"merge_settings\([^()]*$")
 
 
 def test_each_use_of_a_list_or_mapping_takes_text() -> None:
-    names = [name for name, spec in known().specs.items() if spec.get("type") in ("list", "dict")]
+    names = [name for name, spec in load_declared_variables().specs.items() if spec.get("type") in ("list", "dict")]
     use = re.compile(rf"(?<![\w.'-])({'|'.join(names)})\b(?![:'])")
     paths = [path for ending in ("yml", "j2") for path in ROLES.rglob(f"*.{ending}") if path.parent.name != "meta"]
     uses = [

@@ -25,7 +25,7 @@ def variables(kinds: list[str], *, balanced: bool) -> dict[str, Any]:
     return {
         **DataLoader().load_from_file(str(ROLE / "vars/main.yml"), trusted_as_template=True),
         # The value of the filter local_metrics, which only a whole run of Ansible finds.
-        "__monitoring_local_metrics": _component_table.local_metrics(kinds, balanced=balanced),
+        "__monitoring_local_metrics": _component_table.get_local_metrics_urls(kinds, balanced=balanced),
         "inventory_hostname": "m1",
         "cluster_topology": {"hosts": {"m1": {"address": "192.0.2.1", "kinds": kinds}}},
     }

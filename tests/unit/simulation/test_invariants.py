@@ -23,7 +23,7 @@ def pki(name):
 
 def backup(snapshot, archive):
     vault = VaultLib([("default", VaultSecret(keys.PASSPHRASE.encode()))]).encrypt(
-        _archive.packed(pki(archive), below="")
+        _archive.pack(pki(archive), below="")
     )
     return {"snapshots/1.db": f"k8s:enc:secretbox:v1:{snapshot}:".encode(), "state/1.vault": vault}
 

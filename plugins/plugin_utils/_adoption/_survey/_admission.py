@@ -26,7 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     Refusal,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
 
 ACCEPT_VARIABLE = "adopt_accept_differences"
@@ -54,7 +54,7 @@ def find_problems(
         return group_problems
 
     proposed_inventory, _problems = _inventory_check.build_inventory(cluster, proposal.variables)
-    proposed_topology = _topology.topology(proposed_inventory)
+    proposed_topology = _topology.build_topology(proposed_inventory)
     fixed_problems = []
     losses = Proposal()
     for host in cluster.hosts:
@@ -113,7 +113,7 @@ def _find_missing_values(expected: Any, actual: Any, *path: str) -> Iterator[Set
         has_all_strings = all(isinstance(item, str) and item in actual for item in expected)
         if expected != actual and not has_all_strings:
             yield path
-    elif scalar(expected) != scalar(actual):
+    elif format_scalar(expected) != format_scalar(actual):
         yield path
 
 

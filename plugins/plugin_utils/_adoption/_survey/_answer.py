@@ -71,7 +71,7 @@ def parse_document(text: str, name: str) -> dict[str, Any]:
         document: Any = next(non_empty_documents, {})
     except yaml.YAMLError:
         document = None
-    if not isinstance(document, dict) or _text_values.size_problem(document):
+    if not isinstance(document, dict) or _text_values.check_size(document):
         raise AnswerError(f"{name} is no YAML mapping of a usual size")
     return dict(json.loads(json.dumps(document, default=str)))
 
@@ -102,7 +102,7 @@ def hash_encryption_key(secret: str) -> str:
 
 def _parse_unit(unit: Mapping[str, Any], config: Mapping[str, Any]) -> dict[str, Any]:
     parsed = _values.without_keys(unit, "arguments", "default")
-    parsed["flags"] = _survey_model.flags(unit["arguments"])
+    parsed["flags"] = _survey_model.parse_flags(unit["arguments"])
     parsed["config"] = config
     return parsed
 
@@ -120,7 +120,7 @@ def _parse_pod_spec(spec: Mapping[str, Any]) -> dict[str, Any]:
     image = container["image"]
     command = container.get("command") or ()
     arguments = container.get("args") or ()
-    flags = _survey_model.flags([*command[1:], *arguments])
+    flags = _survey_model.parse_flags([*command[1:], *arguments])
     environment = [entry["name"] for entry in container.get("env") or ()]
     if container.get("envFrom"):
         environment.append("envFrom")
@@ -155,7 +155,7 @@ def _parse_static_pod(spec: Mapping[str, Any], process: Mapping[str, Any] | None
             files[flag] = text if is_pem else parse_document(text, f"the file of --{flag}")
     _replace_keys_with_digests(files.get(_survey_model.ENCRYPTION, {}))
     pod["files"] = files
-    pod["runs"] = process is not None and _survey_model.flags(process["arguments"]) == pod["flags"]
+    pod["runs"] = process is not None and _survey_model.parse_flags(process["arguments"]) == pod["flags"]
     return pod
 
 

@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     _values,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
 
 HOST_KINDS = ("etcd", "etcd_events", "master", "node", "worker")
 _RUNC_OPTIONS = ("plugins", _containerd.RUNTIME_PLUGIN, "containerd", "runtimes", "runc", "options")
@@ -86,7 +86,7 @@ def collect_settings(*, host: str, topology: Topology, variables: Mapping[str, A
         name = f"{keys[-1]} in {variable}" if keys else variable
         value = _user_inventory.read_variable(variables, variable)
         settings[name] = _values.get_nested(value, *keys)
-    return {name: "" if value is None else scalar(value) for name, value in settings.items()}
+    return {name: "" if value is None else format_scalar(value) for name, value in settings.items()}
 
 
 def find_differences(

@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._surv
     ETCD,
     MANIFESTS,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
     Difference,
@@ -42,7 +42,7 @@ INSTALLER_REFUSALS = {
 def check_answer(answer: Mapping[str, Any]) -> Iterator[SurveyFinding]:
     """Find what keeps the survey from describing the cluster of a host."""
     if "error" in answer:
-        error = one_line(answer["error"]).rstrip(".")
+        error = to_one_line(answer["error"]).rstrip(".")
         yield Refusal(f"The host was not read: {error}", "Correct that. If it is no node, leave it out")
     elif answer["traces"]:
         yield INSTALLER_REFUSALS[answer["traces"][0]]
@@ -69,7 +69,7 @@ def _check_master(answer: Mapping[str, Any]) -> Iterator[SurveyFinding]:
     for part, title in (("api", "The API server"), ("etcd", "etcd")):
         if error := _values.get_nested(answer, part, "error"):
             yield Refusal(
-                f"{title} did not answer: {one_line(error).rstrip('.')}",
+                f"{title} did not answer: {to_one_line(error).rstrip('.')}",
                 "Repair it. kubeadm certs check-expiration shows expired certificates",
             )
 
@@ -119,7 +119,7 @@ def _choose_host_name(original_name: str, node_name: str, answer: Mapping[str, A
     """Keep the user's name for a host if the collection derives the same Node and etcd member from it."""
     member_names = _values.get_nested(answer, "pods", ETCD, "flags", "name")
     fits_member = not member_names or member_names == [original_name]
-    if fits_member and _names.node_name(original_name) == node_name:
+    if fits_member and _names.to_node_name(original_name) == node_name:
         return original_name
     return node_name
 
@@ -136,10 +136,10 @@ def _check_node(name: str, node: Mapping[str, Any], host: KubeadmHost | None) ->
             "No host of this run has the kubelet of the Node",
             "Add its host to the inventory and start its kubelet, or delete the Node",
         )
-    if _names.host_name_problem(host.name) or _names.node_name(name) != name:
+    if _names.check_host_name(host.name) or _names.to_node_name(name) != name:
         return Refusal(
             "The collection would give the Node another name",
-            f"Join it again with a DNS name of at most {_names.NAME_LENGTH} characters",
+            f"Join it again with a DNS name of at most {_names.MAX_NODE_NAME_LENGTH} characters",
         )
     if not node["addresses"] or host.address not in host.answer["system"]["addresses"]:
         return Refusal(

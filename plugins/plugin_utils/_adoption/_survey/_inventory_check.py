@@ -26,7 +26,7 @@ def build_inventory(
     cluster: KubeadmCluster, variables: Mapping[str, Mapping[str, Any]]
 ) -> tuple[Inventory, list[Problem]]:
     """Return the inventory that a run would read from the proposed variables, and the problems that it would find."""
-    known = _expressions.known()
+    known = _expressions.load_declared_variables()
     hostvars = {host: _inventory_files.add_user_choices(cluster, values) for host, values in variables.items()}
     checked = _variables.check(hostvars, known=known)
     defaults = {name: known.default(name) for name in known.specs}
@@ -39,13 +39,18 @@ def build_inventory(
         host_defaults=_values.without_keys(defaults, *cluster_defaults),
         dns_port=_scale.DNS_PORT,
     )
-    value_problems = _value_checks.problems(
-        _value_checks.Settings(values=checked.values, given=checked.values, known=known),
+    value_problems = _value_checks.find_problems(
+        _value_checks.InventorySettings(values=checked.values, given=checked.values, known=known),
         pods=inventory.setting("cluster_pod_network"),
-        versions=_version_checks.valid_versions(inventory),
+        versions=_version_checks.select_valid_versions(inventory),
         installs=False,
         has_template=lambda _name: True,
         tasks_problem=lambda _path: "",
     )
-    problems = [*checked.problems, *_topology.problems(inventory), *_flag_checks.problems(inventory), *value_problems]
+    problems = [
+        *checked.problems,
+        *_topology.find_problems(inventory),
+        *_flag_checks.find_problems(inventory),
+        *value_problems,
+    ]
     return inventory, problems

@@ -42,7 +42,7 @@ def load_keys(files: Mapping[str, str], answer: Mapping[str, Any]) -> ClusterKey
     """Parse the key files of a master. They must match its answer to the survey, on which all masters have agreed."""
     mismatches = []
     signing_key = _x509.read_private_key(files[_survey_model.TOKEN_KEY].encode())
-    public_key = _x509.public_pem(signing_key.public_key())
+    public_key = _x509.dump_public_key(signing_key.public_key())
     if public_key.split() != answer["public"][_survey_model.TOKEN_PUBLIC_KEY].split():
         mismatches.append(_survey_model.TOKEN_KEY)
 
@@ -51,9 +51,9 @@ def load_keys(files: Mapping[str, str], answer: Mapping[str, Any]) -> ClusterKey
     for ca, kubeadm_name in _survey_model.AUTHORITIES.items():
         bundle = _x509.read_bundle(answer["public"][f"{kubeadm_name}.crt"])
         ca_key = _x509.read_private_key(files[f"{kubeadm_name}.key"].encode())
-        certificates[f"{ca}/{_authority.CERTIFICATE}"] = _x509.bundle_pem(bundle)
+        certificates[f"{ca}/{_authority.CERTIFICATE}"] = _x509.dump_bundle(bundle)
         private_keys[f"{ca}/{_authority.KEY}"] = ca_key
-        if _x509.public_digest(ca_key.public_key()) != _x509.public_digest(bundle[0].public_key()):
+        if _x509.hash_public_key(ca_key.public_key()) != _x509.hash_public_key(bundle[0].public_key()):
             mismatches.append(f"{kubeadm_name}.key")
 
     config = _answer.parse_document(files[_survey_model.ENCRYPTION], "The EncryptionConfiguration")
@@ -77,14 +77,14 @@ def is_imported(store: _authority.AuthorityStore, keys: ClusterKeys) -> bool:
         return False
     mismatches = []
     for name, pem in keys.certificates.items():
-        if _x509.bundle_pem(store.certificates(name)) != pem:
+        if _x509.dump_bundle(store.certificates(name)) != pem:
             mismatches.append(name)
     for name, key in keys.private.items():
         stored = store.read_key(name)
-        if stored is None or _x509.public_digest(stored.public_key()) != _x509.public_digest(key.public_key()):
+        if stored is None or _x509.hash_public_key(stored.public_key()) != _x509.hash_public_key(key.public_key()):
             mismatches.append(name)
     lacks_encryption_keys = store.read(_authority.ENCRYPTION_KEYS) is None
-    if lacks_encryption_keys or (keys.encryption and store.encryption_keys() != keys.encryption):
+    if lacks_encryption_keys or (keys.encryption and store.read_encryption_keys() != keys.encryption):
         mismatches.append(_authority.ENCRYPTION_KEYS)
     if mismatches:
         raise _authority.AuthorityError(
@@ -95,10 +95,10 @@ def is_imported(store: _authority.AuthorityStore, keys: ClusterKeys) -> bool:
     return True
 
 
-def build_scale_record(topology: Topology) -> _scale.Scale:
+def build_scale_record(topology: Topology) -> _scale.ScaleRecord:
     """Give an adopted cluster those defaults of new clusters that its workloads cannot notice."""
     scale = topology["scale"]
-    return _scale.Scale(
+    return _scale.ScaleRecord(
         scale["size"],
         scale["without_pools"],
         snapshots=True,
@@ -108,7 +108,7 @@ def build_scale_record(topology: Topology) -> _scale.Scale:
     )
 
 
-def write(directory: str, keys: ClusterKeys, *, passphrase: str, record: _scale.Scale) -> None:
+def write(directory: str, keys: ClusterKeys, *, passphrase: str, record: _scale.ScaleRecord) -> None:
     """Create a complete pki_directory with these keys, or leave it as it is."""
     target = os.path.realpath(directory)
     staging = _authority.AuthorityStore(target + STAGING_SUFFIX, passphrase)
@@ -126,10 +126,14 @@ def write(directory: str, keys: ClusterKeys, *, passphrase: str, record: _scale.
         shutil.rmtree(staging.directory, ignore_errors=True)
 
 
-def _fill_store(store: _authority.AuthorityStore, keys: ClusterKeys, *, passphrase: str, record: _scale.Scale) -> None:
+def _fill_store(
+    store: _authority.AuthorityStore, keys: ClusterKeys, *, passphrase: str, record: _scale.ScaleRecord
+) -> None:
     """Write the keys into a new store, create what kubeadm does not have, and check the result."""
-    known = _expressions.known()
-    settings = _authority_apply.Settings(passphrase, known.default("pki_authority_days"), known.default("pki_key_type"))
+    known = _expressions.load_declared_variables()
+    settings = _authority_apply.AuthoritySettings(
+        passphrase, known.default("pki_authority_days"), known.default("pki_key_type")
+    )
     maker = _authority_apply.AuthorityMaker(store, settings)
 
     _local.make_private_directory(store.directory)
@@ -138,7 +142,7 @@ def _fill_store(store: _authority.AuthorityStore, keys: ClusterKeys, *, passphra
     for name, pem in keys.certificates.items():
         maker.write(name, pem.encode())
     for name, private_key in keys.private.items():
-        maker.write(name, _x509.private_pem(private_key, passphrase))
+        maker.write(name, _x509.dump_private_key(private_key, passphrase))
     if keys.encryption:
         # The key that encrypts has to be the newest, or a rotation would switch to another one.
         now = int(time.time())

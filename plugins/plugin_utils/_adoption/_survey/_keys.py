@@ -77,7 +77,7 @@ def check_cas(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
 
 
 def _is_self_signed(pem: str) -> bool:
-    return all(_x509.issued(certificate, certificate) for certificate in _x509.read_bundle(pem))
+    return all(_x509.is_issued_by(certificate, certificate) for certificate in _x509.read_bundle(pem))
 
 
 def survey_encryption(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:

@@ -35,7 +35,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     Refusal,
     SurveyFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
@@ -141,7 +141,7 @@ def _has_replaceable_certificate(host: KubeadmHost) -> bool:
     if certificate != SERVING_CERTIFICATE or key != SERVING_KEY:
         return False
     bootstraps = host.get_kubelet_setting("rotate-server-certificates", "serverTLSBootstrap")
-    return scalar(bootstraps) not in _go_flags.TRUE
+    return format_scalar(bootstraps) not in _go_flags.TRUE
 
 
 def _has_trusted_certificate(cluster: KubeadmCluster, host: KubeadmHost) -> bool:
@@ -150,7 +150,7 @@ def _has_trusted_certificate(cluster: KubeadmCluster, host: KubeadmHost) -> bool
     if not pem:
         return False
     certificate = _x509.read_bundle(pem)[0]
-    return _x509.issued(certificate, ca) and host.address in _keys.read_alternative_names(pem)
+    return _x509.is_issued_by(certificate, ca) and host.address in _keys.read_alternative_names(pem)
 
 
 def survey_static_pods(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     Refusal,
     SurveyFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._system_checks import SUPPORTED_GLIBC
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
@@ -73,10 +73,10 @@ def _list_user_taints(host: KubeadmHost) -> list[str]:
 
 def survey_system(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
     system = host.answer["system"]
-    if system["has_swap"] or scalar(host.get_kubelet_setting("fail-swap-on", "failSwapOn")) in _go_flags.FALSE:
+    if system["has_swap"] or format_scalar(host.get_kubelet_setting("fail-swap-on", "failSwapOn")) in _go_flags.FALSE:
         yield ImportedSetting("node_keep_swap", value=True)
     if system["unloadable"]:
-        default_modules = _expressions.known().default("node_modules")
+        default_modules = _expressions.load_declared_variables().default("node_modules")
         loadable_modules = [name for name in default_modules if name not in system["unloadable"]]
         yield ImportedSetting("node_modules", loadable_modules)
     for name, value in system["limits"].items():

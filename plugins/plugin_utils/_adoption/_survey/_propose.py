@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
     _access,
     _answer,
@@ -157,5 +157,5 @@ def _check_safe_to_write(setting: ImportedSetting) -> Refusal | None:
 
 def _explain_error(error: Exception) -> Refusal:
     return Refusal(
-        f"The survey does not understand a setting ({one_line(repr(error))})", "Report this, with the output of -v"
+        f"The survey does not understand a setting ({to_one_line(repr(error))})", "Report this, with the output of -v"
     )

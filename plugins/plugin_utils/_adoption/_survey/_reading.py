@@ -11,11 +11,11 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_mask
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 REGISTERED_VARIABLE = "__adopt_read"
 
@@ -35,12 +35,12 @@ class KubeadmInfoAction(_host_action.HostAction):
         )
         if result.get("failed"):
             stderr_tail = str(result.get("module_stderr", ""))[-200:]
-            raise _base.Refused(one_line(f"{result.get('msg', '')} {stderr_tail}"))
+            raise _base.Refused(to_one_line(f"{result.get('msg', '')} {stderr_tail}"))
         try:
-            raw = _survey_mask.unmasked(result["masked"], mask)
+            raw = _survey_mask.remove_mask(result["masked"], mask)
             return self.handle_answer(raw, task_vars)
         except _answer.AnswerError as error:
-            raise _base.Refused(f"{one_line(str(error))}.") from None
+            raise _base.Refused(f"{to_one_line(str(error))}.") from None
         except _answer.MALFORMED_DATA_ERRORS as error:
             # The message of the error is left out, because it may quote a secret.
             raise _base.Refused(
@@ -50,8 +50,8 @@ class KubeadmInfoAction(_host_action.HostAction):
 
 def get_registered_answer(hostvars: Mapping[str, Any], host: str) -> dict[str, Any] | None:
     """Return the answer of a host or its error, or None if the run has not asked the host."""
-    result = _ansible.raw_variables(hostvars, host).get(REGISTERED_VARIABLE)
+    result = _ansible.get_raw_variables(hostvars, host).get(REGISTERED_VARIABLE)
     if result is None:
         return None
     answer = result.get("answer") or {"error": result.get("msg", "it was skipped")}
-    return dict(json.loads(json.dumps(plain(answer))))
+    return dict(json.loads(json.dumps(to_plain(answer))))

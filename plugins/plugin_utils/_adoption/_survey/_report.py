@@ -13,10 +13,10 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
-    one_line,
-    printable,
     show_hosts,
     show_name,
+    strip_unprintable,
+    to_one_line,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _inventory_files, _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
@@ -26,7 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     Proposal,
     Refusal,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
 
 FILE = "report.md"
 GENERAL_DIFFERENCES = (
@@ -73,7 +73,7 @@ def _format_note(note: Note, hosts: Sequence[str]) -> str:
         text = note.what
     if hosts:
         text = f"{show_hosts(hosts)}: {text}"
-    line = printable(" ".join(text.split()))
+    line = strip_unprintable(" ".join(text.split()))
     # The line may quote a host and becomes the message of a task, so it must not look like a Jinja template.
     return re.sub(r"\{(?=[{%#])", "{ ", line)
 
@@ -165,8 +165,8 @@ def _describe_imported_settings(proposal: Proposal) -> list[str]:
 
 def _summarise_setting(name: str, value: Any) -> str:
     shows_only_keys = isinstance(value, Mapping) and name != "cluster_versions"
-    text = ", ".join(value) if shows_only_keys else scalar(value)
-    return f"{name}: {one_line(text) or 'empty'}"
+    text = ", ".join(value) if shows_only_keys else format_scalar(value)
+    return f"{name}: {to_one_line(text) or 'empty'}"
 
 
 def _escape_markdown(text: str) -> str:

@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _value_reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 CHOICE_VARIABLES = (
@@ -43,7 +43,7 @@ def split_connection_variables(variables: Mapping[str, Any]) -> tuple[dict[str, 
     for name in variables:
         is_connection = _CONNECTION_VARIABLE.fullmatch(name)
         if is_connection and _is_safe_to_copy(variables[name]):
-            copied[name] = plain(variables[name])
+            copied[name] = to_plain(variables[name])
         elif is_connection or _SECRET_VARIABLE.fullmatch(name):
             left_out.append(name)
     return json.loads(json.dumps(copied)), left_out
@@ -53,14 +53,14 @@ def _is_safe_to_copy(raw_value: Any) -> bool:
     # An expression may lead to a secret, so it is not evaluated.
     if not _expressions.is_plain(raw_value):
         return False
-    value = plain(raw_value)
+    value = to_plain(raw_value)
     return _answer.redact_secrets(value) == value and "sshpass" not in str(value)
 
 
 def read_variable(variables: Mapping[str, Any], name: str) -> Any:
     """Return a variable of the collection with its declared type, or its default. An invalid value raises an error."""
-    known = _expressions.known()
-    value = plain(variables.get(name))
+    known = _expressions.load_declared_variables()
+    value = to_plain(variables.get(name))
     if value is None or known.means_default(name, value):
         return known.default(name)
     typed_value = _value_reader.read(value, known.type_of(name), place=name)
@@ -72,6 +72,6 @@ def read_choices(variables: Mapping[str, Any]) -> dict[str, Any]:
     choices = {}
     for name in CHOICE_VARIABLES:
         value = read_variable(variables, name)
-        if value != _expressions.known().default(name):
+        if value != _expressions.load_declared_variables().default(name):
             choices[name] = value
     return choices

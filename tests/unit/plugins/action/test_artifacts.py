@@ -9,7 +9,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import artifacts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, Pinned
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, PinnedArtifact
 
 OBSERVED = {"digest": "old", "mode": "0644", "owner": "root", "group": "root", "changed": 1.0}
 
@@ -29,7 +29,7 @@ def test_observed_files_are_updated_after_the_installation(files: dict[str, Any]
 
 NAMES = {"package": "tool", "version": "1", "architecture": "amd64", "file": "tool", "folder": "/opt/quorate/tool/1"}
 ARTIFACT = Artifact(**NAMES, mode="0755", url="", member="", checksum="", linked=False, official=True)
-FILE = Pinned(ARTIFACT, "new", "/srv/tool", 500_000_000)
+FILE = PinnedArtifact(ARTIFACT, "new", "/srv/tool", 500_000_000)
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ FILE = Pinned(ARTIFACT, "new", "/srv/tool", 500_000_000)
         pytest.param({"/var": 1}, [FILE], [], id="unknown free space"),
     ],
 )
-def test_space_problems(space: dict[str, int], files: list[Pinned], expected: list[str]) -> None:
+def test_space_problems(space: dict[str, int], files: list[PinnedArtifact], expected: list[str]) -> None:
     found = artifacts._find_space_problems("/opt/quorate", space, files)
     assert [line[: len(start)] for line, start in zip(found, expected)] == expected
     assert len(found) == len(expected)

@@ -27,7 +27,7 @@ def check(tmp_path, monkeypatch):
         monkeypatch.setattr(_memory, "read", lambda: _memory.Memory(checked=checked))
         snapshots.write(snapshot := tmp_path / "20260102T000000Z.db", {"/registry/secrets/a/b": value})
         (archive := tmp_path / "20260102T000000Z.pki.vault").write_bytes(
-            _archive.encrypted(files or keys.made(), PASSPHRASE)
+            _archive.create_archive(files or keys.made(), PASSPHRASE)
         )
         # The live keys do not count.
         keys.write(tmp_path / "pki", keys.made("other"))

@@ -43,7 +43,7 @@ class Host:
 
     def authorities(self, directory: Path) -> None:
         store = _authority.AuthorityStore(str(directory))
-        settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+        settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
         _authority_apply.AuthorityMaker(store, settings).carry_out()
 
     def run(self, *, check: bool = False, observed: bool = True, **arguments: Any) -> dict[str, Any]:
@@ -233,7 +233,7 @@ def test_differences_are_corrected(host: Host, change: Callable[[Host], None], w
     assert (host.path("server.key").read_bytes() != key) is rekeyed
     assert verified(host, "server")
     assert verified(host, "client")
-    _http.tls_context(certificate=str(host.path("server.crt")), key=str(host.path("server.key")))
+    _http.create_tls_context(certificate=str(host.path("server.crt")), key=str(host.path("server.key")))
     assert host.run()["changed"] is False
 
 

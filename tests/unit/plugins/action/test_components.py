@@ -24,8 +24,8 @@ FILE = {"mode": "0644", "owner": "root", "group": "root", "changed": 1.0}
 def observation(*, active: str = "active", run: str = "7") -> dict[str, Any]:
     """Observation of a host that is up to date, except for the state of the unit."""
     web = _model.parse(WEB)
-    digest = _model.inputs_digest(web, {})
-    inputs = _model.inputs_file(web, digest)
+    digest = _model.compute_inputs_digest(web, {})
+    inputs = _model.build_inputs_file(web, digest)
     unit = Unit(active=active, enabled=True, process=True, inputs=digest, started=2.0)
     return {
         "run": run,

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action.etcd_bootstrap import BOOTSTRAP, decisions
+from ansible_collections.quorate.kubernetes.plugins.action.etcd_bootstrap import BOOTSTRAP_FILE, decide_for_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
 
 LOG = "/var/lib/etcd/member/wal"
@@ -18,7 +18,7 @@ def host(active: str, *, cluster: str | None = "a", quorum: bool = False, etcd: 
     observation: dict[str, Any] = {
         "run": "now",
         "probes": {LOG: "filled"},
-        "contents": {BOOTSTRAP: "ETCD_INITIAL_CLUSTER_STATE=existing\n"},
+        "contents": {BOOTSTRAP_FILE: "ETCD_INITIAL_CLUSTER_STATE=existing\n"},
         "components": {"etcd": {"unit": {"active": active}}},
         "etcd": {"free": 1, "quorum": quorum, "member": "1" if cluster else None, "cluster": cluster} if etcd else None,
     }
@@ -45,7 +45,7 @@ def host(active: str, *, cluster: str | None = "a", quorum: bool = False, etcd: 
     ],
 )
 def test_decisions(first: dict[str, Any], second: dict[str, Any], actions: str) -> None:
-    decided = decisions(TOPOLOGY, {"m1": first, "m2": second}, data=LOG, cluster="", token="t")
+    decided = decide_for_hosts(TOPOLOGY, {"m1": first, "m2": second}, data=LOG, cluster="", token="t")
     assert " ".join(one.action for one in decided.values()) == actions
     # All hosts have data, so a host that joins returns.
     assert [one.returns for one in decided.values()] == [action == "join" for action in actions.split()]
@@ -60,10 +60,10 @@ def test_no_bootstrap_if_a_master_runs_kubernetes_components(component: str, act
     fresh = {"run": "now", "probes": {LOG: "absent"}, "contents": {}, "components": {}, "etcd": None}
     observations = {"e1": fresh, "m1": {**fresh, "components": {component: {}}}}
     hostvars = {name: {"ansible_facts": {"host_observation": one}} for name, one in observations.items()}
-    assert decisions(topology, hostvars, data=LOG, cluster="", token="t")["e1"].action == action
+    assert decide_for_hosts(topology, hostvars, data=LOG, cluster="", token="t")["e1"].action == action
     # The master is excluded by --limit, or unreachable.
     del hostvars["m1"]["ansible_facts"]
-    decision = decisions(topology, hostvars, data=LOG, cluster="", token="t")["e1"]
+    decision = decide_for_hosts(topology, hostvars, data=LOG, cluster="", token="t")["e1"]
     assert decision.action == "refuse"
     assert "m1 could not be observed" in decision.reason
 
@@ -80,7 +80,7 @@ def test_member_may_have_its_log_in_another_directory(probes: dict[str, str], ac
     second = host(RUNNING, quorum=True)
     second["ansible_facts"]["host_observation"]["probes"] = probes
     assert (
-        decisions(TOPOLOGY, {"m1": host(RUNNING, quorum=True), "m2": second}, data=LOG, cluster="", token="t")[
+        decide_for_hosts(TOPOLOGY, {"m1": host(RUNNING, quorum=True), "m2": second}, data=LOG, cluster="", token="t")[
             "m2"
         ].action
         == action
@@ -91,4 +91,4 @@ def test_host_whose_log_was_not_checked_does_not_count_as_empty() -> None:
     unchecked = host(RUNNING)
     unchecked["ansible_facts"]["host_observation"]["probes"] = {}
     with pytest.raises(Refused, match="has not checked"):
-        decisions(TOPOLOGY, {"m1": unchecked}, data=LOG, cluster="", token="t")
+        decide_for_hosts(TOPOLOGY, {"m1": unchecked}, data=LOG, cluster="", token="t")

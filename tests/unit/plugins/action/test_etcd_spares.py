@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action.etcd_spares import pair
+from ansible_collections.quorate.kubernetes.plugins.action.etcd_spares import choose_spares
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
 from tests import observations
 
@@ -112,6 +112,6 @@ def observed(
 def test_choice_of_a_spare(known: dict[str, Any], hosts: dict[str, Any], pairs: dict[str, str], problem: str) -> None:
     if problem:
         with pytest.raises(Refused, match=problem):
-            pair(known, hosts, dead=["e2"], data=DATA)
+            choose_spares(known, hosts, dead=["e2"], data=DATA)
     else:
-        assert pair(known, hosts, dead=["e2"], data=DATA) == pairs
+        assert choose_spares(known, hosts, dead=["e2"], data=DATA) == pairs

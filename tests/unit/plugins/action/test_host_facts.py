@@ -60,15 +60,17 @@ def observation(
     ],
 )
 def test_groups(observed: dict[str, Any], versions: dict[str, str], groups: list[str]) -> None:
-    assert host_facts.groups(observed, versions=versions, kinds=("etcd", "node")) == groups
+    assert host_facts.select_groups(observed, versions=versions, kinds=("etcd", "node")) == groups
 
 
 def test_observed_masters_join_masters_reachable() -> None:
-    assert host_facts.groups(observation(), versions=VERSIONS, kinds=("master", "node")) == ["masters_reachable"]
+    assert host_facts.select_groups(observation(), versions=VERSIONS, kinds=("master", "node")) == ["masters_reachable"]
 
 
 def test_only_etcd_hosts_join_etcd_with_quorum() -> None:
     assert (
-        host_facts.groups({**observation(), "etcd": {"quorum": True}}, versions=VERSIONS, kinds=("worker", "node"))
+        host_facts.select_groups(
+            {**observation(), "etcd": {"quorum": True}}, versions=VERSIONS, kinds=("worker", "node")
+        )
         == []
     )

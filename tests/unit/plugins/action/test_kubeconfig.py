@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _rotation,
 )
 
-SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
 
 
 class ControlNode:
@@ -56,7 +56,7 @@ def node(tmp_path: Path) -> ControlNode:
 
 
 def day_in(days: float) -> str:
-    return _plan.day(time.time() + days * _plan.DAY)
+    return _plan.format_date(time.time() + days * _plan.DAY)
 
 
 def test_result_says_when_the_certificate_expires(node: ControlNode) -> None:

@@ -41,7 +41,7 @@ def test_backup_names(tmp_path: Path, present: list[str], paths: list[str], move
     for name in present:
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).touch()
-    names = local_backup.backup_names([str(tmp_path / name) for name in paths], now=NOW)
+    names = local_backup.choose_backup_names([str(tmp_path / name) for name in paths], now=NOW)
     assert names == {str(tmp_path / path): str(tmp_path / target) for path, target in moves.items()}
 
 

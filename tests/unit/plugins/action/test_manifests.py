@@ -32,7 +32,7 @@ def test_objects_of(arguments: dict[str, Any], names: list[str], tmp_path) -> No
     (tmp_path / "sub").mkdir()
     (tmp_path / "a.yml").write_text(namespace("outer"))
     (tmp_path / "sub/a.yml").write_text(namespace("inner"))
-    assert [thing["metadata"]["name"] for thing in manifests.objects_of(arguments, directory=str(tmp_path))] == names
+    assert [thing["metadata"]["name"] for thing in manifests.read_objects(arguments, directory=str(tmp_path))] == names
 
 
 @pytest.mark.parametrize(
@@ -46,7 +46,7 @@ def test_objects_of(arguments: dict[str, Any], names: list[str], tmp_path) -> No
 )
 def test_invalid_objects(arguments: dict[str, Any], problem: str) -> None:
     with pytest.raises(_base.Refused, match=problem):
-        manifests.objects_of(arguments)
+        manifests.read_objects(arguments)
 
 
 @pytest.mark.parametrize(
@@ -61,7 +61,7 @@ def test_only_observations_of_masters_are_used(kinds: list[str], *, trusted: boo
     observation = {"run": "1", "objects": {"access": "digest"}}
     topology = {"run": "1", "hosts": {"a": {"kinds": kinds}}}
     assert (
-        _observation.of_masters(
+        _observation.get_for_masters(
             {"cluster_topology": topology, "hostvars": {"a": {"ansible_facts": {"host_observation": observation}}}}
         )
         == [observation] * trusted
@@ -69,7 +69,7 @@ def test_only_observations_of_masters_are_used(kinds: list[str], *, trusted: boo
 
 
 OBJECT = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "shop"}}
-SAME = {"objects": {"addons": _object_record.wanted_digest([OBJECT], manager="quorate")}}
+SAME = {"objects": {"addons": _object_record.compute_wanted_digest([OBJECT], manager="quorate")}}
 
 
 @pytest.mark.parametrize(

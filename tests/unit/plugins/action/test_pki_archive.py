@@ -23,7 +23,7 @@ OLD, NEW = "20261120T120000Z.pki.vault", "20261121T120000Z.pki.vault"
 def folder(tmp_path: Path) -> Path:
     keys.write(tmp_path / "pki", keys.made())
     (tmp_path / "snapshots").mkdir()
-    (tmp_path / "snapshots" / OLD).write_bytes(_archive.encrypted(keys.made(), "secret"))
+    (tmp_path / "snapshots" / OLD).write_bytes(_archive.create_archive(keys.made(), "secret"))
     return tmp_path
 
 
@@ -86,7 +86,7 @@ def test_worse_directory_does_not_become_the_newest_archive(folder: Path, fault:
     if fault == "is missing":
         (folder / "pki/etcd/ca.key").unlink()
     else:
-        (folder / "snapshots" / OLD).write_bytes(_archive.encrypted(keys.rotated(keys.made(), "etcd"), "secret"))
+        (folder / "snapshots" / OLD).write_bytes(_archive.create_archive(keys.rotated(keys.made(), "etcd"), "secret"))
     result = save(folder)
     assert (result.returncode, fault in " ".join(result.stdout.split()), archives(folder)) == (2, True, [OLD])
 

@@ -13,7 +13,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import NODE_SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    PreflightFacts,
+    PreflightFinding,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 from tests import observations
 
@@ -54,13 +58,17 @@ def host(name: str, *, version: str = "1.36.4", run: str = "7", **variables: Any
     return {"ansible_facts": {"host_observation": {**observation, **variables.pop("observed", {})}}, **variables}
 
 
-def about_versions(hosts: dict[str, Any], *, minor: bool = False, topology: dict[str, Any] = TOPOLOGY) -> list[Finding]:
-    return _checks.findings(Facts(topology, {}, version_change=preflight.version_change(topology, hosts, minor=minor)))
+def about_versions(
+    hosts: dict[str, Any], *, minor: bool = False, topology: dict[str, Any] = TOPOLOGY
+) -> list[PreflightFinding]:
+    return _checks.run_checks(
+        PreflightFacts(topology, {}, version_change=preflight.read_version_change(topology, hosts, minor=minor))
+    )
 
 
 def findings(hosts: dict[str, Any], **arguments: Any) -> list[str]:
     """The errors, without their first line."""
-    return _checks.lines(about_versions(hosts, **arguments), ERROR)[1:]
+    return _checks.format_findings(about_versions(hosts, **arguments), ERROR)[1:]
 
 
 def test_only_versions_observed_in_this_run_are_checked() -> None:

@@ -81,7 +81,7 @@ def test_host_that_has_rebooted_in_an_interrupted_run() -> None:
 
 
 def test_control_node_does_not_reboot_itself() -> None:
-    state = {**STATE, "boot": _processes.boot_id()}
+    state = {**STATE, "boot": _processes.read_boot_id()}
     assert plan(state)["reasons"] == []
     refused = plan({**state, "reasons": [KERNEL]})
     assert refused["failed"]

@@ -54,7 +54,7 @@ def test_hosts_that_were_not_observed_are_skipped() -> None:
 def test_batch_size_comes_from_the_workers() -> None:
     hosts = {"m1": host("m1", workers_plan=NODE, upgrade_batch=1)}
     hosts |= {name: host(name, workers_plan=NODE, workers_batch=2) for name in ("w1", "w2", "w3")}
-    assert _rollout_plan.batch_sizes(steps(hosts), "restart_nodes") == [1, 1, 2]
+    assert _rollout_plan.count_batch_sizes(steps(hosts), "restart_nodes") == [1, 1, 2]
 
 
 def test_reboots_come_from_the_registered_plans() -> None:
@@ -64,7 +64,7 @@ def test_reboots_come_from_the_registered_plans() -> None:
     assert [(step.host, step.reason) for step in steps(hosts)] == [
         (name, "a new kernel; reboot_all is set") for name in ("w1", "w2", "w3")
     ]
-    assert _rollout_plan.batch_sizes(steps(hosts), "reboot_hosts") == [1, 2]
+    assert _rollout_plan.count_batch_sizes(steps(hosts), "reboot_hosts") == [1, 2]
 
 
 @pytest.mark.parametrize(
@@ -115,16 +115,16 @@ def planned_host(name: str, *, outdated: Collection[str], down: Collection[str] 
     for role, names in {**roles, "workers": ["kubelet"]}.items():
         components = [_model.parse({"name": one, "unit": f"[Service]\nExecStart=/bin/{one}\n"}) for one in names]
         for component in components:
-            inputs = "older" if component.name in outdated else _model.inputs_digest(component, {})
+            inputs = "older" if component.name in outdated else _model.compute_inputs_digest(component, {})
             unit = {"active": "active", "enabled": True, "process": True, "inputs": inputs}
             observation["components"][component.name] = {
                 "unit": {"active": "failed"} if component.name in down else unit
             }
         # No file is observed, so each component has steps, even if it is not restarted.
-        plans = _plan.plans(components, observation)
-        actions = _plan.actions(components, plans)
+        plans = _plan.plan_all(components, observation)
+        actions = _plan.summarize_actions(components, plans)
         sentences = [str(step) for plan in plans for step in plan]
-        variables[f"{role}_plan"] = {"action": _plan.host_action(actions), "actions": actions, "plan": sentences}
+        variables[f"{role}_plan"] = {"action": _plan.choose_host_action(actions), "actions": actions, "plan": sentences}
     return variables
 
 

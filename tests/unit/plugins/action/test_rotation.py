@@ -98,7 +98,7 @@ def test_authority_counts_as_expired_if_it_cannot_renew_expired_certificates(
     # The authority is older than its certificates.
     issuer = _x509.make_authority(common_name(store, "etcd"), key, days=9, now=begin)
     leaf = _x509.sign(_x509.Subject("m1"), key.public_key(), issuer=issuer, key=key, life=life, now=begin)
-    cluster.hosts.observations["m1"]["certificates"]["/etc/etcd/pki/server.crt"]["pem"] = _x509.bundle_pem([leaf])
+    cluster.hosts.observations["m1"]["certificates"]["/etc/etcd/pki/server.crt"]["pem"] = _x509.dump_bundle([leaf])
     if lost:
         (cluster.directory / "etcd/ca.key").unlink()
     result = cluster.act("add", "etcd", "front_proxy")
@@ -152,7 +152,7 @@ def test_old_signing_key_is_accepted_while_longer_tokens_may_exist(cluster: Clus
 
 def test_encryption_key_is_not_dropped_while_it_is_used(cluster: Cluster) -> None:
     store = _authority.AuthorityStore(str(cluster.directory))
-    [old] = store.encryption_keys()
+    [old] = store.read_encryption_keys()
     for stage in ("add", "use"):
         cluster.run(stage, "encryption")
     refused = cluster.run("drop", "encryption", rotate_encryption={"keys": {old["name"]: 1}})
@@ -252,7 +252,7 @@ def expire(directory: Path, name: str) -> None:
     store = _authority.AuthorityStore(str(directory))
     certificate = _x509.make_authority(common_name(store, name), store.signer(name)[1], days=10, now=long_ago)
     for file in ("ca.crt", "trusted.crt"):
-        (directory / name / file).write_text(_x509.bundle_pem([certificate]), encoding="ascii")
+        (directory / name / file).write_text(_x509.dump_bundle([certificate]), encoding="ascii")
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ TOPOLOGY = {
 
 
 def test_nodes_of_the_limit_and_the_master_are_tested_by_their_node_names() -> None:
-    arguments = smoke_test.cluster_arguments(TOPOLOGY, master="Master_1", hosts=["Worker_2", "Etcd_1"])
+    arguments = smoke_test.build_cluster_arguments(TOPOLOGY, master="Master_1", hosts=["Worker_2", "Etcd_1"])
     assert arguments["nodes"] == ["master-1", "worker-2"]
     assert arguments["runner"] == "master-1"
     assert arguments["api_servers"] == {"master-1": "https://192.0.2.1:6443"}

@@ -110,7 +110,7 @@ def test_waiting_ends_in_time(run: Run, monkeypatch: pytest.MonkeyPatch) -> None
 
 def test_authorities_rotations_and_snapshots_of_the_control_node(run: Run) -> None:
     store = _authority.AuthorityStore(str(run.folder / "pki"))
-    settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
     _authority_apply.AuthorityMaker(store, settings).carry_out()
     _rotation.Rotation(store, settings).carry_out(["etcd"], "add")
     (run.folder / "snapshots").mkdir()

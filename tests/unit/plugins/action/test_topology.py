@@ -300,7 +300,7 @@ def test_settings_that_would_fail_later_are_refused(playbook: Playbook, tmp_path
 
 
 def test_docker_is_refused_with_a_version_that_is_only_tried(playbook: Playbook) -> None:
-    minor = _version.NEXT["kubernetes"]
+    minor = _version.NEXT_MINOR["kubernetes"]
     pools = {"gpu": {"network": "192.0.2.0/24", "maximum": 2, "settings": {"container_runtime_name": "docker"}}}
     tried = f"--extra-vars=cluster_version={minor}.0-rc.0 cluster_accept_unsupported=kubernetes={minor}"
     run = playbook.run(GOOD, tried, f"--extra-vars={json.dumps({'cluster_pools': pools})}")
@@ -315,7 +315,7 @@ def test_unknown_hook_is_refused(playbook: Playbook) -> None:
 
 
 def test_wrong_passphrase_and_key_are_refused(playbook: Playbook, tmp_path: Path) -> None:
-    settings = _authority_apply.Settings(passphrase="right-passphrase", days=3650, key_type="ecdsa-p256")
+    settings = _authority_apply.AuthoritySettings(passphrase="right-passphrase", days=3650, key_type="ecdsa-p256")
     _authority_apply.AuthorityMaker(
         _authority.AuthorityStore(str(tmp_path / "pki"), "right-passphrase"), settings
     ).carry_out()
@@ -613,10 +613,10 @@ def test_extra_variable_that_roles_would_misread_is_refused_with_its_form(playbo
 
 
 def test_every_empty_variable_has_its_default_in_the_roles(playbook: Playbook) -> None:
-    known = _expressions.known()
+    known = _expressions.load_declared_variables()
     set_by_playbooks = ("artifacts_state", "pki_renew_before_days", "upgrade_minor")
     refused = [
-        name for name, spec in known.specs.items() if _empty_values.problem(name, None, spec=spec, is_literal=True)
+        name for name, spec in known.specs.items() if _empty_values.check_value(name, None, spec=spec, is_literal=True)
     ]
     names = [
         name for name in known.specs if known.means_default(name, None) and name not in (*set_by_playbooks, *refused)
@@ -849,7 +849,7 @@ def test_manifests_are_read_before_any_connection(playbook: Playbook, tmp_path: 
     secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\nstringData:\n  pin: 918273645\n"
     (tmp_path / "app").mkdir()
     (tmp_path / "app/broken.yaml").write_text("kind: A\n b: c\n")
-    (tmp_path / "app/secret.yaml").write_bytes(_ansible.vault("password").encrypt(secret))
+    (tmp_path / "app/secret.yaml").write_bytes(_ansible.create_vault("password").encrypt(secret))
     (tmp_path / "password").write_text("password")
     variables = {
         "addons_files": ["app", "gone"],

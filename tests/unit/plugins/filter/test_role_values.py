@@ -183,7 +183,7 @@ def test_tls_ports_include_the_etcd_for_events_once_it_is_installed() -> None:
 def full_topology() -> dict[str, Any]:
     """A topology whose host has the kinds of all components in the table."""
     kinds = set()
-    for component in _component_table.components():
+    for component in _component_table.iter_components():
         kinds.update(component.kinds)
     result = topology(*sorted(kinds))
     result["hosts"]["h"]["expects"] = {"moved_ports": []}
@@ -206,7 +206,7 @@ def test_tls_ports_cover_each_component_that_other_hosts_connect_to(full_topolog
     """This also finds a forgotten component that shares the certificate of another one."""
     endpoints = tls_ports(full_topology, host="h", certificates=Everything(), components=Everything())
     numbers = {int(endpoint.rpartition(":")[2]) for endpoint in endpoints}
-    ports = _ports.of_host(full_topology["hosts"]["h"], full_topology["api"])
+    ports = _ports.list_host_ports(full_topology["hosts"]["h"], full_topology["api"])
     exposed = [port for port in ports if port.protocol == "tcp" and port.address != _ports.LOOPBACK]
     assert exposed
     assert {port.component for port in exposed if port.number in numbers} == {port.component for port in exposed}

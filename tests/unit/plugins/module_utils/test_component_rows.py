@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _copies
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import COMPONENTS, Component
+from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import COMPONENTS, ComponentRow
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _expulsion_report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
@@ -19,14 +19,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 each_component = pytest.mark.parametrize("component", COMPONENTS, ids=lambda component: component.name)
 
 # Only the collection has files at these paths, so the adoption of a cluster keeps no copy.
-PRIVATE_PATHS = ("/etc/kubernetes/cluster.json", "/etc/systemd/logind.conf.d", "/usr/local/lib/quorate")
+PRIVATE_PATHS = ("/etc/kubernetes/cluster.json", "/usr/local/lib/quorate")
 
 
 @pytest.fixture(scope="module")
 def role_variables() -> dict[str, Any]:
     variables = {}
     for role in _templates.ROLES.iterdir():
-        variables.update(_expressions.of_role(role.name))
+        variables.update(_expressions.load_role_variables(role.name))
     return variables
 
 
@@ -53,16 +53,16 @@ def find_mappings(value: Any, key: str) -> Iterator[dict[str, Any]]:
             yield from find_mappings(item, key)
 
 
-def find_definitions(component: Component, variables: dict[str, Any]) -> list[dict[str, Any]]:
+def find_definitions(component: ComponentRow, variables: dict[str, Any]) -> list[dict[str, Any]]:
     return [entry for entry in find_mappings(variables, "unit_template") if entry.get("name") == component.name]
 
 
-def list_task_files(component: Component) -> list[str]:
+def list_task_files(component: ComponentRow) -> list[str]:
     """List the files that have to compare and to start a component."""
     role = component.role if component.role in ("etcd", "masters") else "workers"
     paths = [f"{role}/tasks/plan.yml", f"{role}/tasks/start.yml"]
     # Hosts that only run etcd have the options too.
-    if component.runs_on(_component_table.options()):
+    if component.runs_on(_component_table.list_option_variables()):
         paths += ["etcd/tasks/plan_options.yml", "etcd/tasks/options.yml"]
     return paths
 
@@ -70,7 +70,7 @@ def list_task_files(component: Component) -> list[str]:
 @each_component
 def test_the_tasks_of_its_hosts_include_it(component, role_variables):
     for path in list_task_files(component):
-        lists = [arguments["components"] for arguments in find_mappings(_expressions.tasks(path), "components")]
+        lists = [arguments["components"] for arguments in find_mappings(_expressions.load_tasks(path), "components")]
         used = collect_variables(lists, role_variables)
         is_included = find_definitions(component, used) if component.role else "node_standalone_components" in used
         assert is_included, f"Add {component.name} to the list of components that roles/{path} uses."
@@ -84,7 +84,7 @@ def test_its_package_exists(component):
 @each_component
 def test_its_credentials_are_the_secret_variables_that_it_uses(component, role_variables):
     used = collect_variables(find_definitions(component, role_variables), role_variables)
-    specs = _expressions.known().specs
+    specs = _expressions.load_declared_variables().specs
     secrets = {name for name in used if specs.get(name, {}).get("no_log")}
     # A passphrase stays on the control node.
     assert set(component.credentials) == {name for name in secrets if not name.endswith("_passphrase")}
@@ -113,6 +113,6 @@ def test_its_files_are_in_its_directory_or_known_to_the_adoption(component, role
 @each_component
 def test_the_preflight_checks_its_tls_ports(component):
     host = {"kinds": component.kinds, "address": "192.0.2.1", "expects": {"moved_ports": []}}
-    ports = _ports.of_host(host, {"balanced": False, "port": 6443})
+    ports = _ports.list_host_ports(host, {"balanced": False, "port": 6443})
     checked = {port.number for port in ports if port.component == component.name}
     assert {port.number for port in component.tls_ports} <= checked

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import Component
+from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ComponentRow
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
@@ -19,10 +19,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
 
 ROLES = Path(__file__).resolve().parents[4] / "roles"
 TABLE = "plugins/module_utils/_component_table.py"
-COMPONENTS = [pytest.param(component, id=component.name) for component in _component_table.components()]
+COMPONENTS = [pytest.param(component, id=component.name) for component in _component_table.iter_components()]
 
 
-def template_of(component: Component) -> Path:
+def template_of(component: ComponentRow) -> Path:
     return ROLES / (component.role or "node") / f"templates/{component.name}.service.j2"
 
 
@@ -33,14 +33,14 @@ def test_each_service_is_in_the_table() -> None:
         for path in ROLES.glob("*/templates/*.service.j2")
         if "Restart=always" in path.read_text()
     }
-    missing = services - {component.name for component in _component_table.components()}
+    missing = services - {component.name for component in _component_table.iter_components()}
     assert not missing, (
         f"Add {', '.join(sorted(missing))} to {TABLE}. Version checks and the search for unmanaged services use it."
     )
 
 
 @pytest.mark.parametrize("component", COMPONENTS)
-def test_each_component_has_a_unit_template_with_its_user(component: Component) -> None:
+def test_each_component_has_a_unit_template_with_its_user(component: ComponentRow) -> None:
     path = template_of(component)
     assert path.is_file(), f"Write the unit template {path}, or correct the entry {component.name} in {TABLE}."
     result = re.findall(r"^User=(.+)$", path.read_text(encoding="utf-8"), re.MULTILINE)
@@ -48,7 +48,7 @@ def test_each_component_has_a_unit_template_with_its_user(component: Component) 
 
 
 @pytest.mark.parametrize("component", COMPONENTS)
-def test_each_role_defines_its_components(component: Component) -> None:
+def test_each_role_defines_its_components(component: ComponentRow) -> None:
     defining = {
         path.relative_to(ROLES).parts[0]
         for path in ROLES.glob("*/vars/**/*.yml")
@@ -61,7 +61,7 @@ def test_each_role_defines_its_components(component: Component) -> None:
 
 def test_names_are_used_once() -> None:
     for names in (
-        [one.name for one in _component_table.components()],
+        [one.name for one in _component_table.iter_components()],
         [package.name for package in _component_table.PACKAGES],
     ):
         assert len(set(names)) == len(names)
@@ -69,8 +69,8 @@ def test_names_are_used_once() -> None:
 
 def test_rules_name_components_of_the_table() -> None:
     """Other modules list components by name, and these names must exist in the table."""
-    named = {*_upgrade.NODE, *_reset_plan.NODE_COMPONENTS, *_cluster_state.CONTROLLERS}
-    assert named <= {component.name for component in _component_table.components()}
+    named = {*_upgrade.NODE_COMPONENTS, *_reset_plan.NODE_COMPONENTS, *_cluster_state.CONTROLLERS}
+    assert named <= {component.name for component in _component_table.iter_components()}
 
 
 @pytest.mark.parametrize(
@@ -91,12 +91,12 @@ def test_rules_name_components_of_the_table() -> None:
     ],
 )
 def test_components_of_a_host(kinds: list[str], included: set[str], excluded: set[str]) -> None:
-    names = set(_component_table.on_host(kinds))
+    names = set(_component_table.list_host_components(kinds))
     assert included <= names
     assert not excluded & names
 
 
-@pytest.mark.parametrize("option", _component_table.options())
+@pytest.mark.parametrize("option", _component_table.list_option_variables())
 def test_each_option_is_disabled_by_default(option: str) -> None:
     defaults = yaml.safe_load((ROLES / "node/defaults/main.yml").read_text(encoding="utf-8"))
     assert defaults.get(option) is False, (

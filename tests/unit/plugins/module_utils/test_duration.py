@@ -28,9 +28,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _duratio
     ],
 )
 def test_length_of_a_duration(text, seconds):
-    assert _duration.seconds(text) == pytest.approx(seconds)
+    assert _duration.parse_seconds(text) == pytest.approx(seconds)
 
 
 @pytest.mark.parametrize("text", ["", "15", "s", ".s", "1d", "1d2h", "1 h", "1.2.3s", "1min", "--1s"])
 def test_other_text_is_no_duration(text):
-    assert (_duration.PATTERN.fullmatch(text), _duration.seconds(text)) == (None, 0)
+    assert (_duration.PATTERN.fullmatch(text), _duration.parse_seconds(text)) == (None, 0)

@@ -29,7 +29,7 @@ EXITED = "x.service: Main process exited, code=exited, status=2/INVALIDARGUMENT"
 )
 def test_only_the_cause_and_the_exit_are_shown(name: str, cause: str) -> None:
     lines = ["Starting x.service...", *(JOURNALS / f"{name}.txt").read_text().splitlines(), *["noise"] * 30, EXITED]
-    first, last = _failure_cause.excerpt(lines).splitlines()
+    first, last = _failure_cause.build_excerpt(lines).splitlines()
     assert cause in first
     assert last == EXITED
 
@@ -47,17 +47,17 @@ def test_only_the_cause_and_the_exit_are_shown(name: str, cause: str) -> None:
     ],
 )
 def test_other_kinds_of_fatal_lines(cause: str) -> None:
-    assert _failure_cause.excerpt(["noise", cause, *["noise"] * 30]) == cause
+    assert _failure_cause.build_excerpt(["noise", cause, *["noise"] * 30]) == cause
 
 
 def test_without_a_fatal_line_errors_and_the_end_are_shown_but_no_trace() -> None:
     error, last = "E1230 12:00:00.000000 7 main.go:1] no lease", [f"line {number}" for number in range(15)]
     lines = [error, *["noise"] * 30, *last, "goroutine 1 [running]:", *["main.main()"] * 50, EXITED]
-    assert _failure_cause.excerpt(lines).splitlines() == [error, *last, EXITED]
+    assert _failure_cause.build_excerpt(lines).splitlines() == [error, *last, EXITED]
 
 
 def test_odd_lines_are_shown_safely() -> None:
-    assert _failure_cause.excerpt(["{no json", "{}", "a\x1b[2Jb", "x" * 5000]).splitlines() == [
+    assert _failure_cause.build_excerpt(["{no json", "{}", "a\x1b[2Jb", "x" * 5000]).splitlines() == [
         "{no json",
         "{}",
         "a[2Jb",

@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
     ],
 )
 def test_valid_host_names_and_their_nodes(name: str, node: str) -> None:
-    assert (_names.host_name_problem(name), _names.node_name(name), _names.node_name(node)) == ("", node, node)
+    assert (_names.check_host_name(name), _names.to_node_name(name), _names.to_node_name(node)) == ("", node, node)
 
 
 @pytest.mark.parametrize(
@@ -44,7 +44,7 @@ def test_valid_host_names_and_their_nodes(name: str, node: str) -> None:
     ],
 )
 def test_invalid_host_names(name: str, reason: str) -> None:
-    assert _names.host_name_problem(name).startswith(reason)
+    assert _names.check_host_name(name).startswith(reason)
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def test_invalid_host_names(name: str, reason: str) -> None:
     ],
 )
 def test_address_problem(text: object, reason: str) -> None:
-    result = _names.address_problem(text)
+    result = _names.check_host_address(text)
     assert result.startswith(reason)
     assert bool(result) == bool(reason)
 
@@ -84,7 +84,7 @@ def test_address_problem(text: object, reason: str) -> None:
     ],
 )
 def test_endpoint(text: str, parsed: Optional[tuple[str, int]]) -> None:
-    assert _names.endpoint(text) == parsed
+    assert _names.parse_endpoint(text) == parsed
 
 
 @pytest.mark.parametrize(
@@ -98,7 +98,7 @@ def test_endpoint(text: str, parsed: Optional[tuple[str, int]]) -> None:
     ],
 )
 def test_network(text: str, valid: bool) -> None:
-    assert (_names.network(text) is not None) is valid
+    assert (_names.parse_ipv4_network(text) is not None) is valid
 
 
 @pytest.mark.parametrize(
@@ -130,7 +130,7 @@ def test_is_path(path: str, valid: bool) -> None:
     ],
 )
 def test_taint(taint: str, valid: bool) -> None:
-    assert (_names.taint_problem(taint) == "") is valid
+    assert (_names.check_taint(taint) == "") is valid
 
 
 @pytest.mark.parametrize(
@@ -145,7 +145,7 @@ def test_taint(taint: str, valid: bool) -> None:
     ],
 )
 def test_label(key: str, value: str, valid: bool) -> None:
-    assert (_names.label_key_problem(key) + _names.label_value_problem(value) == "") is valid
+    assert (_names.check_label_key(key) + _names.check_label_value(value) == "") is valid
 
 
 @pytest.mark.parametrize(
@@ -160,7 +160,7 @@ def test_label(key: str, value: str, valid: bool) -> None:
     ],
 )
 def test_distance(one: str, other: str, steps: int) -> None:
-    assert {_names.distance(*pair) for pair in ((one, other), (other, one))} == {steps}
+    assert {_names.compute_edit_distance(*pair) for pair in ((one, other), (other, one))} == {steps}
 
 
 @pytest.mark.parametrize(
@@ -175,4 +175,4 @@ def test_distance(one: str, other: str, steps: int) -> None:
     ],
 )
 def test_closest(name: str, closest: str) -> None:
-    assert _names.closest(name, ("masters", "workers", "etcd")) == closest
+    assert _names.find_closest_name(name, ("masters", "workers", "etcd")) == closest

@@ -9,10 +9,10 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
     Problem,
     merge,
-    one_line,
     render,
     show,
     show_hosts,
+    to_one_line,
 )
 
 EVERYONE = ["h1", "h2", "h3", "h4", "h5", "h6", "h7"]
@@ -40,7 +40,7 @@ def test_show(value: Any, shown: str) -> None:
     ],
 )
 def test_one_line(text: str, shown: str) -> None:
-    assert one_line(text) == shown
+    assert to_one_line(text) == shown
 
 
 @pytest.mark.parametrize(

@@ -54,20 +54,20 @@ def test_each_release_is_complete_and_has_a_supported_etcd(minor_version: str) -
     assert kubernetes.minor_version == minor_version
     assert set(release.packages) == set(_version.PACKAGES)
     assert all(_version.PACKAGE.fullmatch(version) for version in release.packages.values())
-    assert _version.etcd_problem(kubernetes=kubernetes, etcd=parse(release.etcd)) == ""
+    assert _version.check_etcd_version(kubernetes=kubernetes, etcd=parse(release.etcd)) == ""
 
 
 @pytest.mark.parametrize(("older", "newer"), [("1.35", "1.36"), ("1.36", "1.37")])
 def test_each_release_can_be_upgraded_to_the_next(older: str, newer: str) -> None:
     old, new = _version.RELEASES[older], _version.RELEASES[newer]
-    assert _version.upgrade_problem(current=parse(old.kubernetes), target=parse(new.kubernetes)) == ""
-    assert _version.etcd_upgrade_problem(current=parse(old.etcd), target=parse(new.etcd)) == ""
+    assert _version.check_kubernetes_upgrade(current=parse(old.kubernetes), target=parse(new.kubernetes)) == ""
+    assert _version.check_etcd_upgrade(current=parse(old.etcd), target=parse(new.etcd)) == ""
     # etcd is upgraded first, so the old API servers must support the new etcd.
-    assert _version.etcd_problem(kubernetes=parse(old.kubernetes), etcd=parse(new.etcd)) == ""
+    assert _version.check_etcd_version(kubernetes=parse(old.kubernetes), etcd=parse(new.etcd)) == ""
 
 
 def test_package_versions_can_be_overridden() -> None:
-    result = _version.packages(parse("1.36.9"), {"runc": "1.1.5"})
+    result = _version.resolve_package_versions(parse("1.36.9"), {"runc": "1.1.5"})
     assert result["kubernetes"] == "1.36.9"
     assert result["etcd"] == _version.RELEASES["1.36"].etcd
     assert result["runc"] == "1.1.5"
@@ -75,7 +75,7 @@ def test_package_versions_can_be_overridden() -> None:
 
 def test_unknown_release_names_the_known_ones() -> None:
     with pytest.raises(_version.VersionError, match=r"1\.99 is not known; known are 1\.35, 1\.36, 1\.37"):
-        _version.release(parse("1.99.0"))
+        _version.get_release(parse("1.99.0"))
 
 
 @pytest.mark.parametrize(
@@ -92,7 +92,7 @@ def test_unknown_release_names_the_known_ones() -> None:
     ],
 )
 def test_etcd_problem(kubernetes: str, etcd: str, reason: str) -> None:
-    result = _version.etcd_problem(kubernetes=parse(kubernetes), etcd=parse(etcd))
+    result = _version.check_etcd_version(kubernetes=parse(kubernetes), etcd=parse(etcd))
     assert reason in result
     assert bool(result) == bool(reason)
 
@@ -126,8 +126,8 @@ def test_etcd_problem(kubernetes: str, etcd: str, reason: str) -> None:
     ],
 )
 def test_etcd_upgrade(current: str, target: str, problem: str, advice: str) -> None:
-    found_problem = _version.etcd_upgrade_problem(current=parse(current), target=parse(target))
-    found_advice = _version.etcd_upgrade_advice(current=parse(current), target=parse(target))
+    found_problem = _version.check_etcd_upgrade(current=parse(current), target=parse(target))
+    found_advice = _version.advise_etcd_upgrade(current=parse(current), target=parse(target))
     assert problem in found_problem
     assert bool(found_problem) == bool(problem)
     assert advice in found_advice
@@ -147,7 +147,7 @@ def test_etcd_upgrade(current: str, target: str, problem: str, advice: str) -> N
     ],
 )
 def test_upgrade_problem(current: str, target: str, reason: str) -> None:
-    result = _version.upgrade_problem(current=parse(current), target=parse(target))
+    result = _version.check_kubernetes_upgrade(current=parse(current), target=parse(target))
     assert reason in result
     assert bool(result) == bool(reason)
 
@@ -161,7 +161,7 @@ def test_upgrade_problem(current: str, target: str, reason: str) -> None:
     ],
 )
 def test_api_servers(running: tuple[str, ...], valid: bool) -> None:
-    assert (_version.api_servers_problem(versions(*running)) == "") is valid
+    assert (_version.check_api_server_skew(versions(*running)) == "") is valid
 
 
 @pytest.mark.parametrize(
@@ -175,7 +175,7 @@ def test_api_servers(running: tuple[str, ...], valid: bool) -> None:
     ],
 )
 def test_kubelet(kubelet: str, servers: tuple[str, ...], reason: str) -> None:
-    result = _version.kubelet_problem(kubelet=parse(kubelet), api_servers=versions(*servers))
+    result = _version.check_kubelet_skew(kubelet=parse(kubelet), api_servers=versions(*servers))
     assert reason in result
     assert bool(result) == bool(reason)
 
@@ -192,7 +192,7 @@ def test_kubelet(kubelet: str, servers: tuple[str, ...], reason: str) -> None:
 )
 def test_proxy(proxy: str, kubelet: str, server: str, valid: bool) -> None:
     assert (
-        _version.proxy_problem(proxy=parse(proxy), kubelet=parse(kubelet), api_servers=versions(server)) == ""
+        _version.check_proxy_skew(proxy=parse(proxy), kubelet=parse(kubelet), api_servers=versions(server)) == ""
     ) is valid
 
 
@@ -206,7 +206,7 @@ def test_proxy(proxy: str, kubelet: str, server: str, valid: bool) -> None:
     ],
 )
 def test_controller(version: str, servers: tuple[str, ...], valid: bool) -> None:
-    result = _version.controller_problem("kube-scheduler", version=parse(version), api_servers=versions(*servers))
+    result = _version.check_controller_skew("kube-scheduler", version=parse(version), api_servers=versions(*servers))
     assert (result == "") is valid
     assert valid or result.startswith("kube-scheduler 1.")
 

@@ -62,15 +62,15 @@ class Host:
     def apply(self) -> bool:
         return self.on_host().apply()
 
-    def on_host(self) -> _apply.ArtifactsOnHost:
+    def on_host(self) -> _apply.ArtifactInstaller:
         params = {
             "files": self.files,
             "symlinks": self.links,
             "bundle": str(self.bundle),
             "destination": str(self.destination),
         }
-        return _apply.ArtifactsOnHost(
-            params, _files.Digests(_observe.DIGESTS).load(), open_url=open_url, download_remedy="Check the mirror"
+        return _apply.ArtifactInstaller(
+            params, _files.DigestCache(_observe.DIGESTS).load(), open_url=open_url, download_remedy="Check the mirror"
         )
 
     def installed(self) -> dict[str, bytes]:
@@ -83,9 +83,9 @@ def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     monkeypatch.setattr(_observe, "RECORD", str(tmp_path / "state/artifacts.json"))
     monkeypatch.setattr(_observe, "CONTENTS", str(tmp_path / "state/artifact_contents.json"))
     monkeypatch.setattr(_observe, "DIGESTS", str(tmp_path / "state/digests.json"))
-    monkeypatch.setattr(_users, "user_name", lambda _number: "root")
-    monkeypatch.setattr(_users, "user_id", lambda _name: os.getuid())
-    monkeypatch.setattr(_users, "group_id", lambda _name: os.getgid())
+    monkeypatch.setattr(_users, "get_user_name", lambda _number: "root")
+    monkeypatch.setattr(_users, "get_user_id", lambda _name: os.getuid())
+    monkeypatch.setattr(_users, "get_group_id", lambda _name: os.getgid())
     monkeypatch.setattr(os, "fchown", lambda *_arguments: None)
     return Host(tmp_path)
 
@@ -148,7 +148,7 @@ def test_damaged_bundle_installs_nothing(host: Host, damage: Any, message: str) 
     with pytest.raises(_host.HostError, match=message):
         host.apply()
     assert host.installed() == {}
-    assert _observe.record() == {}
+    assert _observe.read_record() == {}
 
 
 def test_wrong_content_installs_nothing(host: Host) -> None:
@@ -171,7 +171,7 @@ def test_temporary_file_of_an_interrupted_run_is_overwritten(host: Host) -> None
 
 def test_full_disk(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     host.send(first=FIRST)
-    monkeypatch.setattr(_files, "free_bytes", lambda _path: 65_000_000)
+    monkeypatch.setattr(_files, "get_free_bytes", lambda _path: 65_000_000)
     with pytest.raises(_host.HostError, match=r"has 65 MB free, but 2 MB and 64 MB to spare are needed. Make room"):
         host.apply()
     assert not host.destination.exists()
@@ -202,7 +202,7 @@ def test_links_are_updated_but_files_of_users_are_not_replaced(host: Host) -> No
 def mirror(host: Host, monkeypatch: pytest.MonkeyPatch) -> Iterator[web_server.Web]:
     """A mirror with a password, from which the host downloads its file."""
     monkeypatch.setenv("no_proxy", "*")
-    monkeypatch.setattr(_download, "PATIENCE", _download.Patience(pauses=(0, 0, 0)))
+    monkeypatch.setattr(_download, "DEFAULT_LIMITS", _download.DownloadLimits(pauses=(0, 0, 0)))
     server = web_server.Web()
     server.files["/first"] = FIRST
     host.send(first=FIRST)

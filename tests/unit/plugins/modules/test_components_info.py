@@ -51,8 +51,8 @@ def test_readiness(
     def unit_states(units: Iterable[str]) -> dict[str, _units.UnitState]:
         return {unit: dataclasses.replace(ACTIVE, **state) for unit in units}  # type: ignore[arg-type]
 
-    monkeypatch.setattr(_units, "unit_states", unit_states)
-    components = components_info.Components({"kubelet": record})
+    monkeypatch.setattr(_units, "read_unit_states", unit_states)
+    components = components_info.ReadinessPoller({"kubelet": record})
     assert components.are_ready() is not any(causes.values())
     assert components.causes == causes
     assert set(components.ready_at) == {name for name, cause in causes.items() if not cause}

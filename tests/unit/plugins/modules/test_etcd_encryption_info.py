@@ -60,8 +60,8 @@ def encrypted(key: str) -> bytes:
     ],
 )
 def test_summary(entries: list[dict[str, Any]], expected: dict[str, Any]) -> None:
-    found, _last = etcd_encryption_info.count(entries)
-    assert etcd_encryption_info.summary(found) == expected
+    found, _last = etcd_encryption_info.count_values(entries)
+    assert etcd_encryption_info.summarize(found) == expected
 
 
 @pytest.mark.parametrize(
@@ -73,6 +73,6 @@ def test_summary(entries: list[dict[str, Any]], expected: dict[str, Any]) -> Non
     ],
 )
 def test_last_name_of_a_page(names: list[str], last: str | None) -> None:
-    found, name = etcd_encryption_info.count(map(entry, names))
+    found, name = etcd_encryption_info.count_values(map(entry, names))
     assert name == last
     assert sum(found.values()) == sum(name.startswith("/registry/") for name in names)

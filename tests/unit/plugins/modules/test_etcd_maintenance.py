@@ -9,7 +9,12 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _maintenance_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._maintenance_plan import MaintenanceRefused
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Alarm, Cluster, EtcdError, Member
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
+    Alarm,
+    EtcdCluster,
+    EtcdError,
+    Member,
+)
 from ansible_collections.quorate.kubernetes.plugins.modules import etcd_maintenance
 
 MEMBERS = tuple(Member(number, f"m{number}", (f"p{number}",), (f"c{number}",)) for number in (1, 2, 3))
@@ -29,9 +34,9 @@ class FakeClient:
         self._lost_responses = lost_responses
         self.disarmed = 0
 
-    def cluster(self) -> Cluster:
+    def read_cluster(self) -> EtcdCluster:
         current = self._alarms.pop(0) if len(self._alarms) > 1 else self._alarms[0]
-        return Cluster(1, MEMBERS, {}, tuple(current))
+        return EtcdCluster(1, MEMBERS, {}, tuple(current))
 
     def retry(self, arguments: list[str], *, timeout: float, done: Callable[[], bool]) -> str:
         assert arguments == ["alarm", "disarm"]
@@ -103,7 +108,7 @@ def test_new_corruption_alarm_is_not_disarmed(
 def test_alarm_is_not_disarmed_if_the_database_is_still_full(monkeypatch: pytest.MonkeyPatch) -> None:
     client = FakeClient([[NOSPACE]])
     maintenance = maintain(client, monkeypatch)
-    monkeypatch.setattr(_maintenance_plan, "still_full", lambda _cluster: ["m2"])
+    monkeypatch.setattr(_maintenance_plan, "list_full_members", lambda _cluster: ["m2"])
     with pytest.raises(EtcdError, match="m2 is still full"):
         maintenance.apply()
     assert client.disarmed == 0

@@ -9,38 +9,38 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
-    Cluster,
+    EtcdCluster,
     EtcdError,
-    Health,
     Member,
-    Status,
+    MemberHealth,
+    MemberStatus,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 from ansible_collections.quorate.kubernetes.plugins.modules import etcd_member
 from tests.clock import Clock
 
 MEMBERS = tuple(Member(number, f"m{number}", (f"p{number}",), (f"c{number}",)) for number in (1, 2))
-STATUS = Status(
+STATUS = MemberStatus(
     identity=1, version="3.7.3", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False
 )
-HEALTHY = Health(live=True, ready=True, status=STATUS)
-UNHEALTHY = Health(live=False, ready=False, cause="connection refused")
+HEALTHY = MemberHealth(live=True, ready=True, status=STATUS)
+UNHEALTHY = MemberHealth(live=False, ready=False, cause="connection refused")
 
 
 class FakeClient:
     """A cluster whose second member has these states, in turn. None stands for a cluster without quorum."""
 
-    def __init__(self, *states: Health | None) -> None:
+    def __init__(self, *states: MemberHealth | None) -> None:
         self._states = itertools.cycle(states)
         self.clock = Clock()
         self.requests: list[tuple[float, bool]] = []
 
-    def cluster(self) -> Cluster:
+    def read_cluster(self) -> EtcdCluster:
         state = next(self._states)
         self.requests.append((self.clock.monotonic(), state is HEALTHY))
         if state is None:
             raise EtcdError("No etcd member answers through the quorum.")
-        return Cluster(1, MEMBERS, {1: HEALTHY, 2: state})
+        return EtcdCluster(1, MEMBERS, {1: HEALTHY, 2: state})
 
     wait_for = _client.EtcdClient.wait_for
 
@@ -110,7 +110,7 @@ def test_promotion_waits_only_as_long_as_etcd_requires(
     ],
 )
 def test_voter_that_does_not_stay_ready_is_an_error(
-    monkeypatch: pytest.MonkeyPatch, states: list[Health | None], seconds: float, words: str
+    monkeypatch: pytest.MonkeyPatch, states: list[MemberHealth | None], seconds: float, words: str
 ) -> None:
     with pytest.raises(EtcdError, match=f"m2 was promoted, but.*{words}"):
         member(FakeClient(*states), monkeypatch, timeout=0.05)._wait_until_stable("m2", seconds)

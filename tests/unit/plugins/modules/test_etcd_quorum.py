@@ -27,7 +27,7 @@ def test_stopped_members_are_not_checked(
     monkeypatch: pytest.MonkeyPatch, *, action: str, active: str, check_mode: bool, allowed: bool
 ) -> None:
     state = _units.UnitState(True, active, True, False, 0, "", False, 0.0, 0)
-    monkeypatch.setattr(_units, "unit_states", lambda units: dict.fromkeys(units, state))
+    monkeypatch.setattr(_units, "read_unit_states", lambda units: dict.fromkeys(units, state))
     params: dict[str, Any] = {
         "action": action,
         "assume_healthy": [],
@@ -41,4 +41,4 @@ def test_stopped_members_are_not_checked(
         "certificate": "",
         "key": "",
     }
-    assert etcd_quorum.EtcdQuorum(params, check_mode=check_mode).answer()["allowed"] is allowed
+    assert etcd_quorum.EtcdQuorum(params, check_mode=check_mode).wait_until_allowed()["allowed"] is allowed

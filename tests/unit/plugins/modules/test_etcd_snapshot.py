@@ -32,7 +32,7 @@ def test_verified_checks_the_free_space_for_a_restore(
         file.truncate(100 * MIB)
     monkeypatch.setattr(etcd_snapshot.EtcdSnapshot, "verify", lambda _self, _path: {"revision": 1})
     monkeypatch.setattr(etcd_snapshot.EtcdSnapshot, "check_version", lambda _self: None)
-    monkeypatch.setattr(_files, "free_bytes", lambda _path: free * MIB)
+    monkeypatch.setattr(_files, "get_free_bytes", lambda _path: free * MIB)
     params: dict[str, Any] = {"path": str(path), "state": "verified", "data_directory": directory}
     module: Any = SimpleNamespace(params=params, check_mode=False)
     snapshot = etcd_snapshot.EtcdSnapshot(params)

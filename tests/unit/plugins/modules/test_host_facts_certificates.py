@@ -51,8 +51,8 @@ def test_paths_for_the_api_are_those_of_the_role() -> None:
 
 def test_paths_for_etcd_are_those_of_the_role() -> None:
     certificate, key = defined_paths("etcd", "etcd operator")
-    with mock.patch.object(_http, "ask", return_value=None) as ask:
-        _etcd_observe.etcd_trouble()
+    with mock.patch.object(_http, "get_with_certificate", return_value=None) as ask:
+        _etcd_observe.read_health_problem()
     ask.assert_called_once_with(
         _etcd_observe.ETCD_HEALTH, ca=bundle_path("etcd", "etcd"), certificate=certificate, key=key
     )

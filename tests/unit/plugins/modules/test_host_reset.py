@@ -37,8 +37,11 @@ def calls(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, ..
     monkeypatch.setattr(_reset_apply, "REMOVALS", {"remove": remove})
     monkeypatch.setattr(_reset_apply, "back_up_data", lambda path: f"{path}.backup-now")
     monkeypatch.setattr(_reset_apply, "remove_records", lambda: recorded.append(("remove records",)))
-    observed = _reset_plan.Observed(
-        units=(_reset_plan.Unit("etcd", running=True), _reset_plan.Unit("systemd-sysctl", own=False, running=True)),
+    observed = _reset_plan.ResetObservation(
+        units=(
+            _reset_plan.ComponentUnit("etcd", running=True),
+            _reset_plan.ComponentUnit("systemd-sysctl", own=False, running=True),
+        ),
         files=("/etc/systemd/system/etcd.service",),
         data=("/var/lib/etcd",),
         records=True,
@@ -52,7 +55,7 @@ def reset_with(*, apply: bool) -> tuple[_host_reset.HostReset, dict[str, Any]]:
         {"delete_data": False, "pods_only": False, "grace_period": 1.0, "runtime_directories": ["/var/lib/kubelet"]}
     )
     result: dict[str, Any] = {}
-    host_reset.work(reset, apply=apply, result=result)
+    host_reset.reset_host(reset, apply=apply, result=result)
     return reset, result
 
 
@@ -87,7 +90,7 @@ def test_pods_only_leaves_other_components_and_files(calls: list[tuple[str, ...]
         {"delete_data": False, "pods_only": True, "grace_period": 1.0, "runtime_directories": ["/var/lib/kubelet"]}
     )
     result: dict[str, Any] = {}
-    host_reset.work(reset, apply=True, result=result)
+    host_reset.reset_host(reset, apply=True, result=result)
     assert (calls, result["changed"]) == ([], False)
 
 
@@ -96,5 +99,5 @@ def test_invalid_directory_fails_before_any_change(calls: list[tuple[str, ...]])
         {"delete_data": False, "pods_only": False, "grace_period": 1.0, "runtime_directories": ["/var/lib"]}
     )
     with pytest.raises(_reset_plan.ResetError):
-        host_reset.work(reset, apply=True, result={})
+        host_reset.reset_host(reset, apply=True, result={})
     assert calls == []

@@ -55,12 +55,14 @@ def test_server_sends_the_first_certificate_of_the_file(port: str, served: str, 
     chain.write_text(
         Path(served).read_text(encoding="ascii") + Path(other).read_text(encoding="ascii"), encoding="ascii"
     )
-    assert served_certificates.outdated({port: served}) == {}
-    assert served_certificates.outdated({port: str(chain)}) == {}
+    assert served_certificates.find_outdated_ports({port: served}) == {}
+    assert served_certificates.find_outdated_ports({port: str(chain)}) == {}
 
 
 def test_server_sends_another_certificate(port: str, other: str) -> None:
-    assert served_certificates.outdated({port: other}) == {port: f"it sends another certificate than {other}"}
+    assert served_certificates.find_outdated_ports({port: other}) == {
+        port: f"it sends another certificate than {other}"
+    }
 
 
 @pytest.mark.parametrize(
@@ -70,10 +72,10 @@ def test_file_without_a_certificate(port: str, tmp_path: Path, content: str | No
     path = tmp_path / "new.crt"
     if content is not None:
         path.write_text(content, encoding="ascii")
-    assert served_certificates.outdated({port: str(path)}) == {port: f"there is no certificate in {path}"}
+    assert served_certificates.find_outdated_ports({port: str(path)}) == {port: f"there is no certificate in {path}"}
 
 
 def test_closed_port(served: str) -> None:
     with socket.create_server(("127.0.0.1", 0)) as listener:
         closed = f"127.0.0.1:{listener.getsockname()[1]}"
-    assert served_certificates.problem(closed, served).startswith("it does not answer: ")
+    assert served_certificates.check_port(closed, served).startswith("it does not answer: ")

@@ -28,29 +28,29 @@ def lazily_read(action):
         __iter__ = lambda self: iter("ab")
         __len__ = lambda self: 2
 
-    templar = _ansible.templar_with(action._templar, available_variables={"outer": {"letters": Letters()}})
-    return [templar.template(_ansible.trusted("{{ outer.letters.b }}")), read]
+    templar = _ansible.copy_templar(action._templar, available_variables={"outer": {"letters": Letters()}})
+    return [templar.template(_ansible.trust_as_template("{{ outer.letters.b }}")), read]
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
-        line = _ansible.command_line()
+        line = _ansible.get_command_line()
         seen = {
-            "raw": _ansible.raw_variables(task_vars["hostvars"], "b")["later"] == "{{ unknown }}",
-            "missing": dict(_ansible.raw_variables(task_vars["hostvars"], "nobody")),
+            "raw": _ansible.get_raw_variables(task_vars["hostvars"], "b")["later"] == "{{ unknown }}",
+            "missing": dict(_ansible.get_raw_variables(task_vars["hostvars"], "nobody")),
             "line": {name: line[name] for name in ("args", "inventory", "subset", "check", "start_at_task")},
-            "settings": [_ansible.setting(name) for name in ("INVENTORY_IGNORE_PATTERNS", "COLOR_OK", "NO_SUCH_SETTING")],
-            "facts": sorted(_ansible.fact_names(task_vars["hostvars"], task_vars["inventory_hostname"])),
-            "fact": _ansible.fact(task_vars["hostvars"], task_vars["inventory_hostname"], "x"),
+            "settings": [_ansible.get_setting(name) for name in ("INVENTORY_IGNORE_PATTERNS", "COLOR_OK", "NO_SUCH_SETTING")],
+            "facts": sorted(_ansible.get_fact_names(task_vars["hostvars"], task_vars["inventory_hostname"])),
+            "fact": _ansible.get_fact(task_vars["hostvars"], task_vars["inventory_hostname"], "x"),
             "lazy": lazily_read(self),
             "lookup": [
-                templar.template(_ansible.trusted("{{ lookup('vars', 'inventory_hostname') }}"))
-                for templar in (_ansible.templar_with(self._templar, available_variables={"inventory_hostname": "copy"}), self._templar)
+                templar.template(_ansible.trust_as_template("{{ lookup('vars', 'inventory_hostname') }}"))
+                for templar in (_ansible.copy_templar(self._templar, available_variables={"inventory_hostname": "copy"}), self._templar)
             ],
-            "other": _ansible.other_action(self, "ansible.builtin.fail", module="fail", arguments={"msg": "hello"}).run(task_vars=task_vars)["msg"],
-            "extra": list(_ansible.extra_names(task_vars["hostvars"])),
-            "play": sorted(_ansible.play_names(self)),
-            "parsed": _ansible.parsed_sources(task_vars["hostvars"]),
-            "pipelines": _ansible.pipelines(self),
+            "other": _ansible.load_action(self, "ansible.builtin.fail", module="fail", arguments={"msg": "hello"}).run(task_vars=task_vars)["msg"],
+            "extra": list(_ansible.get_extra_variable_names(task_vars["hostvars"])),
+            "play": sorted(_ansible.get_play_variable_names(self)),
+            "parsed": _ansible.get_parsed_sources(task_vars["hostvars"]),
+            "pipelines": _ansible.is_pipelining_enabled(self),
         }
         host = task_vars["inventory_hostname"]
         seen["joined"] = [list(task_vars["groups"].get("joined", [])), task_vars.get("given")]
@@ -65,14 +65,14 @@ class CallbackModule(CallbackBase):
     CALLBACK_TYPE = "stdout"
 
     def v2_playbook_on_start(self, playbook):
-        self.seen = {"file": _ansible.file_of(playbook), "plays": [], "results": []}
+        self.seen = {"file": _ansible.get_playbook_path(playbook), "plays": [], "results": []}
 
     def v2_playbook_on_play_start(self, play):
-        self.seen["plays"].append([_ansible.identity(play), _ansible.hosts_of(play), _ansible.hosts_of(play, all_batches=True)])
+        self.seen["plays"].append([_ansible.get_uuid(play), _ansible.get_play_hosts(play), _ansible.get_play_hosts(play, all_batches=True)])
 
     def v2_runner_on_ok(self, result):
-        task = _ansible.identity(_ansible.task_of(result))
-        self.seen["results"].append({"host": _ansible.host_of(result), "task": task, **json.loads(_ansible.values_of(result)["seen"])})
+        task = _ansible.get_uuid(_ansible.get_result_task(result))
+        self.seen["results"].append({"host": _ansible.get_result_host(result), "task": task, **json.loads(_ansible.get_result_values(result)["seen"])})
 
     def v2_playbook_on_stats(self, stats):
         self._display.display(json.dumps(self.seen))
@@ -190,7 +190,7 @@ def test_host_joins_a_group(seen: Any) -> None:
 
 def test_variable_of_an_include(tmp_path: Path) -> None:
     action = (
-        ACTION.partition("        line =")[0] + "        return {'msg': _ansible.task_variable(self._task, 'step')}"
+        ACTION.partition("        line =")[0] + "        return {'msg': _ansible.get_task_variable(self._task, 'step')}"
     )
     book = "[{hosts: localhost, gather_facts: false, tasks: [{include_tasks: look.yml, loop: [first], loop_control: {loop_var: step}}]}]"
     (tmp_path / "action_plugins").mkdir()
@@ -200,14 +200,14 @@ def test_variable_of_an_include(tmp_path: Path) -> None:
 
 
 def test_vault_has_the_format_of_ansible_vault(tmp_path: Path) -> None:
-    encrypted = _ansible.vault("right").encrypt(b"content")
+    encrypted = _ansible.create_vault("right").encrypt(b"content")
     (tmp_path / "file").write_bytes(encrypted)
     (tmp_path / "passphrase").write_text("right", encoding="ascii")
     command = [sys.executable, "-m", "ansible", "vault", "decrypt", "--vault-password-file=passphrase", "file"]
     subprocess.run(command, cwd=tmp_path, stdin=subprocess.DEVNULL, capture_output=True, check=True)
-    assert (tmp_path / "file").read_bytes() == _ansible.vault("right").decrypt(encrypted) == b"content"
+    assert (tmp_path / "file").read_bytes() == _ansible.create_vault("right").decrypt(encrypted) == b"content"
     with pytest.raises(AnsibleError):
-        _ansible.vault("wrong").decrypt(encrypted)
+        _ansible.create_vault("wrong").decrypt(encrypted)
 
 
 def test_no_other_plugin_imports_undocumented_parts_of_ansible() -> None:

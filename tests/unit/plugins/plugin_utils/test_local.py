@@ -64,7 +64,7 @@ def test_record_keeps_its_entries_and_its_revision(tmp_path, name, saved):
 @pytest.mark.parametrize("saved", SAVED)
 def test_lock_file_keeps_its_pins_when_one_is_added(tmp_path, saved):
     (path := tmp_path / "lock.txt").write_bytes(SAVED[saved](RECORDS[_revision.PINS]))
-    lock = _cache.LockFile(str(path), _cache.Cache(str(tmp_path / "cache")))
+    lock = _cache.ChecksumFile(str(path), _cache.ArtifactCache(str(tmp_path / "cache")))
     lock.add({"a/1/amd64/a": DIGEST})
     assert lock.read() == {"a/1/amd64/a": DIGEST, "runc/1.3.4/amd64/runc": DIGEST}
 
@@ -83,13 +83,13 @@ def test_invisible_character_in_a_name_is_refused():
 def test_pki_stays_the_same(tmp_path, saved):
     def content():
         store = _authority.AuthorityStore(str(tmp_path))
-        generations = _generations.of(_archive.files_of(str(tmp_path)), "")
+        generations = _generations.read_generations(_archive.read_directory(str(tmp_path)), "")
         return (
             generations,
-            store.service_account_trusted(),
+            store.read_service_account_public_keys(),
             store.trusted("etcd"),
-            store.encryption_keys(),
-            [*store.readable_signing_keys()],
+            store.read_encryption_keys(),
+            [*store.read_signing_keys()],
         )
 
     _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(tmp_path)), keys.SETTINGS).carry_out()

@@ -27,25 +27,25 @@ def etc(tmp_path, monkeypatch):
 
 
 def container(name, uid, identity, *mounts):
-    return _containers.Container(name, uid, identity, 1, 0.0, mounts)
+    return _containers.RunningContainer(name, uid, identity, 1, 0.0, mounts)
 
 
 def test_files_and_links_come_back_and_new_ones_go(etc):
     (etc / "file").write_text("old")
     (etc / "file").chmod(0o640)
     (etc / "link").symlink_to("file")
-    _copies.keep(*_copies.files_in([str(etc)]))
+    _copies.save(*_copies.find_files([str(etc)]))
     paths = [f"{etc}/{name}" for name in ("file", "link", "new")]
     for path in paths:
         _files.write_file(path, b"ours")
-    for step in list(_copies.undo(paths)):
+    for step in list(_copies.plan_restore(paths)):
         step.do()
     assert {path.name: (path.is_symlink(), path.read_text()) for path in etc.iterdir()} == {
         "file": (False, "old"),
         "link": (True, "old"),
     }
     assert (etc / "file").stat().st_mode & 0o777 == 0o640
-    assert list(_copies.undo(paths)) == []
+    assert list(_copies.plan_restore(paths)) == []
 
 
 def test_copies_of_a_ca_key_go_before_it_and_a_mounted_kubeconfig_stays(etc, monkeypatch):
@@ -59,8 +59,8 @@ def test_copies_of_a_ca_key_go_before_it_and_a_mounted_kubeconfig_stays(etc, mon
     }
     for name, value in places.items():
         monkeypatch.setattr(_credentials, name, value)
-    monkeypatch.setattr(_containers, "running", lambda: [container("kube-vip", "1", "a", key, kubeconfig)])
-    assert _credentials.obsolete() == ([f"{etc}/old.bak", key], {kubeconfig: "kube-vip"})
+    monkeypatch.setattr(_containers, "list_running", lambda: [container("kube-vip", "1", "a", key, kubeconfig)])
+    assert _credentials.find_obsolete() == ([f"{etc}/old.bak", key], {kubeconfig: "kube-vip"})
 
 
 def test_containers_count_as_restarted_unless_their_pod_has_ended(monkeypatch):
@@ -71,6 +71,6 @@ def test_containers_count_as_restarted_unless_their_pod_has_ended(monkeypatch):
         container("job", "2", "d"),
     ]
     monkeypatch.setattr(
-        _containers, "running", lambda: [before[0], container("again", "1", "e"), container("new", "3", "f")]
+        _containers, "list_running", lambda: [before[0], container("again", "1", "e"), container("new", "3", "f")]
     )
-    assert _containers.restarted({one.key: one.identity for one in before}) == ["again", "dead"]
+    assert _containers.find_restarted({one.key: one.identity for one in before}) == ["again", "dead"]

@@ -7,7 +7,10 @@ import base64
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _objects_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._objects_plan import NOT_ADOPTED, REQUIRED
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._objects_plan import (
+    NOT_ADOPTED,
+    REQUIRED_AFFINITY,
+)
 
 LINUX = {"matchExpressions": [{"key": "kubernetes.io/os", "operator": "In", "values": ["linux"]}]}
 NAMED = {"matchFields": [{"key": "metadata.name", "operator": "In", "values": ["w1"]}]}
@@ -29,18 +32,18 @@ def merged(thing, patch):
         None,
         {"podAffinity": PREFERRED},
         {"nodeAffinity": PREFERRED},
-        {"nodeAffinity": {REQUIRED: {"nodeSelectorTerms": [LINUX, NAMED]}}},
+        {"nodeAffinity": {REQUIRED_AFFINITY: {"nodeSelectorTerms": [LINUX, NAMED]}}},
     ],
 )
 def test_daemon_set_leaves_adopted_nodes_and_comes_back_as_it_was(affinity, strategy):
     spec = {"updateStrategy": {"type": strategy}, "template": {"spec": {"affinity": affinity}}}
     before = merged({}, {"metadata": {"annotations": {}}, "spec": spec})
-    during = merged(before, _objects_plan.excluding(before))
-    terms = during["spec"]["template"]["spec"]["affinity"]["nodeAffinity"][REQUIRED]["nodeSelectorTerms"]
+    during = merged(before, _objects_plan.build_exclusion_patch(before))
+    terms = during["spec"]["template"]["spec"]["affinity"]["nodeAffinity"][REQUIRED_AFFINITY]["nodeSelectorTerms"]
     assert {NOT_ADOPTED in term["matchExpressions"] for term in terms} == {True}
     assert during["spec"]["updateStrategy"] == {"type": "OnDelete"}
-    assert (_objects_plan.excluding(during), _objects_plan.restoring(before)) == (None, None)
-    assert merged(during, _objects_plan.restoring(during)) == before
+    assert (_objects_plan.build_exclusion_patch(during), _objects_plan.build_restore_patch(before)) == (None, None)
+    assert merged(during, _objects_plan.build_restore_patch(during)) == before
 
 
 def test_fields_of_kubeadm_join_ours_and_those_of_others_stay():
@@ -48,12 +51,12 @@ def test_fields_of_kubeadm_join_ours_and_those_of_others_stay():
         return {"manager": manager, "operation": operation, "fieldsV1": {"f:spec": {name: {} for name in fields}}}
 
     entries = [entry("kubeadm", "Update", "f:a"), entry("quorate", "Apply", "f:b"), entry("kubectl", "Update", "f:c")]
-    patch = _objects_plan.inheriting({"metadata": {"managedFields": entries}}, manager="quorate")
+    patch = _objects_plan.build_takeover_patch({"metadata": {"managedFields": entries}}, manager="quorate")
     assert patch["metadata"]["managedFields"] == [entry("quorate", "Apply", "f:a", "f:b"), entries[2]]
-    assert _objects_plan.inheriting(patch, manager="quorate") is None
+    assert _objects_plan.build_takeover_patch(patch, manager="quorate") is None
 
 
 @pytest.mark.parametrize(("group", "is_deleted"), [("kubeadm:default-node-token", True), ("quorate:web", False)])
 def test_tokens_of_pools_stay(group, is_deleted):
     token = {"data": {"auth-extra-groups": base64.b64encode(f"system:bootstrappers:{group}".encode()).decode()}}
-    assert _objects_plan.is_of_kubeadm(token) is is_deleted
+    assert _objects_plan.is_kubeadm_token(token) is is_deleted

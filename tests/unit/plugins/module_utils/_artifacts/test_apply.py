@@ -43,8 +43,8 @@ def install(tmp_path, monkeypatch):
             for name, member in members.items()
         ]
         options = {"files": files, "symlinks": [], "destination": str(tmp_path), "bundle": None}
-        _apply.ArtifactsOnHost(
-            options, _files.Digests(str(tmp_path / "digests")), open_url=open_url, download_remedy=""
+        _apply.ArtifactInstaller(
+            options, _files.DigestCache(str(tmp_path / "digests")), open_url=open_url, download_remedy=""
         ).apply()
         return opened
 

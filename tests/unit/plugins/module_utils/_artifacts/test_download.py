@@ -15,7 +15,10 @@ import pytest
 from ansible.module_utils.urls import open_url
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import DownloadError, Patience
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import (
+    DownloadError,
+    DownloadLimits,
+)
 from tests import web_server
 from tests.self_signed import write_certificate
 from tests.web_server import Fault, Web
@@ -32,9 +35,9 @@ class Downloads:
         self.progress: list[str] = []
         self.pauses: list[float] = []
 
-    def client(self, **limits: Any) -> _download.Client:
-        return _download.Client(
-            open_url, on_retry=self.retries.append, on_progress=self.progress.append, limits=Patience(**limits)
+    def client(self, **limits: Any) -> _download.Downloader:
+        return _download.Downloader(
+            open_url, on_retry=self.retries.append, on_progress=self.progress.append, limits=DownloadLimits(**limits)
         )
 
     def get(self, url: str, **limits: Any) -> bytes:
@@ -139,7 +142,7 @@ def test_server_chooses_the_pause_within_limits(downloads: Downloads, web: Web, 
 
 
 def test_missing_file_is_not_retried(downloads: Downloads, web: Web) -> None:
-    with pytest.raises(_download.Unavailable, match="HTTP 404"):
+    with pytest.raises(_download.UnavailableError, match="HTTP 404"):
         downloads.get(web.url + "/none")
     assert len(web.requests) == 1
 
@@ -164,7 +167,7 @@ def test_credentials_stay_with_their_host(
     assert other_host.logins == [None]
 
     other_host.login = LOGIN
-    with pytest.raises(_download.Unavailable, match="HTTP 401"):
+    with pytest.raises(_download.UnavailableError, match="HTTP 401"):
         downloads.get(url + "/first")
 
 
@@ -190,7 +193,7 @@ def test_messages_have_no_password(downloads: Downloads, web: Web, tmp_path: Pat
 
 def test_redirect_to_plain_http_is_not_requested(downloads: Downloads, secure: Web, web: Web) -> None:
     secure.redirects["/first"] = web.url + "/file?token=s3cret"
-    with pytest.raises(_download.UnsafeRedirect, match=r"/file, which is plain HTTP"):
+    with pytest.raises(_download.UnsafeRedirectError, match=r"/file, which is plain HTTP"):
         downloads.get(secure.url + "/first")
     assert web.requests == []
 

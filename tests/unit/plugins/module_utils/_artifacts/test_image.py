@@ -51,13 +51,13 @@ def web():
 def download(web, folder, architecture="amd64"):
     (folder / "digests").write_text(f"{web.digest}  engine/1.0.0/{architecture}/v1.0.0\n")
     package = {"url": web.url + TAG, "member": "bin/{file}", "files": {"netpol": {}}}
-    wanted = _plan.expand(
-        {"engine": package}, _plan.Target(None, {"engine": "1.0.0"}, architecture, "/opt", images=False)
+    wanted = _plan.expand_catalogue(
+        {"engine": package}, _plan.ArtifactTarget(None, {"engine": "1.0.0"}, architecture, "/opt", images=False)
     )
     settings = dict.fromkeys(("mirror", "directory", "lock_file", "accept_unpinned"), "")
     settings.update(source="official", delivery="push", cache=str(folder / "cache"), digests=str(folder / "digests"))
-    resolver = _sources.Resolver(
-        settings, check=False, progress=print, memory=_run_memory.RunMemory(str(folder / "run"), host="w1")
+    resolver = _sources.ArtifactResolver(
+        settings, check=False, progress=print, memory=_run_memory.RequestCache(str(folder / "run"), host="w1")
     )
     return resolver.resolve(wanted, everything=wanted, observed={})[0]
 
@@ -77,7 +77,7 @@ def test_any_altered_part_is_refused(web, tmp_path, part):
 
 def test_machine_of_a_pool_extracts_it_too(web, tmp_path, monkeypatch):
     monkeypatch.setattr(_observe, "add_to_record", lambda _modes: None)
-    monkeypatch.setattr(_observe, "add_contents", lambda _digests: None)
+    monkeypatch.setattr(_observe, "record_installed_digests", lambda _digests: None)
     content, path = _platform.describe()["architecture"].encode(), tmp_path / "engine/1.0.0/netpol"
     file = {
         "path": str(path),
@@ -88,7 +88,7 @@ def test_machine_of_a_pool_extracts_it_too(web, tmp_path, monkeypatch):
         "member": "bin/netpol",
     }
     options = {"files": [file], "symlinks": [], "destination": str(tmp_path), "bundle": None}
-    _apply.ArtifactsOnHost(
-        options, _files.Digests(str(tmp_path / "digests")), open_url=_machine.open_url, download_remedy=""
+    _apply.ArtifactInstaller(
+        options, _files.DigestCache(str(tmp_path / "digests")), open_url=_machine.open_url, download_remedy=""
     ).apply()
     assert path.read_bytes() == content

@@ -19,9 +19,9 @@ def _temporary_paths(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Keep records in a temporary directory, and treat the current user as root."""
     monkeypatch.setattr(_observe, "RECORD", str(tmp_path / "state/artifacts.json"))
     monkeypatch.setattr(_observe, "DIGESTS", str(tmp_path / "state/digests.json"))
-    monkeypatch.setattr(_users, "user_name", lambda _number: "root")
-    monkeypatch.setattr(_users, "user_id", lambda _name: os.getuid())
-    monkeypatch.setattr(_users, "group_id", lambda _name: os.getgid())
+    monkeypatch.setattr(_users, "get_user_name", lambda _number: "root")
+    monkeypatch.setattr(_users, "get_user_id", lambda _name: os.getuid())
+    monkeypatch.setattr(_users, "get_group_id", lambda _name: os.getgid())
 
 
 DIGEST = "2c26b46b68ffc68ff99b453c1d30413413422d706483bfa0f98a5e886266e7ae"  # of "foo", by sha256sum
@@ -71,7 +71,7 @@ def test_observed_links(tmp_path: Path) -> None:
 def test_record_is_written_only_if_it_changes(tmp_path: Path) -> None:
     _observe.add_to_record({"/a": "0755"})
     _observe.add_to_record({"/b": "0644"})
-    assert _observe.record() == {"/a": "0755", "/b": "0644"}
+    assert _observe.read_record() == {"/a": "0755", "/b": "0644"}
     before = os.stat(tmp_path / "state/artifacts.json").st_ino
     _observe.add_to_record({"/a": "0755"})
     assert os.stat(tmp_path / "state/artifacts.json").st_ino == before
@@ -79,17 +79,17 @@ def test_record_is_written_only_if_it_changes(tmp_path: Path) -> None:
 
 def test_unchanged_programs_are_not_read_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     path = program(tmp_path)
-    digests = _files.Digests(_observe.DIGESTS).load()
+    digests = _files.DigestCache(_observe.DIGESTS).load()
     digests.remember(path, DIGEST)
     digests.save()
     _observe.add_to_record({path: "0755"})
-    monkeypatch.setattr(_files, "sha256_of", lambda path: pytest.fail(f"{path} was read"))
+    monkeypatch.setattr(_files, "hash_file", lambda path: pytest.fail(f"{path} was read"))
     assert _observe.observe_artifacts() == {path: DIGEST}
 
 
 def test_old_bundles_are_removed(tmp_path: Path) -> None:
     names = {"ours": "1", "same": "1", "another": "2", "stale": "3"}
-    bundles = {name: tmp_path / f"tmp-{name}/{_observe.BUNDLE}{key}" for name, key in names.items()}
+    bundles = {name: tmp_path / f"tmp-{name}/{_observe.BUNDLE_PREFIX}{key}" for name, key in names.items()}
     for path in (*bundles.values(), tmp_path / "tmp-ours/AnsiballZ"):
         path.parent.mkdir(exist_ok=True)
         path.write_text("")
@@ -101,4 +101,4 @@ def test_old_bundles_are_removed(tmp_path: Path) -> None:
 
 
 def test_folders_of_files() -> None:
-    assert _observe.folders_of(["/o/b/1/x", "/o/a/1/x", "/o/b/1/y"]) == ["/o/a/1", "/o/b/1"]
+    assert _observe.list_parent_directories(["/o/b/1/x", "/o/a/1/x", "/o/b/1/y"]) == ["/o/a/1", "/o/b/1"]

@@ -15,12 +15,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
     Artifact,
     ArtifactError,
-    Link,
-    Pinned,
-    Target,
+    ArtifactTarget,
+    PinnedArtifact,
+    Symlink,
 )
 
-CATALOGUE = _component_table.artifacts()
+CATALOGUE = _component_table.build_artifact_table()
 VERSIONS = _version.NEWEST.packages
 MASTER = {
     "kubernetes/kube-apiserver",
@@ -59,8 +59,8 @@ ETCD_FILE = Artifact(
 A, B = "a" * 64, "b" * 64
 
 
-def target(*kinds: str, **changes: Any) -> Target:
-    complete = Target(
+def target(*kinds: str, **changes: Any) -> ArtifactTarget:
+    complete = ArtifactTarget(
         kinds=frozenset(kinds), versions=VERSIONS, architecture="amd64", destination="/opt/quorate", images=False
     )
     return dataclasses.replace(complete, **changes)
@@ -88,7 +88,8 @@ def target(*kinds: str, **changes: Any) -> Target:
 )
 def test_hosts_get_the_artifacts_of_their_kinds(kinds: list[str], images: bool, expected: set[str]) -> None:
     names = {
-        f"{artifact.package}/{artifact.file}" for artifact in _plan.expand(CATALOGUE, target(*kinds, images=images))
+        f"{artifact.package}/{artifact.file}"
+        for artifact in _plan.expand_catalogue(CATALOGUE, target(*kinds, images=images))
     }
     assert expected <= names
     assert not names & (ETCD | MASTER | NODE | CONTAINERD | CRIO | DOCKER | IMAGES | METRICS_SERVER) - expected
@@ -96,16 +97,18 @@ def test_hosts_get_the_artifacts_of_their_kinds(kinds: list[str], images: bool, 
 
 def test_static_containerd_has_the_same_paths_and_its_own_keys() -> None:
     package = {"containerd": CATALOGUE["containerd"]}
-    usual, static = (_plan.expand(package, target("containerd", *more)) for more in ([], ["static_containerd"]))
+    usual, static = (
+        _plan.expand_catalogue(package, target("containerd", *more)) for more in ([], ["static_containerd"])
+    )
     assert [one.path for one in static] == [one.path for one in usual]
     assert [one.key for one in static] == [f"{one.key}.static" for one in usual]
     assert {"-static-" in one.url and "-static-" in one.checksum for one in static} == {True}
-    assert set(_plan.expand(package, target(kinds=None))) == {*usual, *static}
-    assert _plan.expand(package, target("crio", "static_containerd")) == ()
+    assert set(_plan.expand_catalogue(package, target(kinds=None))) == {*usual, *static}
+    assert _plan.expand_catalogue(package, target("crio", "static_containerd")) == ()
 
 
 def test_without_kinds_all_artifacts_are_selected() -> None:
-    artifacts = _plan.expand(CATALOGUE, target(kinds=None, images=True, control_node=True))
+    artifacts = _plan.expand_catalogue(CATALOGUE, target(kinds=None, images=True, control_node=True))
     assert {f"{artifact.package}/{artifact.file}" for artifact in artifacts} == {
         f"{name}/{file}" for name, package in CATALOGUE.items() for file in package["files"]
     }
@@ -113,7 +116,7 @@ def test_without_kinds_all_artifacts_are_selected() -> None:
 
 @pytest.mark.parametrize(("architecture", "machine"), [("amd64", "x86_64"), ("arm64", "aarch64")])
 def test_catalogue_addresses(architecture: str, machine: str) -> None:
-    for artifact in _plan.expand(CATALOGUE, target(kinds=None, architecture=architecture)):
+    for artifact in _plan.expand_catalogue(CATALOGUE, target(kinds=None, architecture=architecture)):
         assert artifact.url.startswith("https://")
         # An image has all architectures.
         is_image = "/manifests/" in artifact.url
@@ -125,9 +128,9 @@ def test_catalogue_addresses(architecture: str, machine: str) -> None:
 
 @pytest.mark.parametrize(("given", "architecture"), [("x86_64", "amd64"), ("aarch64", "arm64"), ("arm64", "arm64")])
 def test_kernel_names_of_architectures(given: str, architecture: str) -> None:
-    assert {artifact.architecture for artifact in _plan.expand(CATALOGUE, target("etcd", architecture=given))} == {
-        architecture
-    }
+    assert {
+        artifact.architecture for artifact in _plan.expand_catalogue(CATALOGUE, target("etcd", architecture=given))
+    } == {architecture}
 
 
 def test_all_fields_of_an_artifact() -> None:
@@ -137,7 +140,7 @@ def test_all_fields_of_an_artifact() -> None:
         "checksum": "https://h/sums",
         "files": {"f": None},
     }
-    (artifact,) = _plan.expand({"p": package}, target(versions={"p": "1.2"}))
+    (artifact,) = _plan.expand_catalogue({"p": package}, target(versions={"p": "1.2"}))
     assert artifact == Artifact(
         package="p",
         version="1.2",
@@ -160,12 +163,14 @@ def test_files_can_override_settings_of_their_package() -> None:
         "url": "https://h/{file}",
         "files": {"f": {"url": "https://other/{file}", "mode": "0700", "link": True}},
     }
-    (artifact,) = _plan.expand({"p": package}, target())
+    (artifact,) = _plan.expand_catalogue({"p": package}, target())
     assert (artifact.url, artifact.mode, artifact.linked, artifact.version) == ("https://other/f", "0700", True, "7")
 
 
 def test_images_are_not_executable() -> None:
-    (artifact,) = _plan.expand({"p": {"version": "1", "image": True, "files": {"p.tar": {}}}}, target(images=True))
+    (artifact,) = _plan.expand_catalogue(
+        {"p": {"version": "1", "image": True, "files": {"p.tar": {}}}}, target(images=True)
+    )
     assert artifact.mode == "0644"
 
 
@@ -202,19 +207,19 @@ def test_images_are_not_executable() -> None:
 )
 def test_invalid_definitions(packages: dict[str, Any], changes: dict[str, Any], message: str) -> None:
     with pytest.raises(ArtifactError) as error:
-        _plan.expand(packages, target(**changes))
+        _plan.expand_catalogue(packages, target(**changes))
     assert message in str(error.value)
 
 
 def test_error_contains_all_problems() -> None:
     with pytest.raises(ArtifactError) as error:
-        _plan.expand({"p": {"files": {"f": {}}}, "q": {"files": {"f": {}}}}, target())
+        _plan.expand_catalogue({"p": {"files": {"f": {}}}, "q": {"files": {"f": {}}}}, target())
     assert "package p" in str(error.value)
     assert "package q" in str(error.value)
 
 
-def pinned(digest: str = A, size: int = 24_600_000) -> Pinned:
-    return Pinned(artifact=ETCD_FILE, digest=digest, source="/s", size=size)
+def pinned(digest: str = A, size: int = 24_600_000) -> PinnedArtifact:
+    return PinnedArtifact(artifact=ETCD_FILE, digest=digest, source="/s", size=size)
 
 
 @pytest.mark.parametrize(
@@ -228,10 +233,10 @@ def pinned(digest: str = A, size: int = 24_600_000) -> Pinned:
     ],
 )
 def test_missing(digest: str, observed: dict[str, str], is_missing: bool) -> None:
-    assert bool(_plan.missing([pinned(digest)], observed)) == is_missing
+    assert bool(_plan.find_missing_files([pinned(digest)], observed)) == is_missing
 
 
-LINK = Link("/usr/local/bin/etcd", ETCD_FILE.path)
+LINK = Symlink("/usr/local/bin/etcd", ETCD_FILE.path)
 
 
 @pytest.mark.parametrize(
@@ -246,20 +251,20 @@ LINK = Link("/usr/local/bin/etcd", ETCD_FILE.path)
 )
 def test_missing_links(state: str | None, is_missing: bool) -> None:
     observed = {LINK.path: state} if state else {}
-    assert bool(_plan.missing_links([LINK], observed, "/opt/quorate")) == is_missing
+    assert bool(_plan.find_missing_links([LINK], observed, "/opt/quorate")) == is_missing
 
 
 def test_only_linked_artifacts_get_a_link() -> None:
     linked = dataclasses.replace(ETCD_FILE, linked=True, file="etcdctl")
-    assert _plan.links([ETCD_FILE, linked], "/usr/local/bin") == (
-        Link("/usr/local/bin/etcdctl", "/opt/quorate/etcd/3.7.3/etcdctl"),
+    assert _plan.list_links([ETCD_FILE, linked], "/usr/local/bin") == (
+        Symlink("/usr/local/bin/etcdctl", "/opt/quorate/etcd/3.7.3/etcdctl"),
     )
-    assert _plan.links([linked], "") == ()
+    assert _plan.list_links([linked], "") == ()
 
 
 def test_plugins_of_cni_get_a_link_where_addons_look() -> None:
     plugin = dataclasses.replace(ETCD_FILE, package="cni_plugins", file="bridge", linked=True)
-    assert _plan.links([plugin], "/usr/local/bin") == (Link("/opt/cni/bin/bridge", plugin.path),)
+    assert _plan.list_links([plugin], "/usr/local/bin") == (Symlink("/opt/cni/bin/bridge", plugin.path),)
 
 
 @pytest.mark.parametrize(
@@ -281,18 +286,18 @@ def test_plugins_of_cni_get_a_link_where_addons_look() -> None:
         ),
     ],
 )
-def test_plan_of_a_file(entry: Pinned, observed: dict[str, str], line: str) -> None:
-    assert _plan.sentences([entry], [], observed) == [line]
+def test_plan_of_a_file(entry: PinnedArtifact, observed: dict[str, str], line: str) -> None:
+    assert _plan.describe_changes([entry], [], observed) == [line]
 
 
 def test_plan_of_a_link() -> None:
-    assert _plan.sentences([], [LINK], {}) == [f"+ {LINK.path} -> {LINK.target}"]
-    assert _plan.sentences([], [LINK], {LINK.path: "link:/opt/quorate/x"}) == [f"~ {LINK.path} -> {LINK.target}"]
+    assert _plan.describe_changes([], [LINK], {}) == [f"+ {LINK.path} -> {LINK.target}"]
+    assert _plan.describe_changes([], [LINK], {LINK.path: "link:/opt/quorate/x"}) == [f"~ {LINK.path} -> {LINK.target}"]
 
 
 @pytest.mark.parametrize(("free", "short"), [(100_000_000, True), (163_999_999, True), (164_000_000, False)])
 def test_shortage_of_space(free: int, short: bool) -> None:
-    problem = _plan.shortage(path="/opt", free=free, needed=100_000_000)
+    problem = _plan.describe_space_shortage(path="/opt", free=free, needed=100_000_000)
     assert bool(problem) == short
     assert problem is None or "/opt has 1" in problem
 
@@ -336,7 +341,9 @@ def test_shortage_of_space(free: int, short: bool) -> None:
 )
 def test_source_problems(settings: dict[str, Any], is_folder: bool, expected: list[str]) -> None:
     problems = list(
-        _plan.source_problems({"mirror": "", "directory": None, "delivery": "push", **settings}, is_folder=is_folder)
+        _plan.find_source_problems(
+            {"mirror": "", "directory": None, "delivery": "push", **settings}, is_folder=is_folder
+        )
     )
     assert len(problems) == len(expected), problems
     assert all(problem.startswith(start) and solution for (problem, solution), start in zip(problems, expected))

@@ -39,8 +39,8 @@ def restarted_component(
     monkeypatch.setattr(_host, "time", clock := Clock())
     monkeypatch.setattr(_apply, "time", clock)
     monkeypatch.setattr(_apply, "READINESS_POLL_SECONDS", 0.01)
-    monkeypatch.setattr(_observe, "why_not_ready", repeat_last(problems))
-    monkeypatch.setattr(_units, "why_failed", lambda _unit, **_options: "")
+    monkeypatch.setattr(_observe, "check_readiness", repeat_last(problems))
+    monkeypatch.setattr(_units, "explain_failure", lambda _unit, **_options: "")
     return component
 
 

@@ -11,7 +11,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _u
 
 def read_state(monkeypatch, *, active, restarts, pid=0):
     state = _units.UnitState(True, active, True, False, pid, "a", False, 0, restarts)
-    monkeypatch.setattr(_units, "unit_states", lambda units: dict.fromkeys(units, state))
+    monkeypatch.setattr(_units, "read_unit_states", lambda units: dict.fromkeys(units, state))
     return _crash_loops.read_states(["web.service"])["web.service"].active
 
 

@@ -34,14 +34,16 @@ def test_kernel_settings(tmp_path, line, expected):
     for name, value in KERNEL.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(value + "\n")
-    assert list(_drift.kernel_settings([line], str(tmp_path))) == expected
+    assert list(_drift.compare_kernel_settings([line], str(tmp_path))) == expected
 
 
 def test_difference_that_survives_a_start_is_no_drift_unless_pods_need_it():
     forwarding, printed = "net.ipv4.ip_forward is 0 instead of 1", "a.b is 16 instead of 0x10"
     with mock.patch.dict(_drift.CHECKS, {"systemd-sysctl": lambda _files: iter([forwarding, printed])}):
-        assert _drift.of("systemd-sysctl", {}) == [forwarding, printed]
-        assert _drift.of("systemd-sysctl", {"settled": _drift.settled("systemd-sysctl", [])}) == [forwarding]
+        assert _drift.find_drift("systemd-sysctl", {}) == [forwarding, printed]
+        assert _drift.find_drift(
+            "systemd-sysctl", {"settled": _drift.find_settled_differences("systemd-sysctl", [])}
+        ) == [forwarding]
 
 
 @pytest.mark.parametrize(
@@ -50,8 +52,8 @@ def test_difference_that_survives_a_start_is_no_drift_unless_pods_need_it():
 )
 def test_names_in_an_archive(tmp_path, name, checked):
     (tmp_path / "image.tar").write_bytes(archive.docker_archive(archive.Image(name, "pause", "amd64"), b""))
-    assert _drift.image_names(str(tmp_path / "image.tar")) == [name] * checked
-    assert _drift.image_names(__file__) == []
+    assert _drift.read_image_names(str(tmp_path / "image.tar")) == [name] * checked
+    assert _drift.read_image_names(__file__) == []
 
 
 @pytest.mark.parametrize(
@@ -64,4 +66,4 @@ def test_image_of_docker_hub_is_found_under_the_name_of_each_runtime(tmp_path, m
     monkeypatch.setattr(
         _drift, "_read_lines", lambda *_any: [f"ExecStart={tmp_path}/runtime --option value load {tmp_path}/a.tar"]
     )
-    assert _drift.of("container-images", {}) == ["the image docker.io/library/a:1 is missing"] * is_missing
+    assert _drift.find_drift("container-images", {}) == ["the image docker.io/library/a:1 is missing"] * is_missing

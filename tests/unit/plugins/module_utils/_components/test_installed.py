@@ -18,5 +18,5 @@ NAMES = ["containerd", "flanneld", "kubelet"]
     ],
 )
 def test_stale_network_is_drift(reason, recorded, stale):
-    found = _installed.with_stale_network({name: {"drift": []} for name in NAMES}, recorded=recorded, reason=reason)
+    found = _installed.mark_stale_network({name: {"drift": []} for name in NAMES}, recorded=recorded, reason=reason)
     assert found == {name: {"drift": [reason] if name in stale else []} for name in NAMES}

@@ -11,7 +11,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._mo
     Component,
     Directory,
     File,
-    Ready,
+    ReadinessChecks,
 )
 
 CONFIG = "/etc/web/config"
@@ -37,7 +37,7 @@ def test_parse_fills_in_defaults() -> None:
             File(CONFIG, "", restart=False),
             File(KEY, "hush", mode="0600", owner="web", group="web", secret=True),
         ),
-        ready=Ready(url="http://127.0.0.1/", paths=("/run/x",), timeout=5.0),
+        ready=ReadinessChecks(url="http://127.0.0.1/", paths=("/run/x",), timeout=5.0),
     )
 
 
@@ -88,4 +88,4 @@ def test_parse_rejects_invalid_definitions(value: dict[str, Any], message: str) 
 def test_secret_words_are_the_values_in_secret_files() -> None:
     content = 'kind: Encryption\nkeys:\n  - secret: "c2VjcmV0c2VjcmV0c2VjcmV0"\n    name: key1\n'
     component = Component(name="web", files=(File(KEY, content, secret=True), File(CONFIG, "public-public-public")))
-    assert _model.secret_words([component]) == {"c2VjcmV0c2VjcmV0c2VjcmV0"}
+    assert _model.collect_secret_words([component]) == {"c2VjcmV0c2VjcmV0c2VjcmV0"}

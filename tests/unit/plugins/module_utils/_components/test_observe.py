@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._mo
     Component,
     Directory,
     File,
-    Ready,
+    ReadinessChecks,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _processes
 
@@ -62,12 +62,12 @@ def web(tmp_path: Path) -> Component:
         directories=(Directory(str(tmp_path / "data")),),
         files=(File(str(tmp_path / "config"), "content"),),
         watch=(str(tmp_path / "bundle"),),
-        ready=Ready(port=80, paths=("/run/web",)),
+        ready=ReadinessChecks(port=80, paths=("/run/web",)),
     )
 
 
 def record(name: str, content: Any) -> None:
-    Path(_observe.record_path(name)).write_text(content if isinstance(content, str) else json.dumps(content))
+    Path(_observe.get_record_path(name)).write_text(content if isinstance(content, str) else json.dumps(content))
 
 
 def monotonic_timestamp(seconds: float) -> int:
@@ -84,16 +84,16 @@ def test_host_without_records_has_no_components(tmp_path: Path) -> None:
 
 
 def test_records(tmp_path: Path, web: Component) -> None:
-    record("web", _observe.record_of(web))
+    record("web", _observe.build_record(web))
     record("damaged", "{")
     record("not-a-mapping", "[]")
     (tmp_path / "records" / ".web.json.new").touch()
     records = _observe.read_records()
     assert sorted(records) == ["web"]
     assert records["web"]["files"] == [str(tmp_path / "config"), str(tmp_path / "units/web.service"), web.inputs_path]
-    assert records["web"] == _observe.record_of(web), "a record must be the same before and after it is written"
-    assert _observe.ready_of(records["web"]) == web.ready
-    assert _observe.ready_of({}) is None
+    assert records["web"] == _observe.build_record(web), "a record must be the same before and after it is written"
+    assert _observe.parse_readiness_checks(records["web"]) == web.ready
+    assert _observe.parse_readiness_checks({}) is None
 
 
 # --- observation -------------------------------------------------------------------------------------------------------
@@ -101,7 +101,7 @@ def test_records(tmp_path: Path, web: Component) -> None:
 
 @pytest.mark.usefixtures("systemctl")
 def test_plan_of_a_fresh_host_has_all_steps(web: Component) -> None:
-    steps = _plan.plan(web, _observe.facts_of(web, _files.Digests()))
+    steps = _plan.plan(web, _observe.gather_facts(web, _files.DigestCache()))
     assert [step.verb for step in steps] == ["user", "directory", "write", "write", "inputs", "enable", "start"]
 
 
@@ -119,7 +119,7 @@ def test_recorded_files_directories_and_users_are_observed(tmp_path: Path, syste
                 "replaced": "former",
             }
         },
-        _files.Digests(),
+        _files.DigestCache(),
     )
     assert observed["files"][str(tmp_path / "config")]["digest"] == File("", "content").digest
     assert observed["files"][str(tmp_path / "gone")] is None
@@ -149,7 +149,7 @@ def test_facts_include_recorded_and_defined_files(tmp_path: Path, web: Component
     (tmp_path / "former").write_text("x")
     (tmp_path / "config").write_text("content")
     record("web", {"files": [str(tmp_path / "former")], "replaced": "abc"})
-    facts = _observe.facts_of(web, _files.Digests())
+    facts = _observe.gather_facts(web, _files.DigestCache())
     assert facts.files[str(tmp_path / "former")] is not None
     assert facts.files[str(tmp_path / "config")] is not None
     assert facts.recorded == (str(tmp_path / "former"),), "only earlier runs add files to the record"
@@ -159,7 +159,7 @@ def test_facts_include_recorded_and_defined_files(tmp_path: Path, web: Component
 @pytest.mark.usefixtures("systemctl")
 def test_facts_include_obsolete_files_without_a_record(tmp_path: Path, web: Component) -> None:
     (tmp_path / "key").write_text("x")
-    facts = _observe.facts_of(dataclasses.replace(web, obsolete=(str(tmp_path / "key"),)), _files.Digests())
+    facts = _observe.gather_facts(dataclasses.replace(web, obsolete=(str(tmp_path / "key"),)), _files.DigestCache())
     assert facts.files[str(tmp_path / "key")] is not None
     assert facts.recorded == ()
 
@@ -167,7 +167,9 @@ def test_facts_include_obsolete_files_without_a_record(tmp_path: Path, web: Comp
 @pytest.fixture
 def process() -> Iterator[subprocess.Popen[bytes]]:
     with subprocess.Popen(["sleep", "60"], env={"QUORATE_INPUTS": "0123"}) as running:
-        assert _host.wait_until(lambda: "QUORATE_INPUTS" in _processes.environment(running.pid), timeout=60, poll=0.01)
+        assert _host.wait_until(
+            lambda: "QUORATE_INPUTS" in _processes.read_environment(running.pid), timeout=60, poll=0.01
+        )
         yield running
         running.kill()
 
@@ -176,10 +178,10 @@ def test_inputs_are_read_from_the_process_not_from_the_drop_in(
     web: Component, systemctl: Systemctl, process: subprocess.Popen[bytes]
 ) -> None:
     systemctl(ActiveState="active", MainPID=process.pid, ActiveEnterTimestampMonotonic=monotonic_timestamp(-1000))
-    Path(web.inputs_path).write_text(_model.inputs_file(web, "4567").content)
-    unit = _observe.facts_of(web, _files.Digests()).unit
+    Path(web.inputs_path).write_text(_model.build_inputs_file(web, "4567").content)
+    unit = _observe.gather_facts(web, _files.DigestCache()).unit
     assert (unit.inputs, unit.process) == ("0123", True)
-    assert unit.started == pytest.approx(_processes.started(process.pid), abs=100)
+    assert unit.started == pytest.approx(_processes.read_start_time(process.pid), abs=100)
 
 
 @pytest.mark.parametrize(
@@ -195,14 +197,14 @@ def test_inputs_of_a_finished_oneshot_unit(
     web: Component, systemctl: Systemctl, active: str, ended: float, inputs: str
 ) -> None:
     systemctl(ActiveState=active, MainPID=0, ActiveEnterTimestampMonotonic=monotonic_timestamp(ended))
-    Path(web.inputs_path).write_text(_model.inputs_file(web, "4567").content)
-    assert _observe.facts_of(web, _files.Digests()).unit.inputs == inputs
+    Path(web.inputs_path).write_text(_model.build_inputs_file(web, "4567").content)
+    assert _observe.gather_facts(web, _files.DigestCache()).unit.inputs == inputs
 
 
 @pytest.mark.usefixtures("systemctl")
 def test_digest_of_a_watched_symlink_is_that_of_its_target(tmp_path: Path, web: Component) -> None:
     def digest() -> str:
-        return _model.inputs_digest(web, _observe.facts_of(web, _files.Digests()).files)
+        return _model.compute_inputs_digest(web, _observe.gather_facts(web, _files.DigestCache()).files)
 
     (tmp_path / "real").write_text("one")
     (tmp_path / "bundle").symlink_to("real")
@@ -218,12 +220,12 @@ def test_symlink_in_place_of_a_managed_file_is_reported_as_a_link(tmp_path: Path
     (tmp_path / "config").symlink_to("real")
     path = str(tmp_path / "config")
     observed = _observe.observe(
-        ["web", "watcher"], {"web": {"files": [path]}, "watcher": {"watch": [path]}}, _files.Digests()
+        ["web", "watcher"], {"web": {"files": [path]}, "watcher": {"watch": [path]}}, _files.DigestCache()
     )
     assert observed["files"][path]["digest"] == "link:real"
 
 
-def node_response(ready: str) -> _http.Answer:
+def node_response(ready: str) -> _http.HttpResponse:
     """Response of the API with the condition Ready of a node. Its last heartbeat is at 1796083200."""
     condition = {
         "type": "Ready",
@@ -232,7 +234,7 @@ def node_response(ready: str) -> _http.Answer:
         "message": "no network",
         "lastHeartbeatTime": "2026-12-01T00:00:00Z",
     }
-    return _http.Answer(
+    return _http.HttpResponse(
         200, json.dumps({"kind": "Node", "metadata": {"name": "w1"}, "status": {"conditions": [condition]}})
     )
 
@@ -253,27 +255,27 @@ def free_port() -> int:
 
 
 def test_ready(tmp_path: Path, port: int) -> None:
-    assert _observe.why_not_ready(Ready()) == ""
-    assert _observe.why_not_ready(Ready(port=port, paths=(str(tmp_path),))) == ""
+    assert _observe.check_readiness(ReadinessChecks()) == ""
+    assert _observe.check_readiness(ReadinessChecks(port=port, paths=(str(tmp_path),))) == ""
 
 
 def test_not_ready(tmp_path: Path, port: int, free_port: int) -> None:
     """Only the first check that fails is reported."""
     path = str(tmp_path / "none")
-    assert _observe.why_not_ready(Ready(port=port, paths=(str(tmp_path), path))) == f"{path} is not there"
-    assert _observe.why_not_ready(Ready(port=free_port)) == f"nothing listens on port {free_port}"
-    assert _observe.why_not_ready(Ready(url=f"http://127.0.0.1:{free_port}/healthz")).startswith(
+    assert _observe.check_readiness(ReadinessChecks(port=port, paths=(str(tmp_path), path))) == f"{path} is not there"
+    assert _observe.check_readiness(ReadinessChecks(port=free_port)) == f"nothing listens on port {free_port}"
+    assert _observe.check_readiness(ReadinessChecks(url=f"http://127.0.0.1:{free_port}/healthz")).startswith(
         f"http://127.0.0.1:{free_port}/healthz answers nothing: ConnectionRefusedError"
     )
-    assert f"{path}" in _observe.why_not_ready(Ready(url=f"https://127.0.0.1:{free_port}/", ca=path))
+    assert f"{path}" in _observe.check_readiness(ReadinessChecks(url=f"https://127.0.0.1:{free_port}/", ca=path))
 
 
 def test_only_the_checks_that_fail_are_quoted(monkeypatch: pytest.MonkeyPatch) -> None:
     body = (
         "[-]etcd failed: reason withheld\n" + "[+]poststarthook/crd-informer-synced ok\n" * 30 + "readyz check failed\n"
     )
-    monkeypatch.setattr(_http, "http_request", lambda *_url, **_options: _http.Answer(500, body))
-    assert _observe.why_not_ready(Ready(url="http://127.0.0.1/readyz")).endswith(
+    monkeypatch.setattr(_http, "send_request", lambda *_url, **_options: _http.HttpResponse(500, body))
+    assert _observe.check_readiness(ReadinessChecks(url="http://127.0.0.1/readyz")).endswith(
         "answers 500: [-]etcd failed: reason withheld"
     )
 
@@ -281,9 +283,9 @@ def test_only_the_checks_that_fail_are_quoted(monkeypatch: pytest.MonkeyPatch) -
 @pytest.mark.parametrize(("status", "problem"), [(200, ""), (503, "answers 200: not yet")])
 def test_response_must_have_the_expected_status(monkeypatch: pytest.MonkeyPatch, status: int, problem: str) -> None:
     monkeypatch.setattr(
-        _http, "http_request", lambda _url, context: _http.Answer(200, "not yet\n") if context is None else None
+        _http, "send_request", lambda _url, context: _http.HttpResponse(200, "not yet\n") if context is None else None
     )
-    cause = _observe.why_not_ready(Ready(url="http://127.0.0.1/healthz", status=status))
+    cause = _observe.check_readiness(ReadinessChecks(url="http://127.0.0.1/healthz", status=status))
     assert cause.endswith(problem)
     assert bool(cause) == bool(problem)
 
@@ -298,23 +300,25 @@ def test_response_must_have_the_expected_status(monkeypatch: pytest.MonkeyPatch,
         ),
         pytest.param(node_response("False"), 0, "Node w1 is not Ready: KubeletNotReady: no network", id="not ready"),
         pytest.param(
-            _http.Answer(200, '{"kind": "Node", "metadata": {"name": "w1"}}'),
+            _http.HttpResponse(200, '{"kind": "Node", "metadata": {"name": "w1"}}'),
             0,
             "Node w1 is not Ready: this is not reported",
             id="no conditions",
         ),
         pytest.param(
-            _http.Answer(0, "TimeoutError"), 0, "https://api/nodes/w1 answers nothing: TimeoutError", id="timeout"
+            _http.HttpResponse(0, "TimeoutError"), 0, "https://api/nodes/w1 answers nothing: TimeoutError", id="timeout"
         ),
-        pytest.param(_http.Answer(404, "no node"), 0, "https://api/nodes/w1 answers 404: no node", id="not registered"),
+        pytest.param(
+            _http.HttpResponse(404, "no node"), 0, "https://api/nodes/w1 answers 404: no node", id="not registered"
+        ),
     ],
 )
 def test_readiness_condition_of_an_object(
-    monkeypatch: pytest.MonkeyPatch, response: _http.Answer, since: float, problem: str
+    monkeypatch: pytest.MonkeyPatch, response: _http.HttpResponse, since: float, problem: str
 ) -> None:
     monkeypatch.setattr(_observe, "_tls_context", lambda *_paths: None)
-    monkeypatch.setattr(_http, "http_request", lambda _url, context: response if context is None else None)
-    assert _observe.why_not_ready(Ready(object="https://api/nodes/w1"), since=since) == problem
+    monkeypatch.setattr(_http, "send_request", lambda _url, context: response if context is None else None)
+    assert _observe.check_readiness(ReadinessChecks(object="https://api/nodes/w1"), since=since) == problem
 
 
 def test_host_and_control_node_make_the_same_plan(web: Component, systemctl: Systemctl) -> None:
@@ -322,12 +326,12 @@ def test_host_and_control_node_make_the_same_plan(web: Component, systemctl: Sys
     systemctl(
         ActiveState="active", UnitFileState="enabled", MainPID=0, ActiveEnterTimestampMonotonic=monotonic_timestamp(500)
     )
-    record("web", {**_observe.record_of(web), "replaced": "abc"})
+    record("web", {**_observe.build_record(web), "replaced": "abc"})
     (Path(web.files[0].path)).write_text("altered")
-    on_host = _observe.facts_of(web, _files.Digests())
+    on_host = _observe.gather_facts(web, _files.DigestCache())
     records = _observe.read_records()
-    observation = json.loads(json.dumps(_observe.observe(records, records, _files.Digests())))
-    on_control_node = _model.facts_from_observation(web, observation)
+    observation = json.loads(json.dumps(_observe.observe(records, records, _files.DigestCache())))
+    on_control_node = _model.extract_facts(web, observation)
     # Each observation calculates the start time from two clocks, so it can differ slightly.
     unit = dataclasses.replace(on_control_node.unit, started=on_host.unit.started)
     assert _plan.plan(web, dataclasses.replace(on_control_node, unit=unit)) == _plan.plan(web, on_host)
@@ -357,11 +361,11 @@ def test_names_of_keys_are_observed_without_their_secrets(
 ) -> None:
     monkeypatch.setattr(
         _observe,
-        "KEY_NAMES",
-        {str(tmp_path / Path(path).name): pattern for path, pattern in _observe.KEY_NAMES.items()},
+        "KEY_NAME_PATTERNS",
+        {str(tmp_path / Path(path).name): pattern for path, pattern in _observe.KEY_NAME_PATTERNS.items()},
     )
     for name in (file, "other"):
         (tmp_path / name).write_text(content)
     records = {"web": {"files": [str(tmp_path / file)]}, "other": {"files": [str(tmp_path / "other")]}}
-    observed = _observe.observe(records, records, _files.Digests())["components"]
+    observed = _observe.observe(records, records, _files.DigestCache())["components"]
     assert (observed["web"]["named_keys"], observed["other"]["named_keys"]) == (named, [])

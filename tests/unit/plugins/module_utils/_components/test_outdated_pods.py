@@ -19,7 +19,7 @@ POD = {"annotations": {"io.kubernetes.cri.sandbox-namespace": "shop", "io.kubern
 @pytest.fixture
 def shim(tmp_path, monkeypatch):
     record, processes = {}, []
-    monkeypatch.setattr(_artifacts_observe, "record", lambda: record)
+    monkeypatch.setattr(_artifacts_observe, "read_record", lambda: record)
     monkeypatch.setattr(_artifacts_observe, "DIGESTS", str(tmp_path / "digests.json"))
 
     def start(program, *, runtime="", config=POD, ours=True):

@@ -31,8 +31,8 @@ UNIT = "[Service]\nEnvironment=NODE=a\nEnvironmentFile=-/nowhere\nExecStart=/opt
 @pytest.fixture
 def put(tmp_path, monkeypatch):
     monkeypatch.setattr(_model, "UNIT_DIRECTORY", f"{tmp_path}/etc")
-    monkeypatch.setattr(_overrides, "BEFORE", (f"{tmp_path}/control",))
-    monkeypatch.setattr(_overrides, "AFTER", (f"{tmp_path}/run", f"{tmp_path}/lib"))
+    monkeypatch.setattr(_overrides, "EARLIER_UNIT_DIRECTORIES", (f"{tmp_path}/control",))
+    monkeypatch.setattr(_overrides, "LATER_UNIT_DIRECTORIES", (f"{tmp_path}/run", f"{tmp_path}/lib"))
     monkeypatch.setattr(_overrides, "CRIO_DROP_INS", f"{tmp_path}/conf.d")
     monkeypatch.setattr(_artifacts_observe, "DIGESTS", f"{tmp_path}/digests.json")
     readers = {
@@ -194,7 +194,7 @@ def test_only_the_change_of_an_overridden_setting_is_refused(put, tmp_path, name
     found = observed(tmp_path, name, own)[name]
 
     def refusals(**values):
-        return _override_plan.refusals(
+        return _override_plan.find_refusals(
             _model.Component(name, files=(_model.File(str(tmp_path / own), template.format(**values)),)), found
         )
 
@@ -224,8 +224,8 @@ def test_notations_of_the_same_settings_agree():
     }
     by_hand = "url = 'http://a#b' # c\nempty = ''\nlast=1\n[a]\n'b.c' = 'x y'\nlist = [\n 'p', # d\n 'q',\n]\non = true\ndeep = {n = 5}\n"
     assert tomllib.loads(by_hand) == DATA
-    assert [_settings_file.of_toml(text) for text in (_toml.to_toml(DATA), by_hand)] == [expected] * 2
-    assert [_settings_file.of_yaml(text) for text in (yaml.safe_dump(DATA), json.dumps(DATA))] == [expected] * 2
+    assert [_settings_file.parse_toml(text) for text in (_toml.to_toml(DATA), by_hand)] == [expected] * 2
+    assert [_settings_file.parse_yaml(text) for text in (yaml.safe_dump(DATA), json.dumps(DATA))] == [expected] * 2
 
 
 def test_command_has_the_arguments_that_the_flags_were_written_for():
@@ -236,10 +236,10 @@ def test_command_has_the_arguments_that_the_flags_were_written_for():
         "d": "100%",
         "e": "ä#",
     }
-    unit = f"[Service]\nExecStart=/opt/a \\\n{_unit_arguments.unit_arguments(flags)}\nRestart=always\n"
-    assert _unit_file.command(unit) == [
+    unit = f"[Service]\nExecStart=/opt/a \\\n{_unit_arguments.format_unit_arguments(flags)}\nRestart=always\n"
+    assert _unit_file.parse_command(unit) == [
         "/opt/a",
-        *(f"--{name}={_unit_arguments.scalar(value)}" for name, value in flags.items()),
+        *(f"--{name}={_unit_arguments.format_scalar(value)}" for name, value in flags.items()),
     ]
 
 
@@ -247,15 +247,15 @@ def test_command_has_the_arguments_that_the_flags_were_written_for():
     "value", ["/a $FLAGS", "/a --name=%H", "-/a", "/a \\x41", "/a 'b\\\\c'", "/a\nExecStart=/b", '/a "b']
 )
 def test_command_that_only_systemd_knows_is_not_compared(value):
-    assert _unit_file.command(f"[Service]\nExecStart={value}\n") == []
+    assert _unit_file.parse_command(f"[Service]\nExecStart={value}\n") == []
 
 
 @pytest.fixture
 def start(put, tmp_path, monkeypatch):
     """Start the program of a component, whose unit has one flag and one variable."""
     processes, record = [], {}
-    monkeypatch.setattr(_artifacts_observe, "record", lambda: record)
-    monkeypatch.setattr(_overrides, "SHORT_LIVED", -1)
+    monkeypatch.setattr(_artifacts_observe, "read_record", lambda: record)
+    monkeypatch.setattr(_overrides, "MIN_PROCESS_AGE", -1)
 
     def process(name, *flags, written="--v=1", **environment):
         record[program := shutil.copy(shutil.which("sh"), str(tmp_path / name))] = "0755"
@@ -265,7 +265,7 @@ def start(put, tmp_path, monkeypatch):
                 [program, "-c", "read line", *flags], stdin=subprocess.PIPE, env={"NODE": "a", **environment}
             )
         )
-        while not _processes.environment(processes[-1].pid):
+        while not _processes.read_environment(processes[-1].pid):
             time.sleep(0.01)
         return processes[-1].pid
 
@@ -275,7 +275,9 @@ def start(put, tmp_path, monkeypatch):
 
 
 def deviations(tmp_path, pid):
-    return _overrides.deviations("kubelet", pid, _overrides.own_texts("kubelet", [f"{tmp_path}/etc/kubelet.service"]))
+    return _overrides.find_deviations(
+        "kubelet", pid, _overrides.read_own_files("kubelet", [f"{tmp_path}/etc/kubelet.service"])
+    )
 
 
 @pytest.mark.parametrize(
@@ -306,7 +308,7 @@ def test_included_file_that_was_removed_after_the_start(start, put, tmp_path, mo
     pid = start("kubelet", flag := f"--config-dir={tmp_path}/conf.d", written=flag)
     assert deviations(tmp_path, pid) == []
     (tmp_path / "conf.d/a.conf").unlink()
-    monkeypatch.setattr(_processes, "started", lambda _pid: time.time() - 60)
+    monkeypatch.setattr(_processes, "read_start_time", lambda _pid: time.time() - 60)
     assert deviations(tmp_path, pid) == [f"{tmp_path}/conf.d/ has changed since its start"]
 
 
@@ -327,8 +329,8 @@ def test_process_that_was_started_by_hand(start, tmp_path, flags, environment, i
 def test_program_that_was_replaced_counts_only_with_other_content(start, tmp_path, by, is_other):
     pid, program = start("kubelet"), str(tmp_path / "kubelet")
     os.unlink(program)
-    found = {"unit": {"program": program}, "program_digest": _overrides.program_digest(pid)}
-    assert bool(_model.deviations(found, {"artifacts": {program: _files.sha256_of(shutil.which(by))}})) is is_other
+    found = {"unit": {"program": program}, "program_digest": _overrides.compute_binary_digest(pid)}
+    assert bool(_model.list_deviations(found, {"artifacts": {program: _files.hash_file(shutil.which(by))}})) is is_other
 
 
 @pytest.mark.parametrize(
@@ -337,11 +339,11 @@ def test_program_that_was_replaced_counts_only_with_other_content(start, tmp_pat
 def test_process_needs_no_restart_if_only_its_file_was_altered(start, tmp_path, monkeypatch, installed, is_other):
     monkeypatch.setattr(_artifacts_observe, "CONTENTS", str(tmp_path / "contents.json"))
     pid, program = start("kubelet"), str(tmp_path / "kubelet")
-    _artifacts_observe.add_contents({program: _files.sha256_of(shutil.which(installed))})
+    _artifacts_observe.record_installed_digests({program: _files.hash_file(shutil.which(installed))})
     os.unlink(program)
     shutil.copy(shutil.which("true"), program)
-    found = {"unit": {"program": program}, "program_digest": _overrides.program_digest(pid)}
-    assert bool(_model.deviations(found, {"artifacts": {program: _files.sha256_of(program)}})) is is_other
+    found = {"unit": {"program": program}, "program_digest": _overrides.compute_binary_digest(pid)}
+    assert bool(_model.list_deviations(found, {"artifacts": {program: _files.hash_file(program)}})) is is_other
 
 
 @pytest.mark.parametrize(

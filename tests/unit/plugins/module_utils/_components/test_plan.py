@@ -11,10 +11,10 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import (
     Component,
+    ComponentFacts,
     Directory,
-    Facts,
     File,
-    Ready,
+    ReadinessChecks,
     Unit,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep
@@ -51,14 +51,14 @@ def observed_file(file: File, *, changed: float = BEFORE, **attributes: Any) -> 
     }
 
 
-def up_to_date(component: Component = WEB) -> Facts:
+def up_to_date(component: Component = WEB) -> ComponentFacts:
     """Observed state of a component that runs with its defined inputs."""
     files: dict[str, Mapping[str, Any] | None] = {file.path: observed_file(file) for file in component.written()}
     files.update({path: observed_file(File(path, "authority")) for path in component.watch})
-    digest = _model.inputs_digest(component, files)
-    inputs = _model.inputs_file(component, digest)
+    digest = _model.compute_inputs_digest(component, files)
+    inputs = _model.build_inputs_file(component, digest)
     files[inputs.path] = observed_file(inputs)
-    return Facts(
+    return ComponentFacts(
         unit=Unit(active="active", enabled=True, process=True, inputs=digest, started=STARTED_AT, invocation="abc"),
         files=files,
         directories={one.path: (one.mode, one.owner, one.group) for one in component.directories},
@@ -66,11 +66,11 @@ def up_to_date(component: Component = WEB) -> Facts:
     )
 
 
-def with_unit(facts: Facts, **changes: Any) -> Facts:
+def with_unit(facts: ComponentFacts, **changes: Any) -> ComponentFacts:
     return dataclasses.replace(facts, unit=dataclasses.replace(facts.unit, **changes))
 
 
-def with_files(facts: Facts, changes: Mapping[str, Mapping[str, Any] | None]) -> Facts:
+def with_files(facts: ComponentFacts, changes: Mapping[str, Mapping[str, Any] | None]) -> ComponentFacts:
     """Facts with changed file attributes. The value None marks a file as absent."""
     merged = {
         path: (None if state is None else {**(facts.files.get(path) or {}), **state}) for path, state in changes.items()
@@ -78,14 +78,14 @@ def with_files(facts: Facts, changes: Mapping[str, Mapping[str, Any] | None]) ->
     return dataclasses.replace(facts, files={**facts.files, **merged})
 
 
-def planned_steps(component: Component, facts: Facts) -> list[str]:
+def planned_steps(component: Component, facts: ComponentFacts) -> list[str]:
     return [f"{step.verb} {step.target}" for step in _plan.plan(component, facts)]
 
 
 CHANGED_AFTER_START = {"digest": "other", "changed": AFTER}
 CHANGED_BEFORE_START = {"digest": "other", "changed": BEFORE}
 WRITE_ALL = [f"write {CONFIG}", f"write {NO_RESTART}", f"write {KEY}", f"write {WEB.unit_path}"]
-FRESH_HOST = Facts(unit=Unit(), files={}, directories={}, user=False)
+FRESH_HOST = ComponentFacts(unit=Unit(), files={}, directories={}, user=False)
 ONESHOT = with_unit(up_to_date(), process=False)
 
 
@@ -211,7 +211,7 @@ ONESHOT = with_unit(up_to_date(), process=False)
         ),
     ],
 )
-def test_plan(facts: Facts, steps: list[str]) -> None:
+def test_plan(facts: ComponentFacts, steps: list[str]) -> None:
     assert planned_steps(WEB, facts) == steps
 
 
@@ -234,7 +234,7 @@ def test_obsolete_files_are_removed(changes: Mapping[str, Mapping[str, Any] | No
 RELOADING = dataclasses.replace(
     WEB, files=(File(CONFIG, "port 80\n"), File(NO_RESTART, "a\n", restart=False, reload=True))
 )
-RELOADED = dataclasses.replace(up_to_date(RELOADING), reloaded=_model.reload_digest(RELOADING))
+RELOADED = dataclasses.replace(up_to_date(RELOADING), reloaded=_model.compute_reload_digest(RELOADING))
 
 
 @pytest.mark.parametrize(
@@ -269,9 +269,9 @@ RELOADED = dataclasses.replace(up_to_date(RELOADING), reloaded=_model.reload_dig
         ),
     ],
 )
-def test_plan_reloads_files_that_need_no_restart(facts: Facts, steps: list[str]) -> None:
+def test_plan_reloads_files_that_need_no_restart(facts: ComponentFacts, steps: list[str]) -> None:
     assert planned_steps(RELOADING, facts) == steps
-    assert _plan.interrupts(_plan.plan(RELOADING, facts)) is any(step.startswith("restart") for step in steps)
+    assert _plan.is_interrupting(_plan.plan(RELOADING, facts)) is any(step.startswith("restart") for step in steps)
 
 
 @pytest.mark.parametrize(
@@ -301,7 +301,7 @@ def test_changed_definition_restarts(change: dict[str, Any], steps: list[str]) -
             {"files": (File(CONFIG, "port 80\n", mode="0600"), *WEB.files[1:])}, [f"attributes {CONFIG}"], id="mode"
         ),
         pytest.param({"directories": ()}, [], id="directory is never removed"),
-        pytest.param({"ready": Ready(port=80)}, [], id="readiness check"),
+        pytest.param({"ready": ReadinessChecks(port=80)}, [], id="readiness check"),
         pytest.param({"user": ""}, [], id="user is never removed"),
     ],
 )
@@ -348,7 +348,7 @@ STATIC = {"static": True}
         pytest.param("absent", FRESH_HOST, [], id="absent on a fresh host"),
         pytest.param(
             "absent",
-            Facts(unit=Unit(), files=dict.fromkeys(up_to_date().files), directories={}),
+            ComponentFacts(unit=Unit(), files=dict.fromkeys(up_to_date().files), directories={}),
             [],
             id="already absent",
         ),
@@ -360,7 +360,7 @@ STATIC = {"static": True}
         ),
     ],
 )
-def test_plan_of_other_states(state: str, facts: Facts, steps: list[str]) -> None:
+def test_plan_of_other_states(state: str, facts: ComponentFacts, steps: list[str]) -> None:
     assert planned_steps(dataclasses.replace(WEB, state=state), facts) == steps
 
 
@@ -401,7 +401,7 @@ def unit(*flags: str, program: str = "/opt/1/web", more: str = "") -> str:
 def test_reason_names_flags_without_their_values(before: str, changed: str) -> None:
     facts = dataclasses.replace(up_to_date(), unit_text=before)
     steps = _plan.plan(dataclasses.replace(WEB, unit=unit("--port=80", "--token=secret")), facts)
-    assert _plan.restart_reason(steps) == f"changed: {changed}"
+    assert _plan.get_restart_reason(steps) == f"changed: {changed}"
 
 
 @pytest.mark.parametrize(
@@ -414,7 +414,7 @@ def test_reason_names_flags_without_their_values(before: str, changed: str) -> N
 )
 def test_reason_names_files(component: Component, files: Mapping[str, Any], changed: str) -> None:
     facts = with_unit(with_files(up_to_date(), files), inputs="older")
-    assert _plan.restart_reason(_plan.plan(component, facts)) == f"changed: {changed}"
+    assert _plan.get_restart_reason(_plan.plan(component, facts)) == f"changed: {changed}"
 
 
 # --- digest of the inputs ----------------------------------------------------------------------------------------------
@@ -422,17 +422,19 @@ def test_reason_names_files(component: Component, files: Mapping[str, Any], chan
 
 def test_digest_ignores_the_order_of_files() -> None:
     reordered = dataclasses.replace(WEB, files=WEB.files[::-1])
-    assert _model.inputs_digest(reordered, up_to_date().files) == _model.inputs_digest(WEB, up_to_date().files)
+    assert _model.compute_inputs_digest(reordered, up_to_date().files) == _model.compute_inputs_digest(
+        WEB, up_to_date().files
+    )
 
 
 def test_digest_depends_on_which_file_has_which_content() -> None:
     one = Component(name="x", files=(File("/a", "1"), File("/b", "2")))
     other = Component(name="x", files=(File("/a", "2"), File("/b", "1")))
-    assert _model.inputs_digest(one, {}) != _model.inputs_digest(other, {})
+    assert _model.compute_inputs_digest(one, {}) != _model.compute_inputs_digest(other, {})
 
 
 def test_drop_in_passes_the_digest_to_the_process() -> None:
-    file = _model.inputs_file(WEB, "0123abcd")
+    file = _model.build_inputs_file(WEB, "0123abcd")
     assert file.path == "/etc/systemd/system/web.service.d/50-inputs.conf"
     assert file.content == "[Service]\nEnvironment=QUORATE_INPUTS=0123abcd\n"
 
@@ -458,7 +460,7 @@ WRITE, RESTART, START = (
     ],
 )
 def test_action_of_a_component(steps: Sequence[ComponentStep], action: str | None) -> None:
-    assert _plan.actions([Component("web")], [steps]) == ({"web": action} if action else {})
+    assert _plan.summarize_actions([Component("web")], [steps]) == ({"web": action} if action else {})
 
 
 @pytest.mark.parametrize(
@@ -471,7 +473,7 @@ def test_action_of_a_component(steps: Sequence[ComponentStep], action: str | Non
     ],
 )
 def test_action_of_a_host(actions: Sequence[str], action: str) -> None:
-    assert _plan.host_action({str(number): one for number, one in enumerate(actions)}) == action
+    assert _plan.choose_host_action({str(number): one for number, one in enumerate(actions)}) == action
 
 
 # --- observation -------------------------------------------------------------------------------------------------------
@@ -491,7 +493,7 @@ def test_facts_from_observation() -> None:
             }
         },
     }
-    facts = _model.facts_from_observation(WEB, observation)
+    facts = _model.extract_facts(WEB, observation)
     assert facts.unit == expected.unit
     assert (facts.user, facts.recorded, facts.replaced) == (True, expected.recorded, "former")
     assert _plan.plan(WEB, facts) == []
@@ -499,7 +501,7 @@ def test_facts_from_observation() -> None:
 
 @pytest.mark.parametrize("observation", [{}, {"files": None, "components": None}, {"components": {"other": {}}}])
 def test_missing_parts_of_an_observation_count_as_absent(observation: dict[str, Any]) -> None:
-    assert _plan.plan(WEB, _model.facts_from_observation(WEB, observation)) == _plan.plan(WEB, FRESH_HOST)
+    assert _plan.plan(WEB, _model.extract_facts(WEB, observation)) == _plan.plan(WEB, FRESH_HOST)
 
 
 @pytest.mark.parametrize(("process", "verb"), [(True, "restart"), (False, "start")])

@@ -22,7 +22,7 @@ Reboot is required to fully utilize these updates.
 
 @pytest.fixture
 def no_dnf(monkeypatch: pytest.MonkeyPatch) -> None:
-    def run(*_arguments: object, **_options: object) -> _host.Completed:
+    def run(*_arguments: object, **_options: object) -> _host.CommandResult:
         raise _host.HostError("There is no program dnf on this host.")
 
     monkeypatch.setattr(_host, "run", run)
@@ -86,7 +86,7 @@ def test_packages_of_dnf(
     ("record", "planned", "rebooted"),
     [
         pytest.param(None, False, False, id="no record"),
-        pytest.param(_processes.boot_id(), True, False, id="record of this boot"),
+        pytest.param(_processes.read_boot_id(), True, False, id="record of this boot"),
         pytest.param("8ff1a2c4 12", False, True, id="record of an earlier boot"),
     ],
 )

@@ -7,11 +7,11 @@ from typing import Optional
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _timer_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._timer_plan import File
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._timer_plan import TimerFile
 
 SCRIPT, SERVICE, TIMER = "/x/save.py", "/etc/systemd/system/x.service", "/etc/systemd/system/x.timer"
-WANTED = {SCRIPT: File("a", "0700"), SERVICE: File("b", "0644"), TIMER: File("c", "0644")}
-NONE: dict[str, Optional[File]] = dict.fromkeys(WANTED)
+WANTED = {SCRIPT: TimerFile("a", "0700"), SERVICE: TimerFile("b", "0644"), TIMER: TimerFile("c", "0644")}
+NONE: dict[str, Optional[TimerFile]] = dict.fromkeys(WANTED)
 
 
 @pytest.mark.parametrize(
@@ -27,10 +27,15 @@ NONE: dict[str, Optional[File]] = dict.fromkeys(WANTED)
         ),
         pytest.param(WANTED, True, True, "started", [], id="up to date"),
         pytest.param(
-            {**WANTED, SCRIPT: File("old", "0700")}, True, True, "started", [f"write {SCRIPT}"], id="changed script"
+            {**WANTED, SCRIPT: TimerFile("old", "0700")},
+            True,
+            True,
+            "started",
+            [f"write {SCRIPT}"],
+            id="changed script",
         ),
         pytest.param(
-            {**WANTED, SCRIPT: File("a", "0755")},
+            {**WANTED, SCRIPT: TimerFile("a", "0755")},
             True,
             True,
             "started",
@@ -41,7 +46,7 @@ NONE: dict[str, Optional[File]] = dict.fromkeys(WANTED)
             {**WANTED, SERVICE: None}, True, True, "started", [f"write {SERVICE}", "reload "], id="service file deleted"
         ),
         pytest.param(
-            {**WANTED, TIMER: File("old", "0644")},
+            {**WANTED, TIMER: TimerFile("old", "0644")},
             True,
             True,
             "started",
@@ -60,7 +65,7 @@ NONE: dict[str, Optional[File]] = dict.fromkeys(WANTED)
             id="remove",
         ),
         pytest.param(
-            {**NONE, TIMER: File("c", "0644")},
+            {**NONE, TIMER: TimerFile("c", "0644")},
             False,
             False,
             "absent",
@@ -69,7 +74,9 @@ NONE: dict[str, Optional[File]] = dict.fromkeys(WANTED)
         ),
     ],
 )
-def test_plan(present: dict[str, Optional[File]], runs: bool, enabled: bool, state: str, expected: list[str]) -> None:
+def test_plan(
+    present: dict[str, Optional[TimerFile]], runs: bool, enabled: bool, state: str, expected: list[str]
+) -> None:
     steps = _timer_plan.plan(
         WANTED, present=present, timer="x.timer", runs=runs, enabled=enabled, recorded=True, state=state
     )
@@ -94,7 +101,7 @@ def test_order_of_the_record_step(state: str, expected: list[str]) -> None:
 
 def test_links_of_an_enabled_timer() -> None:
     text = "[Timer]\nOnCalendar=daily\n[Install]\nWantedBy=etcd.service\n"
-    assert _timer_plan.links("x.timer", text) == ["/etc/systemd/system/etcd.service.wants/x.timer"]
+    assert _timer_plan.list_links("x.timer", text) == ["/etc/systemd/system/etcd.service.wants/x.timer"]
 
 
 @pytest.mark.parametrize(

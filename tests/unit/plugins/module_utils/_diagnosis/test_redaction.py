@@ -77,7 +77,7 @@ def test_known_value_is_found_in_each_encoding(form):
     "key", [ec.generate_private_key(ec.SECP256R1()), rsa.generate_private_key(65537, 2048)], ids=["ecdsa", "rsa"]
 )
 def test_private_key_is_found_in_a_journal(key):
-    pem = _x509.private_pem(key).decode()
+    pem = _x509.dump_private_key(key).decode()
     lines = [f"2026-01-01T00:00:00 kubelet: {line}" for line in pem.splitlines()]
     text = "\n".join([*lines, json.dumps(pem), base64.b64encode(pem.encode()).decode()])
     assert secrets_in_text(_redaction.Redactor().redact(text), {"key": pem}) == set()

@@ -7,24 +7,24 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._access_plan import (
-    Access,
+    AccessControl,
     AccessError,
-    common_name,
-    parse,
-    plan,
+    parse_common_name,
+    parse_options,
+    plan_access,
 )
 
 FLANNEL = ("readwrite", "/coreos.com/network/", "/coreos.com/network0")
-WANTED = Access(
+WANTED = AccessControl(
     roles={"flannel": frozenset([FLANNEL])},
     users={"root": frozenset(["root"]), "kube-apiserver": frozenset(["root"]), "flannel": frozenset(["flannel"])},
     enabled=True,
 )
-EMPTY = Access({}, {}, enabled=False)
+EMPTY = AccessControl({}, {}, enabled=False)
 
 
-def calls(wanted: Access, current: Access, own_user: str = "root") -> list[str]:
-    return [" ".join(step.arguments) for step in plan(wanted, current, own_user=own_user)]
+def calls(wanted: AccessControl, current: AccessControl, own_user: str = "root") -> list[str]:
+    return [" ".join(step.arguments) for step in plan_access(wanted, current, own_user=own_user)]
 
 
 def test_parse() -> None:
@@ -45,7 +45,7 @@ def test_parse() -> None:
         ],
         "enabled": None,
     }
-    assert parse(params) == Access(
+    assert parse_options(params) == AccessControl(
         {"flannel": frozenset([FLANNEL, ("read", "/x", "")])},
         {"flannel": frozenset(["flannel"]), "nobody": frozenset()},
         absent=frozenset(["former"]),
@@ -55,12 +55,14 @@ def test_parse() -> None:
 @pytest.mark.parametrize("entry", [{"prefix": "", "key": None}, {"prefix": None, "key": ""}])
 def test_permission_for_an_empty_key_is_refused(entry: dict[str, Any]) -> None:
     with pytest.raises(AccessError, match="use the role root"):
-        parse({"roles": [{"name": "all", "permissions": [{"access": "read", **entry}]}], "users": [], "enabled": None})
+        parse_options(
+            {"roles": [{"name": "all", "permissions": [{"access": "read", **entry}]}], "users": [], "enabled": None}
+        )
 
 
 def test_only_existing_users_are_deleted() -> None:
-    wanted = Access({}, {}, absent=frozenset(["former", "gone"]))
-    assert calls(wanted, Access({}, {"former": frozenset(["flannel"]), "other": frozenset()}, enabled=True)) == [
+    wanted = AccessControl({}, {}, absent=frozenset(["former", "gone"]))
+    assert calls(wanted, AccessControl({}, {"former": frozenset(["flannel"]), "other": frozenset()}, enabled=True)) == [
         "user delete former"
     ]
 
@@ -84,35 +86,39 @@ def test_access_control_is_enabled_after_users_and_roles_exist() -> None:
     [
         pytest.param(WANTED, [], id="up to date"),
         pytest.param(
-            Access({**WANTED.roles, "other": frozenset()}, {**WANTED.users, "other": frozenset()}, True),
+            AccessControl({**WANTED.roles, "other": frozenset()}, {**WANTED.users, "other": frozenset()}, True),
             [],
             id="other users and roles remain",
         ),
-        pytest.param(Access(WANTED.roles, WANTED.users, False), ["auth enable"], id="interrupted before the last step"),
         pytest.param(
-            Access({"flannel": frozenset([("read", *FLANNEL[1:])])}, WANTED.users, True),
+            AccessControl(WANTED.roles, WANTED.users, False), ["auth enable"], id="interrupted before the last step"
+        ),
+        pytest.param(
+            AccessControl({"flannel": frozenset([("read", *FLANNEL[1:])])}, WANTED.users, True),
             ["role grant-permission flannel readwrite /coreos.com/network/ /coreos.com/network0"],
             id="different access to the same range",
         ),
         pytest.param(
-            Access({"flannel": frozenset([FLANNEL, ("readwrite", "/registry/", "/registry0")])}, WANTED.users, True),
+            AccessControl(
+                {"flannel": frozenset([FLANNEL, ("readwrite", "/registry/", "/registry0")])}, WANTED.users, True
+            ),
             ["role revoke-permission flannel /registry/ /registry0"],
             id="surplus permission is revoked",
         ),
         pytest.param(
-            Access(WANTED.roles, {**WANTED.users, "flannel": frozenset(["flannel", "root"])}, True),
+            AccessControl(WANTED.roles, {**WANTED.users, "flannel": frozenset(["flannel", "root"])}, True),
             ["user revoke-role flannel root"],
             id="surplus role is revoked",
         ),
     ],
 )
-def test_plan(current: Access, steps: list[str]) -> None:
+def test_plan(current: AccessControl, steps: list[str]) -> None:
     assert calls(WANTED, current) == steps
 
 
 def test_access_control_is_disabled_first() -> None:
-    wanted = Access({}, {"new": frozenset()}, enabled=False)
-    assert calls(wanted, Access({}, {}, enabled=True), own_user="nobody") == [
+    wanted = AccessControl({}, {"new": frozenset()}, enabled=False)
+    assert calls(wanted, AccessControl({}, {}, enabled=True), own_user="nobody") == [
         "auth disable",
         "user add new --no-password",
     ]
@@ -142,12 +148,12 @@ def test_access_control_that_locks_out_this_host_is_an_error(
     users: dict[str, frozenset[str]], own_user: str, words: str
 ) -> None:
     with pytest.raises(AccessError, match=words):
-        plan(Access({}, users, enabled=True), EMPTY, own_user=own_user)
+        plan_access(AccessControl({}, users, enabled=True), EMPTY, own_user=own_user)
 
 
 def test_existing_roles_of_the_own_user_are_sufficient() -> None:
-    current = Access({}, {"root": frozenset(["root"]), "operator": frozenset(["root"])}, enabled=False)
-    assert calls(Access({}, {}, enabled=True), current, own_user="operator") == ["auth enable"]
+    current = AccessControl({}, {"root": frozenset(["root"]), "operator": frozenset(["root"])}, enabled=False)
+    assert calls(AccessControl({}, {}, enabled=True), current, own_user="operator") == ["auth enable"]
 
 
 @pytest.mark.parametrize(
@@ -163,4 +169,4 @@ def test_existing_roles_of_the_own_user_are_sufficient() -> None:
     ],
 )
 def test_common_name(text: str, name: str) -> None:
-    assert common_name(text) == name
+    assert parse_common_name(text) == name

@@ -12,40 +12,40 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
-    Cluster,
+    EtcdCluster,
     EtcdError,
-    Health,
     Member,
-    Status,
+    MemberHealth,
+    MemberStatus,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._http import Answer
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._http import HttpResponse
 from tests.clock import Clock
 
 URL = "https://192.0.2.1:2379"
 VOTER, LEARNER = Member(1, "m1", (), (URL,)), Member(1, "m1", (), (URL,), learner=True)
-STATUS = Status(
+STATUS = MemberStatus(
     identity=1, version="3.7.3", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False
 )
-REFUSED = Answer(0, "ConnectionRefusedError: refused")
-NO_QUORUM = Answer(503, "[+]serializable_read ok\n[-]linearizable_read failed: no leader\n")
+REFUSED = HttpResponse(0, "ConnectionRefusedError: refused")
+NO_QUORUM = HttpResponse(503, "[+]serializable_read ok\n[-]linearizable_read failed: no leader\n")
 
 
 @pytest.mark.parametrize(
     ("member", "ready", "live", "status", "expected"),
     [
-        pytest.param(VOTER, Answer(200, "ok"), None, STATUS, (True, True, ""), id="voter is ready"),
+        pytest.param(VOTER, HttpResponse(200, "ok"), None, STATUS, (True, True, ""), id="voter is ready"),
         pytest.param(VOTER, REFUSED, None, None, (False, False, "ConnectionRefusedError: refused"), id="voter is down"),
         pytest.param(
             VOTER,
             NO_QUORUM,
-            Answer(200, "ok"),
+            HttpResponse(200, "ok"),
             STATUS,
             (True, False, "it answers 503: [-]linearizable_read failed: no leader"),
             id="no quorum",
         ),
         pytest.param(
-            LEARNER, None, Answer(200, "ok"), STATUS, (True, False, "it is a learner"), id="learner is healthy"
+            LEARNER, None, HttpResponse(200, "ok"), STATUS, (True, False, "it is a learner"), id="learner is healthy"
         ),
         pytest.param(
             LEARNER, None, REFUSED, None, (False, False, "ConnectionRefusedError: refused"), id="learner is down"
@@ -55,22 +55,24 @@ NO_QUORUM = Answer(503, "[+]serializable_read ok\n[-]linearizable_read failed: n
 def test_health(
     *,
     member: Member,
-    ready: Answer | None,
-    live: Answer | None,
-    status: Status | None,
+    ready: HttpResponse | None,
+    live: HttpResponse | None,
+    status: MemberStatus | None,
     expected: tuple[bool, bool, str],
 ) -> None:
-    responses = {(URL, _client.READY): ready, (URL, _client.LIVE): live}
+    responses = {(URL, _client.READINESS_PATH): ready, (URL, _client.LIVENESS_PATH): live}
     received = {request: response for request, response in responses.items() if response}
     health = _client._evaluate_health(member, received, {URL: status} if status else {})
     assert (health.live, health.ready, health.cause) == expected
 
 
 def test_not_ready_if_another_member_responds_at_the_address() -> None:
-    other_member = Status(
+    other_member = MemberStatus(
         identity=2, version="", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False
     )
-    health = _client._evaluate_health(VOTER, {(URL, _client.READY): Answer(200, "ok")}, {URL: other_member})
+    health = _client._evaluate_health(
+        VOTER, {(URL, _client.READINESS_PATH): HttpResponse(200, "ok")}, {URL: other_member}
+    )
     assert not health.ready
     assert "another member (2)" in health.cause
 
@@ -84,16 +86,16 @@ def test_connection_lists_the_local_endpoint_first_without_duplicates() -> None:
         "key": "",
         "etcdctl": "etcdctl",
     }
-    assert _client.Connection.from_params(params).endpoints == ("b", "a", "c")
+    assert _client.EtcdConnection.from_params(params).endpoints == ("b", "a", "c")
 
 
 def test_describe() -> None:
-    cluster = Cluster(
+    cluster = EtcdCluster(
         255,
         (Member(1, "m1", ("p",), ("c",)), Member(2, "m2", ("q",))),
-        {1: Health(live=True, ready=True, status=STATUS)},
+        {1: MemberHealth(live=True, ready=True, status=STATUS)},
     )
-    described = _client.describe(cluster)
+    described = _client.describe_cluster(cluster)
     assert described["cluster_id"] == "ff"
     assert described["leader"] == "m1"
     assert described["quorum"] == {"voters": 2, "healthy": 1, "learners": 0, "quorum": 2, "spare": -1}
@@ -105,7 +107,7 @@ def client_with_responses(
     monkeypatch: pytest.MonkeyPatch, responses: list[str]
 ) -> tuple[_client.EtcdClient, list[str]]:
     """A client whose etcdctl returns these responses in order. Text in capitals is output, other text is an error."""
-    connection = _client.Connection(endpoints=(URL,), ca="", certificate="", key="")
+    connection = _client.EtcdConnection(endpoints=(URL,), ca="", certificate="", key="")
     client = _client.EtcdClient(connection)
     calls: list[str] = []
 
@@ -117,7 +119,7 @@ def client_with_responses(
             return response
         raise EtcdError(f"'etcdctl' failed: {response}.")
 
-    monkeypatch.setattr(client, "control", control)
+    monkeypatch.setattr(client, "run_etcdctl", control)
     monkeypatch.setattr(_host, "time", Clock())
     return client, calls
 
@@ -149,9 +151,11 @@ def test_retry_can_send_the_request_to_the_leader(monkeypatch: pytest.MonkeyPatc
     other = Member(2, "m2", (), ("https://192.0.2.2:2379",))
     status = dataclasses.replace(STATUS, leader=2)
     monkeypatch.setattr(
-        client, "cluster", lambda: Cluster(1, (VOTER, other), {1: Health(live=True, ready=True, status=status)})
+        client,
+        "read_cluster",
+        lambda: EtcdCluster(1, (VOTER, other), {1: MemberHealth(live=True, ready=True, status=status)}),
     )
-    monkeypatch.setattr(client, "control", lambda _arguments, *, endpoints: str(endpoints))
+    monkeypatch.setattr(client, "run_etcdctl", lambda _arguments, *, endpoints: str(endpoints))
     assert client.retry(["member", "promote", "3"], timeout=1, to_leader=True) == str(other.clients)
 
 
@@ -170,7 +174,7 @@ def test_member_in_a_data_directory(tmp_path: Path, contents: str) -> None:
         log.parent.mkdir()
         real = (Path(__file__).parents[1] / "fixtures" / "etcd" / "wal-3.6.16.head").read_bytes()
         log.write_bytes(real if contents == "log" else bytes(256))
-    data = _client.data_of(str(tmp_path))
+    data = _client.inspect_data_directory(str(tmp_path))
     assert data.filled is (contents in ("log", "damaged"))
     assert data.has_log is (contents in ("log", "damaged")) or not data.filled
     assert (data.member, data.cluster) == (
@@ -182,7 +186,7 @@ def test_database_without_a_log(tmp_path: Path) -> None:
     """A process that started on an empty disk and could not join leaves such a directory."""
     (tmp_path / "member" / "snap").mkdir(parents=True)
     (tmp_path / "member" / "snap" / "db").write_bytes(bytes(20480))
-    data = _client.data_of(str(tmp_path))
+    data = _client.inspect_data_directory(str(tmp_path))
     assert (data.filled, data.has_log) == (True, False)
 
 
@@ -190,21 +194,23 @@ def test_log_in_a_separate_directory(tmp_path: Path) -> None:
     real = (Path(__file__).parents[1] / "fixtures" / "etcd" / "wal-3.6.16.head").read_bytes()
     (tmp_path / "logs").mkdir()
     (tmp_path / "logs" / "0000000000000000-0000000000000000.wal").write_bytes(real)
-    assert _client.data_of(str(tmp_path), log=str(tmp_path / "logs")).member == 3319814642761637952
+    assert _client.inspect_data_directory(str(tmp_path), log=str(tmp_path / "logs")).member == 3319814642761637952
 
 
 def test_a_dead_member_does_not_delay_the_choice_of_an_endpoint(monkeypatch: pytest.MonkeyPatch) -> None:
     chosen = threading.Event()
     timeouts = []
 
-    def request(url: str, **_options: object) -> Answer:
+    def request(url: str, **_options: object) -> HttpResponse:
         if url.startswith("dead") and not chosen.wait(60):
             timeouts.append(url)
-        return Answer(200, "ok") if url.startswith("healthy") else REFUSED
+        return HttpResponse(200, "ok") if url.startswith("healthy") else REFUSED
 
-    monkeypatch.setattr(_http, "http_request", request)
-    monkeypatch.setattr(_http, "tls_context", lambda **_files: None)
-    endpoint = _client.EtcdClient(_client.Connection(("stopped", "healthy", "dead"), "", "", "")).quorum_endpoint()
+    monkeypatch.setattr(_http, "send_request", request)
+    monkeypatch.setattr(_http, "create_tls_context", lambda **_files: None)
+    endpoint = _client.EtcdClient(
+        _client.EtcdConnection(("stopped", "healthy", "dead"), "", "", "")
+    ).find_quorum_endpoint()
     chosen.set()
     assert (endpoint, timeouts) == ("healthy", [])
 
@@ -212,7 +218,7 @@ def test_a_dead_member_does_not_delay_the_choice_of_an_endpoint(monkeypatch: pyt
 def test_backups_and_lost_and_found_are_no_data(tmp_path: Path) -> None:
     for name in ("lost+found", "member/lost+found", "member/member.backup-20261121T120000Z"):
         (tmp_path / name).mkdir(parents=True)
-    assert not _client.data_of(str(tmp_path)).filled
+    assert not _client.inspect_data_directory(str(tmp_path)).filled
 
 
 def test_data_of_a_running_process(tmp_path: Path) -> None:
@@ -223,6 +229,6 @@ def test_data_of_a_running_process(tmp_path: Path) -> None:
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         assert process.stdout
         process.stdout.readline()
-        assert _client.data_in_use(process.pid).member == 3319814642761637952
+        assert _client.inspect_process_data(process.pid).member == 3319814642761637952
         log.unlink()
-        assert _client.data_in_use(process.pid).member is None
+        assert _client.inspect_process_data(process.pid).member is None

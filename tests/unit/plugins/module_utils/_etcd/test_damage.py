@@ -30,8 +30,10 @@ def observe(
     (folder / log / ("0.wal" if has_log else "0.tmp")).touch()
     state = _units.UnitState(True, active, True, False, 0, "a", False, 0, 0)
     with (
-        mock.patch.object(_units, "unit_states", return_value={"etcd.service": state}),
-        mock.patch.object(_units, "last_start", return_value=_units.Start(lines, ended=time.time() - age)),
+        mock.patch.object(_units, "read_unit_states", return_value={"etcd.service": state}),
+        mock.patch.object(
+            _units, "read_failed_invocation", return_value=_units.InvocationLog(lines, ended=time.time() - age)
+        ),
     ):
         return _damage.observe("etcd.service", directory=str(folder), log=str(folder / log))
 
@@ -42,10 +44,10 @@ def observe(
 def test_only_failures_of_the_database_or_the_log_are_damage(path: Path, tmp_path: Path) -> None:
     lines, has_log = path.read_text().splitlines(), path.stem != "log-missing"
     is_damage = path.stem.startswith(("database-", "log-"))
-    assert _failure_cause.causes(lines)
+    assert _failure_cause.find_causes(lines)
     assert bool(observe(tmp_path, lines, has_log=has_log)) == is_damage
     # The control node has only the excerpt of a failed start.
-    assert bool(_damage.among(_failure_cause.excerpt(lines).splitlines())) == (is_damage and has_log)
+    assert bool(_damage.find_evidence(_failure_cause.build_excerpt(lines).splitlines())) == (is_damage and has_log)
 
 
 @pytest.mark.parametrize(
@@ -68,5 +70,5 @@ def test_log_is_not_missing_on_a_host_that_joins_or_lacks_its_disk(tmp_path: Pat
         observe(tmp_path / "a", ['{"level":"warn","msg":"failed to get cluster response"}', *lines], has_log=False)
         == ""
     )
-    with mock.patch.object(_system, "folder", return_value={"unmounted": "/var/lib/etcd"}):
+    with mock.patch.object(_system, "inspect_directory", return_value={"unmounted": "/var/lib/etcd"}):
         assert observe(tmp_path / "b", lines, has_log=False) == ""

@@ -11,7 +11,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _d
     ("size", "needed"), [pytest.param(10, 1300, id="small"), pytest.param(4096, 12544, id="larger than the reserve")]
 )
 def test_member_keeps_room_for_a_copy_of_its_database(size, needed):
-    assert _drill_plan.room_problem("/var", size=size << 20, free=needed << 20) == ""
-    assert f"/var has {needed - 1} MiB left" in _drill_plan.room_problem(
+    assert _drill_plan.find_space_problem("/var", size=size << 20, free=needed << 20) == ""
+    assert f"/var has {needed - 1} MiB left" in _drill_plan.find_space_problem(
         "/var", size=size << 20, free=(needed << 20) - 1
     )

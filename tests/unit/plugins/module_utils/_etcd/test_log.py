@@ -43,4 +43,4 @@ def test_ids_of_a_log_directory(tmp_path: Path, files: dict[str, bytes] | None, 
         log.mkdir()
         for name, content in files.items():
             (log / name).write_bytes(content)
-    assert _log.ids(_log.files(str(log))) == ids
+    assert _log.read_ids(_log.list_files(str(log))) == ids

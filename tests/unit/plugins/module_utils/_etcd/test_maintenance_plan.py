@@ -10,15 +10,15 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._maintenance_plan import (
+    MaintenanceOptions,
     MaintenanceRefused,
-    Options,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
     Alarm,
-    Cluster,
-    Health,
+    EtcdCluster,
     Member,
-    Status,
+    MemberHealth,
+    MemberStatus,
 )
 
 MIB = 1 << 20
@@ -33,13 +33,13 @@ def cluster(
     alarms: tuple[Alarm, ...] = (),
     versions: str = "3.7.3 3.7.3 3.7.3",
     downgrade: str = "",
-) -> Cluster:
+) -> EtcdCluster:
     """Three members with m1 as leader. Sizes are in MiB."""
     health = {
-        member.identity: Health(
+        member.identity: MemberHealth(
             live=True,
             ready=True,
-            status=Status(
+            status=MemberStatus(
                 identity=member.identity,
                 version=version,
                 storage="",
@@ -56,11 +56,11 @@ def cluster(
         )
         for member, one, version in zip(MEMBERS, used, versions.split())
     }
-    return Cluster(1, MEMBERS, health, alarms)
+    return EtcdCluster(1, MEMBERS, health, alarms)
 
 
-def planned_steps(state: Cluster, *, free: Mapping[str, int] | None = None, **options: Any) -> str:
-    steps = _maintenance_plan.plan(state, Options(**options), free or {})
+def planned_steps(state: EtcdCluster, *, free: Mapping[str, int] | None = None, **options: Any) -> str:
+    steps = _maintenance_plan.plan_maintenance(state, MaintenanceOptions(**options), free or {})
     return " ".join(
         f"{step.verb}:{step.member or step.revision}" if step.member or step.revision else step.verb for step in steps
     )
@@ -131,7 +131,7 @@ NOSPACE = (Alarm(2, "NOSPACE"),)
         ),
     ],
 )
-def test_plan(state: Cluster, options: dict[str, Any], steps: str) -> None:
+def test_plan(state: EtcdCluster, options: dict[str, Any], steps: str) -> None:
     assert planned_steps(state, **options) == steps
 
 
@@ -159,7 +159,7 @@ def test_plan(state: Cluster, options: dict[str, Any], steps: str) -> None:
         ),
     ],
 )
-def test_maintenance_is_refused(state: Cluster, options: dict[str, Any], words: str) -> None:
+def test_maintenance_is_refused(state: EtcdCluster, options: dict[str, Any], words: str) -> None:
     with pytest.raises(MaintenanceRefused, match=words):
         planned_steps(state, **options)
 
@@ -169,8 +169,8 @@ def test_no_error_during_an_upgrade_if_no_maintenance_is_needed() -> None:
 
 
 def test_members_that_are_still_full() -> None:
-    assert _maintenance_plan.still_full(cluster()) == []
-    assert _maintenance_plan.still_full(cluster(size=2000)) == ["m1", "m2", "m3"]
+    assert _maintenance_plan.list_full_members(cluster()) == []
+    assert _maintenance_plan.list_full_members(cluster(size=2000)) == ["m1", "m2", "m3"]
 
 
 @pytest.mark.parametrize(
@@ -182,11 +182,11 @@ def test_members_that_are_still_full() -> None:
 )
 def test_transfers_leadership(used: int, transfers_leadership: bool) -> None:
     assert (
-        _maintenance_plan.transfers_leadership(cluster(used=(used, 1, 1), size=2048), MEMBERS[0])
+        _maintenance_plan.should_transfer_leadership(cluster(used=(used, 1, 1), size=2048), MEMBERS[0])
         is transfers_leadership
     )
 
 
 def test_no_leadership_transfer_from_an_unreachable_member() -> None:
     unreachable = dataclasses.replace(cluster(), health={})
-    assert not _maintenance_plan.transfers_leadership(unreachable, MEMBERS[0])
+    assert not _maintenance_plan.should_transfer_leadership(unreachable, MEMBERS[0])

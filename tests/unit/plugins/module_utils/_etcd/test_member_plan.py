@@ -8,13 +8,18 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _member_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._member_plan import (
-    Data,
-    Host,
+    MemberChangeRefused,
+    MemberData,
+    MemberHost,
+    MemberNotStarted,
     MemberStep,
-    NotYet,
-    Refused,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, Health, Member, Status
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
+    EtcdCluster,
+    Member,
+    MemberHealth,
+    MemberStatus,
+)
 
 OWN_CLUSTER, OTHER_CLUSTER = 77, 88
 MEMBER_IDS = {f"m{number}": number for number in range(1, 8)}
@@ -34,8 +39,8 @@ def unstarted(name: str) -> Member:
     return entry(name, learner=True, started=False, named=False)
 
 
-def cluster(*members: Member, dead: str = "", leader: str = "m1") -> Cluster:
-    status = Status(
+def cluster(*members: Member, dead: str = "", leader: str = "m1") -> EtcdCluster:
+    status = MemberStatus(
         identity=0,
         version="3.7.3",
         storage="",
@@ -48,28 +53,28 @@ def cluster(*members: Member, dead: str = "", leader: str = "m1") -> Cluster:
         learner=False,
     )
     health = {
-        one.identity: Health(live=False, ready=False, cause="connection refused")
+        one.identity: MemberHealth(live=False, ready=False, cause="connection refused")
         if one.name in dead.split()
-        else Health(live=True, ready=not one.learner, status=status)
+        else MemberHealth(live=True, ready=not one.learner, status=status)
         for one in members
         if one.clients
     }
-    return Cluster(OWN_CLUSTER, members, health)
+    return EtcdCluster(OWN_CLUSTER, members, health)
 
 
 THREE = (entry("m1"), entry("m2"), entry("m3"))
 
 
-def host(name: str, *, data: str = "empty", running: bool = False) -> Host:
+def host(name: str, *, data: str = "empty", running: bool = False) -> MemberHost:
     contents = {
-        "empty": Data(),
-        "own": Data(filled=True, member=MEMBER_IDS[name], cluster=OWN_CLUSTER),
-        "former": Data(filled=True, member=99, cluster=OWN_CLUSTER),
-        "foreign": Data(filled=True, member=MEMBER_IDS[name], cluster=OTHER_CLUSTER),
-        "unknown": Data(filled=True),
-        "no log": Data(filled=True, has_log=False),
+        "empty": MemberData(),
+        "own": MemberData(filled=True, member=MEMBER_IDS[name], cluster=OWN_CLUSTER),
+        "former": MemberData(filled=True, member=99, cluster=OWN_CLUSTER),
+        "foreign": MemberData(filled=True, member=MEMBER_IDS[name], cluster=OTHER_CLUSTER),
+        "unknown": MemberData(filled=True),
+        "no log": MemberData(filled=True, has_log=False),
     }
-    return Host(name, (url(name),), data=contents[data], running=running)
+    return MemberHost(name, (url(name),), data=contents[data], running=running)
 
 
 def verbs(steps: list[MemberStep]) -> str:
@@ -178,14 +183,14 @@ def verbs(steps: list[MemberStep]) -> str:
         ),
     ],
 )
-def test_join(before: Cluster, new: Host, steps: str) -> None:
-    assert verbs(_member_plan.join(before, new)) == steps
+def test_join(before: EtcdCluster, new: MemberHost, steps: str) -> None:
+    assert verbs(_member_plan.plan_join(before, new)) == steps
 
 
 @pytest.mark.parametrize(("wanted", "steps"), [(["m4", "m5"], "promote:5 add"), (["m4"], "remove:5 add")])
 def test_learner_that_is_no_longer_wanted_is_removed(wanted: list[str], steps: str) -> None:
     before = cluster(*THREE, entry("m5", learner=True))
-    assert verbs(_member_plan.join(before, host("m4"), wanted=wanted)) == steps
+    assert verbs(_member_plan.plan_join(before, host("m4"), wanted=wanted)) == steps
 
 
 @pytest.mark.parametrize(
@@ -219,22 +224,22 @@ def test_learner_that_is_no_longer_wanted_is_removed(wanted: list[str], steps: s
         ),
     ],
 )
-def test_join_is_refused(before: Cluster, new: Host, words: str) -> None:
-    with pytest.raises(Refused, match=words):
-        _member_plan.join(before, new)
+def test_join_is_refused(before: EtcdCluster, new: MemberHost, words: str) -> None:
+    with pytest.raises(MemberChangeRefused, match=words):
+        _member_plan.plan_join(before, new)
 
 
 def test_interrupted_join_continues_with_the_remaining_steps() -> None:
     """The host lost its data. After each step, only the remaining steps are planned."""
     data_lost = cluster(*THREE, dead="m3")
-    assert verbs(_member_plan.join(data_lost, host("m3"))) == "remove:3 add"
+    assert verbs(_member_plan.plan_join(data_lost, host("m3"))) == "remove:3 add"
     removed = cluster(entry("m1"), entry("m2"))
-    assert verbs(_member_plan.join(removed, host("m3"))) == "add"
+    assert verbs(_member_plan.plan_join(removed, host("m3"))) == "add"
     added = cluster(entry("m1"), entry("m2"), unstarted("m3"))
-    assert verbs(_member_plan.join(added, host("m3"))) == ""
+    assert verbs(_member_plan.plan_join(added, host("m3"))) == ""
     started = cluster(entry("m1"), entry("m2"), entry("m3", learner=True))
-    assert verbs(_member_plan.join(started, host("m3", data="own", running=True))) == ""
-    assert verbs(_member_plan.promote(started, "m3", [])) == "promote:3"
+    assert verbs(_member_plan.plan_join(started, host("m3", data="own", running=True))) == ""
+    assert verbs(_member_plan.plan_promotion(started, "m3", [])) == "promote:3"
 
 
 @pytest.mark.parametrize(
@@ -247,8 +252,8 @@ def test_interrupted_join_continues_with_the_remaining_steps() -> None:
         pytest.param(cluster(entry("m1"), unstarted("m3")), [url("m3")], "promote:3", id="learner without a name"),
     ],
 )
-def test_promote(before: Cluster, peers: list[str], steps: str) -> None:
-    assert verbs(_member_plan.promote(before, "m3", peers)) == steps
+def test_promote(before: EtcdCluster, peers: list[str], steps: str) -> None:
+    assert verbs(_member_plan.plan_promotion(before, "m3", peers)) == steps
 
 
 @pytest.mark.parametrize(
@@ -263,21 +268,21 @@ def test_promote(before: Cluster, peers: list[str], steps: str) -> None:
 )
 def test_completes_cluster(members: tuple[Member, ...], wanted: list[str] | None, last: bool) -> None:
     assert (
-        _member_plan.completes_cluster(cluster(*members, entry("m4", learner=True)), MEMBER_IDS["m4"], wanted) is last
+        _member_plan.is_last_promotion(cluster(*members, entry("m4", learner=True)), MEMBER_IDS["m4"], wanted) is last
     )
 
 
 def test_promotion_of_an_unknown_member_is_an_error() -> None:
-    with pytest.raises(Refused, match=r"m4 is not in the member list \(m1, m2, m3\)"):
-        _member_plan.promote(cluster(*THREE), "m4", [])
+    with pytest.raises(MemberChangeRefused, match=r"m4 is not in the member list \(m1, m2, m3\)"):
+        _member_plan.plan_promotion(cluster(*THREE), "m4", [])
 
 
 def test_promotion_waits_until_the_learner_has_a_name() -> None:
-    with pytest.raises(NotYet):
-        _member_plan.promote(cluster(*THREE, unstarted("m4")), "m4", [])
-    with pytest.raises(Refused) as refused:
-        _member_plan.promote(cluster(*THREE), "m4", [])
-    assert refused.type is Refused
+    with pytest.raises(MemberNotStarted):
+        _member_plan.plan_promotion(cluster(*THREE, unstarted("m4")), "m4", [])
+    with pytest.raises(MemberChangeRefused) as refused:
+        _member_plan.plan_promotion(cluster(*THREE), "m4", [])
+    assert refused.type is MemberChangeRefused
 
 
 @pytest.mark.parametrize(
@@ -293,8 +298,8 @@ def test_promotion_waits_until_the_learner_has_a_name() -> None:
         pytest.param(cluster(*THREE, entry("m4", learner=True), dead="m4"), "m4", "remove:4", id="dead learner"),
     ],
 )
-def test_removal(before: Cluster, name: str, steps: str) -> None:
-    assert verbs(_member_plan.leave(before, name)) == steps
+def test_removal(before: EtcdCluster, name: str, steps: str) -> None:
+    assert verbs(_member_plan.plan_removal(before, name)) == steps
 
 
 @pytest.mark.parametrize(
@@ -307,8 +312,8 @@ def test_removal(before: Cluster, name: str, steps: str) -> None:
         pytest.param(cluster(*THREE[:2]), host("m3"), "", id="already removed, without data"),
     ],
 )
-def test_removal_stops_etcd_and_backs_up_its_data(before: Cluster, removed: Host, steps: str) -> None:
-    assert verbs(_member_plan.leave(before, removed.name, cleared=removed)) == steps
+def test_removal_stops_etcd_and_backs_up_its_data(before: EtcdCluster, removed: MemberHost, steps: str) -> None:
+    assert verbs(_member_plan.plan_removal(before, removed.name, cleared=removed)) == steps
 
 
 @pytest.mark.parametrize(
@@ -324,9 +329,9 @@ def test_removal_stops_etcd_and_backs_up_its_data(before: Cluster, removed: Host
         pytest.param(cluster(entry("m1")), "m1", "the only voter", id="only member"),
     ],
 )
-def test_removal_is_refused(before: Cluster, name: str, words: str) -> None:
-    with pytest.raises(Refused, match=words):
-        _member_plan.leave(before, name)
+def test_removal_is_refused(before: EtcdCluster, name: str, words: str) -> None:
+    with pytest.raises(MemberChangeRefused, match=words):
+        _member_plan.plan_removal(before, name)
 
 
 @pytest.mark.parametrize(
@@ -340,17 +345,17 @@ def test_removal_is_refused(before: Cluster, name: str, words: str) -> None:
         pytest.param(cluster(entry("m1")), "m1", None, id="no other member"),
     ],
 )
-def test_transferee(before: Cluster, name: str, transferee: str | None) -> None:
-    member = _member_plan.transferee(before, name)
+def test_transferee(before: EtcdCluster, name: str, transferee: str | None) -> None:
+    member = _member_plan.choose_transferee(before, name)
     assert (member.name if member else None) == transferee
 
 
 def test_one_of_two_is_removed_by_force() -> None:
-    assert verbs(_member_plan.leave(cluster(entry("m1"), entry("m2")), "m2", force=True)) == "remove:2"
+    assert verbs(_member_plan.plan_removal(cluster(entry("m1"), entry("m2")), "m2", force=True)) == "remove:2"
 
 
 def test_member_without_a_name_is_removed_by_its_address() -> None:
-    assert verbs(_member_plan.leave(cluster(*THREE, unstarted("m4")), "m4", [url("m4")])) == "remove:4"
+    assert verbs(_member_plan.plan_removal(cluster(*THREE, unstarted("m4")), "m4", [url("m4")])) == "remove:4"
 
 
 @pytest.mark.parametrize(
@@ -369,14 +374,14 @@ def test_member_without_a_name_is_removed_by_its_address() -> None:
         ),
     ],
 )
-def test_initial_cluster(before: Cluster, setting: str) -> None:
-    assert _member_plan.initial_cluster(before, [], name="m2", peers=[url("m2")]) == setting
+def test_initial_cluster(before: EtcdCluster, setting: str) -> None:
+    assert _member_plan.build_initial_cluster(before, [], name="m2", peers=[url("m2")]) == setting
 
 
 def test_initial_cluster_is_predicted_in_check_mode() -> None:
     before = cluster(*THREE, dead="m3")
-    steps = _member_plan.join(before, host("m3"))
-    predicted = _member_plan.initial_cluster(before, steps, name="m3", peers=[url("m3")])
+    steps = _member_plan.plan_join(before, host("m3"))
+    predicted = _member_plan.build_initial_cluster(before, steps, name="m3", peers=[url("m3")])
     assert predicted == "m1=https://m1:2380,m2=https://m2:2380,m3=https://m3:2380"
 
 
@@ -397,7 +402,10 @@ def test_spare_replaces_dead_members(
     members: tuple[Member, ...], dead: str, replaces: list[str], expected: str
 ) -> None:
     data = "own" if any(one.name == "m6" for one in members) else "empty"
-    assert verbs(_member_plan.join(cluster(*members, dead=dead), host("m6", data=data), replaces=replaces)) == expected
+    assert (
+        verbs(_member_plan.plan_join(cluster(*members, dead=dead), host("m6", data=data), replaces=replaces))
+        == expected
+    )
 
 
 @pytest.mark.parametrize(
@@ -409,8 +417,8 @@ def test_spare_replaces_dead_members(
     ],
 )
 def test_replacement_is_refused(members: tuple[Member, ...], dead: str, replaces: list[str], words: str) -> None:
-    with pytest.raises(Refused, match=words):
-        _member_plan.join(cluster(*members, dead=dead), host("m6"), replaces=replaces)
+    with pytest.raises(MemberChangeRefused, match=words):
+        _member_plan.plan_join(cluster(*members, dead=dead), host("m6"), replaces=replaces)
 
 
 @pytest.mark.parametrize(
@@ -427,35 +435,37 @@ def test_replacement_is_refused(members: tuple[Member, ...], dead: str, replaces
     ],
 )
 def test_check_mode_steps(learner: bool, replaces: list[str], expected: list[str]) -> None:
-    assert _member_plan.check_mode_steps("m6", learner=learner, replaces=replaces) == expected
+    assert _member_plan.predict_steps("m6", learner=learner, replaces=replaces) == expected
 
 
 @pytest.mark.parametrize("data", ["empty", "no log", "former"])
 @pytest.mark.parametrize("dead", ["", "m3"])
 def test_member_that_runs_with_its_data_in_another_directory_stays(data: str, dead: str) -> None:
     moved = dataclasses.replace(host("m3", data=data, running=True), in_use=host("m3", data="own").data)
-    with pytest.raises(Refused, match="runs with its data, but in other directories"):
-        _member_plan.join(cluster(*THREE, dead=dead), moved)
+    with pytest.raises(MemberChangeRefused, match="runs with its data, but in other directories"):
+        _member_plan.plan_join(cluster(*THREE, dead=dead), moved)
 
 
 def test_replaced_host_does_not_join_beside_its_spare() -> None:
-    with pytest.raises(Refused, match="m4 was not added, because m3 is an etcd member, but an unused spare"):
-        _member_plan.join(cluster(*THREE), host("m4", data="former"), spares=["m3", "m5"])
-    assert verbs(_member_plan.join(cluster(*THREE), host("m4"), spares=["m5"])) == "add"
-    assert verbs(_member_plan.join(cluster(*THREE, dead="m2"), host("m2"), spares=["m3"])) == "remove:2 add"
+    with pytest.raises(
+        MemberChangeRefused, match="m4 was not added, because m3 is an etcd member, but an unused spare"
+    ):
+        _member_plan.plan_join(cluster(*THREE), host("m4", data="former"), spares=["m3", "m5"])
+    assert verbs(_member_plan.plan_join(cluster(*THREE), host("m4"), spares=["m5"])) == "add"
+    assert verbs(_member_plan.plan_join(cluster(*THREE, dead="m2"), host("m2"), spares=["m3"])) == "remove:2 add"
 
 
 def test_check_mode_counts_members_that_it_has_not_started() -> None:
     before = cluster(*THREE, entry("m4", learner=True), dead="m3")
-    assumed = _member_plan.assuming_healthy(before, ["m3", "m4", "m5"])
-    assert [(peer.name, peer.healthy, peer.learner) for peer in _member_plan.peers_of(assumed)] == [
+    assumed = _member_plan.assume_healthy(before, ["m3", "m4", "m5"])
+    assert [(peer.name, peer.healthy, peer.learner) for peer in _member_plan.list_peers(assumed)] == [
         (f"m{n}", True, False) for n in range(1, 6)
     ]
-    assert verbs(_member_plan.join(assumed, host("m6"))) == "add"
-    assert _member_plan.assuming_healthy(before, []) == before
+    assert verbs(_member_plan.plan_join(assumed, host("m6"))) == "add"
+    assert _member_plan.assume_healthy(before, []) == before
 
 
-def damaged(name: str, **options) -> Host:
+def damaged(name: str, **options) -> MemberHost:
     found = host(name, **{"data": "own", **options})
     return dataclasses.replace(found, damage="panic", in_use=found.data)
 
@@ -485,17 +495,17 @@ def damaged(name: str, **options) -> Host:
         pytest.param(cluster(*THREE), damaged("m3", running=True), "", id="member answers again"),
     ],
 )
-def test_rejoin(before: Cluster, member: Host, steps: str) -> None:
-    assert verbs(_member_plan.rejoin(before, member)) == steps
+def test_rejoin(before: EtcdCluster, member: MemberHost, steps: str) -> None:
+    assert verbs(_member_plan.plan_rejoin(before, member)) == steps
 
 
 def test_rejoin_refuses_a_member_that_is_only_down() -> None:
-    with pytest.raises(Refused, match="shows no damaged data"):
-        _member_plan.rejoin(cluster(*THREE, dead="m3"), host("m3", data="own"))
+    with pytest.raises(MemberChangeRefused, match="shows no damaged data"):
+        _member_plan.plan_rejoin(cluster(*THREE, dead="m3"), host("m3", data="own"))
 
 
 def test_rejoin_needs_all_other_members_or_removes_the_damaged_ones() -> None:
     before = cluster(*THREE, entry("m4"), entry("m5"), dead="m3 m4")
-    with pytest.raises(Refused, match="Bring back m4"):
-        _member_plan.rejoin(before, damaged("m3"))
-    assert verbs(_member_plan.rejoin(before, damaged("m3"), replaces=["m4"])) == "remove:4 remove:3 back_up add"
+    with pytest.raises(MemberChangeRefused, match="Bring back m4"):
+        _member_plan.plan_rejoin(before, damaged("m3"))
+    assert verbs(_member_plan.plan_rejoin(before, damaged("m3"), replaces=["m4"])) == "remove:4 remove:3 back_up add"

@@ -9,11 +9,11 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
     Alarm,
-    Cluster,
+    EtcdCluster,
     EtcdError,
-    Health,
     Member,
-    Status,
+    MemberHealth,
+    MemberStatus,
 )
 
 FIXTURES = Path(__file__).parents[1] / "fixtures" / "etcd"
@@ -28,8 +28,8 @@ def member(name: str, identity: int, *, learner: bool = False) -> Member:
     return Member(identity, name, (f"https://{name}:2380",), (f"https://{name}:2379",), learner)
 
 
-def health(leader: int, *, ready: bool = True) -> Health:
-    status = Status(
+def health(leader: int, *, ready: bool = True) -> MemberHealth:
+    status = MemberStatus(
         identity=0,
         version="3.7.3",
         storage="3.7.0",
@@ -41,7 +41,7 @@ def health(leader: int, *, ready: bool = True) -> Health:
         quota=1,
         learner=False,
     )
-    return Health(live=True, ready=ready, status=status)
+    return MemberHealth(live=True, ready=ready, status=status)
 
 
 def test_members() -> None:
@@ -118,7 +118,7 @@ def test_error_for_invalid_json_contains_the_text() -> None:
     ],
 )
 def test_cause(stderr: str, cause: str) -> None:
-    assert _model.cause_of(stderr) == cause
+    assert _model.extract_error(stderr) == cause
 
 
 @pytest.mark.parametrize(
@@ -144,8 +144,8 @@ def test_is_transient(*, cause: str, transient: bool) -> None:
 
 def test_leader_comes_last() -> None:
     members = [member("m3", 3), member("m1", 1), member("m2", 2)]
-    assert [one.name for one in _model.leader_last(members, members[1])] == ["m2", "m3", "m1"]
-    assert [one.name for one in _model.leader_last(members, None)] == ["m1", "m2", "m3"]
+    assert [one.name for one in _model.sort_leader_last(members, members[1])] == ["m2", "m3", "m1"]
+    assert [one.name for one in _model.sort_leader_last(members, None)] == ["m1", "m2", "m3"]
 
 
 @pytest.mark.parametrize(
@@ -159,24 +159,24 @@ def test_leader_comes_last() -> None:
 )
 def test_leader(leaders: list[int], leader: str | None) -> None:
     members = (member("m1", 1), member("m2", 2), member("m3", 3))
-    cluster = Cluster(CLUSTER, members, {number: health(known) for number, known in enumerate(leaders, 1)})
+    cluster = EtcdCluster(CLUSTER, members, {number: health(known) for number, known in enumerate(leaders, 1)})
     assert (cluster.leader.name if cluster.leader else None) == leader
 
 
 def test_learners_need_to_be_live_and_voters_to_be_ready() -> None:
     voter, learner = member("m1", 1), member("l1", 2, learner=True)
-    cluster = Cluster(CLUSTER, (voter, learner), {1: health(1, ready=False), 2: health(1, ready=False)})
+    cluster = EtcdCluster(CLUSTER, (voter, learner), {1: health(1, ready=False), 2: health(1, ready=False)})
     assert not cluster.is_healthy(voter)
     assert cluster.is_healthy(learner)
     assert cluster.get_health(member("m9", 9)).cause == "it has never started"
 
 
 def test_describe_alarms() -> None:
-    cluster = Cluster(CLUSTER, (member("m1", 1),), alarms=(Alarm(1, "NOSPACE"), Alarm(255, "CORRUPT")))
+    cluster = EtcdCluster(CLUSTER, (member("m1", 1),), alarms=(Alarm(1, "NOSPACE"), Alarm(255, "CORRUPT")))
     assert cluster.describe_alarms() == ["NOSPACE on m1", "CORRUPT on ff"]
     assert cluster.describe_alarms(["NOSPACE"]) == ["CORRUPT on ff"]
 
 
 @pytest.mark.parametrize(("prefix", "end"), [("/a", "/b"), ("/coreos.com/network", "/coreos.com/networl"), ("", "\0")])
 def test_prefix_end(prefix: str, end: str) -> None:
-    assert _model.prefix_end(prefix) == end
+    assert _model.compute_prefix_end(prefix) == end

@@ -48,12 +48,12 @@ def test_ids_are_unknown_if_the_disk_cannot_be_read(
 
 
 def test_newest_snapshot_has_the_latest_time_as_its_name(tmp_path: Path) -> None:
-    assert _etcd_observe.newest_snapshot(None) is None
-    assert _etcd_observe.newest_snapshot(str(tmp_path / "none")) is None
-    assert _etcd_observe.newest_snapshot(str(tmp_path)) is None
+    assert _etcd_observe.find_newest_snapshot(None) is None
+    assert _etcd_observe.find_newest_snapshot(str(tmp_path / "none")) is None
+    assert _etcd_observe.find_newest_snapshot(str(tmp_path)) is None
     for name in ("20261120T000000Z.db", "20261121T000000Z.db", ".timer.new", "notes"):
         (tmp_path / name).touch()
-    assert _etcd_observe.newest_snapshot(str(tmp_path)) == "20261121T000000Z.db"
+    assert _etcd_observe.find_newest_snapshot(str(tmp_path)) == "20261121T000000Z.db"
 
 
 def test_data_that_etcd_would_no_longer_find(log: Path, tmp_path: Path) -> None:
@@ -62,7 +62,7 @@ def test_data_that_etcd_would_no_longer_find(log: Path, tmp_path: Path) -> None:
     (tmp_path / "link").symlink_to(tmp_path)
 
     def elsewhere(directory: Path, wal: Path | None = None) -> list[str]:
-        return _etcd_observe.data_elsewhere(
+        return _etcd_observe.find_misplaced_data(
             [str(tmp_path)], directory=str(directory), log=str(wal or directory / "member/wal")
         )
 

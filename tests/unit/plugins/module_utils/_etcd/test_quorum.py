@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._quorum import (
-    Counts,
+    MemberCounts,
     Peer,
-    confirm,
+    compute_quorum,
+    confirm_recovery,
     may_add,
     may_remove,
     may_remove_all,
     may_restart,
-    quorum,
 )
 
 
@@ -28,7 +28,7 @@ def peers(healthy: int, down: int = 0, learners: int = 0) -> list[Peer]:
 
 @pytest.mark.parametrize(("voters", "needed"), [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3), (6, 4), (7, 4)])
 def test_quorum(voters: int, needed: int) -> None:
-    assert quorum(voters) == needed
+    assert compute_quorum(voters) == needed
 
 
 # stop, remove: whether a healthy member may be stopped or removed. remove_dead: whether a dead member may be removed.
@@ -101,7 +101,7 @@ def test_a_learner_may_be_stopped_and_removed() -> None:
 
 def test_learners_do_not_count() -> None:
     assert not may_restart(peers(2, 1, 4), "m1").allowed
-    assert may_restart(peers(3, 0, 1), "m1").counts == Counts(
+    assert may_restart(peers(3, 0, 1), "m1").counts == MemberCounts(
         voters=3, healthy=3, learners=1, quorum=2, voters_after=3, healthy_after=2, quorum_after=2
     )
 
@@ -163,13 +163,13 @@ def test_a_host_that_is_already_a_learner_may_be_added() -> None:
 )
 def test_confirm(changed: dict[int, Peer], alarms: list[str], words: str) -> None:
     cluster = [changed.get(number, peer) for number, peer in enumerate(peers(3))]
-    decision = confirm(cluster, "m1", alarms)
+    decision = confirm_recovery(cluster, "m1", alarms)
     assert decision.allowed is (words == "")
     assert words in decision.explanation
 
 
 def test_confirm_requires_a_leader() -> None:
-    assert "no member knows a leader" in confirm([Peer(name) for name in ("m1", "m2", "m3")], "m1").explanation
+    assert "no member knows a leader" in confirm_recovery([Peer(name) for name in ("m1", "m2", "m3")], "m1").explanation
 
 
 def test_with_an_alarm_only_a_dead_member_may_be_stopped() -> None:
@@ -177,7 +177,7 @@ def test_with_an_alarm_only_a_dead_member_may_be_stopped() -> None:
     assert may_restart(peers(2, 1), "m3", alarms=["NOSPACE on m2"]).allowed
 
 
-@pytest.mark.parametrize("decide", [may_restart, confirm], ids=["restart", "confirm"])
+@pytest.mark.parametrize("decide", [may_restart, confirm_recovery], ids=["restart", "confirm"])
 def test_error_for_an_unknown_name_lists_the_members(decide: object) -> None:
     decision = decide(peers(3), "m9")  # type: ignore[operator]
     assert not decision.allowed

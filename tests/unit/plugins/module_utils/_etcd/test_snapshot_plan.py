@@ -5,8 +5,13 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Alarm, Cluster, Health, Member
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import Info, SnapshotError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
+    Alarm,
+    EtcdCluster,
+    Member,
+    MemberHealth,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SnapshotError, SnapshotInfo
 
 WANTED = {
     "name": "m1",
@@ -15,12 +20,14 @@ WANTED = {
     "peer_urls": "https://192.0.2.1:2380",
     "sha256": "ab",
 }
-SNAPSHOT = Info(revision=10, keys=5, size=20480, version="3.7.0", digest=1)
+SNAPSHOT = SnapshotInfo(revision=10, keys=5, size=20480, version="3.7.0", digest=1)
 
 
 def test_parse_info() -> None:
     text = '{"hash":3099880325,"revision":2,"totalKey":1,"totalSize":20480,"version":"3.7.0"}'
-    assert _snapshot_plan.parse_info(text) == Info(revision=2, keys=1, size=20480, version="3.7.0", digest=3099880325)
+    assert _snapshot_plan.parse_info(text) == SnapshotInfo(
+        revision=2, keys=1, size=20480, version="3.7.0", digest=3099880325
+    )
 
 
 @pytest.mark.parametrize("text", ["", "{}", "[]", '{"revision":"x"}'])
@@ -37,22 +44,22 @@ NAMES = ["20261121T120000Z.db", "20261119T120000Z.db", "mine.db", "20261120T1200
     [(0, []), (1, ["20261119T120000Z.db", "20261120T120000Z.db"]), (2, ["20261119T120000Z.db"]), (3, []), (9, [])],
 )
 def test_expired_snapshots(keep: int, expired: list[str]) -> None:
-    assert _snapshot_plan.expired(NAMES, keep) == expired
+    assert _snapshot_plan.list_expired(NAMES, keep) == expired
 
 
 def test_new_snapshot_stays_if_the_clock_is_behind() -> None:
-    assert _snapshot_plan.expired(NAMES, 2, new="20261119T120000Z.db") == ["20261120T120000Z.db"]
+    assert _snapshot_plan.list_expired(NAMES, 2, new="20261119T120000Z.db") == ["20261120T120000Z.db"]
 
 
 MEMBERS = (Member(1, "m1", ()), Member(2, "m2", ()), Member(3, "m3", ()), Member(4, "m4", (), learner=True))
 NOSPACE, CORRUPT_UNKNOWN = Alarm(1, "NOSPACE"), Alarm(0, "CORRUPT")
 
 
-def members(*healthy: int, alarms: tuple[Alarm, ...] = ()) -> Cluster:
-    return Cluster(
+def members(*healthy: int, alarms: tuple[Alarm, ...] = ()) -> EtcdCluster:
+    return EtcdCluster(
         1,
         MEMBERS,
-        {number: Health(live=True, ready=number in healthy, cause="it is unhealthy") for number in (1, 2, 3, 4)},
+        {number: MemberHealth(live=True, ready=number in healthy, cause="it is unhealthy") for number in (1, 2, 3, 4)},
         alarms,
     )
 
@@ -68,8 +75,8 @@ def members(*healthy: int, alarms: tuple[Alarm, ...] = ()) -> Cluster:
         pytest.param(members(1, 2, 3, alarms=(Alarm(9, "CORRUPT"),)), 3, "m3", id="corrupt member already removed"),
     ],
 )
-def test_member_to_save_from(cluster: Cluster, local: int | None, expected: str) -> None:
-    assert _snapshot_plan.source(cluster, preferred=local).name == expected
+def test_member_to_save_from(cluster: EtcdCluster, local: int | None, expected: str) -> None:
+    assert _snapshot_plan.choose_source_member(cluster, preferred=local).name == expected
 
 
 @pytest.mark.parametrize(
@@ -85,9 +92,9 @@ def test_member_to_save_from(cluster: Cluster, local: int | None, expected: str)
         ),
     ],
 )
-def test_no_snapshot_without_a_suitable_member(cluster: Cluster, words: str) -> None:
+def test_no_snapshot_without_a_suitable_member(cluster: EtcdCluster, words: str) -> None:
     with pytest.raises(SnapshotError, match=words):
-        _snapshot_plan.source(cluster, preferred=1)
+        _snapshot_plan.choose_source_member(cluster, preferred=1)
 
 
 @pytest.mark.parametrize(
@@ -117,7 +124,7 @@ def test_is_restored(*, record: dict[str, str] | None, expected: bool) -> None:
 
 
 def test_restore_bumps_the_revision_and_marks_old_revisions_as_compacted() -> None:
-    arguments = _snapshot_plan.restore_arguments(WANTED, path="/s.db", target="/new")
+    arguments = _snapshot_plan.build_restore_arguments(WANTED, path="/s.db", target="/new")
     assert {
         "--bump-revision=1000000000",
         "--mark-compacted",
@@ -138,12 +145,14 @@ def test_member_outside_the_initial_cluster_is_an_error(name: str, peers: str) -
 @pytest.mark.parametrize(
     ("restored", "valid"),
     [
-        pytest.param(Info(revision=1_000_000_010, keys=5, size=1, version="", digest=1), True, id="complete"),
-        pytest.param(Info(revision=1_000_000_010, keys=4, size=1, version="", digest=1), False, id="missing key"),
-        pytest.param(Info(revision=10, keys=5, size=1, version="", digest=1), False, id="revision not bumped"),
+        pytest.param(SnapshotInfo(revision=1_000_000_010, keys=5, size=1, version="", digest=1), True, id="complete"),
+        pytest.param(
+            SnapshotInfo(revision=1_000_000_010, keys=4, size=1, version="", digest=1), False, id="missing key"
+        ),
+        pytest.param(SnapshotInfo(revision=10, keys=5, size=1, version="", digest=1), False, id="revision not bumped"),
     ],
 )
-def test_check_restored(*, restored: Info, valid: bool) -> None:
+def test_check_restored(*, restored: SnapshotInfo, valid: bool) -> None:
     if valid:
         _snapshot_plan.check_restored(restored, SNAPSHOT)
         return

@@ -5,7 +5,10 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _version_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._version_plan import is_mixed, judge
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._version_plan import (
+    check_change,
+    has_mixed_minors,
+)
 
 
 @pytest.mark.parametrize(
@@ -66,14 +69,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._version_
 )
 def test_judge(versions: str, target: str, kind: str, words: str) -> None:
     members = {f"m{number}": version for number, version in enumerate(versions.split(), 1)}
-    verdict = judge(members, target)
+    verdict = check_change(members, target)
     assert verdict.kind == kind
     assert bool(verdict.problems) is bool(words)
     assert words in " ".join(verdict.problems)
 
 
 def test_version_below_the_recommended_minimum_is_a_warning() -> None:
-    verdict = judge({"m1": "3.5.26"}, "3.6.16")
+    verdict = check_change({"m1": "3.5.26"}, "3.6.16")
     assert verdict.problems == ()
     assert "3.5.32 or later" in verdict.warnings[0]
 
@@ -100,11 +103,11 @@ def test_etcdctl_calls_before_a_version_change(versions: str, current_downgrade:
     members = {f"m{number}": version for number, version in enumerate(versions.split(), 1)}
     assert [
         " ".join(arguments)
-        for arguments, _sentence in _version_plan.preparation(members, "3.6.16", current_downgrade=current_downgrade)
+        for arguments, _sentence in _version_plan.plan_downgrade(members, "3.6.16", current_downgrade=current_downgrade)
     ] == calls
 
 
 def test_is_mixed() -> None:
-    assert is_mixed({"m1": "3.7.3", "m2": "3.6.16"})
-    assert not is_mixed({"m1": "3.7.3", "m2": "3.7.0"})
-    assert not is_mixed({})
+    assert has_mixed_minors({"m1": "3.7.3", "m2": "3.6.16"})
+    assert not has_mixed_minors({"m1": "3.7.3", "m2": "3.7.0"})
+    assert not has_mixed_minors({})

@@ -6,7 +6,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 
-NEEDS = _abilities.Needs({"NFT_QUEUE": "nft_queue"}, "", (5, 13))
+NEEDS = _abilities.KernelRequirements({"NFT_QUEUE": "nft_queue"}, "", (5, 13))
 
 
 @pytest.mark.parametrize(
@@ -19,4 +19,4 @@ NEEDS = _abilities.Needs({"NFT_QUEUE": "nft_queue"}, "", (5, 13))
     ],
 )
 def test_lack(release, line, lack):
-    assert _abilities.lack(NEEDS, release=release, configuration=f"#\n{line}\n") == lack
+    assert _abilities.find_unmet_requirement(NEEDS, release=release, configuration=f"#\n{line}\n") == lack

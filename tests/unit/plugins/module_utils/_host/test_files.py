@@ -41,7 +41,7 @@ def test_state_of_a_file(tmp_path: Path) -> None:
     file = tmp_path / "file"
     file.write_bytes(b"a")
     file.chmod(0o4750)
-    state = _files.file_state(str(file))
+    state = _files.read_file_state(str(file))
     assert state == _files.FileState(
         digest=SHA256_OF_A, mode="4750", owner=USER, group=GROUP, changed=file.stat().st_ctime
     )
@@ -50,23 +50,23 @@ def test_state_of_a_file(tmp_path: Path) -> None:
 @pytest.mark.parametrize("path", ["absent", "file/below-a-file"])
 def test_state_of_an_absent_path(tmp_path: Path, path: str) -> None:
     (tmp_path / "file").touch()
-    assert _files.file_state(str(tmp_path / path)) is None
+    assert _files.read_file_state(str(tmp_path / path)) is None
     assert _files.read_file(str(tmp_path / path)) is None
-    assert _files.directory_state(str(tmp_path / path)) is None
-    assert _files.link_state(str(tmp_path / path)) is None
+    assert _files.read_directory_state(str(tmp_path / path)) is None
+    assert _files.read_link_state(str(tmp_path / path)) is None
 
 
 def test_state_of_a_symlink_is_its_target_path(tmp_path: Path) -> None:
     (tmp_path / "link").symlink_to("target")
     (tmp_path / "target").write_bytes(b"a")
-    state = _files.file_state(str(tmp_path / "link"))
+    state = _files.read_file_state(str(tmp_path / "link"))
     assert state is not None
     assert state.digest == "link:target"
 
 
 def test_directory_instead_of_a_file_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(HostError, match="must be a regular file"):
-        _files.file_state(str(tmp_path))
+        _files.read_file_state(str(tmp_path))
     with pytest.raises(HostError, match="Is a directory"):
         _files.read_file(str(tmp_path))
 
@@ -74,14 +74,14 @@ def test_directory_instead_of_a_file_is_an_error(tmp_path: Path) -> None:
 def test_file_instead_of_a_directory_is_an_error(tmp_path: Path) -> None:
     (tmp_path / "file").touch()
     with pytest.raises(HostError, match="must be a directory"):
-        _files.directory_state(str(tmp_path / "file"))
+        _files.read_directory_state(str(tmp_path / "file"))
 
 
 @as_root
 def test_owner_without_a_name_is_reported_by_id(tmp_path: Path) -> None:
     (tmp_path / "file").touch()
     os.chown(tmp_path / "file", 54321, 54322)
-    state = _files.file_state(str(tmp_path / "file"))
+    state = _files.read_file_state(str(tmp_path / "file"))
     assert state is not None
     assert (state.owner, state.group) == ("54321", "54322")
 
@@ -91,8 +91,8 @@ class DigestCounter:
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.times = 0
-        self._original: Callable[[str], str] = _files.sha256_of
-        monkeypatch.setattr(_files, "sha256_of", self)
+        self._original: Callable[[str], str] = _files.hash_file
+        monkeypatch.setattr(_files, "hash_file", self)
 
     def __call__(self, path: str) -> str:
         self.times += 1
@@ -114,14 +114,22 @@ def old_file(tmp_path: Path) -> Path:
 
 
 def test_digest_is_cached(old_file: Path, digest_counter: DigestCounter) -> None:
-    digests = _files.Digests(str(old_file.parent / "digests.json"))
-    assert [digests.of(str(old_file)), digests.of(str(old_file)), digest_counter.times] == [SHA256_OF_A, SHA256_OF_A, 1]
+    digests = _files.DigestCache(str(old_file.parent / "digests.json"))
+    assert [digests.get_digest(str(old_file)), digests.get_digest(str(old_file)), digest_counter.times] == [
+        SHA256_OF_A,
+        SHA256_OF_A,
+        1,
+    ]
 
 
 def test_digest_of_a_new_file_is_not_cached(tmp_path: Path, digest_counter: DigestCounter) -> None:
     (tmp_path / "file").write_bytes(b"a")
-    digests = _files.Digests(str(tmp_path / "digests.json"))
-    assert [digests.of(str(tmp_path / "file")), digests.of(str(tmp_path / "file")), digest_counter.times] == [
+    digests = _files.DigestCache(str(tmp_path / "digests.json"))
+    assert [
+        digests.get_digest(str(tmp_path / "file")),
+        digests.get_digest(str(tmp_path / "file")),
+        digest_counter.times,
+    ] == [
         SHA256_OF_A,
         SHA256_OF_A,
         2,
@@ -129,26 +137,26 @@ def test_digest_of_a_new_file_is_not_cached(tmp_path: Path, digest_counter: Dige
 
 
 def test_cached_digest_is_not_used_after_a_change_with_the_same_size_and_mtime(old_file: Path) -> None:
-    digests = _files.Digests(str(old_file.parent / "digests.json"))
+    digests = _files.DigestCache(str(old_file.parent / "digests.json"))
     before = old_file.stat()
-    digests.of(str(old_file))
+    digests.get_digest(str(old_file))
     old_file.write_bytes(b"b")
     os.utime(old_file, ns=(before.st_atime_ns, before.st_mtime_ns))
-    assert digests.of(str(old_file)) != SHA256_OF_A
+    assert digests.get_digest(str(old_file)) != SHA256_OF_A
 
 
 @as_root
 def test_digests_are_saved_for_the_next_run(old_file: Path, digest_counter: DigestCounter) -> None:
     path = old_file.parent / "state" / "digests.json"
     (old_file.parent / "gone").touch()
-    digests = _files.Digests(str(path)).load()
-    digests.of(str(old_file))
+    digests = _files.DigestCache(str(path)).load()
+    digests.get_digest(str(old_file))
     digests.remember(str(old_file.parent / "gone"), "any")
     (old_file.parent / "gone").unlink()
     digests.save()
     assert (mode_of(path), mode_of(path.parent)) == ("0600", "0700")
     assert "gone" not in path.read_text()
-    assert _files.Digests(str(path)).load().of(str(old_file)) == SHA256_OF_A
+    assert _files.DigestCache(str(path)).load().get_digest(str(old_file)) == SHA256_OF_A
     assert digest_counter.times == 1
 
 
@@ -156,7 +164,7 @@ def test_digests_are_saved_for_the_next_run(old_file: Path, digest_counter: Dige
 def test_damaged_digest_file_is_ignored(old_file: Path, content: str) -> None:
     path = old_file.parent / "digests.json"
     path.write_text(content)
-    assert _files.Digests(str(path)).load().of(str(old_file)) == SHA256_OF_A
+    assert _files.DigestCache(str(path)).load().get_digest(str(old_file)) == SHA256_OF_A
 
 
 @pytest.mark.parametrize("before", [None, b"old"])
@@ -263,10 +271,10 @@ def test_symlinks(tmp_path: Path) -> None:
     (tmp_path / ".link.new").symlink_to("left by an interrupted run")
     for target in ("one", "two"):
         _files.make_link(link, target)
-        assert _files.link_state(link) == f"link:{target}"
+        assert _files.read_link_state(link) == f"link:{target}"
     assert names_in(tmp_path) == ["link"]
     (tmp_path / "file").touch()
-    assert _files.link_state(str(tmp_path / "file")) == "other"
+    assert _files.read_link_state(str(tmp_path / "file")) == "other"
 
 
 def test_set_attributes(tmp_path: Path) -> None:
@@ -283,8 +291,8 @@ def test_make_directories(tmp_path: Path) -> None:
     _files.make_directory(str(deep), mode="0700")
     assert (mode_of(deep), mode_of(tmp_path / "a")) == ("0700", "0755")
     _files.make_directory(str(deep), mode="0750")
-    assert _files.directory_state(str(deep)) == ("0750", "root", "root")
-    _files.make_directory_of(str(tmp_path / "c" / "file"))
+    assert _files.read_directory_state(str(deep)) == ("0750", "root", "root")
+    _files.make_parent_directory(str(tmp_path / "c" / "file"))
     assert (tmp_path / "c").is_dir()
     (tmp_path / "file").touch()
     with pytest.raises(HostError, match=r"Making the directory .*/file failed: File exists"):
@@ -337,7 +345,7 @@ def test_write_and_read_json(tmp_path: Path) -> None:
 
 
 def test_free_space_of_a_path_that_does_not_exist_yet(tmp_path: Path) -> None:
-    assert _files.free_bytes(str(tmp_path / "not" / "there" / "yet")) == pytest.approx(
+    assert _files.get_free_bytes(str(tmp_path / "not" / "there" / "yet")) == pytest.approx(
         shutil.disk_usage(tmp_path).free, rel=0.1
     )
 
@@ -365,19 +373,19 @@ def locks(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def test_error_of_a_second_run_names_the_holder_of_the_lock(locks: Path) -> None:
     with (
-        _files.locked("test"),
+        _files.hold_lock("test"),
         pytest.raises(
             HostError, match=rf"Another run holds {locks}/quorate-test.lock \(process {os.getpid()} since 20"
         ),
-        _files.locked("test", timeout=0),
+        _files.hold_lock("test", timeout=0),
     ):
         pass
 
 
 def test_lock_is_released_after_an_error(locks: Path) -> None:
-    with pytest.raises(ValueError, match="mine"), _files.locked("test"):
+    with pytest.raises(ValueError, match="mine"), _files.hold_lock("test"):
         raise ValueError("mine")
-    with _files.locked("test", timeout=0), _files.locked("other", timeout=0):
+    with _files.hold_lock("test", timeout=0), _files.hold_lock("other", timeout=0):
         assert names_in(locks) == ["quorate-other.lock", "quorate-test.lock"]
 
 
@@ -386,10 +394,10 @@ def test_lock_is_released_if_its_process_is_killed(locks: Path) -> None:
     with subprocess.Popen([sys.executable, "-c", code], stdout=subprocess.PIPE) as holder:
         assert holder.stdout is not None
         holder.stdout.readline()
-        with pytest.raises(HostError, match="unknown holder"), _files.locked("test", timeout=0):
+        with pytest.raises(HostError, match="unknown holder"), _files.hold_lock("test", timeout=0):
             pass
         holder.kill()
-    with _files.locked("test", timeout=0):
+    with _files.hold_lock("test", timeout=0):
         pass
 
 
@@ -416,7 +424,7 @@ def test_folder_on_another_disk_stays_after_its_backup(
     assert (backup.parent, names_in(backup)) == (data, ["member"])
     assert (data / "lost+found").is_dir()
     assert data.is_symlink() is (kind == "link")
-    assert _files.data_in(str(data)) == []
+    assert _files.list_without_backups(str(data)) == []
 
 
 def test_link_to_a_missing_disk_is_named(tmp_path: Path) -> None:

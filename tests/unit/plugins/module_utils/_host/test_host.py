@@ -25,7 +25,7 @@ def python(code: str) -> list[str]:
 
 def test_run_returns_exit_code_output_and_error_output() -> None:
     code = "import sys; print(sys.stdin.read(), end=''); print('oops', file=sys.stderr); sys.exit(3)"
-    assert _host.run(python(code), stdin=b"a\xff", check=False) == _host.Completed(3, "a\ufffd", "oops\n")
+    assert _host.run(python(code), stdin=b"a\xff", check=False) == _host.CommandResult(3, "a\ufffd", "oops\n")
 
 
 def test_run_uses_no_shell() -> None:

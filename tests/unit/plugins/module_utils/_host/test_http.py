@@ -48,16 +48,16 @@ def server() -> Iterator[str]:
 
 
 def test_request(server: str) -> None:
-    response = _http.http_request(f"{server}/path?query=1", method="POST", body=b"text", headers={"X-Test": "yes"})
-    assert response == _http.Answer(201, "POST /path?query=1 yes text")
-    assert _http.http_request(server).status == 201
+    response = _http.send_request(f"{server}/path?query=1", method="POST", body=b"text", headers={"X-Test": "yes"})
+    assert response == _http.HttpResponse(201, "POST /path?query=1 yes text")
+    assert _http.send_request(server).status == 201
 
 
 def test_connection_refused() -> None:
     running = serve()
     running.shutdown()
     running.server_close()
-    response = _http.http_request(f"http://127.0.0.1:{running.server_port}/")
+    response = _http.send_request(f"http://127.0.0.1:{running.server_port}/")
     assert response.status == 0
     assert "refused" in response.body
 
@@ -81,15 +81,15 @@ def tls_server(certificate: tuple[str, str]) -> Iterator[str]:
 
 def test_mutual_tls(tls_server: str, certificate: tuple[str, str]) -> None:
     path, key = certificate
-    both = _http.tls_context(ca=path, certificate=path, key=key)
-    unverified = _http.tls_context(certificate=path, key=key)
-    assert [_http.http_request(tls_server, context=context).status for context in (both, unverified)] == [201, 201]
-    assert _http.http_request(tls_server, context=_http.tls_context(ca=path)).status == 0
+    both = _http.create_tls_context(ca=path, certificate=path, key=key)
+    unverified = _http.create_tls_context(certificate=path, key=key)
+    assert [_http.send_request(tls_server, context=context).status for context in (both, unverified)] == [201, 201]
+    assert _http.send_request(tls_server, context=_http.create_tls_context(ca=path)).status == 0
 
 
 def test_server_certificate_without_the_host_name_is_rejected(tls_server: str, certificate: tuple[str, str]) -> None:
-    response = _http.http_request(
-        tls_server.replace("127.0.0.1", "localhost"), context=_http.tls_context(ca=certificate[0])
+    response = _http.send_request(
+        tls_server.replace("127.0.0.1", "localhost"), context=_http.create_tls_context(ca=certificate[0])
     )
     assert response.status == 0
     assert "verify failed" in response.body
@@ -97,4 +97,4 @@ def test_server_certificate_without_the_host_name_is_rejected(tls_server: str, c
 
 def test_missing_certificate_file_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(HostError, match=r"Loading the certificates .*/none.crt"):
-        _http.tls_context(ca=str(tmp_path / "none.crt"))
+        _http.create_tls_context(ca=str(tmp_path / "none.crt"))

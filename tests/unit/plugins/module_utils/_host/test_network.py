@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _n
 
 
 def test_addresses():
-    assert ("lo", "127.0.0.1/8") in [(name, str(address)) for name, address in _network.addresses()]
+    assert ("lo", "127.0.0.1/8") in [(name, str(address)) for name, address in _network.list_ipv4_addresses()]
 
 
 @pytest.mark.parametrize(("protocol", "kind"), [("tcp", socket.SOCK_STREAM), ("udp", socket.SOCK_DGRAM)])
@@ -23,8 +23,8 @@ def test_listeners(protocol, kind):
         own = server.getsockname()
         if protocol == "tcp":
             server.listen()
-        assert own in _network.listeners(protocol)
-    assert own not in _network.listeners(protocol)
+        assert own in _network.list_listeners(protocol)
+    assert own not in _network.list_listeners(protocol)
 
 
 @pytest.mark.skipif(sys.byteorder != "little", reason="the texts are those of amd64 and arm64")
@@ -47,24 +47,26 @@ def test_refusal_is_an_answer_and_a_dropped_packet_is_none():
         server.listen(0)
         # The kernel drops further connections while this one waits to be accepted.
         first.connect(server.getsockname())
-        assert _network.silent(["127.0.0.2", "127.0.0.3"], port=server.getsockname()[1], timeout=0.3) == {"127.0.0.2"}
+        assert _network.find_unresponsive(["127.0.0.2", "127.0.0.3"], port=server.getsockname()[1], timeout=0.3) == {
+            "127.0.0.2"
+        }
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root may enter a namespace")
 def test_only_the_function_is_inside_a_namespace():
-    before = _network.addresses()
+    before = _network.list_ipv4_addresses()
     with subprocess.Popen(
         ["unshare", "--net", "sh", "-c", "echo; cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE
     ) as other:
         other.stdout.readline()
-        assert _network.inside(f"/proc/{other.pid}/ns/net", _network.addresses) == []
-    assert _network.addresses() == before
+        assert _network.call_in_namespace(f"/proc/{other.pid}/ns/net", _network.list_ipv4_addresses) == []
+    assert _network.list_ipv4_addresses() == before
     with pytest.raises(OSError, match="Invalid argument"):
-        _network.inside(__file__, _network.addresses)
+        _network.call_in_namespace(__file__, _network.list_ipv4_addresses)
 
 
 def test_login_address_is_found_although_sudo_has_removed_the_variable():
-    name = _network.login_address.__name__
+    name = _network.find_login_address.__name__
     code = f"import sys; sys.path[:0] = {sys.path!r}; from {_network.__name__} import {name}; print({name}())"
     command = ["sh", "-c", 'env -u SSH_CONNECTION "$@"; true', "sh", sys.executable, "-c", code]
     environment = {**os.environ, "SSH_CONNECTION": "198.51.100.1 50000 192.0.2.11 22"}

@@ -28,7 +28,7 @@ def test_resolver(tmp_path, servers, expected):
         (tmp_path / name).write_text(
             "# nameserver 127.0.0.9\n" + "".join(f"nameserver {one}\n" for one in addresses.split())
         )
-    found = _system.resolver([str(tmp_path / "etc"), str(tmp_path / "upstream")], str(tmp_path / "systemd"))
+    found = _system.find_resolver([str(tmp_path / "etc"), str(tmp_path / "upstream")], str(tmp_path / "systemd"))
     assert (Path(found["path"]).name, found["loopback"]) == expected
 
 
@@ -42,10 +42,10 @@ def test_resolver(tmp_path, servers, expected):
     ],
 )
 def test_first_cni_configuration(tmp_path, content, types):
-    assert _system.first_cni_configuration(str(tmp_path / "absent")) is None
+    assert _system.find_cni_configuration(str(tmp_path / "absent")) is None
     for name in ("00-old.conf.bak", "05-first.conflist", "10-flannel.conflist"):
         (tmp_path / name).write_text(json.dumps(content))
-    assert _system.first_cni_configuration(str(tmp_path)) == {"path": f"{tmp_path}/05-first.conflist", "types": types}
+    assert _system.find_cni_configuration(str(tmp_path)) == {"path": f"{tmp_path}/05-first.conflist", "types": types}
 
 
 @pytest.fixture
@@ -57,7 +57,7 @@ def top():
 
 
 def obstacles(path, *, user="etcd-of-the-test", fstab="/nonexistent"):
-    found = _system.folder(str(path), user=user, fstab=str(fstab))
+    found = _system.inspect_directory(str(path), user=user, fstab=str(fstab))
     return {name: found[name] for name in ("broken", "closed", "unmounted") if found[name]}
 
 
@@ -100,9 +100,9 @@ def test_unloadable_modules(code, output, expected):
         mock.patch.object(_system.os.path, "exists", lambda path: path in ("/proc/modules", "/sys/module/is_loaded")),
         mock.patch.object(_system.shutil, "which", return_value="/sbin/modprobe"),
         mock.patch.object(_system, "_read_text", return_value="kernel/fs/built-in.ko\n"),
-        mock.patch.object(_host, "run", return_value=_host.Completed(code, output, "")),
+        mock.patch.object(_host, "run", return_value=_host.CommandResult(code, output, "")),
     ):
-        assert _system.unloadable(["is-loaded", "built_in", "no_such"]) == expected
+        assert _system.find_unloadable_modules(["is-loaded", "built_in", "no_such"]) == expected
 
 
 @pytest.mark.parametrize(

@@ -36,7 +36,7 @@ def test_unit_states(programs: Callable[[str, str], Path]) -> None:
     """The output was recorded from systemd. Its properties are not in the order of the request."""
     called = programs("systemctl", f"cat {FIXTURES / 'systemctl_show.txt'}")
     names = ["ssh.service", "systemd-sysctl.service", "it-failed.service", "it-none.service"]
-    states = _units.unit_states(iter(names))
+    states = _units.read_unit_states(iter(names))
     assert called.read_text().splitlines()[-4:] == names
     assert list(states) == names
     running, exited, failed, absent = (states[name] for name in names)
@@ -64,19 +64,19 @@ def test_unit_states(programs: Callable[[str, str], Path]) -> None:
 
 def test_running_services(programs: Callable[[str, str], Path]) -> None:
     programs("systemctl", r"printf 'inactive\nactivating\nfailed\n'; exit 3")
-    assert _units.running_services(["absent", "starting", "crashed"]) == ["starting"]
+    assert _units.find_running_services(["absent", "starting", "crashed"]) == ["starting"]
 
 
 def test_running_services_without_systemd(programs: Callable[[str, str], Path]) -> None:
     programs("systemctl", "echo 'Failed to connect to bus' >&2; exit 1")
     with pytest.raises(_host.HostError, match="Failed to connect to bus"):
-        _units.running_services(["etcd"])
+        _units.find_running_services(["etcd"])
 
 
 def test_no_call_of_systemctl_without_units(programs: Callable[[str, str], Path]) -> None:
     called = programs("systemctl", "exit 1")
-    assert _units.unit_states([]) == {}
-    assert _units.running_services([]) == []
+    assert _units.read_unit_states([]) == {}
+    assert _units.find_running_services([]) == []
     assert not called.exists()
 
 
@@ -111,7 +111,7 @@ def test_journal_has_bytes_and_lines_without_an_invocation(programs: Callable[[s
         {"MESSAGE": "Restarting", "SYSLOG_IDENTIFIER": "quorate", "_SYSTEMD_INVOCATION_ID": "ssh"},
     ]
     called = install_journal(programs, entries, state="MainPID=7 NRestarts=0")
-    assert _units.why_failed("x.service") == "one\ntw\ufffd\nthree"
+    assert _units.explain_failure("x.service") == "one\ntw\ufffd\nthree"
     words = called.read_text().split()
     assert words[words.index("--unit") + 1] == "x.service"
 
@@ -132,7 +132,7 @@ def test_journal_of_the_start_that_has_failed(
     programs: Callable[[str, str], Path], state: str, last: str, age: float, expected: str
 ) -> None:
     install_journal(programs, [*of_start("a", "panic: old", age=age + 1), *of_start("b", last, age=age)], state=state)
-    assert _units.why_failed("x.service") == expected
+    assert _units.explain_failure("x.service") == expected
 
 
 @pytest.mark.parametrize(("restarts", "expected"), [(2, "panic: old"), (1, "second")])
@@ -141,12 +141,12 @@ def test_cause_of_an_earlier_automatic_restart_counts(
 ) -> None:
     entries = [*of_start("a", "panic: old"), *of_start("b", "second"), *of_start("c", "third")]
     install_journal(programs, entries, state=f"ActiveState=failed NRestarts={restarts}")
-    assert _units.why_failed("x.service") == expected
+    assert _units.explain_failure("x.service") == expected
 
 
 def test_journal_before_the_start_does_not_count(programs: Callable[[str, str], Path]) -> None:
     install_journal(programs, of_start("a", "panic: old", age=60), state="ActiveState=failed")
-    assert _units.why_failed("x.service", since=time.time() - 30) == ""
+    assert _units.explain_failure("x.service", since=time.time() - 30) == ""
 
 
 def test_journal_is_empty_without_journalctl(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -154,4 +154,4 @@ def test_journal_is_empty_without_journalctl(monkeypatch: pytest.MonkeyPatch) ->
         raise HostError("There is no program journalctl on this host.")
 
     monkeypatch.setattr(_host, "run", missing)
-    assert _units.why_failed("x.service") == ""
+    assert _units.explain_failure("x.service") == ""

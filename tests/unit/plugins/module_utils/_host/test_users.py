@@ -17,9 +17,9 @@ GROUP = grp.getgrgid(os.getegid()).gr_name
 
 def test_users() -> None:
     assert (_users.user_exists(USER), _users.user_exists("no-such-user")) == (True, False)
-    assert (_users.user_id(USER), _users.group_id(GROUP)) == (os.geteuid(), os.getegid())
-    assert (_users.user_id("54321"), _users.group_id("54321")) == (54321, 54321)
+    assert (_users.get_user_id(USER), _users.get_group_id(GROUP)) == (os.geteuid(), os.getegid())
+    assert (_users.get_user_id("54321"), _users.get_group_id("54321")) == (54321, 54321)
     with pytest.raises(HostError, match="There is no user no-such-user"):
-        _users.user_id("no-such-user")
+        _users.get_user_id("no-such-user")
     with pytest.raises(HostError, match="There is no group no-such-group"):
-        _users.group_id("no-such-group")
+        _users.get_group_id("no-such-group")

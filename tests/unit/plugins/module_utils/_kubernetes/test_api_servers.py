@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     ],
 )
 def test_api_server_may_be_stopped(causes: dict[str, str]) -> None:
-    assert _api_servers.stop_problem(causes) == ""
+    assert _api_servers.find_stop_problem(causes) == ""
 
 
 @pytest.mark.parametrize(
@@ -39,7 +39,7 @@ def test_api_server_may_be_stopped(causes: dict[str, str]) -> None:
     ],
 )
 def test_api_server_may_not_be_stopped(causes: dict[str, str], words: str) -> None:
-    assert words in _api_servers.stop_problem(causes)
+    assert words in _api_servers.find_stop_problem(causes)
 
 
 @pytest.mark.parametrize(
@@ -55,6 +55,6 @@ def test_api_server_may_not_be_stopped(causes: dict[str, str], words: str) -> No
     ],
 )
 def test_nodes_must_not_be_newer_than_api_servers(versions: dict[str, str], words: str) -> None:
-    reason = _api_servers.node_version_problem(versions, wanted="1.37.1")
+    reason = _api_servers.find_node_version_problem(versions, wanted="1.37.1")
     assert bool(reason) is bool(words)
     assert words in reason

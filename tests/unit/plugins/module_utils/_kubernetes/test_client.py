@@ -239,7 +239,7 @@ def test_path_is_quoted_once():
 
 
 def test_value_of_a_field_adds_no_condition():
-    assert _client.with_field("metadata.name", "a,b=c\\") == {"fieldSelector": "metadata.name=a\\,b\\=c\\\\"}
+    assert _client.select_by_field("metadata.name", "a,b=c\\") == {"fieldSelector": "metadata.name=a\\,b\\=c\\\\"}
 
 
 def test_warnings_are_stored_without_duplicates() -> None:
@@ -291,7 +291,7 @@ def test_client_certificate_from_memory(tmp_path: Path, monkeypatch: pytest.Monk
         monkeypatch.delattr("os.memfd_create", raising=False)
     with serving_tls(tmp_path) as (server, authority, signer):
         certificate, key, _signer = issue(signer, "client")
-        context = _client.client_context(_client.Identity(certificate, key, authority))
+        context = _client.build_tls_context(_client.ClientCredentials(certificate, key, authority))
         assert _client.Client(f"https://127.0.0.1:{server.port}", context=context).get(path_of("/a")) == {"a": 1}
 
 
@@ -299,17 +299,17 @@ def test_server_certificate_of_another_ca_is_rejected(tmp_path: Path) -> None:
     with serving_tls(tmp_path) as (server, _authority, signer):
         certificate, key, _signer = issue(signer, "client")
         other, _key, _signer = issue(None, "other")
-        context = _client.client_context(_client.Identity(certificate, key, other))
+        context = _client.build_tls_context(_client.ClientCredentials(certificate, key, other))
         client = _client.Client(f"https://127.0.0.1:{server.port}", context=context, patience=0)
         with pytest.raises(_client.KubernetesError, match="is not trusted"):
             client.get(path_of("/a"))
 
 
 def test_no_message_contains_the_key() -> None:
-    identity = _client.Identity("certificate", "the key", "trusted")
+    identity = _client.ClientCredentials("certificate", "the key", "trusted")
     assert "the key" not in repr(identity)
     with pytest.raises(_client.KubernetesError) as error:
-        _client.client_context(identity)
+        _client.build_tls_context(identity)
     assert "the key" not in str(error.value)
 
 
@@ -330,7 +330,7 @@ def test_client_of_rejects_missing_certificates(changes: dict[str, Any], problem
         **changes,
     }
     with pytest.raises(_client.KubernetesError, match=problem):
-        _client.client_of(parameters)
+        _client.build_module_client(parameters)
 
 
 def frame(payload: bytes, *, first_byte: int = 0x82) -> bytes:

@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     ],
 )
 def test_lease_holders(lease: dict[str, Any], host: dict[str, str]) -> None:
-    assert _cluster_state.holders({"kube-scheduler": lease}) == host
+    assert _cluster_state.find_lease_holders({"kube-scheduler": lease}) == host
 
 
 METRICS = """\
@@ -37,7 +37,7 @@ apiserver_request_total{code="200"} 5
 
 
 def test_deprecated_apis() -> None:
-    assert _cluster_state.deprecated_apis(METRICS) == [
+    assert _cluster_state.parse_deprecated_apis(METRICS) == [
         {"api": "v1/componentstatuses", "removed_release": ""},
         {"api": "batch/v1beta1/cronjobs", "removed_release": "1.38"},
     ]
@@ -59,7 +59,7 @@ def test_fail_closed_webhooks() -> None:
         },
         {"metadata": {"name": "empty"}},
     ]
-    assert _cluster_state.fail_closed_webhooks(configurations) == [
+    assert _cluster_state.find_fail_closed_webhooks(configurations) == [
         "a.example.com of guard (Service policy/gate)",
         "c.example.com of far (https://x)",
     ]
@@ -102,7 +102,7 @@ def pod(name: str, *, node: str, phase: str = "Running", labels: dict[str, str] 
     ],
 )
 def test_exhausted_namespaces(budgets: list[dict[str, Any]], namespaces: list[str]) -> None:
-    assert _cluster_state.exhausted_namespaces(budgets) == namespaces
+    assert _cluster_state.find_exhausted_namespaces(budgets) == namespaces
 
 
 def test_blocked_pods() -> None:
@@ -112,13 +112,13 @@ def test_blocked_pods() -> None:
         pod("free", node="w2", labels={"app": "other"}),
         pod("unscheduled", node=""),
     ]
-    blocked = _cluster_state.blocked_pods(pods, [budget("shop", allowed=0)])
+    blocked = _cluster_state.find_blocked_pods(pods, [budget("shop", allowed=0)])
     assert [(entry["node"], entry["pod"]) for entry in blocked] == [("w1", "shop/blocked")]
     assert "shop/budget allows no disruption" in blocked[0]["cause"]
 
 
 def test_pod_with_two_budgets_is_always_blocked() -> None:
-    blocked = _cluster_state.blocked_pods(
+    blocked = _cluster_state.find_blocked_pods(
         [pod("twice", node="w1")], [budget("shop", allowed=1), budget("shop", allowed=1)]
     )
     assert [(entry["node"], entry["pod"]) for entry in blocked] == [("w1", "shop/twice")]

@@ -64,11 +64,11 @@ class FakeApi:
         return {}
 
 
-def draining(api: FakeApi, monkeypatch: pytest.MonkeyPatch) -> _drain_apply.Draining:
+def draining(api: FakeApi, monkeypatch: pytest.MonkeyPatch) -> _drain_apply.Drainer:
     monkeypatch.setattr(_drain_apply, "time", Clock())
     monkeypatch.setattr(_drain_apply, "POLL_SECONDS", 0.01)
     monkeypatch.setattr(_drain_plan, "BACKOFF_SECONDS", (0.02,))
-    return _drain_apply.Draining(api, options=_drain_plan.Options(), grace_period=None)  # type: ignore[arg-type]
+    return _drain_apply.Drainer(api, options=_drain_plan.DrainOptions(), grace_period=None)  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize(

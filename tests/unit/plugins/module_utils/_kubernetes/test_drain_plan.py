@@ -73,7 +73,7 @@ TERMINATING = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
     ],
 )
 def test_decide(entry: dict[str, Any], options: dict[str, bool], action: str, reason: str) -> None:
-    decision = _drain_plan.decide(entry, options=_drain_plan.Options(**options), daemon_sets=DAEMON_SETS)
+    decision = _drain_plan.decide(entry, options=_drain_plan.DrainOptions(**options), daemon_sets=DAEMON_SETS)
     assert decision.action == action
     assert reason in decision.reason
     assert bool(decision.reason) is bool(reason)
@@ -83,17 +83,18 @@ def test_decide(entry: dict[str, Any], options: dict[str, bool], action: str, re
 def test_daemonset_of_the_same_name_in_another_namespace_does_not_count() -> None:
     other_namespace = pod(owner="DaemonSet/agent", metadata={"namespace": "bank"})
     assert (
-        _drain_plan.decide(other_namespace, options=_drain_plan.Options(), daemon_sets=DAEMON_SETS).action == "refuse"
+        _drain_plan.decide(other_namespace, options=_drain_plan.DrainOptions(), daemon_sets=DAEMON_SETS).action
+        == "refuse"
     )
 
 
 def test_refused_and_ignored_pods() -> None:
     decisions = [
-        _drain_plan.decide(entry, options=_drain_plan.Options(), daemon_sets=DAEMON_SETS)
+        _drain_plan.decide(entry, options=_drain_plan.DrainOptions(), daemon_sets=DAEMON_SETS)
         for entry in (pod(), pod(metadata=MIRROR), pod(owner="ReplicaSet/a"))
     ]
-    assert [line.split(":")[0] for line in _drain_plan.refused(decisions)] == ["pod shop/web"]
-    assert _drain_plan.ignored_pods(decisions) == ["pod shop/web: it is a static pod"]
+    assert [line.split(":")[0] for line in _drain_plan.describe_refused(decisions)] == ["pod shop/web"]
+    assert _drain_plan.describe_ignored(decisions) == ["pod shop/web: it is a static pod"]
 
 
 def budget(*, allowed: int = 0, healthy: int = 2, needed: int = 2, **more: Any) -> dict[str, Any]:
@@ -156,7 +157,7 @@ LABELS = {"labels": {"app": "web"}}
     ],
 )
 def test_blocking_budgets(entry: dict[str, Any], budgets: list[dict[str, Any]], lines: list[str]) -> None:
-    assert _drain_plan.blocking_budgets(entry, budgets) == lines
+    assert _drain_plan.describe_blocking_budgets(entry, budgets) == lines
 
 
 @pytest.mark.parametrize(
@@ -180,7 +181,7 @@ def test_blocking_budgets(entry: dict[str, Any], budgets: list[dict[str, Any]], 
     ],
 )
 def test_selects(selector: dict[str, Any], expected: bool) -> None:
-    assert _drain_plan.selects(selector, {"a": "1", "b": "2"}) is expected
+    assert _drain_plan.matches_selector(selector, {"a": "1", "b": "2"}) is expected
 
 
 @pytest.mark.parametrize(
@@ -209,26 +210,26 @@ def test_selects(selector: dict[str, Any], expected: bool) -> None:
     ],
 )
 def test_reaction_to_a_failed_eviction(status: int, details: dict[str, Any], message: str, meaning: str) -> None:
-    assert _drain_plan.after_eviction_error(status, details, message) == meaning
+    assert _drain_plan.classify_eviction_error(status, details, message) == meaning
 
 
 def test_eviction_names_the_uid_of_the_pod() -> None:
-    decision = _drain_plan.decide(pod(), options=_drain_plan.Options(force=True), daemon_sets=DAEMON_SETS)
-    assert _drain_plan.eviction(decision, grace_period=None)["deleteOptions"] == {"preconditions": {"uid": "u"}}
-    assert _drain_plan.eviction(decision, grace_period=0)["deleteOptions"]["gracePeriodSeconds"] == 0
+    decision = _drain_plan.decide(pod(), options=_drain_plan.DrainOptions(force=True), daemon_sets=DAEMON_SETS)
+    assert _drain_plan.build_eviction(decision, grace_period=None)["deleteOptions"] == {"preconditions": {"uid": "u"}}
+    assert _drain_plan.build_eviction(decision, grace_period=0)["deleteOptions"]["gracePeriodSeconds"] == 0
 
 
 def test_backoff_grows_up_to_a_maximum() -> None:
-    waits = [_drain_plan.backoff(attempt) for attempt in range(8)]
+    waits = [_drain_plan.get_backoff_seconds(attempt) for attempt in range(8)]
     assert waits == sorted(waits)
     assert waits[0] < 1
     assert waits[-1] == waits[-2] == 5
 
 
 def test_remaining_pods_are_reported_with_the_cause() -> None:
-    decision = _drain_plan.decide(pod(), options=_drain_plan.Options(force=True), daemon_sets=DAEMON_SETS)
-    assert _drain_plan.remaining_pods([decision], {"shop/web": ["a", "b"]}) == ["pod shop/web: a; b"]
-    assert _drain_plan.remaining_pods([decision], {}) == ["pod shop/web: it is terminating"]
+    decision = _drain_plan.decide(pod(), options=_drain_plan.DrainOptions(force=True), daemon_sets=DAEMON_SETS)
+    assert _drain_plan.describe_remaining([decision], {"shop/web": ["a", "b"]}) == ["pod shop/web: a; b"]
+    assert _drain_plan.describe_remaining([decision], {}) == ["pod shop/web: it is terminating"]
 
 
 def conditions(ready: str) -> list[dict[str, str]]:
@@ -241,7 +242,7 @@ TERMINATING_POD = pod(owner="DaemonSet/agent", metadata={"name": "going", **TERM
 
 
 def test_only_daemonset_pods_that_were_ready_must_be_ready_again() -> None:
-    assert _drain_plan.ready_daemonset_pods(
+    assert _drain_plan.list_ready_daemonset_pods(
         [AGENT, BROKEN, TERMINATING_POD, pod(owner="ReplicaSet/web", conditions=conditions("True"))]
     ) == ["shop/agent"]
 
@@ -260,7 +261,7 @@ def test_only_daemonset_pods_that_were_ready_must_be_ready_again() -> None:
     ],
 )
 def test_not_ready_again(pods: list[dict[str, Any]], lines: list[str]) -> None:
-    assert _drain_plan.not_ready_again(["shop/agent"], pods) == lines
+    assert _drain_plan.describe_not_ready_again(["shop/agent"], pods) == lines
 
 
 @pytest.mark.parametrize(
@@ -275,5 +276,5 @@ def test_not_ready_again(pods: list[dict[str, Any]], lines: list[str]) -> None:
 def test_containers_from_before_a_reboot_do_not_count(started: str, lines: list[str]) -> None:
     statuses = [{"state": {"running": {"startedAt": started}}}, {"state": {"terminated": {}}}]
     agent = {**AGENT, "status": {"conditions": conditions("True"), "containerStatuses": statuses}}
-    assert _drain_plan.not_ready_again(["shop/agent"], [agent]) == []
-    assert _drain_plan.not_ready_again(["shop/agent"], [agent], since=1795262410.5) == lines
+    assert _drain_plan.describe_not_ready_again(["shop/agent"], [agent]) == []
+    assert _drain_plan.describe_not_ready_again(["shop/agent"], [agent], since=1795262410.5) == lines

@@ -41,4 +41,6 @@ POD: dict[str, Any] = {
 
 def test_all_secrets_of_a_pod_are_reported() -> None:
     names = ("certificate", "database", "part", "payment", "registry", "setup", "storage")
-    assert _exposure.exposed_by([POD, POD]) == ExposedSecrets(("shop/cart",), tuple(f"shop/{name}" for name in names))
+    assert _exposure.find_exposed_secrets([POD, POD]) == ExposedSecrets(
+        ("shop/cart",), tuple(f"shop/{name}" for name in names)
+    )

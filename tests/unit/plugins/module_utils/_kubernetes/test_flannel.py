@@ -44,7 +44,7 @@ STORED = {"Network": "10.244.0.0/16", "Backend": {"Type": "vxlan", "VNI": 1}}
     ],
 )
 def test_unsafe_changes(wanted: dict[str, Any], changes: list[str]) -> None:
-    assert _flannel.unsafe_changes(wanted, STORED) == changes
+    assert _flannel.find_unsafe_changes(wanted, STORED) == changes
 
 
 @pytest.mark.parametrize(
@@ -64,7 +64,7 @@ def test_unsafe_changes(wanted: dict[str, Any], changes: list[str]) -> None:
 )
 def test_range_may_only_be_extended(bounds: dict[str, Any], changes: list[str]) -> None:
     assert (
-        _flannel.unsafe_changes(
+        _flannel.find_unsafe_changes(
             {**STORED, **bounds}, {**STORED, "SubnetMin": "10.244.16.0", "SubnetMax": "10.244.32.0"}
         )
         == changes
@@ -87,12 +87,12 @@ def test_range_may_only_be_extended(bounds: dict[str, Any], changes: list[str]) 
 def test_subnet_settings_do_not_matter_if_kubernetes_assigns_subnets(
     wanted: dict[str, Any], changes: list[str]
 ) -> None:
-    assert _flannel.unsafe_changes(wanted, STORED, leases=False) == changes
+    assert _flannel.find_unsafe_changes(wanted, STORED, leases=False) == changes
 
 
 def problems(backend: Any = None, *, leases: bool = True, pods: str = "10.244.0.0/16", **further: Any) -> list[str]:
     result = list(
-        _flannel.problems(
+        _flannel.check_config(
             backend={"Type": "vxlan"} if backend is None else backend, further=further, pods=pods, leases=leases
         )
     )
@@ -220,15 +220,15 @@ def test_invalid_settings(settings: dict[str, Any], what: str) -> None:
     ],
 )
 def test_removal_of_single_tls_flags_is_a_problem(flags: dict[str, Any], what: str) -> None:
-    result = list(_flannel.flag_problems(flags))
+    result = list(_flannel.check_flags(flags))
     assert [what in problem for problem, _remedy in result] == ([True] if what else [])
     assert all(remedy.endswith("out of flannel_flags") for _problem, remedy in result)
 
 
 def test_error_contains_the_change_and_the_solution() -> None:
-    _flannel.refuse([], "/k")
+    _flannel.refuse_changes([], "/k")
     with pytest.raises(_flannel.FlannelError, match=r"/k would change Network from 1 to 2.*down time.*force"):
-        _flannel.refuse(["Network from 1 to 2"], "/k")
+        _flannel.refuse_changes(["Network from 1 to 2"], "/k")
 
 
 def test_parse() -> None:
@@ -241,4 +241,4 @@ def test_parse() -> None:
 
 
 def test_output_is_sorted() -> None:
-    assert _flannel.printed({"b": 1, "a": {"c": True}}) == '{"a":{"c":true},"b":1}'
+    assert _flannel.serialize({"b": 1, "a": {"c": True}}) == '{"a":{"c":true},"b":1}'

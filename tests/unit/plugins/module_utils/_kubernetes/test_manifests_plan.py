@@ -31,7 +31,7 @@ def kube_object(kind: str = "ConfigMap", name: str = "x", version: str = "v1", *
 )
 def test_invalid_objects(objects: list[Any], problem: str) -> None:
     with pytest.raises(_manifests_plan.ManifestError) as error:
-        _manifests_plan.checked(objects)
+        _manifests_plan.require_identities(objects)
     assert problem in str(error.value)
 
 
@@ -54,7 +54,9 @@ def test_invalid_objects(objects: list[Any], problem: str) -> None:
     ],
 )
 def test_order(given: list[str], ordered: list[str]) -> None:
-    assert [entry["kind"] for entry in _manifests_plan.in_order([kube_object(kind) for kind in given])] == ordered
+    assert [
+        entry["kind"] for entry in _manifests_plan.sort_by_dependencies([kube_object(kind) for kind in given])
+    ] == ordered
 
 
 def owned(fields: dict[str, Any], manager: str = "quorate", operation: str = "Apply") -> dict[str, Any]:
@@ -94,13 +96,13 @@ def test_plan_present(live: Any, result: Any, action: str) -> None:
 
 
 def test_plan_absent() -> None:
-    name = _manifests_plan.identity(kube_object())
+    name = _manifests_plan.identify(kube_object())
     assert _manifests_plan.plan_absent(name, live=None).action == "unchanged"
     assert _manifests_plan.plan_absent(name, live=LIVE).action == "deleted"
 
 
 def test_essence_has_no_server_managed_fields() -> None:
-    assert _manifests_plan.essence({**LIVE, "status": {"a": 1}}) == kube_object(data={"a": "1"})
+    assert _manifests_plan.strip_server_fields({**LIVE, "status": {"a": 1}}) == kube_object(data={"a": "1"})
 
 
 @pytest.mark.parametrize(
@@ -113,7 +115,7 @@ def test_essence_has_no_server_managed_fields() -> None:
     ],
 )
 def test_owned_fields(metadata: dict[str, Any], count: int) -> None:
-    assert len(_manifests_plan.owned_fields({"metadata": metadata}, "quorate")) == count
+    assert len(_manifests_plan.list_owned_fields({"metadata": metadata}, "quorate")) == count
 
 
 @pytest.mark.parametrize(
@@ -138,7 +140,7 @@ def test_defined_kinds() -> None:
         "versions": [{"name": "v1"}, {"name": "v2"}],
     }
     definition = kube_object("CustomResourceDefinition", spec=spec)
-    assert _manifests_plan.defined_kinds([definition, kube_object()]) == {
+    assert _manifests_plan.find_defined_kinds([definition, kube_object()]) == {
         ("example.com/v1", "Ship"): ("ships", True),
         ("example.com/v2", "Ship"): ("ships", True),
     }
@@ -149,12 +151,12 @@ def test_report_lists_all_objects_and_the_diff_of_changed_ones() -> None:
         _manifests_plan.plan_present(kube_object(name="a", data={"k": "v"}), live=None, result=None, manager="q"),
         _manifests_plan.plan_present(kube_object(name="x", data={"a": "1"}), live=LIVE, result=None, manager="q"),
     ]
-    report = _manifests_plan.report(steps)
+    report = _manifests_plan.build_result(steps)
     assert report["changed"]
     assert [entry["action"] for entry in report["objects"]] == ["created", "unchanged"]
     assert [entry["after_header"] for entry in report["diff"]] == ["ConfigMap a"]
     assert "k: v" in report["diff"][0]["after"]
-    assert not _manifests_plan.report(steps[1:])["changed"]
+    assert not _manifests_plan.build_result(steps[1:])["changed"]
 
 
 @pytest.mark.parametrize(
@@ -166,8 +168,8 @@ def test_report_lists_all_objects_and_the_diff_of_changed_ones() -> None:
     ],
 )
 def test_error_after_the_timeout(present: bool, terminal: bool, text: str) -> None:
-    assert _manifests_plan.waiting_failed(
-        _manifests_plan.Pending(("because",), terminal), present=present, seconds=7
+    assert _manifests_plan.format_wait_failure(
+        _manifests_plan.PendingObjects(("because",), terminal), present=present, seconds=7
     ).startswith(text)
 
 
@@ -178,7 +180,7 @@ def test_new_namespaces() -> None:
             kube_object("Namespace", "old"), live=kube_object("Namespace", "old"), result=None, manager="q"
         ),
     ]
-    assert _manifests_plan.new_namespaces(steps) == {"new"}
+    assert _manifests_plan.find_new_namespaces(steps) == {"new"}
 
 
 def test_plan_without_an_api_server() -> None:

@@ -60,7 +60,7 @@ class FakeClient:
 )
 def test_change_is_retried_after_a_conflict(state: str, cordoned: bool, unschedulable: bool | None) -> None:
     client = FakeClient(cordoned=cordoned)
-    nodes = _node_apply.Nodes(client, PARAMETERS)  # type: ignore[arg-type]
+    nodes = _node_apply.NodeEditor(client, PARAMETERS)  # type: ignore[arg-type]
     nodes.change(state=state)
     assert [(patch["metadata"]["resourceVersion"], patch["spec"]["unschedulable"]) for patch in client.patches] == [
         ("2", unschedulable)

@@ -54,7 +54,7 @@ class Server(_client.Client):
                 self.clock.sleep(self.delay)
                 return status, json.dumps({"message": WEBHOOK if status == 500 else "no"})
         if method == "PATCH":
-            self.node = _node_plan.patched(self.node, json.loads(content))
+            self.node = _node_plan.apply_merge_patch(self.node, json.loads(content))
         if method == "POST":
             self.pods = [one for one in self.pods if one["metadata"]["name"] != path.split("/")[-2]]
         lists = {"pods": self.pods, "poddisruptionbudgets": self.budgets}
@@ -72,7 +72,7 @@ def server(monkeypatch: pytest.MonkeyPatch) -> Server:
     found = Server(Clock())
     for module in (_client, _drain_apply, _node_apply, _node_drain):
         monkeypatch.setattr(module, "time", found.clock)
-    monkeypatch.setattr(_client, "client_of", lambda _parameters: found)
+    monkeypatch.setattr(_client, "build_module_client", lambda _parameters: found)
     return found
 
 

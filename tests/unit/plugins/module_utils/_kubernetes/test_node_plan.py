@@ -37,12 +37,12 @@ def taint(key: str, effect: str = "NoSchedule", value: str = "") -> dict[str, st
 )
 def test_invalid_entries(entry: dict[str, Any], problem: str) -> None:
     with pytest.raises(_node_plan.NodeError, match=r"(?s).*") as error:
-        _node_plan.wanted(entry)
+        _node_plan.parse_node(entry)
     assert problem in str(error.value)
 
 
 def test_values_become_text() -> None:
-    want = _node_plan.wanted(
+    want = _node_plan.parse_node(
         {"name": "m1", "labels": {"a": 1, "b": True, "c": None}, "taints": ["k=v:NoExecute", "l:NoSchedule"]}
     )
     assert want.labels == {"a": "1", "b": "true", "c": ""}
@@ -59,7 +59,7 @@ def test_values_become_text() -> None:
     ],
 )
 def test_all_wanted(parameters: dict[str, Any], names: list[str]) -> None:
-    assert [want.name for want in _node_plan.all_wanted(parameters)] == names
+    assert [want.name for want in _node_plan.parse_nodes(parameters)] == names
 
 
 @pytest.mark.parametrize(
@@ -72,7 +72,7 @@ def test_all_wanted(parameters: dict[str, Any], names: list[str]) -> None:
 )
 def test_all_wanted_rejects_invalid_parameters(parameters: dict[str, Any], problem: str) -> None:
     with pytest.raises(_node_plan.NodeError, match=problem):
-        _node_plan.all_wanted(parameters)
+        _node_plan.parse_nodes(parameters)
 
 
 @pytest.mark.parametrize(
@@ -147,10 +147,10 @@ def test_all_wanted_rejects_invalid_parameters(parameters: dict[str, Any], probl
     ],
 )
 def test_metadata_patch(live: dict[str, Any], want: dict[str, Any], patch: dict[str, Any]) -> None:
-    wanted = _node_plan.wanted({"name": "m1", **want})
-    assert _node_plan.metadata_patch(live, wanted) == patch
+    wanted = _node_plan.parse_node({"name": "m1", **want})
+    assert _node_plan.build_metadata_patch(live, wanted) == patch
     # The patched node needs no further patch.
-    assert _node_plan.metadata_patch(_node_plan.patched(live, patch), wanted) == {}
+    assert _node_plan.build_metadata_patch(_node_plan.apply_merge_patch(live, patch), wanted) == {}
 
 
 CORDONED = {"unschedulable": True}
@@ -184,7 +184,7 @@ def cordoned(by: str) -> dict[str, Any]:
     ],
 )
 def test_cordon_patch(live: dict[str, Any], patch: dict[str, Any]) -> None:
-    assert _node_plan.cordon_patch(live, by="me") == patch
+    assert _node_plan.build_cordon_patch(live, by="me") == patch
 
 
 UNCORDON: dict[str, Any] = {"spec": {"unschedulable": None}}
@@ -217,7 +217,7 @@ REMOVE_ANNOTATION: dict[str, Any] = {"metadata": {"annotations": {"quorate.io/co
     ],
 )
 def test_uncordon_patch(live: dict[str, Any], force: bool, patch: dict[str, Any]) -> None:
-    assert _node_plan.uncordon_patch(live, force=force) == patch
+    assert _node_plan.build_uncordon_patch(live, force=force) == patch
 
 
 @pytest.mark.parametrize(
@@ -231,32 +231,34 @@ def test_uncordon_patch(live: dict[str, Any], force: bool, patch: dict[str, Any]
     ],
 )
 def test_changes(state: str, names: list[str], changed: list[str]) -> None:
-    wants = [_node_plan.Wanted(name) for name in names]
-    assert [change.name for change in _node_plan.changes(state, wants, {"m1": node()}, by="me", force=False)] == changed
+    wants = [_node_plan.WantedNode(name) for name in names]
+    assert [
+        change.name for change in _node_plan.plan_changes(state, wants, {"m1": node()}, by="me", force=False)
+    ] == changed
 
 
 @pytest.mark.parametrize("state", ["cordoned", "uncordoned", "drained"])
 def test_changes_of_unknown_nodes_are_an_error(state: str) -> None:
     with pytest.raises(_node_plan.NodeError, match=r"no node m2\. Its nodes are m1"):
-        _node_plan.changes(state, [_node_plan.Wanted("m2")], {"m1": node()}, by="me", force=False)
+        _node_plan.plan_changes(state, [_node_plan.WantedNode("m2")], {"m1": node()}, by="me", force=False)
 
 
 def test_patches_contain_the_resource_version_to_detect_conflicts() -> None:
     live = node()
     live["metadata"]["resourceVersion"] = "7"
-    change = _node_plan.changes("cordoned", [_node_plan.Wanted("m1")], {"m1": live}, by="me", force=False)[0]
+    change = _node_plan.plan_changes("cordoned", [_node_plan.WantedNode("m1")], {"m1": live}, by="me", force=False)[0]
     assert change.patch["metadata"]["resourceVersion"] == "7"
     assert change.patch["metadata"]["annotations"] == {"quorate.io/cordoned-by": "me"}
 
 
 def test_report() -> None:
-    changes = _node_plan.changes("cordoned", [_node_plan.Wanted("m1")], {"m1": node()}, by="me", force=False)
-    report = _node_plan.report(changes, pods=["shop/web"])
+    changes = _node_plan.plan_changes("cordoned", [_node_plan.WantedNode("m1")], {"m1": node()}, by="me", force=False)
+    report = _node_plan.build_result(changes, pods=["shop/web"])
     assert (report["changed"], report["nodes"], report["evicted"]) == (True, ["m1"], ["shop/web"])
     assert "unschedulable: false" in report["diff"][0]["before"]
     assert "unschedulable: true" in report["diff"][0]["after"]
     assert report["diff"][1]["before"] == "shop/web\n"
-    assert not _node_plan.report([])["changed"]
+    assert not _node_plan.build_result([])["changed"]
 
 
 def node_status(ready: str, version: str = "v1.37.1") -> dict[str, Any]:
@@ -281,7 +283,7 @@ def node_status(ready: str, version: str = "v1.37.1") -> dict[str, Any]:
     ],
 )
 def test_not_ready(live: Any, version: str, line: str) -> None:
-    lines = _node_plan.not_ready(["n"], {"n": live} if live else {}, version=version)
+    lines = _node_plan.describe_not_ready(["n"], {"n": live} if live else {}, version=version)
     assert bool(lines) is bool(line)
     assert not line or lines[0].startswith(line)
 
@@ -297,14 +299,16 @@ def test_not_ready(live: Any, version: str, line: str) -> None:
 def test_node_must_report_its_status_after_the_restart_of_its_kubelet(since: float, reported: bool) -> None:
     live = node_status("True")
     live["status"]["conditions"][0]["lastHeartbeatTime"] = "2027-01-15T08:00:00Z"
-    lines = _node_plan.not_ready(["n"], {"n": live}, since=since)
+    lines = _node_plan.describe_not_ready(["n"], {"n": live}, since=since)
     assert lines == (
         [] if reported else ["node n: its kubelet was restarted, and has not reported since. Look at its journal"]
     )
 
 
 def test_summary() -> None:
-    summary = _node_plan.summary({**node_status("False"), "spec": {"unschedulable": True, "taints": [taint("t")]}})
+    summary = _node_plan.summarize_node(
+        {**node_status("False"), "spec": {"unschedulable": True, "taints": [taint("t")]}}
+    )
     assert (summary["ready"], summary["reason"], summary["version"], summary["cordoned"]) == (
         False,
         "KubeletNotReady: no network",
@@ -316,9 +320,9 @@ def test_summary() -> None:
 
 def test_summary_says_since_when_a_node_is_not_ready() -> None:
     live = node_status("False")
-    assert _node_plan.summary(live)["since"] == ""
+    assert _node_plan.summarize_node(live)["since"] == ""
     live["status"]["conditions"][0]["lastTransitionTime"] = "2026-11-21T12:00:00Z"
-    assert _node_plan.summary(live)["since"] == "2026-11-21T12:00:00Z"
+    assert _node_plan.summarize_node(live)["since"] == "2026-11-21T12:00:00Z"
 
 
 @pytest.mark.parametrize(
@@ -329,4 +333,4 @@ def test_summary_says_since_when_a_node_is_not_ready() -> None:
     ],
 )
 def test_error_after_the_timeout(name: str, text: str) -> None:
-    assert _node_plan.waiting_failed(name, ["pod a/b: budget"], seconds=5).startswith(text)
+    assert _node_plan.format_wait_failure(name, ["pod a/b: budget"], seconds=5).startswith(text)

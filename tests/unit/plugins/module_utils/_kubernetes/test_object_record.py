@@ -37,8 +37,8 @@ DEPLOYMENT: dict[str, Any] = {
 @pytest.fixture(autouse=True)
 def _temporary_record(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_object_record, "RECORD", str(tmp_path / "state/objects.json"))
-    monkeypatch.setattr(_users, "user_id", lambda _name: -1)
-    monkeypatch.setattr(_users, "group_id", lambda _name: -1)
+    monkeypatch.setattr(_users, "get_user_id", lambda _name: -1)
+    monkeypatch.setattr(_users, "get_group_id", lambda _name: -1)
 
 
 class Server:
@@ -71,7 +71,7 @@ def changed(entry: Mapping[str, Any], *path: str, to: Any) -> dict[str, Any]:
 
 
 def observed(*objects: tuple[str, Mapping[str, Any]]) -> dict[str, str | None]:
-    _object_record.remember(
+    _object_record.write_record(
         "addons", wanted="w", manager="quorate", objects={(MAPS, "settings"): MAP, (DEPLOYMENTS, "web"): DEPLOYMENT}
     )
     return _object_record.observe(Server(*objects))  # type: ignore[arg-type]
@@ -108,7 +108,7 @@ def test_changes_are_detected(settings: Mapping[str, Any], web: Mapping[str, Any
 
 def test_other_records_remain() -> None:
     assert observed((MAPS, MAP), (DEPLOYMENTS, DEPLOYMENT)) == {"addons": "w"}
-    _object_record.remember("mine", wanted="m", manager="me", objects={(MAPS, "settings"): MAP})
+    _object_record.write_record("mine", wanted="m", manager="me", objects={(MAPS, "settings"): MAP})
     assert _object_record.observe(Server((MAPS, MAP))) == {"addons": None, "mine": "m"}  # type: ignore[arg-type]
 
 
@@ -121,5 +121,5 @@ def test_other_records_remain() -> None:
     ],
 )
 def test_wanted_digest(first: tuple[Any, str], second: tuple[Any, str], *, same: bool) -> None:
-    digests = [_object_record.wanted_digest(objects, manager=manager) for objects, manager in (first, second)]
+    digests = [_object_record.compute_wanted_digest(objects, manager=manager) for objects, manager in (first, second)]
     assert (digests[0] == digests[1]) is same

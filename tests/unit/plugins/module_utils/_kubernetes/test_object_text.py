@@ -30,7 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     ],
 )
 def test_yaml_lines(value: Any, text: str) -> None:
-    assert "\n".join(_object_text.yaml_lines(value)) == text
+    assert "\n".join(_object_text.format_yaml_lines(value)) == text
     assert yaml.safe_load(text + "\n") == value
 
 
@@ -51,7 +51,7 @@ def secret(**changes: Any) -> dict[str, Any]:
     ],
 )
 def test_secrets_are_hidden(before: Any, after: Any, shown: list[str]) -> None:
-    texts = _object_text.object_texts(before, after)
+    texts = _object_text.format_diff_sides(before, after)
     for text, expected in zip(texts, shown):
         assert expected in text.replace('"', "")
         assert "QQ==" not in text
@@ -62,11 +62,11 @@ def test_copy_of_a_secret_in_an_annotation_is_hidden() -> None:
     annotated = secret(
         metadata={"name": "s", "annotations": {"kubectl.kubernetes.io/last-applied-configuration": "QQ==", "team": "a"}}
     )
-    _before, after = _object_text.object_texts(None, annotated)
+    _before, after = _object_text.format_diff_sides(None, annotated)
     assert "QQ==" not in after
     assert "team: a" in after
 
 
 def test_other_kinds_are_shown() -> None:
-    _before, after = _object_text.object_texts(None, {"kind": "ConfigMap", "data": {"a": "b"}})
+    _before, after = _object_text.format_diff_sides(None, {"kind": "ConfigMap", "data": {"a": "b"}})
     assert "a: b" in after

@@ -21,4 +21,4 @@ CHANGED = f"its subnet has changed from {OLD} to {NEW}"
     ],
 )
 def test_why_stale(own, assigned, bridges, expected):
-    assert _pod_network.why_stale(own, assigned=assigned, bridges=bridges, deleted=False) == expected
+    assert _pod_network.explain_stale_subnet(own, assigned=assigned, bridges=bridges, deleted=False) == expected

@@ -153,7 +153,7 @@ EXCEEDED = {
     ],
 )
 def test_readiness(entry: dict[str, Any], ready: bool, reason: str) -> None:
-    state = _readiness.readiness(entry)
+    state = _readiness.check_readiness(entry)
     assert state.ready is ready
     assert reason in state.reason
     assert bool(state.reason) is not ready
@@ -171,7 +171,7 @@ def test_readiness(entry: dict[str, Any], ready: bool, reason: str) -> None:
     ],
 )
 def test_terminal_states(entry: dict[str, Any]) -> None:
-    assert _readiness.readiness(entry).terminal
+    assert _readiness.check_readiness(entry).terminal
 
 
 def pod(name: str, **status: Any) -> dict[str, Any]:
@@ -229,7 +229,7 @@ UNSCHEDULED = {
     ],
 )
 def test_pod_problems(pods: list[dict[str, Any]], lines: list[str]) -> None:
-    assert _readiness.pod_problems(pods) == lines
+    assert _readiness.describe_pod_problems(pods) == lines
 
 
 @pytest.mark.parametrize(
@@ -259,12 +259,12 @@ def test_pod_problems(pods: list[dict[str, Any]], lines: list[str]) -> None:
     ],
 )
 def test_deletion_status(entry: Any, reason: str) -> None:
-    state = _readiness.deletion_status(entry)
+    state = _readiness.check_deletion(entry)
     assert state.ready is (entry is None)
     assert reason in state.reason
 
 
 def test_pod_selector() -> None:
     workload = {"kind": "Deployment", "spec": {"selector": {"matchLabels": {"b": "2", "a": "1"}}}}
-    assert _readiness.pod_selector(workload) == "a=1,b=2"
-    assert _readiness.pod_selector({"kind": "Service", "spec": {"selector": {"a": "1"}}}) == ""
+    assert _readiness.build_pod_selector(workload) == "a=1,b=2"
+    assert _readiness.build_pod_selector({"kind": "Service", "spec": {"selector": {"a": "1"}}}) == ""

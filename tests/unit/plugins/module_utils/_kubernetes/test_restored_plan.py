@@ -30,5 +30,7 @@ def pod(words):
 )
 def test_next_restart(pods, replicas, expected):
     lagging = [words.split()[0] for words in pods if "lags" in words]
-    found = _restored_plan.next_restart([pod(words) for words in pods], lagging=lagging, replicas=replicas, since=60)
+    found = _restored_plan.choose_next_restart(
+        [pod(words) for words in pods], lagging=lagging, replicas=replicas, since=60
+    )
     assert (found and found["metadata"]["name"]) == expected

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import HOSTNAME, by_node
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import HOSTNAME, group_by_node
 
 NODES = [{"metadata": {"name": "w1", "labels": {HOSTNAME: "first", "disks": "2"}}}, {"metadata": {"name": "w2"}}]
 
@@ -35,4 +35,4 @@ def volume(*terms, kind="local", **spec):
     ],
 )
 def test_nodes(given, nodes):
-    assert by_node([given], NODES) == {node: [{"name": "v", "claim": "", "path": "/srv/v"}] for node in nodes}
+    assert group_by_node([given], NODES) == {node: [{"name": "v", "claim": "", "path": "/srv/v"}] for node in nodes}

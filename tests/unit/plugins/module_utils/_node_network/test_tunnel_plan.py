@@ -16,9 +16,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host._netlink 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _tunnel_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
     Announcements,
-    Config,
     Endpoint,
-    Subnets,
+    FlannelConfig,
+    NodeSubnets,
 )
 
 UPLINK = Link(2, "eth0", mtu=1500)
@@ -28,17 +28,17 @@ OWN, OTHER = Endpoint("10.244.1.0/24", "192.0.2.1", "m1"), Endpoint("10.244.2.0/
 
 
 def losses(backend, mtu, *links, own=OWN, others=(), flags=None, **entries):
-    subnets = Subnets.parse(
+    subnets = NodeSubnets.parse(
         f"FLANNEL_NETWORK=10.244.0.0/16\nFLANNEL_SUBNET=10.244.1.1/24\nFLANNEL_MTU={mtu}\n".encode()
     )
     addresses = [
         Address(2, ipaddress.ip_interface("192.0.2.1/24")),
         Address(3, ipaddress.ip_interface("10.244.1.0/32")),
     ]
-    kernel = _tunnel_plan.Kernel({link.name: link for link in (UPLINK, *links)}, addresses, **entries)
+    kernel = _tunnel_plan.KernelNetwork({link.name: link for link in (UPLINK, *links)}, addresses, **entries)
     announced = Announcements([own] if own else [], others)
     found = _tunnel_plan.find_drift(
-        Config(backend), subnets, kernel, flags={"iface": "192.0.2.1", **(flags or {})}, announced=announced
+        FlannelConfig(backend), subnets, kernel, flags={"iface": "192.0.2.1", **(flags or {})}, announced=announced
     )
     return [one.text for one in found]
 

@@ -51,7 +51,9 @@ def test_wait_reports_until_its_timeout(monkeypatch):
     assert len(lines) == 3
 
 
-@pytest.mark.parametrize(("error", "calls"), [("Could not get lock", _locks.ATTEMPTS), ("Unable to locate package", 1)])
+@pytest.mark.parametrize(
+    ("error", "calls"), [("Could not get lock", _locks.MAX_ATTEMPTS), ("Unable to locate package", 1)]
+)
 def test_only_a_lost_race_is_repeated(tmp_path, monkeypatch, error, calls):
     monkeypatch.setattr(_locks, "find_holders", list)
     script = tmp_path / "apt-get"

@@ -34,7 +34,7 @@ def test_plan_has_each_row(after_long_name, dnf, tmp_path):
         "upgrade old-lib 1:2-1.el9",
         f"install {LONG} 1-1.el9",
     ]
-    assert _model.harmful(changes) == []
+    assert _model.find_harmful_changes(changes) == []
 
 
 @pytest.mark.parametrize(

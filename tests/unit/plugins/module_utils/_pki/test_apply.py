@@ -65,8 +65,8 @@ def mode(path: str) -> int:
     return stat.S_IMODE(os.stat(path).st_mode)
 
 
-def install(certificate: _model.Certificate, folder: Path, *, rekey: bool) -> files.Request:
-    request = files.request(certificate, rekey=rekey)
+def install(certificate: _model.Certificate, folder: Path, *, rekey: bool) -> files.SigningRequest:
+    request = files.create_request(certificate, rekey=rekey)
     files.install(certificate, content=signed(request.pem, folder), new_key=request.new_key)
     files.record_installed({certificate.path: (certificate, "public")}, [])
     return request
@@ -82,7 +82,7 @@ def install(certificate: _model.Certificate, folder: Path, *, rekey: bool) -> fi
 )
 def test_request_for_a_new_key(make: Make, key_type: str, words: str) -> None:
     certificate = make(key_type=key_type)
-    request = files.request(certificate, rekey=False)
+    request = files.create_request(certificate, rekey=False)
     assert request.new_key
     assert words in openssl("req", "-noout", "-text", "-verify", text=request.pem)
     assert mode(certificate.key + ".new") == 0o600
@@ -93,7 +93,7 @@ def test_new_key_is_installed_together_with_its_certificate(make: Make, tmp_path
     certificate = make()
     install(certificate, tmp_path, rekey=False)
     before = Path(certificate.key).read_bytes()
-    request = files.request(certificate, rekey=True)
+    request = files.create_request(certificate, rekey=True)
     assert Path(certificate.key).read_bytes() == before
     files.install(certificate, content=signed(request.pem, tmp_path), new_key=True)
     assert Path(certificate.key).read_bytes() != before
@@ -141,14 +141,14 @@ def test_encrypted_key_is_replaced_without_a_password_prompt(make: Make) -> None
         "-out",
         certificate.key,
     )
-    assert files.request(certificate, rekey=False).new_key
+    assert files.create_request(certificate, rekey=False).new_key
 
 
 def test_certificate_for_another_key_is_not_installed(make: Make, tmp_path: Path) -> None:
     certificate = make()
     install(certificate, tmp_path, rekey=False)
     before = Path(certificate.path).read_bytes()
-    foreign = signed(files.request(make(path=str(tmp_path / "other" / "x.crt")), rekey=True).pem, tmp_path)
+    foreign = signed(files.create_request(make(path=str(tmp_path / "other" / "x.crt")), rekey=True).pem, tmp_path)
     with pytest.raises(_host.HostError):
         files.install(certificate, content=foreign, new_key=False)
     assert Path(certificate.path).read_bytes() == before

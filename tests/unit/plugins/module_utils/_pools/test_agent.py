@@ -28,13 +28,13 @@ def test_components_that_watch_the_api_restart_once_after_each_restore(monkeypat
     )
     client.merge.side_effect = lambda _path, patch, **_options: annotations.update(patch["metadata"]["annotations"])
     with mock.patch.multiple(
-        _agent.Agent,
+        _agent.PoolAgent,
         _find_own_node=lambda _self: (client, node),
         _renew_certificates=mock.DEFAULT,
         _wait_for_change=mock.DEFAULT,
     ):
-        _agent.Agent().step()
-        _agent.Agent().step()
+        _agent.PoolAgent().step()
+        _agent.PoolAgent().step()
     units = [sorted(word for word in call.args if word.endswith(".service")) for call in systemctl.call_args_list]
     assert units == [["flanneld.service", "kube-proxy.service", "kubelet.service"]] * restarts
     assert annotations[_model.REFRESHED] == restored
@@ -42,14 +42,16 @@ def test_components_that_watch_the_api_restart_once_after_each_restore(monkeypat
 
 def test_outdated_pods_are_reported_until_they_are_gone(monkeypatch):
     files = [{"path": "/opt/quorate/runc/1.2/runc"}, {"path": "/opt/quorate/kubernetes/1.37.1/kubelet"}]
-    versions = _machine.versions({"programs": {name: {"files": files} for name in ("amd64", "arm64")}})
+    versions = _machine.get_runtime_versions({"programs": {name: {"files": files} for name in ("amd64", "arm64")}})
     state, running = (
         {"name": "web-1", "uid": "1", "revision": "a", "definition": {}, "versions": versions},
         ["1.1", "1.1"],
     )
     monkeypatch.setattr(_files, "read_json", lambda _path: dict(state))
     monkeypatch.setattr(
-        _outdated_pods, "of_runtime", lambda wanted: [(f"use {one} instead of {wanted['runc']}", "") for one in running]
+        _outdated_pods,
+        "find_runtime_reasons",
+        lambda wanted: [(f"use {one} instead of {wanted['runc']}", "") for one in running],
     )
     node, client = {"metadata": {"uid": "1", "labels": {}, "annotations": {}}}, mock.Mock()
 
@@ -60,14 +62,14 @@ def test_outdated_pods_are_reported_until_they_are_gone(monkeypatch):
 
     client.merge.side_effect = merge
     with mock.patch.multiple(
-        _agent.Agent,
+        _agent.PoolAgent,
         _find_own_node=lambda _self: (client, node),
         _renew_certificates=mock.DEFAULT,
         _wait_for_change=mock.DEFAULT,
     ):
-        _agent.Agent().step()
-        [warning] = _release_plan.outdated_pods({"web-1": node})
+        _agent.PoolAgent().step()
+        [warning] = _release_plan.describe_outdated_pods({"web-1": node})
         assert warning.startswith("Pods on web-1 still use 1.1 instead of 1.2.")
         running.clear()
-        _agent.Agent().step()
-    assert _release_plan.outdated_pods({"web-1": node}) == []
+        _agent.PoolAgent().step()
+    assert _release_plan.describe_outdated_pods({"web-1": node}) == []

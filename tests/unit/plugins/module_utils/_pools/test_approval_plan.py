@@ -11,13 +11,13 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _
 from tests.cluster.stolen_token import Machine, Target
 
 POOL = _model.Pool("web-*", "10.0.1.0/24", 1, taints=["only=web:NoSchedule"])
-SETTINGS = _approval_plan.Settings({"web": POOL}, forget_after=60)
+SETTINGS = _approval_plan.ApproverSettings({"web": POOL}, forget_after=60)
 NOW = 1767225600  # 2026-01-01
 
 
 def request_of(machine, **sender):
     request = machine.signing_request()
-    request["spec"].update(sender or {"groups": [_model.token_group("web")]})
+    request["spec"].update(sender or {"groups": [_model.get_token_group("web")]})
     return request
 
 
@@ -38,9 +38,9 @@ def test_new_node_has_its_taints_from_the_start(machine, cloud, taints):
 
 def test_node_renews_after_its_pool_has_shrunk_or_moved(machine):
     node = _approval_plan.decide(request_of(machine), wanted=SETTINGS, nodes={}).node
-    moved = _approval_plan.Settings({"web": _model.Pool("app-*", "10.0.2.0/24", 0)})
+    moved = _approval_plan.ApproverSettings({"web": _model.Pool("app-*", "10.0.2.0/24", 0)})
     renewal = request_of(machine, username="system:node:web-1")
-    assert _approval_plan.decide(renewal, wanted=moved, nodes={"web-1": node}) == _approval_plan.Decision()
+    assert _approval_plan.decide(renewal, wanted=moved, nodes={"web-1": node}) == _approval_plan.ApprovalDecision()
 
 
 def test_address_of_a_node_outside_of_the_inventory_is_taken(machine):
@@ -69,11 +69,14 @@ def test_vanished(ready, changes, gone):
         "metadata": {"creationTimestamp": "2025-01-01T00:00:00Z", "labels": {_model.POOL: "web"}},
         "status": {"conditions": conditions},
     }
-    assert _approval_plan.vanished([node], wanted=dataclasses.replace(SETTINGS, **changes), now=NOW) == [node] * gone
+    assert (
+        _approval_plan.select_silent_nodes([node], wanted=dataclasses.replace(SETTINGS, **changes), now=NOW)
+        == [node] * gone
+    )
 
 
 def test_settings_of_a_later_version_are_read():
     text = json.dumps(
         {"pools": {"web": {"names": "web-*", "network": "10.0.1.0/24", "maximum": 3, "new": 1}}, "new": 1}
     )
-    assert _approval_plan.settings(text).pools["web"].maximum == 3
+    assert _approval_plan.parse_settings(text).pools["web"].maximum == 3

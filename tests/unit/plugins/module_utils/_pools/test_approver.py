@@ -77,11 +77,11 @@ def test_failure_with_one_object_does_not_end_the_round(error):
 def test_flood_of_one_token_does_not_delay_another():
     api = Api([*(request(f"flood-{number}") for number in range(500)), request("other", "db")])
     _approver.Approver(api).step()
-    assert api.changes[_approver.SHARE :] == [("PUT", "other")]
+    assert api.changes[_approver.MAX_REQUESTS_PER_SENDER :] == [("PUT", "other")]
 
 
 def test_requests_that_stay_do_not_use_up_the_share_of_their_token():
-    stuck = [request(f"bad-{number}") for number in range(_approver.SHARE)]
+    stuck = [request(f"bad-{number}") for number in range(_approver.MAX_REQUESTS_PER_SENDER)]
     api = Api(
         [*stuck, request("kept", decided=True, deletionTimestamp=OLD), request("good")],
         error=_client.KubernetesError("no"),
@@ -106,9 +106,9 @@ def test_nodes_are_read_again_if_one_may_have_been_created(monkeypatch):
     def decide(_request, *, nodes, **_options):
         seen.append(list(nodes))
         return (
-            _approval_plan.Decision("full")
+            _approval_plan.ApprovalDecision("full")
             if nodes
-            else _approval_plan.Decision(node={"metadata": {"name": "web-1", "uid": "1"}})
+            else _approval_plan.ApprovalDecision(node={"metadata": {"name": "web-1", "uid": "1"}})
         )
 
     monkeypatch.setattr(_approval_plan, "decide", decide)

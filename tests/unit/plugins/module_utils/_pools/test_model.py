@@ -21,4 +21,4 @@ def test_pattern_matches_the_whole_name(names, name, matches):
 
 
 def test_hardware_address_is_local_and_follows_from_the_address():
-    assert _model.tunnel_mac("192.168.77.200") == "02:70:c0:a8:4d:c8"
+    assert _model.derive_tunnel_mac("192.168.77.200") == "02:70:c0:a8:4d:c8"

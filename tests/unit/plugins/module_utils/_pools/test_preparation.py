@@ -31,13 +31,15 @@ def prepare(monkeypatch):
     ):
         commands = []
         monkeypatch.setattr(_observe, "read_records", lambda: {"kubelet": {}} if runs else {})
-        monkeypatch.setattr(_units, "running_services", lambda names: [name for name in names if name == firewall])
-        monkeypatch.setattr(_system, "firewall", lambda **_options: firewall.replace("firewalld", ""))
+        monkeypatch.setattr(_units, "find_running_services", lambda names: [name for name in names if name == firewall])
+        monkeypatch.setattr(_system, "detect_firewall", lambda **_options: firewall.replace("firewalld", ""))
         monkeypatch.setattr(_files, "read_file", lambda path, *_limit: (files or {}).get(path, "").encode() or None)
-        monkeypatch.setattr(_system, "unloadable", lambda names: {name: "absent" for name in names if name in absent})
+        monkeypatch.setattr(
+            _system, "find_unloadable_modules", lambda names: {name: "absent" for name in names if name in absent}
+        )
         monkeypatch.setattr(_host, "run", lambda command: commands.append(" ".join(command)))
         monkeypatch.setattr(_abilities, "observe", lambda name: "it cannot load xt_nat" if name in absent else "")
-        monkeypatch.setattr(_system, "folder", lambda _path, **_options: {"label": label})
+        monkeypatch.setattr(_system, "inspect_directory", lambda _path, **_options: {"label": label})
         of_kernel = {
             "abilities": ["flannel_iptables"],
             "allows_selinux": allows_selinux,

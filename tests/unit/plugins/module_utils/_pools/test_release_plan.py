@@ -24,7 +24,7 @@ def node(release, revision, ready="True"):
     ],
 )
 def test_patch(release, revision, patched):
-    assert bool(_release_plan.patch(node(release, revision), "new", now=1)) is patched
+    assert bool(_release_plan.build_release_patch(node(release, revision), "new", now=1)) is patched
 
 
 @pytest.mark.parametrize(
@@ -37,4 +37,4 @@ def test_patch(release, revision, patched):
     ],
 )
 def test_pending(found, release, pending):
-    assert bool(_release_plan.pending(found, release)) is pending
+    assert bool(_release_plan.describe_pending(found, release)) is pending

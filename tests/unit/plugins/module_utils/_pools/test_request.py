@@ -24,7 +24,7 @@ def test_request_asks_for_the_claim_and_nothing_else(name, usage, has_names):
         name,
         "10.0.1.100",
     ] * has_names
-    claim = _request.claim_of(request)
+    claim = _request.parse_claim(request)
     assert (claim.name, claim.address, claim.usage) == (name, "10.0.1.100", usage)
 
 
@@ -45,7 +45,7 @@ def test_request_asks_for_the_claim_and_nothing_else(name, usage, has_names):
 def test_other_annotation_is_no_claim(key, value):
     request = Machine(TARGET, "web-1").signing_request()
     request["metadata"]["annotations"][f"quorate.io/{key}"] = value
-    assert _request.claim_of(request) is None
+    assert _request.parse_claim(request) is None
 
 
 @pytest.mark.parametrize(
@@ -53,7 +53,7 @@ def test_other_annotation_is_no_claim(key, value):
 )
 def test_other_spec_is_no_claim(change):
     request = Machine(TARGET, "web-1").signing_request()
-    assert _request.claim_of({**request, "spec": {**request["spec"], **change}}) is None
+    assert _request.parse_claim({**request, "spec": {**request["spec"], **change}}) is None
 
 
 def test_second_request_in_the_same_text_is_no_claim():
@@ -64,9 +64,9 @@ def test_second_request_in_the_same_text_is_no_claim():
         for one in (foreign_request(machine, "CN=system:node:m1,O=system:nodes"), request)
     ]
     request["spec"]["request"] = base64.b64encode(b"".join(texts)).decode()
-    assert _request.claim_of(request) is None
+    assert _request.parse_claim(request) is None
 
 
 @pytest.mark.parametrize("name", ["Web-1", "10.0.1.5", "web_1", "w" * 50])
 def test_name_that_a_denial_would_miss_is_refused(name):
-    assert _request.claim_of(Machine(TARGET, name).signing_request()) is None
+    assert _request.parse_claim(Machine(TARGET, name).signing_request()) is None

@@ -20,8 +20,8 @@ def fixture(name: str) -> str:
 
 
 def test_mounts_of_pods_are_unmounted_and_disks_are_not() -> None:
-    result = _remains.to_unmount(
-        _remains.mounts(fixture("mountinfo")), {"/var/lib/kubelet", "/var/lib/containerd", "/run/containerd"}
+    result = _remains.select_mount_points(
+        _remains.parse_mounts(fixture("mountinfo")), {"/var/lib/kubelet", "/var/lib/containerd", "/run/containerd"}
     )
     assert result[-2:] == [POD, "/var/lib/kubelet"], (
         "kubelet mounts its directory on itself, so inner mounts come first"
@@ -47,17 +47,17 @@ ROOT = "1 0 8:1 / / rw - ext4 /dev/sda rw\n"
     ],
 )
 def test_to_unmount(line: str, expected: list[str]) -> None:
-    assert _remains.to_unmount(_remains.mounts(ROOT + line), {"/d"}) == expected
+    assert _remains.select_mount_points(_remains.parse_mounts(ROOT + line), {"/d"}) == expected
 
 
 def test_directory_mounted_on_itself_on_another_disk() -> None:
     mountinfo = ROOT + "2 1 8:2 / /var rw - ext4 /dev/sdb rw\n3 2 8:2 /d /var/d rw - ext4 /dev/sdb rw\n"
-    assert _remains.to_unmount(_remains.mounts(mountinfo), {"/var/d"}) == ["/var/d"]
+    assert _remains.select_mount_points(_remains.parse_mounts(mountinfo), {"/var/d"}) == ["/var/d"]
 
 
 def test_path_mounted_twice_is_unmounted_twice() -> None:
     mountinfo = ROOT + "2 1 0:5 / /d/a rw - tmpfs x rw\n3 2 0:6 / /d/a rw - tmpfs x rw\n"
-    assert _remains.to_unmount(_remains.mounts(mountinfo), {"/d"}) == ["/d/a", "/d/a"]
+    assert _remains.select_mount_points(_remains.parse_mounts(mountinfo), {"/d"}) == ["/d/a", "/d/a"]
 
 
 # --- processes, interfaces, routes -------------------------------------------------------------------------------------
@@ -79,7 +79,7 @@ def test_path_mounted_twice_is_unmounted_twice() -> None:
     ],
 )
 def test_is_process_of_a_pod(cgroup: str, expected: bool) -> None:
-    assert _remains.is_of_pod(cgroup) is expected
+    assert _remains.is_pod_cgroup(cgroup) is expected
 
 
 @pytest.mark.parametrize(
@@ -109,7 +109,7 @@ def test_is_our_link(name: str, ours: bool) -> None:
     ],
 )
 def test_pod_network(text: str, network: str) -> None:
-    assert _remains.pod_network(text) == network
+    assert _remains.parse_pod_network(text) == network
 
 
 def test_pod_routes() -> None:
@@ -118,12 +118,12 @@ def test_pod_routes() -> None:
         "10.244.1.0/24 via 192.0.2.12 dev eth0 \n"
         "10.244.2.0/24 via 10.244.2.0 dev flannel.1 onlink \n"
     )
-    assert _remains.pod_routes(output) == ["10.244.1.0/24 via 192.0.2.12 dev eth0"]
+    assert _remains.parse_pod_routes(output) == ["10.244.1.0/24 via 192.0.2.12 dev eth0"]
 
 
 def test_tables_of_kubernetes() -> None:
     output = "table ip nat\ntable ip kube-proxy\ntable ip6 kube-proxy\ntable inet firewalld\ntable ip flannel-ipv4\ntable ip my-kube-proxy\n"
-    assert _remains.our_tables(output) == ["ip kube-proxy", "ip6 kube-proxy", "ip flannel-ipv4"]
+    assert _remains.parse_our_tables(output) == ["ip kube-proxy", "ip6 kube-proxy", "ip flannel-ipv4"]
 
 
 # --- rules -------------------------------------------------------------------------------------------------------------
@@ -132,7 +132,7 @@ def test_tables_of_kubernetes() -> None:
 @pytest.mark.parametrize(("name", "count"), [("iptables-save", 27), ("ip6tables-save", 17)])
 def test_all_kubernetes_rules_of_a_real_node_are_removed(name: str, count: int) -> None:
     saved = fixture(name)
-    rules, result = _remains.without_our_rules(saved)
+    rules, result = _remains.build_rule_removal(saved)
     assert result == count
     lines = rules.splitlines()
     declared = [line[1:].split()[0] for line in lines if line.startswith(":")]
@@ -167,7 +167,7 @@ COMMIT
 
 
 def test_other_rules_are_not_removed() -> None:
-    rules, count = _remains.without_our_rules(SAVED)
+    rules, count = _remains.build_rule_removal(SAVED)
     assert count == 1
     assert rules.splitlines() == [
         "*filter",
@@ -182,4 +182,4 @@ def test_other_rules_are_not_removed() -> None:
 
 @pytest.mark.parametrize("saved", ["", "*nat\n:PREROUTING ACCEPT [0:0]\nCOMMIT\n"], ids=["nothing", "no rules of ours"])
 def test_no_rules(saved: str) -> None:
-    assert _remains.without_our_rules(saved) == ("", 0)
+    assert _remains.build_rule_removal(saved) == ("", 0)

@@ -41,7 +41,7 @@ class Host:
     def record(self, name: str, content: Any) -> None:
         self.write(f"var/lib/quorate/{name}", json.dumps(content))
 
-    def observe(self) -> _reset_plan.Observed:
+    def observe(self) -> _reset_plan.ResetObservation:
         return _reset_observe.observe([self.path("var/lib/kubelet")])
 
 
@@ -53,8 +53,8 @@ def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     monkeypatch.setattr(_components_model, "UNIT_DIRECTORY", host.path("units"))
     monkeypatch.setattr(_pki_observe, "RECORD", str(host.state / "certificates.json"))
     monkeypatch.setattr(_artifacts_observe, "RECORD", str(host.state / "artifacts.json"))
-    monkeypatch.setattr(_units, "unit_states", lambda units: {unit: unit_state(unit) for unit in units})
-    monkeypatch.setattr(_users, "made_users", lambda: ["etcd"])
+    monkeypatch.setattr(_units, "read_unit_states", lambda units: {unit: unit_state(unit) for unit in units})
+    monkeypatch.setattr(_users, "list_created_users", lambda: ["etcd"])
     return host
 
 
@@ -69,7 +69,7 @@ def unit_state(unit: str, **changes: Any) -> _units.UnitState:
 
 def test_host_without_records_has_nothing_to_reset(host: Host) -> None:
     host.write("var/lib/kubelet/x")
-    assert host.observe() == _reset_plan.Observed()
+    assert host.observe() == _reset_plan.ResetObservation()
 
 
 def test_files_are_removed_in_the_order_units_certificates_programs(host: Host) -> None:
@@ -130,7 +130,7 @@ def test_observed_units(host: Host) -> None:
     host.record("components/flanneld.json", {"files": [host.path("units/flanneld.service")]})
     host.record("components/systemd-sysctl.json", {"files": [host.path("etc/sysctl.conf")]})
     units = {one.name: one for one in _reset_observe.observe([]).units}
-    assert units["etcd"] == _reset_plan.Unit("etcd", running=True, enabled=True)
+    assert units["etcd"] == _reset_plan.ComponentUnit("etcd", running=True, enabled=True)
     assert units["flanneld"].stale, "systemd still has this unit loaded without its file"
     assert (units["systemd-sysctl"].own, units["systemd-sysctl"].enabled) == (False, False)
 
@@ -148,10 +148,10 @@ def test_data_is_observed_in_the_directories_of_components(host: Host) -> None:
 
 def test_remains_of_pods_are_observed_only_on_nodes(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     host.write("var/lib/kubelet/x")
-    monkeypatch.setattr(_reset_observe, "output_of", lambda *_words: "")
-    monkeypatch.setattr(_reset_observe, "pod_processes", lambda: {7: "pause"})
+    monkeypatch.setattr(_reset_observe, "run_if_installed", lambda *_words: "")
+    monkeypatch.setattr(_reset_observe, "find_pod_processes", lambda: {7: "pause"})
     host.record("components/etcd.json", {})
-    assert host.observe().runtime == _reset_plan.Runtime(), (
+    assert host.observe().runtime == _reset_plan.PodRemains(), (
         "pods on a host without kubelet do not belong to this cluster"
     )
     host.record("components/kubelet.json", {})
@@ -200,7 +200,7 @@ def test_clear_does_not_follow_symlinks(host: Host) -> None:
     host.write("pods/a/b")
     os.symlink(host.write("outside/file"), host.path("pods/link"))
     os.symlink(host.path("outside"), host.path("pods/directory"))
-    _reset_apply.clear(host.path("pods"), _files.names_in(host.path("pods")))
+    _reset_apply.clear(host.path("pods"), _files.list_directory(host.path("pods")))
     assert not os.path.exists(host.path("pods"))
     assert os.path.exists(host.path("outside/file")), "targets of links must remain"
 
@@ -208,7 +208,7 @@ def test_clear_does_not_follow_symlinks(host: Host) -> None:
 def test_clear_of_a_symlinked_directory_keeps_the_link(host: Host) -> None:
     host.write("disk/a/b")
     os.symlink(host.path("disk"), host.path("pods"))
-    _reset_apply.clear(host.path("pods"), _files.names_in(host.path("pods")))
+    _reset_apply.clear(host.path("pods"), _files.list_directory(host.path("pods")))
     assert os.path.islink(host.path("pods"))
     assert os.listdir(host.path("disk")) == []
 
@@ -227,7 +227,7 @@ def test_clear_is_refused_while_something_is_mounted_in_the_directory(
 def test_deletion_of_data_keeps_earlier_backups(host: Host) -> None:
     host.write("etcd/member/db")
     kept = host.write("etcd/etcd.backup-20261121T120000Z/db")
-    _reset_apply.clear(host.path("etcd"), _files.data_in(host.path("etcd")))
+    _reset_apply.clear(host.path("etcd"), _files.list_without_backups(host.path("etcd")))
     assert not os.path.exists(host.path("etcd/member"))
     assert os.path.exists(kept)
 
@@ -246,7 +246,7 @@ def test_unit_that_does_not_stop_is_killed(monkeypatch: pytest.MonkeyPatch, need
     calls: list[tuple[str, ...]] = []
     states = iter(["deactivating"] * needs + ["failed"])
     monkeypatch.setattr(_units, "systemctl", lambda *words: calls.append(words))
-    monkeypatch.setattr(_units, "unit_states", lambda units: {units[0]: unit_state(units[0], active=next(states))})
+    monkeypatch.setattr(_units, "read_unit_states", lambda units: {units[0]: unit_state(units[0], active=next(states))})
     monkeypatch.setattr(_host, "wait_until", lambda ended, **_options: any(ended() for _look in range(3)))
     _reset_apply.stop("a.service")
     assert calls[0] == ("stop", "--no-block", "a.service")
@@ -260,7 +260,7 @@ def test_failed_removal_of_an_absent_interface_is_no_error(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, exists: bool, error: Optional[str]
 ) -> None:
     monkeypatch.setattr(_reset_observe, "INTERFACES", str(tmp_path))
-    monkeypatch.setattr(_host, "run", lambda _words, **_options: _host.Completed(1, "", "busy\n"))
+    monkeypatch.setattr(_host, "run", lambda _words, **_options: _host.CommandResult(1, "", "busy\n"))
     if exists:
         (tmp_path / "cni0").mkdir()
     with pytest.raises(_host.HostError, match=error) if error else contextlib.nullcontext():
@@ -268,7 +268,7 @@ def test_failed_removal_of_an_absent_interface_is_no_error(
 
 
 def test_network_namespace_that_is_still_in_use_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_host, "run", lambda _words, **_options: _host.Completed(32, "", "not mounted"))
+    monkeypatch.setattr(_host, "run", lambda _words, **_options: _host.CommandResult(32, "", "not mounted"))
     monkeypatch.setattr(os, "unlink", mock.Mock(side_effect=OSError(16, "Device or resource busy")))
     assert "stays until the next boot" in _reset_apply.remove_namespace(str(tmp_path / "cni-1"))
 
@@ -289,7 +289,7 @@ def test_pod_processes_that_ignore_sigterm_are_killed(monkeypatch: pytest.Monkey
         assert process.stdout
         assert process.stdout.readline() == b"ready\n"
     monkeypatch.setattr(
-        _reset_observe, "pod_processes", lambda: {one.pid: "pod" for one in processes if one.poll() is None}
+        _reset_observe, "find_pod_processes", lambda: {one.pid: "pod" for one in processes if one.poll() is None}
     )
     _reset_apply.terminate_pod_processes(0.3)
     assert [process.wait(50) for process in processes] == [-signal.SIGTERM, -signal.SIGKILL]
@@ -300,13 +300,13 @@ def test_pod_processes_that_ignore_sigterm_are_killed(monkeypatch: pytest.Monkey
 
 def test_error_names_a_process_that_cannot_be_killed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_reset_apply, "GONE_SECONDS", 0.0)
-    monkeypatch.setattr(_reset_observe, "pod_processes", lambda: {2**22 + 1: "/opt/pause"})
+    monkeypatch.setattr(_reset_observe, "find_pod_processes", lambda: {2**22 + 1: "/opt/pause"})
     with pytest.raises(_host.HostError, match=r"/opt/pause.*did not end. Restart the host"):
         _reset_apply.terminate_pod_processes(0.0)
 
 
 def test_each_planned_removal_is_implemented() -> None:
-    runtime = _reset_plan.Runtime(
+    runtime = _reset_plan.PodRemains(
         cgroups=("x",),
         mounts=("x",),
         links=("x",),
@@ -315,9 +315,9 @@ def test_each_planned_removal_is_implemented() -> None:
         chains={"iptables": 1},
         tables=("x",),
     )
-    observed = _reset_plan.Observed(files=("/a/b",), entries={"/c/d": ()}, users=("x",), runtime=runtime)
+    observed = _reset_plan.ResetObservation(files=("/a/b",), entries={"/c/d": ()}, users=("x",), runtime=runtime)
     verbs = {step.verb for step in _reset_plan.plan(observed, delete_data=False)}
-    node = _reset_plan.Observed(units=(_reset_plan.Unit("containerd"),))
+    node = _reset_plan.ResetObservation(units=(_reset_plan.ComponentUnit("containerd"),))
     verbs |= {step.verb for step in _reset_plan.plan_rebuild(node, directories=[], mounts=[])}
     assert verbs == set(_reset_apply.REMOVALS)
 
@@ -346,6 +346,6 @@ def test_link_to_another_disk_stays_when_its_content_is_deleted(tmp_path: Path) 
     for name in ("lost+found", "pods"):
         (disk / name).mkdir(parents=True)
     link.symlink_to(disk)
-    _reset_apply.clear(str(link), _files.names_in(str(link)))
+    _reset_apply.clear(str(link), _files.list_directory(str(link)))
     assert [path.name for path in link.iterdir()] == ["lost+found"]
     assert link.is_symlink()

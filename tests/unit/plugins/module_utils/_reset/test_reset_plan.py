@@ -5,69 +5,79 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset._reset_plan import Observed, Runtime, Unit
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset._reset_plan import (
+    ComponentUnit,
+    PodRemains,
+    ResetObservation,
+)
 
 UNIT = "/etc/systemd/system/kubelet.service"
 
 
-def sentences(observed: Observed, *, delete_data: bool = False) -> list[str]:
+def sentences(observed: ResetObservation, *, delete_data: bool = False) -> list[str]:
     return [str(step) for step in _reset_plan.plan(observed, delete_data=delete_data)]
 
 
 @pytest.mark.parametrize(
     ("observed", "wanted"),
     [
-        pytest.param(Observed(), [], id="clean host"),
-        pytest.param(Observed(units=(Unit("kubelet"),)), [], id="deleted unit"),
+        pytest.param(ResetObservation(), [], id="clean host"),
+        pytest.param(ResetObservation(units=(ComponentUnit("kubelet"),)), [], id="deleted unit"),
         pytest.param(
-            Observed(units=(Unit("kubelet", running=True, enabled=True),)),
+            ResetObservation(units=(ComponentUnit("kubelet", running=True, enabled=True),)),
             ["stop kubelet.service", "disable kubelet.service", "reload systemd"],
             id="running unit",
         ),
         pytest.param(
-            Observed(units=(Unit("kubelet", stale=True),)),
+            ResetObservation(units=(ComponentUnit("kubelet", stale=True),)),
             ["reload systemd"],
             id="deleted unit that systemd still has loaded",
         ),
         pytest.param(
-            Observed(units=(Unit("systemd-sysctl", own=False, running=True, enabled=True, stale=True),)),
+            ResetObservation(
+                units=(ComponentUnit("systemd-sysctl", own=False, running=True, enabled=True, stale=True),)
+            ),
             [],
             id="unit of the operating system keeps running",
         ),
         pytest.param(
-            Observed(
-                units=(Unit("systemd-sysctl", own=False, running=True),),
+            ResetObservation(
+                units=(ComponentUnit("systemd-sysctl", own=False, running=True),),
                 files=("/etc/systemd/system/systemd-sysctl.service.d/50-inputs.conf",),
             ),
             ["remove /etc/systemd/system/systemd-sysctl.service.d/50-inputs.conf", "reload systemd"],
             id="drop-in for a unit of the operating system",
         ),
         pytest.param(
-            Observed(files=("/opt/quorate/x",)), ["remove /opt/quorate/x"], id="files that systemd does not read"
+            ResetObservation(files=("/opt/quorate/x",)),
+            ["remove /opt/quorate/x"],
+            id="files that systemd does not read",
         ),
-        pytest.param(Observed(records=True), ["remove records in /var/lib/quorate"], id="records"),
+        pytest.param(ResetObservation(records=True), ["remove records in /var/lib/quorate"], id="records"),
         pytest.param(
-            Observed(records=True, kept=("snapshots", "restore.db")),
+            ResetObservation(records=True, kept=("snapshots", "restore.db")),
             ["remove records in /var/lib/quorate", "back up /var/lib/quorate (snapshots, restore.db)"],
             id="records and snapshots",
         ),
         pytest.param(
-            Observed(kept=("snapshots",)),
+            ResetObservation(kept=("snapshots",)),
             ["back up /var/lib/quorate (snapshots)"],
             id="records already removed, snapshots not backed up yet",
         ),
-        pytest.param(Observed(users=("etcd",)), ["remove user etcd"], id="user"),
+        pytest.param(ResetObservation(users=("etcd",)), ["remove user etcd"], id="user"),
         pytest.param(
-            Observed(entries={"/var/lib/etcd": ("member",)}, data=("/var/lib/etcd",)),
+            ResetObservation(entries={"/var/lib/etcd": ("member",)}, data=("/var/lib/etcd",)),
             ["back up /var/lib/etcd"],
             id="data",
         ),
         pytest.param(
-            Observed(entries={"/var/lib/etcd": ()}), ["remove directory /var/lib/etcd"], id="empty data directory"
+            ResetObservation(entries={"/var/lib/etcd": ()}),
+            ["remove directory /var/lib/etcd"],
+            id="empty data directory",
         ),
     ],
 )
-def test_plan(observed: Observed, wanted: list[str]) -> None:
+def test_plan(observed: ResetObservation, wanted: list[str]) -> None:
     assert sentences(observed) == wanted
 
 
@@ -89,7 +99,7 @@ def test_plan(observed: Observed, wanted: list[str]) -> None:
     ],
 )
 def test_data_is_backed_up_or_deleted(delete_data: bool, wanted: list[str]) -> None:
-    observed = Observed(
+    observed = ResetObservation(
         entries={"/var/log/kubernetes/api": ("audit.log",), "/var/log/kubernetes": ("api",)},
         data=("/var/log/kubernetes/api",),
         kept=("snapshots",),
@@ -108,7 +118,9 @@ def test_units_are_stopped_before_their_dependencies() -> None:
         "kubelet",
         "kube-proxy",
     ]
-    steps = _reset_plan.plan(Observed(units=tuple(Unit(name, running=True) for name in names)), delete_data=False)
+    steps = _reset_plan.plan(
+        ResetObservation(units=tuple(ComponentUnit(name, running=True) for name in names)), delete_data=False
+    )
     assert [step.target.removesuffix(".service") for step in steps[:-1]] == [
         "kubelet",
         "flanneld",
@@ -124,10 +136,10 @@ def test_units_are_stopped_before_their_dependencies() -> None:
 def test_pods_end_before_their_runtime_stops() -> None:
     """So an interrupted run finds the runtime running, and repeats all steps. Volumes, images and files stay."""
     names = ["containerd", "etcd", "container-images", "flanneld", "kube-proxy", "kubelet", "docker", "cri-dockerd"]
-    observed = Observed(
-        units=(*(Unit(name, running=True, enabled=True) for name in names), Unit("crio")),
+    observed = ResetObservation(
+        units=(*(ComponentUnit(name, running=True, enabled=True) for name in names), ComponentUnit("crio")),
         files=(UNIT,),
-        runtime=Runtime(
+        runtime=PodRemains(
             processes=2,
             mounts=("/run/containerd/x", "/var/lib/kubelet/pods/x"),
             links=("cni0",),
@@ -150,8 +162,8 @@ def test_pods_end_before_their_runtime_stops() -> None:
 
 
 def test_order_of_all_steps() -> None:
-    observed = Observed(
-        units=(Unit("kubelet", running=True),),
+    observed = ResetObservation(
+        units=(ComponentUnit("kubelet", running=True),),
         files=(UNIT, "/opt/quorate/a/1/kubelet"),
         entries={
             "/opt/quorate": ("a",),
@@ -161,7 +173,7 @@ def test_order_of_all_steps() -> None:
         },
         data=("/var/lib/etcd",),
         users=("etcd",),
-        runtime=Runtime(
+        runtime=PodRemains(
             processes=2,
             slice=True,
             cgroups=("/sys/fs/cgroup/pids/kubepods.slice",),
@@ -225,7 +237,7 @@ def test_order_of_all_steps() -> None:
     ],
 )
 def test_own_directories(files: list[str], directories: list[str], expected: list[str]) -> None:
-    assert _reset_plan.own_directories(files, directories) == expected
+    assert _reset_plan.list_own_directories(files, directories) == expected
 
 
 @pytest.mark.parametrize(
@@ -246,32 +258,36 @@ def test_own_directories(files: list[str], directories: list[str], expected: lis
 def test_directories_that_become_empty(
     entries: dict[str, tuple[str, ...]], removed: list[str], expected: list[str]
 ) -> None:
-    assert _reset_plan.emptied(entries, removed) == expected
+    assert _reset_plan.find_emptied_directories(entries, removed) == expected
 
 
 def test_temporary_files_of_an_interrupted_run_are_removed() -> None:
-    observed = Observed(files=("/etc/etcd/pki/a.key",), entries={"/etc/etcd/pki": (".x1y2.new", "a.key", "my.new")})
+    observed = ResetObservation(
+        files=("/etc/etcd/pki/a.key",), entries={"/etc/etcd/pki": (".x1y2.new", "a.key", "my.new")}
+    )
     assert sentences(observed) == ["remove /etc/etcd/pki/a.key", "remove /etc/etcd/pki/.x1y2.new"]
-    assert _reset_plan.foreign(observed) == {"/etc/etcd/pki": ["my.new"]}
+    assert _reset_plan.find_foreign_files(observed) == {"/etc/etcd/pki": ["my.new"]}
 
 
 @pytest.mark.parametrize(
     ("observed", "expected"),
     [
         pytest.param(
-            Observed(entries={"/etc/etcd": ("pki", "mine"), "/etc/etcd/pki": ()}),
+            ResetObservation(entries={"/etc/etcd": ("pki", "mine"), "/etc/etcd/pki": ()}),
             {"/etc/etcd": ["mine"]},
             id="file of a user",
         ),
-        pytest.param(Observed(entries={"/etc/cni/net.d": ("other.conf",)}), {}, id="shared directory"),
+        pytest.param(ResetObservation(entries={"/etc/cni/net.d": ("other.conf",)}), {}, id="shared directory"),
         pytest.param(
-            Observed(entries={"/var/log/kubernetes": ("api.backup-20261121T120000Z",)}), {}, id="backed up earlier"
+            ResetObservation(entries={"/var/log/kubernetes": ("api.backup-20261121T120000Z",)}),
+            {},
+            id="backed up earlier",
         ),
-        pytest.param(Observed(entries={"/var/lib/etcd": ("member",)}, data=("/var/lib/etcd",)), {}, id="data"),
+        pytest.param(ResetObservation(entries={"/var/lib/etcd": ("member",)}, data=("/var/lib/etcd",)), {}, id="data"),
     ],
 )
-def test_foreign_files_are_reported(observed: Observed, expected: dict[str, list[str]]) -> None:
-    assert _reset_plan.foreign(observed) == expected
+def test_foreign_files_are_reported(observed: ResetObservation, expected: dict[str, list[str]]) -> None:
+    assert _reset_plan.find_foreign_files(observed) == expected
 
 
 @pytest.mark.parametrize(
@@ -290,7 +306,7 @@ def test_is_data(path: str, data: bool) -> None:
 
 
 def test_outermost() -> None:
-    assert _reset_plan.outermost(["/a/b/c", "/a/b", "/a/bc", "/a/b"]) == ["/a/b", "/a/bc"]
+    assert _reset_plan.select_outermost(["/a/b/c", "/a/b", "/a/bc", "/a/b"]) == ["/a/b", "/a/bc"]
 
 
 @pytest.mark.parametrize(

@@ -34,11 +34,11 @@ def test_data_moves_and_volumes_beside_it_stay(runtime, settings, database, tmp_
 
 def test_control_plane_and_mounted_volumes_are_left_alone():
     names = ("etcd", "kube-apiserver", "api-load-balancer", "containerd", "container-images", "kubelet")
-    runtime = _reset_plan.Runtime(
+    runtime = _reset_plan.PodRemains(
         processes=2, mounts=("/var/lib/kubelet/volume", "/data/rootfs"), directories=("/var/lib/kubelet",)
     )
-    observed = _reset_plan.Observed(
-        units=tuple(_reset_plan.Unit(name, running=True) for name in names), runtime=runtime
+    observed = _reset_plan.ResetObservation(
+        units=tuple(_reset_plan.ComponentUnit(name, running=True) for name in names), runtime=runtime
     )
     assert [
         step.target for step in _reset_plan.plan_rebuild(observed, directories=["/data"], mounts=["/data/rootfs"])

@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _checks, _cluster, _dns, _objects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import Outcome
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CheckOutcome
 
 NODES = ["m1", "m2", "w1"]
 
@@ -21,10 +21,12 @@ def _no_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def run(
-    check: str, ask: Callable[[_dns.Query], str], *, proxy: Exception | None = None, dns_required: bool = True
-) -> Outcome:
+    check: str, ask: Callable[[_dns.DnsQuery], str], *, proxy: Exception | None = None, dns_required: bool = True
+) -> CheckOutcome:
     """Run a check. The address of a client is the name of its node, and there is no DNS server."""
-    pods = [{"metadata": {"name": _objects.pod_name("client", node)}, "status": {"podIP": node}} for node in NODES]
+    pods = [
+        {"metadata": {"name": _objects.build_pod_name("client", node)}, "status": {"podIP": node}} for node in NODES
+    ]
     client = mock.create_autospec(_client.Client, instance=True)
     client.collection.side_effect = lambda path, **_query: pods if path.endswith("/pods") else []
     client.request.return_value = {"spec": {"clusterIP": "10.96.0.7"}}
@@ -37,16 +39,16 @@ def run(
         "sample": 9,
         "cordoned": False,
     }
-    settings = _checks.Settings(
+    settings = _checks.SmokeTestSettings(
         nodes=NODES, runner="m1", api_servers={"m1": "", "m2": ""}, dns_required=dns_required, wait_timeout=0, **unused
     )
-    return _checks.Checks(settings, connect=lambda _server: client, ask=ask).run(check, preview=False)
+    return _checks.SmokeTest(settings, connect=lambda _server: client, ask=ask).run(check, preview=False)
 
 
 def test_one_lost_request_is_no_failure() -> None:
-    seen: set[_dns.Query] = set()
+    seen: set[_dns.DnsQuery] = set()
 
-    def ask(query: _dns.Query) -> str:
+    def ask(query: _dns.DnsQuery) -> str:
         first = query not in seen
         seen.add(query)
         return "no answer" if first else ""
@@ -56,10 +58,11 @@ def test_one_lost_request_is_no_failure() -> None:
     assert len(seen) == 3 * (3 + 3 * 3)
 
 
-def isolated_master(query: _dns.Query) -> str:
+def isolated_master(query: _dns.DnsQuery) -> str:
     return (
         ""
-        if query.address == "m1" and query.expected in (_objects.pod_name(part, "m1") for part in ("client", "server"))
+        if query.address == "m1"
+        and query.expected in (_objects.build_pod_name(part, "m1") for part in ("client", "server"))
         else "no answer"
     )
 

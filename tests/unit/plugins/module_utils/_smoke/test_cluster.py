@@ -20,20 +20,20 @@ def client(monkeypatch: pytest.MonkeyPatch) -> mock.Mock:
 
 def test_pod_is_sent_again_until_admission_knows_its_priority_class(client: mock.Mock) -> None:
     client.apply.side_effect = [_client.KubernetesError("no PriorityClass with name", status=403), POD]
-    assert _cluster.Cluster(client, "test").apply(POD) == POD
+    assert _cluster.SmokeTestClient(client, "test").apply(POD) == POD
 
 
 def test_lasting_refusal_is_an_error(client: mock.Mock, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_cluster, "ADMISSION_SECONDS", 0.01)
     client.apply.side_effect = _client.KubernetesError("a policy denies it", status=403)
     with pytest.raises(_client.KubernetesError, match="a policy denies it"):
-        _cluster.Cluster(client, "test").apply(POD)
+        _cluster.SmokeTestClient(client, "test").apply(POD)
 
 
 def test_deleted_pod_is_an_error(client: mock.Mock) -> None:
     client.collection.return_value = [POD]
     with pytest.raises(_client.KubernetesError, match="The pod b "):
-        _cluster.Cluster(client, "test").list_pods("server", names=["a", "b"])
+        _cluster.SmokeTestClient(client, "test").list_pods("server", names=["a", "b"])
 
 
 def test_only_ready_dns_servers_are_asked(client: mock.Mock) -> None:
@@ -43,4 +43,4 @@ def test_only_ready_dns_servers_are_asked(client: mock.Mock) -> None:
     ]
     ports = [{"port": 9153, "protocol": "TCP"}, {"port": 1053, "protocol": "UDP"}]
     client.collection.return_value = [{"ports": ports, "endpoints": endpoints}, {"ports": None, "endpoints": None}]
-    assert _cluster.Cluster(client, "test").list_dns_servers() == [("m1", "10.244.1.2", 1053)]
+    assert _cluster.SmokeTestClient(client, "test").list_dns_servers() == [("m1", "10.244.1.2", 1053)]

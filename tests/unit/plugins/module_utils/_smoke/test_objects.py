@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _objects
 
-OBJECTS = _objects.Objects("quorate-smoke-test-a", "coredns", lifetime=60)
+OBJECTS = _objects.SmokeTestObjects("quorate-smoke-test-a", "coredns", lifetime=60)
 PODS = {
     "server": OBJECTS.build_server("w1")["spec"],
     "client": OBJECTS.build_client("w1", targets={}, domain="cluster.local")["spec"],
@@ -41,6 +41,6 @@ def test_services_open_no_port_of_a_host() -> None:
 
 
 def test_names_of_pods_are_dns_labels_for_any_node() -> None:
-    names = {_objects.pod_name("server", node) for node in ("w1", "w1.example.com", "a" * 253, "a" * 252)}
+    names = {_objects.build_pod_name("server", node) for node in ("w1", "w1.example.com", "a" * 253, "a" * 252)}
     assert len(names) == 4
     assert all(re.fullmatch(r"[a-z0-9-]{1,63}", name) for name in names)

@@ -19,5 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _
     ],
 )
 def test_problem(monkeypatch, answers, problem):
-    monkeypatch.setattr(_http, "http_request", lambda url, **_options: _http.Answer(*answers[url.partition(":")[0]]))
-    assert _web.problem("traefik", "host") == problem
+    monkeypatch.setattr(
+        _http, "send_request", lambda url, **_options: _http.HttpResponse(*answers[url.partition(":")[0]])
+    )
+    assert _web.check_request("traefik", "host") == problem

@@ -59,7 +59,7 @@ def answer(server, records):
 @pytest.mark.parametrize("policies", [[], [{"metadata": {"name": "deny"}}]])
 def test_each_server_is_asked_for_the_newest_service(servers, expected, policies, monkeypatch):
     if None in servers:
-        monkeypatch.setattr(_cluster_dns._dns, "SECONDS", 1.0)
+        monkeypatch.setattr(_cluster_dns._dns, "TIMEOUT_SECONDS", 1.0)
     with contextlib.ExitStack() as stack:
         slices = []
         for number, records in enumerate(servers):

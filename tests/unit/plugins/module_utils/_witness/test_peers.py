@@ -19,7 +19,7 @@ def member(name, number, *, learner=False):
 
 def test_only_unexpected_voters_are_probed():
     listed = [member("m1", 1), member("m2", 9), member("", 10), member("m4", 4, learner=True)]
-    found = _peers.members(
+    found = _peers.find_unexpected_members(
         listed, expected=EXPECTED, probe=lambda targets: [one == ("192.0.2.9", 2380) for one in targets]
     )
     assert found == [
@@ -40,13 +40,15 @@ def test_only_unexpected_voters_are_probed():
 )
 def test_master_counts(has_node, balancer, runs, counts):
     nodes = {"m-3": ("192.0.2.3", 6443)} if has_node else {}
-    found = _peers.masters(nodes, balancer=balancer, expected=EXPECTED, probe=lambda targets: [runs] * len(targets))
+    found = _peers.find_unexpected_masters(
+        nodes, balancer=balancer, expected=EXPECTED, probe=lambda targets: [runs] * len(targets)
+    )
     assert found == [{"name": "m-3", "address": "192.0.2.3", "runs": runs}] * counts
 
 
 def test_endpoints_of_the_api_server_count_if_they_run():
     unit = "--etcd-servers=https://127.0.0.1:2379,https://192.0.2.1:2379,https://192.0.2.3:2379 --advertise-address=192.0.2.7"
-    found = _peers.endpoints(
+    found = _peers.find_unexpected_endpoints(
         f"{unit}\n    server e4 192.0.2.4:2379\n    server e5 192.0.2.5:2382\n",
         expected=EXPECTED.values(),
         probe=lambda targets: [address != "192.0.2.3" for address, _port in targets],

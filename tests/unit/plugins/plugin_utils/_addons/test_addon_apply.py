@@ -7,7 +7,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import Record
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import AddonRecord
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _apply, _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import Addon
@@ -25,7 +25,7 @@ def cluster_with(*, check=False, **results):
         return results[calls[-1].module]
 
     action = mock.Mock(perform_other=perform, _task=mock.Mock(check_mode=check))
-    return _apply.Cluster(action, {"cluster_topology": {"api": {"port": 6443}}}, mock.MagicMock()), calls
+    return _apply.AddonInstaller(action, {"cluster_topology": {"api": {"port": 6443}}}, mock.MagicMock()), calls
 
 
 @pytest.mark.parametrize(
@@ -46,7 +46,7 @@ def test_object_that_moves_out_of_a_chart_is_applied_again(objects_change, chart
 
 def test_uninstall_is_checked_before_the_run():
     cluster, calls = cluster_with(helm_release={"failed": True, "msg": "no Helm"})
-    plan = _plan.plan({}, {"shop": Record(releases=("web/shop",))}, applied=[], allowed=["shop"])
+    plan = _plan.plan_addons({}, {"shop": AddonRecord(releases=("web/shop",))}, applied=[], allowed=["shop"])
     with pytest.raises(_base.Refused, match="Add-on shop: no Helm"):
         cluster.fetch([], plan.removals)
     assert [(one.arguments["state"], one.arguments["chart"]) for one in calls] == [

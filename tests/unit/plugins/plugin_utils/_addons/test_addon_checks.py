@@ -14,7 +14,9 @@ SIGN = {"apiVersion": "v1", "kind": "Pod", "name": "a"}
 
 
 def problems(extra):
-    return [f"{one.what}. {one.remedy}" for one in _extra_checks.problems(extra, built_in=["coredns"], directory="/")]
+    return [
+        f"{one.what}. {one.remedy}" for one in _extra_checks.check_addons(extra, built_in=["coredns"], directory="/")
+    ]
 
 
 @pytest.mark.parametrize(
@@ -57,7 +59,7 @@ def test_refused(extra, words):
 
 
 def test_order():
-    rows = _rows.of_user(
+    rows = _rows.parse_extra_addons(
         {
             "issuer": {**FILES, "needs": ["operator"]},
             "operator": CHART,
@@ -66,14 +68,14 @@ def test_order():
             "off": {"enabled": "no"},
         }
     )
-    ordered = _rows.in_order([*rows, BUILT_IN["ingress"], BUILT_IN["coredns"]])
+    ordered = _rows.sort_addons([*rows, BUILT_IN["ingress"], BUILT_IN["coredns"]])
     assert [row.name for row in ordered] == ["coredns", "ingress", "secrets", "operator", "issuer", "shop"]
 
 
 def test_diagnose_hides_values_and_secrets_but_no_names():
     secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData: {a: from-a-secret}"
     extra = {"x": {**CHART, "namespace": "kube-system", "values": {"a": "from-a-value"}}, "y": {"text": secret}}
-    assert {*_secrets.Variables(directory="/", loader=None).secrets("addons_extra", extra, is_secret=True)} == {
+    assert {*_secrets.SecretFinder(directory="/", loader=None).secrets("addons_extra", extra, is_secret=True)} == {
         "from-a-secret",
         "from-a-value",
     }

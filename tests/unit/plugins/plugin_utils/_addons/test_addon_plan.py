@@ -7,31 +7,31 @@ import math
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import Record
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import AddonRecord
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _plan, _wanted
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import Addon
 
-A, B, C = (Identity("apps/v1", "Deployment", "default", name) for name in "abc")
+A, B, C = (ObjectIdentity("apps/v1", "Deployment", "default", name) for name in "abc")
 
 
 def plan(wanted, recorded, *, others=(), allowed=None):
     applied = [*others, *(one for record in wanted.values() for one in record.objects)]
-    return _plan.plan(wanted, recorded, applied=applied, allowed=recorded if allowed is None else allowed)
+    return _plan.plan_addons(wanted, recorded, applied=applied, allowed=recorded if allowed is None else allowed)
 
 
 @pytest.mark.parametrize(
     ("wanted", "others", "deleted"),
     [
-        pytest.param({"x": Record((A, B))}, [], [], id="unchanged"),
-        pytest.param({"x": Record((A,))}, [], [B], id="object leaves"),
+        pytest.param({"x": AddonRecord((A, B))}, [], [], id="unchanged"),
+        pytest.param({"x": AddonRecord((A,))}, [], [B], id="object leaves"),
         pytest.param({}, [], [A, B], id="add-on leaves"),
-        pytest.param({"y": Record((A, B))}, [], [], id="renamed"),
+        pytest.param({"y": AddonRecord((A, B))}, [], [], id="renamed"),
         pytest.param({}, [A], [B], id="moved to addons_files"),
-        pytest.param({"x": Record((A,), prune=False)}, [], [], id="without prune"),
+        pytest.param({"x": AddonRecord((A,), prune=False)}, [], [], id="without prune"),
         pytest.param(
-            {"x": Record((A, Identity("apps/v2", "Deployment", "", "b")))},
+            {"x": AddonRecord((A, ObjectIdentity("apps/v2", "Deployment", "", "b")))},
             [],
             [],
             id="other version, default namespace",
@@ -40,53 +40,58 @@ def plan(wanted, recorded, *, others=(), allowed=None):
 )
 def test_deleted_objects(wanted, others, deleted):
     assert [
-        one for removal in plan(wanted, {"x": Record((A, B))}, others=others).removals for one in removal.objects
+        one for removal in plan(wanted, {"x": AddonRecord((A, B))}, others=others).removals for one in removal.objects
     ] == deleted
 
 
 @pytest.mark.parametrize("kind", ["CustomResourceDefinition", "Namespace", "PersistentVolume", "PersistentVolumeClaim"])
 def test_kinds_with_data_are_not_recorded(kind):
-    assert _plan.record_of(Addon("x"), [Identity("v1", kind, "", "data"), A], origin="").objects == (A,)
+    assert _plan.build_record(Addon("x"), [ObjectIdentity("v1", kind, "", "data"), A], origin="").objects == (A,)
 
 
 def test_record_has_old_and_new_objects_until_the_old_ones_are_deleted():
-    found = plan({"x": Record((A, C))}, {"x": Record((A, B))})
-    assert found.records == {"x": Record((A, B, C))}
-    assert [(one.record, one.is_early) for one in found.removals] == [(Record((A, C)), False)]
+    found = plan({"x": AddonRecord((A, C))}, {"x": AddonRecord((A, B))})
+    assert found.records == {"x": AddonRecord((A, B, C))}
+    assert [(one.record, one.is_early) for one in found.removals] == [(AddonRecord((A, C)), False)]
 
 
 def test_checkouts_that_each_lack_something_may_both_not_delete():
-    found = plan({"x": Record((A, C), origin="bert")}, {"x": Record((A, B), origin="anna")}, allowed=())
+    found = plan({"x": AddonRecord((A, C), origin="bert")}, {"x": AddonRecord((A, B), origin="anna")}, allowed=())
     assert (found.removals, [one.objects for one in found.withheld]) == ([], [(B,)])
-    assert _plan.own(found.records, origin="anna") == _plan.own(found.records, origin="bert") == set()
+    assert (
+        _plan.find_own_addons(found.records, origin="anna")
+        == _plan.find_own_addons(found.records, origin="bert")
+        == set()
+    )
 
 
 def test_another_checkout_rewrites_no_record():
-    assert plan({"x": Record((A,), origin="bert")}, {"x": Record((A,), origin="anna")}).records == {}
+    assert plan({"x": AddonRecord((A,), origin="bert")}, {"x": AddonRecord((A,), origin="anna")}).records == {}
 
 
 def test_add_ons_leave_before_those_that_they_need():
     recorded = {
-        "issuer": Record((A,), needs=("operator",)),
-        "operator": Record(releases=("a/b",)),
-        "plain": Record((B,)),
-        "storage": Record((C,)),
+        "issuer": AddonRecord((A,), needs=("operator",)),
+        "operator": AddonRecord(releases=("a/b",)),
+        "plain": AddonRecord((B,)),
+        "storage": AddonRecord((C,)),
     }
     assert [one.name for one in plan({}, recorded).removals] == ["issuer", "operator", "plain", "storage"]
 
 
 @pytest.mark.parametrize(
-    ("wanted", "uninstalled"), [({"x": Record(releases=("b/x",))}, ("a/x",)), ({"y": Record(releases=("a/x",))}, ())]
+    ("wanted", "uninstalled"),
+    [({"x": AddonRecord(releases=("b/x",))}, ("a/x",)), ({"y": AddonRecord(releases=("a/x",))}, ())],
 )
 def test_release_is_uninstalled_first_unless_another_add_on_has_it(wanted, uninstalled):
-    assert [(one.releases, one.is_early) for one in plan(wanted, {"x": Record(releases=("a/x",))}).removals] == [
+    assert [(one.releases, one.is_early) for one in plan(wanted, {"x": AddonRecord(releases=("a/x",))}).removals] == [
         (uninstalled, True)
     ]
 
 
 def test_object_leaves_before_its_operator():
-    recorded = {"app": Record((A, B), needs=("operator",)), "operator": Record(releases=("a/b",))}
-    assert [(one.name, one.is_early) for one in plan({"app": Record((A,))}, recorded).removals] == [
+    recorded = {"app": AddonRecord((A, B), needs=("operator",)), "operator": AddonRecord(releases=("a/b",))}
+    assert [(one.name, one.is_early) for one in plan({"app": AddonRecord((A,))}, recorded).removals] == [
         ("app", True),
         ("operator", True),
     ]
@@ -96,13 +101,15 @@ def test_object_leaves_before_its_operator():
     ("version", "allowed", "withheld"), [("1.9.0", [], 1), ("1.9.0", ["x"], 0), ("v1.11.0", [], 0), ("", [], 0)]
 )
 def test_downgrade_of_a_chart_needs_a_confirmation(version, allowed, withheld):
-    wanted, recorded = ({"x": Record(releases=("a/x",), version=one)} for one in (version, "1.10.0"))
+    wanted, recorded = ({"x": AddonRecord(releases=("a/x",), version=one)} for one in (version, "1.10.0"))
     found = plan(wanted, recorded, allowed=allowed)
     assert (len(found.withheld), found.removals) == (withheld, [])
 
 
 def test_playbooks_without_a_preview_only_name_the_add_ons_of_users():
-    found = _plan.of_built_in({"new": Record((A,)), "storage": Record((C,))}, {"old": Record((B,))}, applied=[A, C])
+    found = _plan.plan_built_in_addons(
+        {"new": AddonRecord((A,)), "storage": AddonRecord((C,))}, {"old": AddonRecord((B,))}, applied=[A, C]
+    )
     assert ([*found.records], found.removals, found.left_alone) == (["storage"], (), ["new", "old"])
 
 
@@ -111,7 +118,7 @@ def test_namespace_in_two_places_keeps_its_labels():
         _wanted.Manifest(apiVersion="v1", kind="Namespace", metadata={"name": "a", "labels": {key: "1"}})
         for key in "xy"
     )
-    (found,) = _wanted.arranged([Addon("x", definitions=("x",))], {"x": [one]}, [two]).definitions
+    (found,) = _wanted.arrange_objects([Addon("x", definitions=("x",))], {"x": [one]}, [two]).definitions
     assert found["metadata"]["labels"] == {"x": "1", "y": "1"}
 
 
@@ -145,7 +152,7 @@ def test_namespace_in_two_places_keeps_its_labels():
 )
 def test_lost_node_explains_a_missing_pod_but_no_stuck_rollout(kind, status, lacking):
     assert (
-        _readiness.lacking_pods(
+        _readiness.count_lacking_pods(
             {"kind": kind, "metadata": {}, "spec": {"replicas": 2}, "status": {"observedGeneration": 1, **status}}
         )
         == lacking
@@ -158,13 +165,13 @@ def test_stored_record_opens():
         f'{{"health": [{{"condition": "Up", "identity": {name}}}], "needs": ["y"], "objects": [{name}], '
         '"origin": "pc:/a", "prune": true, "releases": ["a/b"], "version": ""}'
     )
-    assert _model.parse(text) == Record((A,), ("a/b",), (_model.Sign(A, "Up"),), ("y",))
-    assert _model.text_of(_model.parse(text)) == text
+    assert _model.parse_record(text) == AddonRecord((A,), ("a/b",), (_model.HealthCondition(A, "Up"),), ("y",))
+    assert _model.serialize_record(_model.parse_record(text)) == text
 
 
 @pytest.mark.parametrize("text", ["", "[]", "null", '{"objects": [1]}', "[" * 100_000], ids=len)
 def test_damaged_record(text):
-    assert _model.parse(text) is None
+    assert _model.parse_record(text) is None
 
 
 @pytest.mark.parametrize(("name", "other", "conflicts"), [("x", 2, 1), ("x", 1, 0), ("coredns", 2, 0)])
@@ -172,4 +179,4 @@ def test_object_in_two_places(name, other, conflicts):
     one, two = (
         _wanted.Manifest(apiVersion="v1", kind="ConfigMap", metadata={"name": "a"}, data=value) for value in (1, other)
     )
-    assert len([*_wanted.conflicts(_wanted.Wanted([], [], {name: [one]}, [two]))]) == conflicts
+    assert len([*_wanted.find_conflicts(_wanted.WantedAddons([], [], {name: [one]}, [two]))]) == conflicts

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._completeness import is_whole
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._completeness import is_complete
 
 
 def image_archive() -> bytes:
@@ -25,7 +25,7 @@ def image_archive() -> bytes:
 @pytest.mark.skipif(sys.platform != "linux", reason="takes Python as a real program")
 @pytest.mark.parametrize(("end", "expected"), [(None, True), (-1, False), (5000, False), (100, False), (10, False)])
 def test_program(end: int | None, expected: bool) -> None:
-    assert is_whole(io.BytesIO(Path(sys.executable).read_bytes()[:end])) is expected
+    assert is_complete(io.BytesIO(Path(sys.executable).read_bytes()[:end])) is expected
 
 
 @pytest.mark.parametrize(
@@ -39,9 +39,9 @@ def test_program(end: int | None, expected: bool) -> None:
     ],
 )
 def test_archive(end: int | None, expected: bool | None) -> None:
-    assert is_whole(io.BytesIO(image_archive()[:end])) is expected
+    assert is_complete(io.BytesIO(image_archive()[:end])) is expected
 
 
 @pytest.mark.parametrize("content", [b"", b"#!/bin/sh\n"])
 def test_other_files_cannot_be_judged(content: bytes) -> None:
-    assert is_whole(io.BytesIO(content)) is None
+    assert is_complete(io.BytesIO(content)) is None

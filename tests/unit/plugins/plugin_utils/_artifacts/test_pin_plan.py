@@ -18,7 +18,7 @@ EXTRA = {
 
 
 def named(*names, **extra):
-    return _pin_plan.named(
+    return _pin_plan.parse_releases(
         names, catalogue=artifact_packages({**EXTRA, **extra}), versions=VERSIONS, architectures=["amd64"]
     )
 
@@ -87,7 +87,7 @@ LISTED = {"runc/1.5.9/amd64/runc.amd64": A, "etcd/3.7.9/amd64/etcd-v3.7.9-linux-
 def test_missing(known, source, kinds, wanted) -> None:
     pins = _pins.Pins(**{"official": {}, "lock": {}, **known}, lock_file="", accepted=())
     catalogue = {name: artifact_packages({})[name] for name in ("etcd", "runc", "coredns", "pause")}
-    found = _pin_plan.missing(
+    found = _pin_plan.find_unpinned_releases(
         pins, catalogue=catalogue, versions=VERSIONS, architectures=["amd64"], kinds=kinds.split(), source=source
     )
     assert [one.package for one in found] == wanted.split()
@@ -116,8 +116,8 @@ def test_missing(known, source, kinds, wanted) -> None:
 )
 def test_signatures_with_only_gpgv(name, extra, policy, signature, refusal) -> None:
     [release] = named(name, **{name: extra})
-    assert release.signature(policy, ["gpgv"]) == signature
-    found = "".join(_pin_plan.refusals([release], policy=policy, tools=["gpgv"]))
+    assert release.decide_signature(policy, ["gpgv"]) == signature
+    found = "".join(_pin_plan.find_problems([release], policy=policy, tools=["gpgv"]))
     assert refusal in found if refusal else not found
 
 
@@ -127,7 +127,7 @@ def test_each_signer_applies_to_its_package() -> None:
 
 def test_only_manifests_are_digests_of_images() -> None:
     lock = {"pause/3.99/registry/manifest": A, "pause/3.98/amd64/pause.tar": A, "other": A}
-    assert _pins.image_digests(lock) == {("pause", "3.99"): f"sha256:{A}"}
+    assert _pins.select_image_digests(lock) == {("pause", "3.99"): f"sha256:{A}"}
 
 
 def test_package_of_the_user_may_have_the_name_of_an_addon() -> None:

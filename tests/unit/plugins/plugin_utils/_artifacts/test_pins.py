@@ -14,12 +14,16 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError, Target
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
+    Artifact,
+    ArtifactError,
+    ArtifactTarget,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Origin, Pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import DownloadOrigin, Pins
 
 ROLE = Path(__file__).parents[5] / "roles/artifacts"
-CATALOGUE = _component_table.artifacts()
+CATALOGUE = _component_table.build_artifact_table()
 OFFICIAL = _pins.parse_official((ROLE / "files/digests.txt").read_text(encoding="utf-8"))
 A, B, LONG = "a" * 64, "b" * 64, "c" * 128
 
@@ -52,12 +56,14 @@ def pins(
     return Pins(official=official or {}, lock=lock or {}, lock_file="/i/lock", accepted=accepted)
 
 
-def upstream(artifact: Artifact, scheme: str = "https") -> Origin:
+def upstream(artifact: Artifact, scheme: str = "https") -> DownloadOrigin:
     url = artifact.url.replace("https", scheme)
-    return Origin(url=url, member=artifact.member, checksum=url + ".sha256", checksum_needed=True)
+    return DownloadOrigin(url=url, member=artifact.member, checksum=url + ".sha256", checksum_needed=True)
 
 
-MIRROR = Origin(url="https://mirror/tool", member="", checksum="https://mirror/tool.sha256", checksum_needed=False)
+MIRROR = DownloadOrigin(
+    url="https://mirror/tool", member="", checksum="https://mirror/tool.sha256", checksum_needed=False
+)
 KNOWN = {"plain/1/amd64/tool-amd64": A, "packed/1/amd64/tool.tgz": LONG}
 UNKNOWN, INSECURE = "because their checksums are not known: ", "their source uses plain HTTP: "
 
@@ -101,7 +107,7 @@ UNKNOWN, INSECURE = "because their checksums are not known: ", "their source use
         ),
     ],
 )
-def test_download_errors(artifact: Artifact, origin: Origin, known: Pins, error: str) -> None:
+def test_download_errors(artifact: Artifact, origin: DownloadOrigin, known: Pins, error: str) -> None:
     errors = list(known.find_download_errors({artifact: origin}))
     assert bool(errors) == bool(error)
     assert error in "".join(errors)
@@ -159,7 +165,7 @@ def test_digest_before_a_download(artifact: Artifact, known: Pins, digest: str, 
 
 
 def test_mismatch_names_both_digests_and_the_solution() -> None:
-    text = _pins.lock_pin(A, "/i/lock").mismatch("p/1/amd64/f", found=B, where="/srv/p")
+    text = _pins.make_lock_pin(A, "/i/lock").describe_mismatch("p/1/amd64/f", found=B, where="/srv/p")
     assert text.startswith(f"p/1/amd64/f: /i/lock expects SHA-256 {A}, but /srv/p has {B}. ")
     assert "remove the entry from /i/lock" in text
 
@@ -182,9 +188,15 @@ NOT_LISTED = {"crio", "flannel", "flannel_cni", "node_exporter"}
 @pytest.mark.parametrize("release", _version.RELEASES.values(), ids=_version.RELEASES)
 @pytest.mark.parametrize("architecture", _plan.ARCHITECTURES)
 def test_official_digests_include_the_default_versions(release: _version.Release, architecture: str) -> None:
-    target = Target(kinds=None, versions=release.packages, architecture=architecture, destination="/opt", images=False)
+    target = ArtifactTarget(
+        kinds=None, versions=release.packages, architecture=architecture, destination="/opt", images=False
+    )
     known = pins(official=OFFICIAL)
-    missing = {artifact.package for artifact in _plan.expand(CATALOGUE, target) if not known.get_official_pin(artifact)}
+    missing = {
+        artifact.package
+        for artifact in _plan.expand_catalogue(CATALOGUE, target)
+        if not known.get_official_pin(artifact)
+    }
     assert missing <= NOT_LISTED
 
 
@@ -199,7 +211,7 @@ def test_comments_are_ignored() -> None:
 
 
 def test_lock_file_is_sorted_and_can_be_read() -> None:
-    text = _pins.lock_text({"b/1/amd64/f": A, "a/1/amd64/f": B})
+    text = _pins.format_lock({"b/1/amd64/f": A, "a/1/amd64/f": B})
     assert text == f"{B}  a/1/amd64/f\n{A}  b/1/amd64/f\n"
     assert _pins.parse_lock(text, "x") == {"a/1/amd64/f": B, "b/1/amd64/f": A}
 
@@ -236,4 +248,4 @@ def test_empty_lock_file() -> None:
     ],
 )
 def test_published_digest(text: str, expected: str | None) -> None:
-    assert _pins.published_digest(text, "f.tgz") == expected
+    assert _pins.parse_published_digest(text, "f.tgz") == expected

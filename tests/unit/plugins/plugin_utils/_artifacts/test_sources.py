@@ -21,11 +21,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
     Artifact,
     ArtifactError,
-    Pinned,
-    Target,
+    ArtifactTarget,
+    PinnedArtifact,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RequestCache
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import ArtifactResolver
 from tests import web_server
 from tests.self_signed import write_certificate
 from tests.web_server import Fault, Web
@@ -49,7 +49,7 @@ def archive(files: Mapping[str, bytes]) -> bytes:
 
 @pytest.fixture(autouse=True)
 def _no_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_download, "PATIENCE", _download.Patience(pauses=(0, 0)))
+    monkeypatch.setattr(_download, "DEFAULT_LIMITS", _download.DownloadLimits(pauses=(0, 0)))
 
 
 @pytest.fixture(scope="module")
@@ -107,7 +107,7 @@ class Play:
         self.lock = tmp_path / "lock"
         self.messages: list[str] = []
         # Without it, each call of resolve is a run of its own.
-        self.memory: RunMemory | None = None
+        self.memory: RequestCache | None = None
         self.settings: dict[str, Any] = {
             "source": "official",
             "mirror": "",
@@ -129,7 +129,7 @@ class Play:
 
     def as_host(self, name: str) -> Play:
         """Let the next calls be those of a host in one shared run."""
-        self.memory = RunMemory(str(self.folder / "run"), host=name)
+        self.memory = RequestCache(str(self.folder / "run"), host=name)
         return self
 
     def cached(self) -> list[str]:
@@ -137,21 +137,21 @@ class Play:
         return sorted(path.name for path in self.folder.glob("cache/*/*/1/amd64/*"))
 
     def expand(self, *kinds: str | None) -> tuple[Artifact, ...]:
-        target = Target(
+        target = ArtifactTarget(
             kinds=None if kinds == (None,) else frozenset(kind for kind in kinds if kind),
             versions=dict.fromkeys(catalogue(self.web), "1"),
             architecture="amd64",
             destination="/opt/quorate",
             images=False,
         )
-        return _plan.expand(catalogue(self.web), target)
+        return _plan.expand_catalogue(catalogue(self.web), target)
 
     def resolve(
         self, *kinds: str, check: bool = False, observed: Mapping[str, str] | None = None, **changes: Any
-    ) -> dict[str, Pinned]:
+    ) -> dict[str, PinnedArtifact]:
         self.settings.update(changes)
-        memory = self.memory or RunMemory(tempfile.mkdtemp(dir=self.folder), host="m1")
-        resolver = Resolver(self.settings, check=check, progress=self.messages.append, memory=memory)
+        memory = self.memory or RequestCache(tempfile.mkdtemp(dir=self.folder), host="m1")
+        resolver = ArtifactResolver(self.settings, check=check, progress=self.messages.append, memory=memory)
         pins = resolver.resolve(self.expand(*kinds), everything=self.expand(None), observed=observed or {})
         return {entry.artifact.file: entry for entry in pins}
 
@@ -595,7 +595,7 @@ class TestDirectory:
 
     def test_files_are_not_copied_to_the_cache(self, play: Play) -> None:
         result = play.resolve("etcd")
-        assert result["etcd"] == Pinned(
+        assert result["etcd"] == PinnedArtifact(
             play.expand("etcd")[0], sha256(ETCD), f"{play.folder}/artifacts/etcd/1/amd64/etcd", len(ETCD)
         )
         assert play.lock.read_text() == f"{sha256(ETCD)}  etcd/1/amd64/etcd\n{sha256(ETCDCTL)}  etcd/1/amd64/etcdctl\n"

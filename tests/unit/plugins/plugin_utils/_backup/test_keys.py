@@ -16,13 +16,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
 from tests import snapshots
 
-FIRST, SECOND, THIRD = (_authority_apply.new_encryption_key() for _index in range(3))
+FIRST, SECOND, THIRD = (_authority_apply.create_encryption_key() for _index in range(3))
 KEYS, FORMER = _authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS
 
 
 def needs_of(*keys):
-    return _snapshot.needs(
-        _snapshot.Value(f"/registry/secrets/a/{key['name']}", snapshots.encrypted(b"x", key)) for key in keys
+    return _snapshot.list_required_keys(
+        _snapshot.StoredValue(f"/registry/secrets/a/{key['name']}", snapshots.encrypted(b"x", key)) for key in keys
     )
 
 
@@ -31,7 +31,7 @@ def listed(*keys):
 
 
 def place(name, *keys):
-    return _keys.Place(name, lambda: {KEYS: listed(*keys)})
+    return _keys.KeySource(name, lambda: {KEYS: listed(*keys)})
 
 
 class Remote:
@@ -52,9 +52,9 @@ class Remote:
 def test_current_and_former_keys_of_pki_are_found_and_no_other_place_is_read(tmp_path):
     (tmp_path / "encryption").mkdir()
     (tmp_path / KEYS).write_bytes(listed(THIRD))
-    (tmp_path / FORMER).write_bytes(_vault.encrypted(listed(FIRST, SECOND), "old"))
-    places = [*_keys.in_directory(str(tmp_path)), _keys.Place("later", pytest.fail)]
-    search = _keys.find(needs_of(FIRST, THIRD), places, passphrases=["new", "old"])
+    (tmp_path / FORMER).write_bytes(_vault.encrypt(listed(FIRST, SECOND), "old"))
+    places = [*_keys.iter_pki_directory(str(tmp_path)), _keys.KeySource("later", pytest.fail)]
+    search = _keys.find_keys(needs_of(FIRST, THIRD), places, passphrases=["new", "old"])
     assert (search.found_in, search.missing, search.problems) == (
         dict.fromkeys([FIRST["name"], THIRD["name"]], str(tmp_path)),
         [],
@@ -64,8 +64,8 @@ def test_current_and_former_keys_of_pki_are_found_and_no_other_place_is_read(tmp
 
 def test_key_with_the_right_name_counts_only_if_it_decrypts():
     namesake = place("other cluster", {**SECOND, "name": FIRST["name"]})
-    assert _keys.find(needs_of(FIRST), [namesake], passphrases=[]).missing == needs_of(FIRST)
-    assert _keys.find(needs_of(FIRST), [namesake, place("own", FIRST)], passphrases=[]).found_in == {
+    assert _keys.find_keys(needs_of(FIRST), [namesake], passphrases=[]).missing == needs_of(FIRST)
+    assert _keys.find_keys(needs_of(FIRST), [namesake, place("own", FIRST)], passphrases=[]).found_in == {
         FIRST["name"]: "own"
     }
 
@@ -73,10 +73,12 @@ def test_key_with_the_right_name_counts_only_if_it_decrypts():
 def test_newest_archive_that_opens_is_used_and_the_others_are_reported(tmp_path):
     for day, passphrase in ((1, "right"), (2, "right"), (3, "other")):
         (tmp_path / f"2026010{day}T000000Z.pki.vault").write_bytes(
-            _archive.encrypted({KEYS: listed(FIRST)}, passphrase)
+            _archive.create_archive({KEYS: listed(FIRST)}, passphrase)
         )
-    search = _keys.find(
-        needs_of(FIRST), _keys.in_archives([str(tmp_path), str(tmp_path / "none")], passphrase="right"), passphrases=[]
+    search = _keys.find_keys(
+        needs_of(FIRST),
+        _keys.iter_local_archives([str(tmp_path), str(tmp_path / "none")], passphrase="right"),
+        passphrases=[],
     )
     assert search.found_in == {FIRST["name"]: str(tmp_path / "20260102T000000Z.pki.vault")}
     assert ["20260103" in problem and "passphrase" in problem for problem in search.problems] == [True]
@@ -84,22 +86,24 @@ def test_newest_archive_that_opens_is_used_and_the_others_are_reported(tmp_path)
 
 def test_archives_of_the_remote_are_searched_from_the_newest():
     def state(content):
-        return _vault.encrypted(_archive.packed({f"pki/{KEYS}": content}, below=""), "right")
+        return _vault.encrypt(_archive.pack({f"pki/{KEYS}": content}, below=""), "right")
 
     contents = [listed(FIRST), listed(FIRST, SECOND), b"{", listed(THIRD)]
     remote = Remote(
         {f"state/00000{number}-20260101T000000Z-ab.vault": state(one) for number, one in enumerate(contents)}
     )
-    search = _keys.find(needs_of(FIRST), _keys.in_remote(remote, passphrase="right"), passphrases=[])
+    search = _keys.find_keys(needs_of(FIRST), _keys.iter_storage_archives(remote, passphrase="right"), passphrases=[])
     assert search.found_in == {FIRST["name"]: "state/000001-20260101T000000Z-ab.vault in bucket"}
     assert (len(search.searched), len(search.problems)) == (3, 1)
 
 
 def test_remote_that_is_down_is_a_problem():
-    search = _keys.find(needs_of(FIRST), _keys.in_remote(Remote(None), passphrase="right"), passphrases=[])
+    search = _keys.find_keys(
+        needs_of(FIRST), _keys.iter_storage_archives(Remote(None), passphrase="right"), passphrases=[]
+    )
     assert (search.missing, search.problems) == (needs_of(FIRST), ["bucket cannot be read: It is down."])
 
 
 def test_keys_of_other_providers_are_not_searched():
-    needs = _snapshot.needs([_snapshot.Value("/registry/secrets/a/b", b"k8s:enc:kms:v2:vault:...")])
-    assert _keys.find(needs, [_keys.Place("pki", pytest.fail)], passphrases=[]).missing == needs
+    needs = _snapshot.list_required_keys([_snapshot.StoredValue("/registry/secrets/a/b", b"k8s:enc:kms:v2:vault:...")])
+    assert _keys.find_keys(needs, [_keys.KeySource("pki", pytest.fail)], passphrases=[]).missing == needs

@@ -17,19 +17,19 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 )
 from tests.snapshots import stored_object, with_networks
 
-OLD, NEW, LOST = (_encryption.Key(name, name.encode().ljust(32)) for name in ("old", "new", "lost"))
-NAMESAKE = _encryption.Key("new", bytes(32))
-CURRENT = _restore_plan.Current(
+OLD, NEW, LOST = (_encryption.EncryptionKey(name, name.encode().ljust(32)) for name in ("old", "new", "lost"))
+NAMESAKE = _encryption.EncryptionKey("new", bytes(32))
+CURRENT = _restore_plan.CurrentCredentials(
     NEW, ["secrets", "widgets.example.com"], frozenset({b"TkVX"}), ["signs"], {"web": "abcdef.current"}
 )
 TOKEN_TYPE = "kubernetes.io/service-account-token"
 
 
 def decide(path, content, *, keys=(OLD, NEW), **current):
-    plan = _restore_plan.Plan(
+    plan = _restore_plan.RestorePlan(
         dataclasses.replace(CURRENT, **current), None if keys is None else {key.name: key for key in keys}
     )
-    return plan.transform(_snapshot.Value(path, content)), plan
+    return plan.transform(_snapshot.StoredValue(path, content)), plan
 
 
 def under(key, plain=b"object"):
@@ -151,9 +151,11 @@ SERVICES, DUAL = ["10.96.0.0/16"], ["10.96.0.0/16", "fd00:96::/112"]
     ],
 )
 def test_networks_of_the_snapshot_have_to_fit_the_inventory(services, subnets, inventory, expected):
-    _content, plan = decide("/registry/servicecidrs/kubernetes", with_networks(_objects.SERVICE_CIDRS, *services))
+    _content, plan = decide("/registry/servicecidrs/kubernetes", with_networks(_objects.SERVICE_CIDRS_FIELD, *services))
     for number, subnet in enumerate(subnets):
-        plan.transform(_snapshot.Value(f"/registry/minions/w{number}", with_networks(_objects.POD_CIDRS, subnet)))
+        plan.transform(
+            _snapshot.StoredValue(f"/registry/minions/w{number}", with_networks(_objects.POD_CIDRS_FIELD, subnet))
+        )
     usual = {"pods": ["10.244.0.0/16"], "services": SERVICES, "api_flags": [], "controller_flags": []}
-    problem = _restore_report.other_networks(plan, **{**usual, **inventory})
+    problem = _restore_report.explain_network_mismatch(plan, **{**usual, **inventory})
     assert expected in problem if expected else not problem

@@ -17,7 +17,7 @@ OLD, NEW = (
 
 
 def contents(path):
-    return {value.path: value.content for value in _snapshot.values(path)}
+    return {value.path: value.content for value in _snapshot.read_values(path)}
 
 
 def test_only_the_last_write_of_a_path_counts(tmp_path):
@@ -39,7 +39,7 @@ def test_values_of_any_number_and_size_come_back_and_waste_little(tmp_path, coun
     written = {f"/registry/pods/{index}": bytes([index % 256]) * size for index in range(count)}
     path = snapshots.write(tmp_path / "s.db", written)
     assert contents(path) == written
-    assert _snapshot_files.facts(path)["problem"] == ""
+    assert _snapshot_files.read_facts(path)["problem"] == ""
     assert path.stat().st_size < count * (size + 70) * 1.2 + 70_000
     assert path.stat().st_mode & 0o777 == 0o600
 
@@ -56,7 +56,7 @@ def test_needs_are_the_keys_of_live_values_of_kubernetes(tmp_path):
         ("/registry/configmaps/a/own", b"k8s:enc:kms:v2:vault:..."),
         ("/other/program", snapshots.encrypted(b"x", OLD)),
     ]
-    needs = _snapshot.needs(_snapshot.values(snapshots.write(tmp_path / "s.db", writes)))
+    needs = _snapshot.list_required_keys(_snapshot.read_values(snapshots.write(tmp_path / "s.db", writes)))
     assert [(need.provider, need.name, need.resources, need.sample.path) for need in needs] == [
         ("kms", "vault", {"configmaps": 1}, "/registry/configmaps/a/own"),
         ("secretbox", "key-new", {"example.com/widgets": 1, "secrets": 2}, "/registry/secrets/a/small"),

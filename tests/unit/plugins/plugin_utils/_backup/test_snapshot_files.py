@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SPARE_BYTES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup._snapshot_files import BLOCK_BYTES, facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup._snapshot_files import BLOCK_BYTES, read_facts
 
 DATABASE = b"x" * (BLOCK_BYTES + 1024)
 
@@ -23,7 +23,7 @@ def snapshot(path: Path, *, database: bytes = DATABASE, digest: bytes | None = N
 
 def test_valid_snapshot(tmp_path: Path) -> None:
     path = snapshot(tmp_path / "one.db")
-    result = facts(path)
+    result = read_facts(path)
     assert (result["problem"], result["size"]) == ("", len(DATABASE) + 32)
     assert result["sha256"] == hashlib.sha256(path.read_bytes()).hexdigest()
     assert result["modified"].endswith("Z")
@@ -40,11 +40,11 @@ def test_valid_snapshot(tmp_path: Path) -> None:
     ],
 )
 def test_invalid_snapshot(tmp_path: Path, database: bytes, digest: bytes | None, words: str) -> None:
-    assert words in facts(snapshot(tmp_path / "one.db", database=database, digest=digest))["problem"]
+    assert words in read_facts(snapshot(tmp_path / "one.db", database=database, digest=digest))["problem"]
 
 
 def test_missing_snapshot(tmp_path: Path) -> None:
-    assert "cannot be read on the control node: No such file" in facts(tmp_path / "none.db")["problem"]
+    assert "cannot be read on the control node: No such file" in read_facts(tmp_path / "none.db")["problem"]
 
 
 # --- transfer from a host ------------------------------------------------------------------------------------------------
@@ -135,4 +135,6 @@ def test_safe_folder(
     tmp_path: Path, folder: str, source: str, patterns: list[str], used: str, *, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("ansible.constants.INVENTORY_IGNORE_PATTERNS", patterns)
-    assert _snapshot_files.safe_folder(str(tmp_path / folder), sources=[str(tmp_path / source)]) == str(tmp_path / used)
+    assert _snapshot_files.choose_safe_directory(str(tmp_path / folder), sources=[str(tmp_path / source)]) == str(
+        tmp_path / used
+    )

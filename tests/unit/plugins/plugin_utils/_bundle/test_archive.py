@@ -15,16 +15,20 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _archive, _control, _standalone
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import File
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import BundleFile
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import BundleError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpacked import Bundle
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpacked import UnpackedBundle
 
-ABOUT = {"collection": "1.0.0", "python": _standalone.python_version(), "architecture": _standalone.architecture()}
+ABOUT = {
+    "collection": "1.0.0",
+    "python": _standalone.get_python_version(),
+    "architecture": _standalone.get_architecture(),
+}
 RUNC = "artifacts/runc/1.0.0/amd64/runc"
 FILES = {
-    RUNC: File.from_bytes(b"runc" * 1000),
-    "charts/a.tgz": File.from_bytes(b"another kind of content"),
-    "install.py": File.from_path(_standalone.__file__),
+    RUNC: BundleFile.from_bytes(b"runc" * 1000),
+    "charts/a.tgz": BundleFile.from_bytes(b"another kind of content"),
+    "install.py": BundleFile.from_path(_standalone.__file__),
 }
 
 
@@ -43,7 +47,7 @@ def top(archive):
 def test_coreutils_and_the_script_accept_it(archive, top):
     subprocess.run(["sha256sum", "--check", "--strict", "SHA256SUMS"], cwd=top, check=True)
     subprocess.run([sys.executable, "-I", "-S", top / "install.py", "--check"], check=True)
-    assert _standalone.verified(str(archive))[0]["files"].keys() == FILES.keys()
+    assert _standalone.verify_bundle(str(archive))[0]["files"].keys() == FILES.keys()
 
 
 @pytest.mark.parametrize(
@@ -67,7 +71,7 @@ def test_further_member_is_refused(archive, name, attributes, expected):
     with tarfile.open(archive, "a") as content:
         content.addfile(member, io.BytesIO())
     with pytest.raises(BundleError, match=expected):
-        _standalone.verified(str(archive))
+        _standalone.verify_bundle(str(archive))
 
 
 def test_archive_that_is_cut_anywhere_is_refused(archive):
@@ -80,7 +84,7 @@ def test_archive_that_is_cut_anywhere_is_refused(archive):
     for end in reversed(ends):
         os.truncate(archive, end)
         with pytest.raises(BundleError):
-            _standalone.verified(str(archive))
+            _standalone.verify_bundle(str(archive))
 
 
 def edit_manifest(top, **values):
@@ -104,21 +108,25 @@ def edit_manifest(top, **values):
 def test_damaged_directory_is_refused(top, harm, expected):
     harm(top)
     with pytest.raises(BundleError, match=expected):
-        _standalone.verified(str(top))
+        _standalone.verify_bundle(str(top))
 
 
 def test_run_gets_only_files_of_the_manifest(top):
-    assert Bundle(str(top)).verified(RUNC) == str(top / RUNC)
+    assert UnpackedBundle(str(top)).verify_file(RUNC) == str(top / RUNC)
     (top / RUNC).write_text("other")
     (top / "unlisted").touch()
     for name, expected in {RUNC: "another checksum", "unlisted": "has no unlisted"}.items():
         with pytest.raises(ArtifactError, match=expected):
-            Bundle(str(top)).verified(name)
+            UnpackedBundle(str(top)).verify_file(name)
 
 
 @pytest.mark.parametrize(
     "files",
-    [{"a": File(b"changed", "0" * 64)}, {"a": File("/nonexistent", "0" * 64)}, {"a b": File.from_bytes(b"")}],
+    [
+        {"a": BundleFile(b"changed", "0" * 64)},
+        {"a": BundleFile("/nonexistent", "0" * 64)},
+        {"a b": BundleFile.from_bytes(b"")},
+    ],
     ids=["changed", "gone", "name"],
 )
 def test_failure_leaves_the_former_archive(archive, files):
@@ -129,10 +137,10 @@ def test_failure_leaves_the_former_archive(archive, files):
 
 
 def test_only_a_bundle_is_replaced(archive, top):
-    _archive.check_place(str(archive))
+    _archive.check_destination(str(archive))
     for path in (top, top / RUNC, top / "missing/bundle.tar"):
         with pytest.raises(BundleError, match="bundle_file"):
-            _archive.check_place(str(path))
+            _archive.check_destination(str(path))
 
 
 def test_installation_refuses_another_python_and_a_foreign_directory(top, tmp_path):
@@ -147,7 +155,7 @@ def test_installation_refuses_another_python_and_a_foreign_directory(top, tmp_pa
 def test_failed_installation_puts_the_former_one_back(top, tmp_path):
     into = tmp_path / "ansible"
     into.mkdir()
-    (into / _standalone.MARK).write_text("former")
+    (into / _standalone.MARKER_FILE).write_text("former")
     (top / _standalone.WHEELS).mkdir(parents=True)
     zipfile.ZipFile(top / _standalone.WHEELS / "empty-1-py3-none-any.whl", "w").close()
     with pytest.raises(BundleError, match="No module named 'cryptography'"):
@@ -158,7 +166,7 @@ def test_failed_installation_puts_the_former_one_back(top, tmp_path):
 @pytest.mark.parametrize("is_installed", [False, True])
 def test_collection_has_nothing_of_a_cluster(tmp_path, is_installed):
     if is_installed:
-        (tmp_path / "MANIFEST.json").write_text(json.dumps({"collection_info": _control.description()}))
+        (tmp_path / "MANIFEST.json").write_text(json.dumps({"collection_info": _control.read_collection_metadata()}))
     else:
         shutil.copy(_control.ROOT / "galaxy.yml", tmp_path)
     private = [
@@ -171,22 +179,24 @@ def test_collection_has_nothing_of_a_cluster(tmp_path, is_installed):
     for name in [*private, "roles/pki/tasks/main.yml"]:
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).touch()
-    found = _control.collection(private=[str(tmp_path / "inventory")], root=tmp_path)
+    found = _control.list_collection_files(private=[str(tmp_path / "inventory")], root=tmp_path)
     assert {name.removeprefix(_standalone.COLLECTION) for name in found} == {
         "galaxy.yml",
         "install.py",
         "roles/pki/tasks/main.yml",
     }
     with pytest.raises(BundleError, match="its secrets"):
-        _control.collection(private=[str(tmp_path / "playbooks/production")], root=tmp_path)
+        _control.list_collection_files(private=[str(tmp_path / "playbooks/production")], root=tmp_path)
 
 
 def test_rclone_has_to_fit_the_control_node(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(BundleError, match="has none"):
-        _control.programs([], needs_rclone=True, architecture="amd64")
+        _control.collect_binaries([], needs_rclone=True, architecture="amd64")
     (tmp_path / "rclone").symlink_to(sys.executable)
-    assert list(_control.programs([], needs_rclone=True, architecture=ABOUT["architecture"])) == ["control/bin/rclone"]
+    assert list(_control.collect_binaries([], needs_rclone=True, architecture=ABOUT["architecture"])) == [
+        "control/bin/rclone"
+    ]
     (other,) = {"amd64", "arm64"} - {ABOUT["architecture"]}
     with pytest.raises(BundleError, match=f"no binary for Linux on {other}"):
-        _control.programs([], needs_rclone=True, architecture=other)
+        _control.collect_binaries([], needs_rclone=True, architecture=other)

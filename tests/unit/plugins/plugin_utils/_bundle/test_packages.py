@@ -8,7 +8,7 @@ import tarfile
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action.bundled_packages import choose
+from ansible_collections.quorate.kubernetes.plugins.action.bundled_packages import choose_repository
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _packages
@@ -29,7 +29,7 @@ def bundle(*places, requested=None):
             "packages": {"libc6": "libc6.deb"},
         }
         files[f"packages/{place}/repository.json"] = json.dumps(content)
-    return _packages.repositories(files, files.__getitem__)
+    return _packages.read_repositories(files, files.__getitem__)
 
 
 @pytest.mark.parametrize(
@@ -46,7 +46,7 @@ def test_each_repository_is_downloaded_once(machines, expected):
         dict(zip(("machine", "distribution", "architecture"), (f"h{number}", *one.split("/"))))
         for number, one in enumerate(machines)
     ]
-    assert [_packages.share(one["machine"], found, architectures=BOTH) for one in found] == expected
+    assert [_packages.assign_architectures(one["machine"], found, architectures=BOTH) for one in found] == expected
 
 
 @pytest.mark.parametrize(
@@ -71,14 +71,14 @@ def test_each_repository_is_downloaded_once(machines, expected):
     ],
 )
 def test_check_finds_what_is_missing(found, names, expected):
-    problems = _packages.problems(found, names=names, architectures=BOTH)
+    problems = _packages.find_problems(found, names=names, architectures=BOTH)
     assert [one.removeprefix("it lacks the packages ").partition(" (")[0] for one in problems] == expected
 
 
 @pytest.mark.parametrize("content", ["", "[]", "{}"])
 def test_unreadable_description_is_one_clear_error(content):
     with pytest.raises(ArtifactError, match=r"packages/a/b/repository\.json"):
-        _packages.repositories(["packages/a/b/repository.json"], lambda _name: content)
+        _packages.read_repositories(["packages/a/b/repository.json"], lambda _name: content)
 
 
 @pytest.mark.parametrize(
@@ -99,10 +99,10 @@ def test_host_gets_only_the_repository_of_its_distribution(system, architecture,
     probes = {"/etc/redhat-release": "filled" if system.startswith("rocky") else "absent"}
     observation = {"platform": {"system": system, "architecture": architecture}, "probes": probes}
     if expected:
-        assert str(choose(found, observation, names=["haproxy"])) == expected
+        assert str(choose_repository(found, observation, names=["haproxy"])) == expected
     else:
         with pytest.raises(Refused, match=r"lacks haproxy.*only for debian-13/amd64, rocky-9/arm64"):
-            choose(found, observation, names=["haproxy"])
+            choose_repository(found, observation, names=["haproxy"])
 
 
 @pytest.mark.parametrize(
@@ -126,8 +126,8 @@ def test_connected_machine_writes_only_plain_files_into_its_repository(name, kin
 
 def test_bundle_has_the_packages_of_all_kinds_of_hosts():
     topology, kinds = {"api": {"balanced": False}}, [["etcd"], ["node", "virtual_address"], ["node", "node_metrics"]]
-    needs = [_system_packages.needed(topology, kinds=one, of_node={"conntrack": "conntrack"}) for one in kinds]
-    assert _system_packages.by_manager(needs) == {
+    needs = [_system_packages.list_needed(topology, kinds=one, of_node={"conntrack": "conntrack"}) for one in kinds]
+    assert _system_packages.group_by_manager(needs) == {
         "apt": ["apparmor", "conntrack", "haproxy", "iproute2", "keepalived", "openssl"],
         "dnf": ["conntrack-tools", "haproxy", "iproute", "keepalived", "openssl"],
     }
@@ -135,7 +135,7 @@ def test_bundle_has_the_packages_of_all_kinds_of_hosts():
 
 def test_check_mode_predicts_new_and_dropped_repositories(tmp_path):
     (tmp_path / "packages/rocky-9/amd64").mkdir(parents=True)
-    files = _packages.announced(tmp_path)
+    files = _packages.list_planned_descriptions(tmp_path)
     assert files == ["packages/rocky-9/amd64/repository.json"]
     former = ["packages/rocky-9/amd64/repodata/repomd.xml", "packages/rocky-9/arm64/a.rpm", "control/wheels/a.whl"]
     assert [name for name in former if _packages.is_dropped(name, files)] == ["packages/rocky-9/arm64/a.rpm"]

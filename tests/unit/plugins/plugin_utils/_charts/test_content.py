@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._content import Content
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._content import ChartContent
 
 
 @pytest.mark.parametrize(
@@ -22,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._conten
 )
 def test_digest_of_a_directory(name, rules, counts, tmp_path):
     (tmp_path / ".helmignore").write_text(rules)
-    before = Content(str(tmp_path)).digest
+    before = ChartContent(str(tmp_path)).digest
     (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
     (tmp_path / name).touch()
-    assert (Content(str(tmp_path)).digest != before) == counts
+    assert (ChartContent(str(tmp_path)).digest != before) == counts

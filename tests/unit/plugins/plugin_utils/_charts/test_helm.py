@@ -28,4 +28,4 @@ def test_only_logins_and_general_settings_are_inherited(tmp_path):
         [*kept, "KUBECONFIG", "KUBERNETES_SERVICE_HOST", "HELM_KUBETOKEN", "HELM_DRIVER", "HELM_DEBUG", "HELM_PLUGINS"],
         "user",
     )
-    assert {name for name, value in _helm.environment(given, tmp_path).items() if value == "user"} == kept
+    assert {name for name, value in _helm.build_environment(given, tmp_path).items() if value == "user"} == kept

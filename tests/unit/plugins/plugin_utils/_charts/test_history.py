@@ -8,7 +8,7 @@ import json
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import History, Revision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import ReleaseHistory, Revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 
 
@@ -29,7 +29,7 @@ def history(text):
                 {"metadata": {"labels": labels, "creationTimestamp": "1970-01-01T00:00:00Z"}, "data": {"release": data}}
             )
         )
-    return History(revisions)
+    return ReleaseHistory(revisions)
 
 
 @pytest.mark.parametrize(

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import Mask
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import SecretMask
 
-MASK = Mask(['Tr0ub"4dor&3', "12345678", "first-line\nsecond-line", "admin"], "url sql db port replicas admin line")
+MASK = SecretMask(
+    ['Tr0ub"4dor&3', "12345678", "first-line\nsecond-line", "admin"], "url sql db port replicas admin line"
+)
 
 
 @pytest.mark.parametrize(

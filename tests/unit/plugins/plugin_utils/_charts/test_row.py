@@ -40,6 +40,6 @@ LOCAL = {"chart": "shop.tgz"}
 )
 def test_problems(row, expected, tmp_path):
     (tmp_path / "shop.tgz").touch()
-    found = [*_row.problems("shop", row, directory=str(tmp_path))]
+    found = [*_row.check_chart("shop", row, directory=str(tmp_path))]
     assert [expected in one.what for one in found] == [True] * bool(expected)
     assert "hunter2" not in str(found)

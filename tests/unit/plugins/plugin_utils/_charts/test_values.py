@@ -14,7 +14,7 @@ def test_later_values_win(tmp_path):
     (tmp_path / "b.yml").write_text("image: {tag: b}\nports: [3]")
     chart = _row.Chart("shop", values={"image": {"tag": "c"}, "probe": None}, values_files=["a.yml", "b.yml"])
     expected = {"image": {"name": "shop", "tag": "c"}, "ports": [3], "probe": None, "text": "{{ .Release.Name }}"}
-    assert _values.read(chart, directory=str(tmp_path), loader=None) == expected
+    assert _values.read_values(chart, directory=str(tmp_path), loader=None) == expected
 
 
 @pytest.mark.parametrize(
@@ -29,8 +29,8 @@ def test_only_clear_text_is_public(tmp_path):
     (tmp_path / "group_vars/all.yml").write_text(
         "v: {tag: new, port: 80, password: weak, word: !vault '$ANSIBLE_VAULT', pin: '{{ pin }}'}"
     )
-    clear = _values.in_clear_text(_row.Chart("shop"), directory=str(tmp_path), inventories=[""])
-    secret, public = _values.split(
+    clear = _values.find_clear_text(_row.Chart("shop"), directory=str(tmp_path), inventories=[""])
+    secret, public = _values.split_by_secrecy(
         [{"tag": "new", "port": 80, "password": "weak", "word": "port", "pin": 1234}, {"tag": "old"}], clear
     )
     assert secret == {"weak", "port", "1234", "old"}
@@ -38,7 +38,11 @@ def test_only_clear_text_is_public(tmp_path):
 
 
 def test_label_remembers_the_clear_text():
-    label = _values.marks({"word": "secret", "tag": "old"}, {("tag", "old")})
-    assert _values.marked({"tag": "old", "word": "secret"}, label) == {("tag", "old")}
-    assert _values.marked({"word": "secret"}, label) == _values.marked({"word": "secret"}, "") == set()
-    assert len(_values.marks({"a": ["b"] * 10_000}, {("a", "b")})) <= 63
+    label = _values.encode_clear_text_label({"word": "secret", "tag": "old"}, {("tag", "old")})
+    assert _values.decode_clear_text_label({"tag": "old", "word": "secret"}, label) == {("tag", "old")}
+    assert (
+        _values.decode_clear_text_label({"word": "secret"}, label)
+        == _values.decode_clear_text_label({"word": "secret"}, "")
+        == set()
+    )
+    assert len(_values.encode_clear_text_label({"a": ["b"] * 10_000}, {("a", "b")})) <= 63

@@ -14,13 +14,17 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records
 
-SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
 NOW = time.time()
 
 
 def line(begin: int, end: int) -> str:
     """The line of w2, with times in days from now."""
-    return str(_expulsion.Expulsion("w2", _expulsion.stamp(NOW + begin * 86400), _expulsion.stamp(NOW + end * 86400)))
+    return str(
+        _expulsion.Expulsion(
+            "w2", _expulsion.format_time(NOW + begin * 86400), _expulsion.format_time(NOW + end * 86400)
+        )
+    )
 
 
 def file(comment: str = "", host: str = "w2") -> str:
@@ -92,7 +96,7 @@ def test_denial_without_times_is_recorded_until_the_ca_expires(
     assert find(store, m1=file()).record(apply=True)
     assert record.read_text(encoding="utf-8").startswith("# ours\nw2 expelled at ")
     [recorded] = _inventory_records.read_expulsions(str(tmp_path))
-    assert recorded.end > _expulsion.stamp(NOW + 3640 * 86400)
+    assert recorded.end > _expulsion.format_time(NOW + 3640 * 86400)
     assert find(store, m1=file()).record(apply=True) == []
     assert list(find(store).lines) == ["w2"]
 

@@ -72,4 +72,4 @@ def test_image_for_a_registry_has_its_full_name(tagged, expected):
 
 
 def test_each_image_has_its_own_package():
-    assert len(_further_images.packages(["a/web:1", "b/web:1", "a/web:2", "a/web:1"])) == 3
+    assert len(_further_images.build_packages(["a/web:1", "b/web:1", "a/web:2", "a/web:1"])) == 3

@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _standalone
 
-IDENTITY = _component_table.Identity("system:probe:", "quorate:probes", reads={"": ("services",)})
-PROBE = _component_table.Component(
+IDENTITY = _component_table.ApiIdentity("system:probe:", "quorate:probes", reads={"": ("services",)})
+PROBE = _component_table.ComponentRow(
     "probe", kinds=("node",), package="probe", user="probe", identity=IDENTITY, files=("config.yaml",)
 )
 

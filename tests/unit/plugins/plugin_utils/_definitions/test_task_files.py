@@ -19,13 +19,13 @@ def find_files_that_name(reader: str) -> set[str]:
 
 def test_files_that_the_one_pass_reads_say_so(monkeypatch):
     read_files = set()
-    read_tasks = _expressions.tasks
+    read_tasks = _expressions.load_tasks
 
     def record(path):
         read_files.add(path)
         return read_tasks(path)
 
-    monkeypatch.setattr(_expressions, "tasks", record)
+    monkeypatch.setattr(_expressions, "load_tasks", record)
     for step in _steps.list_planning_steps():
         tasks = record(f"{step.role}/tasks/{step.tasks}.yml")
         assert list(_one_pass._list_calls(step.role, tasks, {}, roles=[]))
@@ -42,7 +42,7 @@ def test_the_stand_in_knows_each_variable_that_is_the_entry_of_the_host():
     host_entry = _jinja.parse("{{ cluster_topology.hosts[inventory_hostname] }}")
     names = set()
     for role in _templates.ROLES.iterdir():
-        for name, value in _expressions.of_role(role.name).items():
+        for name, value in _expressions.load_role_variables(role.name).items():
             if isinstance(value, str) and _jinja.parse(value) == host_entry:
                 names.add(name)
     assert names == {f"__{role}_self" for role in _stand_in.ROLES_WITH_HOST_ENTRY}
@@ -51,4 +51,4 @@ def test_the_stand_in_knows_each_variable_that_is_the_entry_of_the_host():
 def test_jinja_parses_all_variables_of_the_roles():
     """Ansible accepts some backslashes that Jinja alone refuses."""
     for role in _templates.ROLES.iterdir():
-        _jinja.list_variables(_expressions.of_role(role.name))
+        _jinja.list_variables(_expressions.load_role_variables(role.name))

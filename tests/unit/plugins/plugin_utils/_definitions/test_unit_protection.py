@@ -8,7 +8,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 
 def read_directives(name, *, unit="", directories=()):
     drop_in = _unit_protection.build_drop_in(name, unit=unit, data_directories=directories)
-    return dict(_unit_file.directives(drop_in["content"]))
+    return dict(_unit_file.parse_directives(drop_in["content"]))
 
 
 def test_priority_in_the_template_of_a_user_stays():

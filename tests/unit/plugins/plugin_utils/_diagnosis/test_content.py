@@ -92,7 +92,7 @@ def test_secrets_of_manifests(name, tmp_path):
         for kind, data in (("ConfigMap", "data: {a: harmless}"), ("Secret", "stringData: {type: hunter2}"))
     )
     (tmp_path / "a.yml").write_text(text)
-    found = _secrets.Variables(directory=str(tmp_path), loader=None).secrets(
+    found = _secrets.SecretFinder(directory=str(tmp_path), loader=None).secrets(
         name, text if "text" in name else "a.yml", is_secret=False
     )
     assert Redactor(found).redact("hunter2 harmless") == "(secret) harmless"

@@ -8,7 +8,7 @@ from typing import Optional
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import (
-    Observation,
+    MemberObservation,
     decide,
     decide_for_events,
     parse_bootstrap,
@@ -17,29 +17,29 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstra
 CLUSTER = "m1=https://192.0.2.1:2380,m2=https://192.0.2.2:2380,m3=https://192.0.2.3:2380"
 OTHER = CLUSTER.replace("192.0.2.3", "192.0.2.33")
 
-FRESH = Observation(data=False)
-BOOTSTRAPPING = Observation(data=True, state="new", running=True, initial_cluster=CLUSTER)
-BOOTSTRAPPING_OTHER_ADDRESSES = Observation(data=True, state="new", initial_cluster=OTHER)
-PREPARED = Observation(data=False, state="new", initial_cluster=CLUSTER)
-MEMBER = Observation(data=True, state="existing", running=True)
-STOPPED = Observation(data=True, state="existing")
-DATA_LOST = Observation(data=False, state="existing")
-DATA_LOST_RUNNING = Observation(data=False, state="existing", running=True)
-JOINING = Observation(data=True, state="joining")
-JOINING_WITHOUT_DATA = Observation(data=False, state="joining")
-NO_BOOTSTRAP_FILE = Observation(data=True, state="absent")
-FIRST_QUORUM = Observation(data=True, state="new", running=True, quorum=True, initial_cluster=CLUSTER)
+FRESH = MemberObservation(data=False)
+BOOTSTRAPPING = MemberObservation(data=True, state="new", running=True, initial_cluster=CLUSTER)
+BOOTSTRAPPING_OTHER_ADDRESSES = MemberObservation(data=True, state="new", initial_cluster=OTHER)
+PREPARED = MemberObservation(data=False, state="new", initial_cluster=CLUSTER)
+MEMBER = MemberObservation(data=True, state="existing", running=True)
+STOPPED = MemberObservation(data=True, state="existing")
+DATA_LOST = MemberObservation(data=False, state="existing")
+DATA_LOST_RUNNING = MemberObservation(data=False, state="existing", running=True)
+JOINING = MemberObservation(data=True, state="joining")
+JOINING_WITHOUT_DATA = MemberObservation(data=False, state="joining")
+NO_BOOTSTRAP_FILE = MemberObservation(data=True, state="absent")
+FIRST_QUORUM = MemberObservation(data=True, state="new", running=True, quorum=True, initial_cluster=CLUSTER)
 # Hosts with data of cluster a, and of cluster b, which existed before a restore.
-HEALTHY_A = Observation(data=True, state="existing", running=True, started=True, cluster_id="a", quorum=True)
-NO_QUORUM_A = Observation(data=True, state="existing", running=True, started=True, cluster_id="a")
-DOWN_A = Observation(data=True, state="existing", cluster_id="a")
-CRASHING_A = Observation(data=True, state="existing", running=True, cluster_id="a")
-STARTING_A = Observation(data=True, state="existing", running=True, cluster_id="a", quorum=True)
-HEALTHY_B = Observation(data=True, state="existing", running=True, started=True, cluster_id="b", quorum=True)
-NO_BOOTSTRAP_FILE_B = Observation(data=True, cluster_id="b")
+HEALTHY_A = MemberObservation(data=True, state="existing", running=True, started=True, cluster_id="a", quorum=True)
+NO_QUORUM_A = MemberObservation(data=True, state="existing", running=True, started=True, cluster_id="a")
+DOWN_A = MemberObservation(data=True, state="existing", cluster_id="a")
+CRASHING_A = MemberObservation(data=True, state="existing", running=True, cluster_id="a")
+STARTING_A = MemberObservation(data=True, state="existing", running=True, cluster_id="a", quorum=True)
+HEALTHY_B = MemberObservation(data=True, state="existing", running=True, started=True, cluster_id="b", quorum=True)
+NO_BOOTSTRAP_FILE_B = MemberObservation(data=True, cluster_id="b")
 BOOTSTRAPPING_A, BOOTSTRAPPING_B = (
-    Observation(data=True, state="new", cluster_id="a"),
-    Observation(data=True, state="new", cluster_id="b"),
+    MemberObservation(data=True, state="new", cluster_id="a"),
+    MemberObservation(data=True, state="new", cluster_id="b"),
 )
 UNOBSERVED = None
 
@@ -117,7 +117,7 @@ UNOBSERVED = None
             id="two clusters, one bootstrap file lost",
         ),
         pytest.param(
-            [Observation(data=True, cluster_id="a"), NO_BOOTSTRAP_FILE_B],
+            [MemberObservation(data=True, cluster_id="a"), NO_BOOTSTRAP_FILE_B],
             "refuse refuse",
             id="two clusters, all bootstrap files lost",
         ),
@@ -130,7 +130,7 @@ UNOBSERVED = None
         pytest.param([HEALTHY_A, UNOBSERVED, HEALTHY_B], "refuse refuse", id="two clusters, one host down"),
     ],
 )
-def test_decide(hosts: list[Optional[Observation]], actions: str) -> None:
+def test_decide(hosts: list[Optional[MemberObservation]], actions: str) -> None:
     named = {f"m{number}": one for number, one in enumerate(hosts, 1)}
     decided = decide(named, initial_cluster=CLUSTER)
     assert [decision.action for decision in decided.values()] == actions.split()
@@ -159,7 +159,7 @@ def test_a_member_that_is_down_returns_before_others_join() -> None:
     ],
 )
 def test_no_bootstrap_if_kubernetes_hosts_of_an_existing_cluster_remain(
-    hosts: list[Optional[Observation]], actions: str
+    hosts: list[Optional[MemberObservation]], actions: str
 ) -> None:
     names = dict(zip(("e1", "e2", "e3"), hosts))
     decided = decide(names, kubernetes_hosts=["w1", "m1"])
@@ -256,7 +256,7 @@ def test_error_for_two_clusters_names_their_hosts_and_the_solution() -> None:
     ],
 )
 def test_parse_bootstrap(text: str, state: str, cluster: str) -> None:
-    assert parse_bootstrap(text) == Observation(data=False, state=state, initial_cluster=cluster)
+    assert parse_bootstrap(text) == MemberObservation(data=False, state=state, initial_cluster=cluster)
 
 
 def test_parse_bootstrap_token() -> None:
@@ -280,7 +280,7 @@ def test_parse_bootstrap_token() -> None:
         ),
     ],
 )
-def test_problem_that_prevents_the_start(hosts: list[Optional[Observation]], problem: str) -> None:
+def test_problem_that_prevents_the_start(hosts: list[Optional[MemberObservation]], problem: str) -> None:
     reported = decide({f"m{number}": one for number, one in enumerate(hosts, 1)}, initial_cluster=CLUSTER)["m1"].problem
     assert problem in reported
     assert bool(reported) is bool(problem)
@@ -305,7 +305,7 @@ def test_problem_that_prevents_the_start(hosts: list[Optional[Observation]], pro
     ],
 )
 def test_no_bootstrap_if_a_former_etcd_host_has_data(
-    hosts: list[Optional[Observation]], former_host: Observation, actions: str
+    hosts: list[Optional[MemberObservation]], former_host: MemberObservation, actions: str
 ) -> None:
     names = dict(zip(("e1", "e2", "e3"), hosts))
     decided = decide(names, other_hosts={"m1": former_host})
@@ -325,7 +325,7 @@ LOOKS_EMPTY = dataclasses.replace(HEALTHY_A, data=False, cluster_id="")
         pytest.param([None, None, LOOKS_EMPTY], "join", id="one has lost its data, with a limit"),
     ],
 )
-def test_healthy_members_whose_directory_looks_empty(hosts: list[Optional[Observation]], actions: str) -> None:
+def test_healthy_members_whose_directory_looks_empty(hosts: list[Optional[MemberObservation]], actions: str) -> None:
     decided = decide({f"m{number}": one for number, one in enumerate(hosts)})
     assert " ".join(one.action for one in decided.values()) == actions
 

@@ -7,16 +7,16 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan, _damage_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import MemberObservation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _rejoin
 
 CAUSE = "panic: failed to open database: invalid database"
 HOSTS = {
-    "healthy": Observation(True, "existing", running=True, started=True, cluster_id="c", quorum=True),
-    "stopped": Observation(True, "existing", cluster_id="c"),
-    "damaged": Observation(True, "existing", cluster_id="c", damage=CAUSE),
-    "unreadable": Observation(True, "existing", damage=CAUSE),
-    "logless": Observation(False, "existing", damage=CAUSE),
+    "healthy": MemberObservation(True, "existing", running=True, started=True, cluster_id="c", quorum=True),
+    "stopped": MemberObservation(True, "existing", cluster_id="c"),
+    "damaged": MemberObservation(True, "existing", cluster_id="c", damage=CAUSE),
+    "unreadable": MemberObservation(True, "existing", damage=CAUSE),
+    "logless": MemberObservation(False, "existing", damage=CAUSE),
 }
 
 
@@ -37,16 +37,18 @@ HOSTS = {
 )
 def test_site_refuses_unless_it_can_help(states: str, component: str, words: str) -> None:
     hosts = {f"m{number}": HOSTS[state] for number, state in enumerate(states.split(), 1)}
-    problem = _bootstrap_plan.with_damage(_bootstrap_plan.decide(hosts), hosts, component=component)["m1"].problem
+    problem = _bootstrap_plan.refuse_damaged_members(_bootstrap_plan.decide(hosts), hosts, component=component)[
+        "m1"
+    ].problem
     assert (words in problem and CAUSE in problem) if words else not problem
 
 
 def test_failed_start_names_both_ways() -> None:
-    advice = _damage_plan.after_failed_start("etcd", "m1", CAUSE)
+    advice = _damage_plan.explain_failed_start("etcd", "m1", CAUSE)
     assert "etcd_corrupt_member=m1" in advice
     assert "playbook restore" in advice
-    assert not _damage_plan.after_failed_start("etcd", "m1", "fatal: discovery failed: bind: address already in use")
-    assert not _damage_plan.after_failed_start("containerd", "m1", CAUSE)
+    assert not _damage_plan.explain_failed_start("etcd", "m1", "fatal: discovery failed: bind: address already in use")
+    assert not _damage_plan.explain_failed_start("containerd", "m1", CAUSE)
 
 
 def rejoin(names: str, *, version: str = "3.7.3", **members: dict[str, Any]) -> list[str]:

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._flags import list_flags, problems
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._flags import find_problems, list_flags
 
 OLD, NEW = (3, 6), (3, 7)
 
@@ -41,13 +41,13 @@ OLD, NEW = (3, 6), (3, 7)
     ],
 )
 def test_problems(flags: dict[str, Any], minor: tuple[int, int], words: str) -> None:
-    reported = problems(flags, minor)
+    reported = find_problems(flags, minor)
     assert bool(reported) is bool(words)
     assert words in " ".join(reported)
 
 
 def test_all_problems_are_listed_at_once() -> None:
-    assert len(problems({"a-b-c": 1, "x-y-z": 1, "force-new-cluster": True}, NEW)) == 3
+    assert len(find_problems({"a-b-c": 1, "x-y-z": 1, "force-new-cluster": True}, NEW)) == 3
 
 
 def test_no_experimental_flag_is_left_in_3_7() -> None:

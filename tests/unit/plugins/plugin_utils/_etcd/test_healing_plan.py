@@ -9,21 +9,21 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._healing_plan import (
-    Decision,
-    Entry,
-    Limits,
-    Memory,
-    State,
-    View,
+    HealingDecision,
+    HealingLimits,
+    HealingMemory,
+    MajorityView,
+    MemberEntry,
+    MemberView,
 )
 
 NOW = 1_000_000.0
-AUTOMATIC = Limits(after=300, cooldown=1800, per_day=3)
+AUTOMATIC = HealingLimits(after=300, cooldown=1800, per_day=3)
 
 
-def entries(names: str, *, dead: str = "", unhealthy: str = "", learner: str = "") -> dict[str, Entry]:
+def entries(names: str, *, dead: str = "", unhealthy: str = "", learner: str = "") -> dict[str, MemberEntry]:
     return {
-        name: Entry(
+        name: MemberEntry(
             identity=f"id-{name}",
             voter=name not in learner.split(),
             live=name not in dead.split(),
@@ -34,11 +34,11 @@ def entries(names: str, *, dead: str = "", unhealthy: str = "", learner: str = "
     }
 
 
-def view(names: str = "e1 e2 e3", *, cluster: str = "c", dead: str = "", unhealthy: str = "") -> View:
-    return View(cluster=cluster, entries=entries(names, dead=dead, unhealthy=unhealthy))
+def view(names: str = "e1 e2 e3", *, cluster: str = "c", dead: str = "", unhealthy: str = "") -> MemberView:
+    return MemberView(cluster=cluster, entries=entries(names, dead=dead, unhealthy=unhealthy))
 
 
-UNREACHABLE = View(cause="no SSH")
+UNREACHABLE = MemberView(cause="no SSH")
 
 
 @pytest.mark.parametrize(
@@ -87,23 +87,23 @@ UNREACHABLE = View(cause="no SSH")
         ),
     ],
 )
-def test_state(views: dict[str, View], dead: tuple[str, ...], problem: str) -> None:
-    found = _healing_plan.state(views)
+def test_state(views: dict[str, MemberView], dead: tuple[str, ...], problem: str) -> None:
+    found = _healing_plan.merge_views(views)
     assert found.dead == dead
     assert re.search(problem or "^$", found.problem), found.problem
 
 
 def test_views_agree_if_only_one_knows_the_name_of_a_new_member() -> None:
-    learner = Entry("id-s1", voter=False, live=True, healthy=True)
+    learner = MemberEntry("id-s1", voter=False, live=True, healthy=True)
     views = {
-        name: View(cluster="c", entries={**entries("e1 e3"), label: learner})
+        name: MemberView(cluster="c", entries={**entries("e1 e3"), label: learner})
         for name, label in (("e1", "s1"), ("e3", "id-s1"))
     }
-    assert _healing_plan.state(views).problem == ""
+    assert _healing_plan.merge_views(views).problem == ""
 
 
-def cluster_state(names: str = "e1 e2 e3", *, dead: str = "", unhealthy: str = "", learner: str = "") -> State:
-    return State(
+def cluster_state(names: str = "e1 e2 e3", *, dead: str = "", unhealthy: str = "", learner: str = "") -> MajorityView:
+    return MajorityView(
         entries=entries(names, dead=dead, unhealthy=unhealthy, learner=learner),
         dead=tuple(dead.split()),
         unhealthy=tuple(unhealthy.split()),
@@ -111,13 +111,18 @@ def cluster_state(names: str = "e1 e2 e3", *, dead: str = "", unhealthy: str = "
 
 
 def decide(
-    state: State, *, memory: Memory | None = None, limits: Limits = AUTOMATIC, spares: str = "s1", **inventory: object
-) -> Decision:
+    state: MajorityView,
+    *,
+    memory: HealingMemory | None = None,
+    limits: HealingLimits = AUTOMATIC,
+    spares: str = "s1",
+    **inventory: object,
+) -> HealingDecision:
     members = str(inventory.get("members", "e1 e2 e3")).split()
     replaced = dict(inventory.get("replaced", {}))  # type: ignore[call-overload]
     return _healing_plan.decide(
         state,
-        memory=memory or Memory(),
+        memory=memory or HealingMemory(),
         limits=limits,
         now=NOW,
         members=members,
@@ -127,8 +132,8 @@ def decide(
     )
 
 
-def dead_for(seconds: float, *names: str, attempts: tuple[float, ...] = ()) -> Memory:
-    return Memory(
+def dead_for(seconds: float, *names: str, attempts: tuple[float, ...] = ()) -> HealingMemory:
+    return HealingMemory(
         looked=NOW, since=dict.fromkeys(names or ("e2",), NOW - seconds), attempts=tuple(NOW - ago for ago in attempts)
     )
 
@@ -136,13 +141,17 @@ def dead_for(seconds: float, *names: str, attempts: tuple[float, ...] = ()) -> M
 @pytest.mark.parametrize(
     ("state", "memory", "action", "words"),
     [
-        pytest.param(cluster_state(), Memory(), "nothing", "All voters (e1, e2, e3) answer.", id="all healthy"),
+        pytest.param(cluster_state(), HealingMemory(), "nothing", "All voters (e1, e2, e3) answer.", id="all healthy"),
         pytest.param(
-            cluster_state(unhealthy="e2"), Memory(), "nothing", "e2 not through the quorum", id="unhealthy, but alive"
+            cluster_state(unhealthy="e2"),
+            HealingMemory(),
+            "nothing",
+            "e2 not through the quorum",
+            id="unhealthy, but alive",
         ),
-        pytest.param(State(problem="no quorum"), dead_for(9999), "refuse", "no quorum", id="no quorum"),
+        pytest.param(MajorityView(problem="no quorum"), dead_for(9999), "refuse", "no quorum", id="no quorum"),
         pytest.param(
-            State(problem="it changes", transient=True),
+            MajorityView(problem="it changes", transient=True),
             dead_for(9999),
             "wait",
             "it changes",
@@ -196,13 +205,13 @@ def dead_for(seconds: float, *names: str, attempts: tuple[float, ...] = ()) -> M
         ),
     ],
 )
-def test_automatic_healing(state: State, memory: Memory, action: str, words: str) -> None:
+def test_automatic_healing(state: MajorityView, memory: HealingMemory, action: str, words: str) -> None:
     found = decide(state, memory=memory, members="e1 e2 e3 e4 e5")
     assert (found.action, words in found.reason) == (action, True), found
 
 
 def test_healing_by_a_user_starts_immediately() -> None:
-    found = decide(cluster_state(dead="e2"), limits=Limits())
+    found = decide(cluster_state(dead="e2"), limits=HealingLimits())
     assert found.action == "heal"
     assert found.members == ("e2",)
 
@@ -233,7 +242,7 @@ def test_no_healing_without_quorum() -> None:
 
 
 def test_healing_waits_until_each_dead_member_is_due() -> None:
-    memory = Memory(looked=NOW, since={"e4": NOW - 400, "e5": NOW - 10})
+    memory = HealingMemory(looked=NOW, since={"e4": NOW - 400, "e5": NOW - 10})
     found = decide(
         cluster_state("e1 e2 e3 e4 e5", dead="e4 e5"), memory=memory, spares="s1 s2", members="e1 e2 e3 e4 e5"
     )
@@ -254,7 +263,7 @@ def test_no_healing_of_a_member_outside_the_inventory() -> None:
         pytest.param(cluster_state("e1 e2 e3"), "cancel", ("e2",), id="member recovered before the removal"),
     ],
 )
-def test_interrupted_healing(state: State, action: str, members: tuple[str, ...]) -> None:
+def test_interrupted_healing(state: MajorityView, action: str, members: tuple[str, ...]) -> None:
     found = decide(state, memory=dead_for(10), members="e1 e3 s1", replaced={"e2": "s1"}, spares="")
     assert (found.action, found.members) == (action, members), found
 
@@ -285,26 +294,26 @@ def test_interrupted_healing_is_resumed(attempts: tuple[float, ...], action: str
         pytest.param({"e2": NOW - 100}, cluster_state(), 30, {}, id="recovered"),
         pytest.param({"e2": NOW - 100}, cluster_state(dead="e2"), 400, {"e2": NOW}, id="no check for a long time"),
         pytest.param(
-            {"e2": NOW - 100}, State(problem="no quorum"), 30, {"e2": NOW - 100}, id="check without a majority"
+            {"e2": NOW - 100}, MajorityView(problem="no quorum"), 30, {"e2": NOW - 100}, id="check without a majority"
         ),
         pytest.param({"e2": NOW + 50}, cluster_state(dead="e2"), -60, {"e2": NOW}, id="clock set back"),
     ],
 )
 def test_remember_since_when_members_are_dead(
-    before: dict[str, float], state: State, ago: float, since: dict[str, float]
+    before: dict[str, float], state: MajorityView, ago: float, since: dict[str, float]
 ) -> None:
-    found = _healing_plan.remember(Memory(looked=NOW - ago, since=before), state, now=NOW, gap=300)
+    found = _healing_plan.update_memory(HealingMemory(looked=NOW - ago, since=before), state, now=NOW, gap=300)
     assert found.since == since
 
 
 @pytest.mark.parametrize("data", [None, [], {}, {"looked": "x"}, {"looked": 1, "since": [], "attempts": []}])
 def test_invalid_memory_is_reset(data: object) -> None:
-    assert Memory.from_dict(data) == Memory()
+    assert HealingMemory.from_dict(data) == HealingMemory()
 
 
 def test_memory_is_stored_and_loaded() -> None:
     memory = dead_for(10, attempts=(100, 50))
-    assert Memory.from_dict(memory.to_dict()) == dataclasses.replace(memory, attempts=(NOW - 100, NOW - 50))
+    assert HealingMemory.from_dict(memory.to_dict()) == dataclasses.replace(memory, attempts=(NOW - 100, NOW - 50))
 
 
 @pytest.mark.parametrize(
@@ -321,34 +330,34 @@ def test_memory_is_stored_and_loaded() -> None:
 def test_choice_of_a_spare(
     candidates: dict[str, str], zones: dict[str, str], fixed: dict[str, str], expected: dict[str, str]
 ) -> None:
-    pairs, problem = _healing_plan.pair(["e2"], candidates=candidates, zones=zones, fixed=fixed)
+    pairs, problem = _healing_plan.assign_spares(["e2"], candidates=candidates, zones=zones, fixed=fixed)
     assert (pairs, bool(problem)) == (expected, not expected)
 
 
 def test_each_dead_member_gets_its_own_spare() -> None:
-    pairs, _problem = _healing_plan.pair(["e1", "e2"], candidates={"s1": "", "s2": ""}, zones={}, fixed={})
+    pairs, _problem = _healing_plan.assign_spares(["e1", "e2"], candidates={"s1": "", "s2": ""}, zones={}, fixed={})
     assert pairs == {"e1": "s1", "e2": "s2"}
 
 
 @pytest.mark.parametrize(
     ("result", "expected"),
     [
-        pytest.param(None, View(cause="it could not be asked"), id="no result"),
-        pytest.param({"unreachable": True, "msg": "Task failed: no route"}, View(cause="no route"), id="no SSH"),
-        pytest.param({"reachable": False, "cause": "no quorum"}, View(cause="no quorum"), id="no quorum"),
+        pytest.param(None, MemberView(cause="it could not be asked"), id="no result"),
+        pytest.param({"unreachable": True, "msg": "Task failed: no route"}, MemberView(cause="no route"), id="no SSH"),
+        pytest.param({"reachable": False, "cause": "no quorum"}, MemberView(cause="no quorum"), id="no quorum"),
         pytest.param(
             {
                 "reachable": True,
                 "cluster_id": "c",
                 "members": [{"name": "e1", "id": "1", "learner": False, "live": True, "healthy": True, "cause": ""}],
             },
-            View(cluster="c", entries={"e1": Entry("1", True, True, True)}),
+            MemberView(cluster="c", entries={"e1": MemberEntry("1", True, True, True)}),
             id="member list",
         ),
     ],
 )
-def test_view_of(result: object, expected: View) -> None:
-    assert _healing_plan.view_of(result) == expected
+def test_view_of(result: object, expected: MemberView) -> None:
+    assert _healing_plan.parse_view(result) == expected
 
 
 @pytest.mark.parametrize(
@@ -363,9 +372,10 @@ def test_view_of(result: object, expected: View) -> None:
 )
 def test_version_that_a_spare_may_not_join_with(running: list[str], wanted: str, refused: bool) -> None:
     members = {
-        f"e{number}": Entry(str(number), True, True, True, version=version) for number, version in enumerate(running)
+        f"e{number}": MemberEntry(str(number), True, True, True, version=version)
+        for number, version in enumerate(running)
     }
-    assert bool(_healing_plan.version_problem(State(entries=members), wanted)) == refused
+    assert bool(_healing_plan.find_version_problem(MajorityView(entries=members), wanted)) == refused
 
 
 @pytest.mark.parametrize(
@@ -401,11 +411,11 @@ def test_version_that_a_spare_may_not_join_with(running: list[str], wanted: str,
     ],
 )
 def test_healing_that_was_interrupted_after_the_promotion(
-    views: dict[str, View], unfinished: tuple[str, ...], attempts: int, action: str
+    views: dict[str, MemberView], unfinished: tuple[str, ...], attempts: int, action: str
 ) -> None:
-    seen = _healing_plan.state(views)
-    memory = _healing_plan.remember(
-        Memory(attempts=(NOW - 5,) * attempts, unfinished=unfinished), seen, now=NOW, gap=300
+    seen = _healing_plan.merge_views(views)
+    memory = _healing_plan.update_memory(
+        HealingMemory(attempts=(NOW - 5,) * attempts, unfinished=unfinished), seen, now=NOW, gap=300
     )
     decision = _healing_plan.decide(
         seen, memory=memory, limits=AUTOMATIC, now=NOW, members=["e1", "e3", "s1"], spares=[], replaced={"e2": "s1"}
@@ -430,8 +440,8 @@ FIVE = "e1 e2 e3 e4 e5"
 )
 def test_hook_makes_one_machine_for_each_dead_member(dead, spares, provided, action, need_machine):
     state = cluster_state(FIVE, dead=dead)
-    memory = Memory(provided=tuple(map(state.compute_machine_key, provided.split())))
-    decision = decide(state, memory=memory, limits=Limits(), spares=spares, members=FIVE, has_hook=True)
+    memory = HealingMemory(provided=tuple(map(state.compute_machine_key, provided.split())))
+    decision = decide(state, memory=memory, limits=HealingLimits(), spares=spares, members=FIVE, has_hook=True)
     assert (decision.action, decision.need_machine) == (action, need_machine)
 
 
@@ -445,7 +455,7 @@ def test_no_machine_is_made_before_the_replacement_is_due(memory):
 
 def test_key_of_a_machine_depends_only_on_the_cluster_and_the_member():
     def key(cluster, member):
-        return _healing_plan.state(
+        return _healing_plan.merge_views(
             {name: view(cluster=cluster, dead="e2") for name in ("e1", "e3")}
         ).compute_machine_key(member)
 
@@ -455,7 +465,7 @@ def test_key_of_a_machine_depends_only_on_the_cluster_and_the_member():
 
 def test_machine_is_remembered_while_its_member_is_dead():
     dead = cluster_state(dead="e2")
-    memory = Memory.from_dict(Memory(provided=(dead.compute_machine_key("e2"),)).to_dict())
-    assert _healing_plan.remember(memory, dead, now=NOW, gap=300).provided == (dead.compute_machine_key("e2"),)
-    assert _healing_plan.remember(memory, State(problem="no quorum"), now=NOW, gap=300) == memory
-    assert _healing_plan.remember(memory, cluster_state(), now=NOW, gap=300).provided == ()
+    memory = HealingMemory.from_dict(HealingMemory(provided=(dead.compute_machine_key("e2"),)).to_dict())
+    assert _healing_plan.update_memory(memory, dead, now=NOW, gap=300).provided == (dead.compute_machine_key("e2"),)
+    assert _healing_plan.update_memory(memory, MajorityView(problem="no quorum"), now=NOW, gap=300) == memory
+    assert _healing_plan.update_memory(memory, cluster_state(), now=NOW, gap=300).provided == ()

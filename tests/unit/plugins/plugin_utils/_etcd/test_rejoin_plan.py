@@ -39,7 +39,9 @@ class Heal:
 
     def _call(self, method: str, **given: Any) -> dict[str, Any]:
         defaults = {name: spec.get("default") for name, spec in etcd_healing.ARGUMENT_SPEC.items()}
-        return getattr(self._action, method)(etcd_healing.Watch(str(self._folder), now=self.now), {**defaults, **given})
+        return getattr(self._action, method)(
+            etcd_healing.HealingStore(str(self._folder), now=self.now), {**defaults, **given}
+        )
 
     def decide(self, seen: dict[str, Any], **given: Any) -> tuple[str, list[str], dict[str, list[str]]]:
         found = self._call("_decide", **{"views": seen, "members": list(seen), "spares": ["s1"], **given})

@@ -34,7 +34,7 @@ def test_webhook_denies_expelled_hosts_before_other_authorizers() -> None:
     assert refused == ["system:kube-proxy", *nodes]
 
 
-@pytest.mark.parametrize("node", ["w2", "n" * 46, "n" * 47, "n" * _names.NAME_LENGTH], ids=len)
+@pytest.mark.parametrize("node", ["w2", "n" * 46, "n" * 47, "n" * _names.MAX_NODE_NAME_LENGTH], ids=len)
 def test_all_users_of_an_expelled_node_are_denied(node: str) -> None:
     """Each client certificate of a node for the API has its own user name, which contains the name of the node."""
     table = yaml.safe_load((ROOT / "roles/pki/vars/main/certificates.yml").read_text(encoding="utf-8"))[

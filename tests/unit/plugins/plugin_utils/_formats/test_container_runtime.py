@@ -24,7 +24,9 @@ REGISTRIES: dict[str, Any] = {
 
 def common(runtime: str, **settings: Any) -> tuple[dict[str, Any], dict[str, Any]]:
     """Settings and files of a runtime, with the content of each file. No file may be read by others."""
-    result = _container_runtime.common(runtime, **{"registries": {}, "proxy": {}, "classes": {}, **settings})
+    result = _container_runtime.translate_settings(
+        runtime, **{"registries": {}, "proxy": {}, "classes": {}, **settings}
+    )
     assert {file["mode"] for file in result["files"]} <= {"0600"}
     assert [file["path"] for file in result["files"] if "pass word" in str(file.get("content"))] == []
     return result["config"], {file["path"]: file.get("content") or file["secret"] for file in result["files"]}
@@ -98,7 +100,7 @@ def test_registries_of_docker() -> None:
 @pytest.mark.parametrize("runtime", ["containerd", "crio", "docker"])
 def test_proxy_is_a_secret_dropin_of_the_unit(runtime: str) -> None:
     proxy = {"https": "http://me:a%40b@proxy:3128", "no_proxy": [".example.com", "192.0.2.0/24"]}
-    result = _container_runtime.common(runtime, registries={}, proxy=proxy, classes={})
+    result = _container_runtime.translate_settings(runtime, registries={}, proxy=proxy, classes={})
     assert [
         file["secret"].splitlines()
         for file in result["files"]
@@ -199,7 +201,7 @@ MIRROR = {"mirrors": ["https://hub.example.com"]}
 )
 def test_problems(runtime: str, settings: dict[str, Any], found: str) -> None:
     given = {"registries": {}, "proxy": {}, "classes": {}, "imports_archives": False, **settings}
-    problems = list(_container_runtime.problems(runtime, **given))
+    problems = list(_container_runtime.find_problems(runtime, **given))
     assert len(problems) == bool(found) or runtime == "docker"
     assert found in str(problems)
     assert "hush" not in str(problems)

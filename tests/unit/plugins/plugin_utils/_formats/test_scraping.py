@@ -23,7 +23,7 @@ def topology(*, metrics: bool = True, balanced: bool = True) -> dict[str, Any]:
 
 
 def targets(**settings: bool) -> dict[str, list[str]]:
-    return {job.name: [*job.targets.values()] for job in _scraping.jobs(topology(**settings))}
+    return {job.name: [*job.targets.values()] for job in _scraping.list_jobs(topology(**settings))}
 
 
 def test_targets_of_each_component() -> None:
@@ -56,15 +56,15 @@ def test_components_without_metrics_have_no_targets(settings: dict[str, bool], e
 def test_only_controllers_have_another_name_in_their_certificate() -> None:
     names = {
         entry["job_name"]
-        for entry in _scraping.prometheus(topology())["scrape_configs"]
+        for entry in _scraping.build_prometheus_config(topology())["scrape_configs"]
         if "server_name" in entry["tls_config"]
     }
     assert names == {"kube-controller-manager", "kube-scheduler"}
 
 
 def test_objects_of_the_operator_have_the_same_targets() -> None:
-    *scraping, rule = _scraping.operator(topology(), {"groups": []})
-    configuration = _scraping.prometheus(topology())["scrape_configs"]
+    *scraping, rule = _scraping.build_operator_objects(topology(), {"groups": []})
+    configuration = _scraping.build_prometheus_config(topology())["scrape_configs"]
     assert [entry["spec"]["staticConfigs"] for entry in scraping] == [
         entry["static_configs"] for entry in configuration
     ]

@@ -25,7 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import
     ],
 )
 def test_scalar(value: Any, printed: str) -> None:
-    assert _unit_arguments.scalar(value) == printed
+    assert _unit_arguments.format_scalar(value) == printed
 
 
 # tests/integration/components checks how systemd parses these arguments.
@@ -47,10 +47,10 @@ def test_scalar(value: Any, printed: str) -> None:
     ],
 )
 def test_unit_arguments(flags: dict[str, Any], printed: str) -> None:
-    assert _unit_arguments.unit_arguments(flags) == printed
+    assert _unit_arguments.format_unit_arguments(flags) == printed
 
 
 @pytest.mark.parametrize("value", ["a\nExecStartPre=/bin/evil", "a\rb", "a\x00b", "a\tb", "\x7f"])
 def test_control_characters_are_an_error(value: str) -> None:
     with pytest.raises(_unit_arguments.FlagError, match="The flag a contains"):
-        _unit_arguments.unit_arguments({"a": value})
+        _unit_arguments.format_unit_arguments({"a": value})

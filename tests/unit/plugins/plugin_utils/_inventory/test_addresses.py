@@ -25,7 +25,7 @@ def find(w1, *, m1=None, master=None, recorded=False, **host):
         "api": {"addresses": [API]},
         "has_found_addresses": recorded,
     }
-    return _addresses.find(topology, {"w1": w1, **({} if m1 is False else {"m1": m1 or observed(MASTER)})})
+    return _addresses.detect(topology, {"w1": w1, **({} if m1 is False else {"m1": m1 or observed(MASTER)})})
 
 
 @pytest.mark.parametrize(
@@ -61,7 +61,7 @@ def find(w1, *, m1=None, master=None, recorded=False, **host):
     ],
 )
 def test_address(w1, host, expected):
-    assert find(w1, **host) == _addresses.Found({"w1": expected} if expected else {}, ())
+    assert find(w1, **host) == _addresses.DetectedAddresses({"w1": expected} if expected else {}, ())
 
 
 def test_bridges_of_containers_are_no_candidates():
@@ -104,7 +104,7 @@ def test_worker_can_stop_the_search_but_not_change_the_address_of_another_host(v
     }
     honest = {"m1": observed(MASTER), victim: observed(PRIVATE, PUBLIC, login_address=login)}
     for claimed in ((), (PRIVATE,), (PUBLIC,), (PRIVATE, PUBLIC)):
-        found = _addresses.find(topology, {**honest, "w1": observed(SECOND, *claimed, login_address=SECOND)})
+        found = _addresses.detect(topology, {**honest, "w1": observed(SECOND, *claimed, login_address=SECOND)})
         assert found.addresses.get(victim) in (None, login)
         if login in claimed:
             assert any(line.startswith(f"{victim}:") and line.endswith("of w1.") for line in found.problems)

@@ -24,7 +24,9 @@ def problems(**settings):
     given = inventory(**{"groups": DUAL["groups"], **settings})
     return {
         one.what
-        for one in _topology.problems(dataclasses.replace(given, host_defaults={**DEFAULTS, **given.host_defaults}))
+        for one in _topology.find_problems(
+            dataclasses.replace(given, host_defaults={**DEFAULTS, **given.host_defaults})
+        )
     }
 
 
@@ -108,5 +110,5 @@ def test_fixed_address_outside_the_ranges_is_a_warning(ranges, count):
         "addons_load_balancer_addresses": ranges,
         "addons_ingress_service_annotations": {"metallb.io/loadBalancerIPs": "192.0.2.250"},
     }
-    found = _application_checks.warnings(Inventory({"masters": ["m1"]}, {"m1": variables}, {}, {}))
+    found = _application_checks.find_warnings(Inventory({"masters": ["m1"]}, {"m1": variables}, {}, {}))
     assert ["192.0.2.250" in warning for warning in found] == [True] * count

@@ -31,7 +31,7 @@ def test_shortened_name_stops_only_a_new_cluster(host, variables, is_lost, is_ne
         {"masters": [host]}, {host: variables}, {}, {"cluster_cloud_provider": "external"}, is_new=is_new
     )
     found = (
-        [one.hosts for one in _cloud_names.problems(inventory)],
-        [host in one for one in _cloud_names.warnings(inventory)],
+        [one.hosts for one in _cloud_names.find_problems(inventory)],
+        [host in one for one in _cloud_names.find_warnings(inventory)],
     )
     assert found == ([(host,)] * (is_lost and is_new), [True] * (is_lost and not is_new))

@@ -36,9 +36,9 @@ def decide(built, settings, **more):
     found = inventory(**settings, **more)
     defaults = {COREFILE: "Corefile.j2", OBJECTS: "coredns.yml.j2"}
     found = dataclasses.replace(
-        found, host_defaults=defaults, is_new=built is NEW, scale=_scale.Scale(dns_port=built or 1053)
+        found, host_defaults=defaults, is_new=built is NEW, scale=_scale.ScaleRecord(dns_port=built or 1053)
     )
-    return _dns_port.with_port(found, source=TEMPLATES.__getitem__)
+    return _dns_port.add_dns_port(found, source=TEMPLATES.__getitem__)
 
 
 @pytest.mark.parametrize(
@@ -94,5 +94,5 @@ def test_pods_that_would_not_answer_are_refused(built, settings, named):
 
 
 def test_record_keeps_the_port():
-    assert _scale.parse(_scale.render(_scale.Scale(dns_port=53))).dns_port == 53
+    assert _scale.parse(_scale.render(_scale.ScaleRecord(dns_port=53))).dns_port == 53
     assert _scale.parse(b'{"size": 100, "without_pools": 100, "pod_network": "", "policies": true}').dns_port == 1053

@@ -12,7 +12,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values, _variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
-KNOWN, DEFAULTS = _expressions.known(), _expressions.role_defaults()
+KNOWN, DEFAULTS = _expressions.load_declared_variables(), _expressions.load_role_defaults()
 EMPTY = (None, "", " ", "\n")
 
 # The words in the name of a setting that say which of its values is the careful one.
@@ -26,7 +26,7 @@ GUARDS = re.compile(
 
 def outcome(name, value):
     """What a run makes of the result of an expression."""
-    if _empty_values.problem(name, value, spec=KNOWN.specs[name], is_literal=False):
+    if _empty_values.check_value(name, value, spec=KNOWN.specs[name], is_literal=False):
         return "refused"
     if KNOWN.means_default(name, value):
         return DEFAULTS.get(name)
@@ -64,7 +64,9 @@ def test_empty_value_is_the_default_unless_the_page_of_the_role_says_otherwise()
         for name in KNOWN.specs
         if outcome(name, "") not in ("refused", DEFAULTS.get(name)) and DEFAULTS.get(name) != []
     }
-    assert [name for name in differing if not _empty_values.says(KNOWN.specs[name], _empty_values.HAS_MEANING)] == []
+    assert [
+        name for name in differing if not _empty_values.has_sentence(KNOWN.specs[name], _empty_values.HAS_MEANING)
+    ] == []
     assert differing.isdisjoint(("cluster_remote", "etcd_snapshot_destination", "etcd_snapshot_schedule"))
 
 
@@ -116,5 +118,5 @@ def test_switch_of_a_module_takes_no_empty_value():
     ],
 )
 def test_value_that_is_written_out(name, value, words):
-    found = _empty_values.problem(name, value, spec=KNOWN.specs[name], is_literal=True)
+    found = _empty_values.check_value(name, value, spec=KNOWN.specs[name], is_literal=True)
     assert words in ". ".join(found) if words else found is None

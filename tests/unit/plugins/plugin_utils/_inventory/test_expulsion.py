@@ -22,7 +22,7 @@ W2 = Expulsion("w2", "2026-12-17T08:00:00Z", "2027-12-17T08:00:00Z")
     ],
 )
 def test_host_is_denied_until_its_last_certificate_expires(days: int, end: str) -> None:
-    assert _expulsion.expelled("w2", now=NOW, days=days) == Expulsion("w2", "2026-12-17T08:00:00Z", end)
+    assert _expulsion.create_expulsion("w2", now=NOW, days=days) == Expulsion("w2", "2026-12-17T08:00:00Z", end)
 
 
 def test_record_is_written_and_read() -> None:
@@ -42,7 +42,7 @@ def test_error_names_an_invalid_line() -> None:
     [pytest.param(364, [W2], id="certificates still valid"), pytest.param(366, [], id="certificates expired")],
 )
 def test_entry_is_removed_after_the_certificates_have_expired(days: int, remaining: list[Expulsion]) -> None:
-    assert _expulsion.unexpired([W2], now=NOW + days * _expulsion.DAY) == remaining
+    assert _expulsion.select_unexpired([W2], now=NOW + days * _expulsion.SECONDS_PER_DAY) == remaining
 
 
 @pytest.mark.parametrize(
@@ -62,11 +62,13 @@ def test_expelled_name_in_the_inventory_is_a_problem(groups: dict[str, list[str]
         expulsions=[W2],
     )
     result = [
-        problem for problem in _expulsion.problems(inventory.hosts, inventory.expulsions) if "expelled" in problem.what
+        problem
+        for problem in _expulsion.find_problems(inventory.hosts, inventory.expulsions)
+        if "expelled" in problem.what
     ]
     assert [problem.hosts for problem in result] == [("w2",)] * refused
     assert all("Give a new machine another name" in problem.remedy for problem in result)
 
 
 def test_expelled_node_cannot_return_with_another_spelling() -> None:
-    assert [problem.hosts for problem in _expulsion.problems(["W2"], [W2])] == [("W2",)]
+    assert [problem.hosts for problem in _expulsion.find_problems(["W2"], [W2])] == [("W2",)]

@@ -22,7 +22,7 @@ from tests.defaults import DEFAULTS
 
 def inventory(variables: dict[str, Any]) -> Inventory:
     """Three masters, of which the first has these variables."""
-    known = _expressions.known()
+    known = _expressions.load_declared_variables()
     defaults = {name: known.default(name) for name in known.specs}
     return Inventory(
         groups={"masters": ["a", "b", "c"]},
@@ -64,7 +64,7 @@ def inventory(variables: dict[str, Any]) -> Inventory:
     ],
 )
 def test_contradiction(variables: dict[str, Any], expected: str) -> None:
-    [problem] = _flag_checks.problems(inventory(variables))
+    [problem] = _flag_checks.find_problems(inventory(variables))
     assert expected in f"{problem.what} {problem.remedy}"
 
 
@@ -111,18 +111,18 @@ def test_contradiction(variables: dict[str, Any], expected: str) -> None:
     ],
 )
 def test_no_contradiction(variables: dict[str, Any]) -> None:
-    assert list(_flag_checks.problems(inventory(variables))) == []
+    assert list(_flag_checks.find_problems(inventory(variables))) == []
 
 
 def test_ignored_flags_are_warnings() -> None:
-    found = _flag_checks.warnings(
+    found = _flag_checks.find_warnings(
         inventory({PROXY: {"proxy-mode": "ipvs", "v": 2, "feature-gates": "A=true"}, SCHEDULER: {"profiling": True}})
     )
     assert [warning.split()[0] for warning in found] == ['"profiling"', '"feature-gates"', '"proxy-mode"']
 
 
 def test_masters_without_leader_election_are_a_warning() -> None:
-    [warning] = _flag_checks.warnings(inventory({CONTROLLERS: {"leader-elect": False}}))
+    [warning] = _flag_checks.find_warnings(inventory({CONTROLLERS: {"leader-elect": False}}))
     assert warning.startswith(f"{CONTROLLERS} turns leader election off")
 
 
@@ -130,14 +130,16 @@ def test_masters_without_leader_election_are_a_warning() -> None:
 @pytest.mark.parametrize("off", [False, 0, 0.0, "0", "f", "F", "false", "False", "FALSE"])
 def test_guards_read_each_spelling_of_go(off: Any, separator: str) -> None:
     flags = {name.replace("-", separator): off for name in ("leader-elect", "allocate-node-cidrs")}
-    [problem] = _flag_checks.problems(inventory({CONTROLLERS: flags}))
-    [warning] = _flag_checks.warnings(inventory({CONTROLLERS: flags}))
+    [problem] = _flag_checks.find_problems(inventory({CONTROLLERS: flags}))
+    [warning] = _flag_checks.find_warnings(inventory({CONTROLLERS: flags}))
     assert "allocate-node-cidrs" in problem.what
     assert "leader election" in warning
 
 
 def test_null_with_an_underscore_removes_no_flag() -> None:
-    [problem] = _flag_checks.problems(inventory({API_SERVER: {"oidc_client_id": "a", "authentication_config": None}}))
+    [problem] = _flag_checks.find_problems(
+        inventory({API_SERVER: {"oidc_client_id": "a", "authentication_config": None}})
+    )
     assert "oidc-client-id" in problem.what
 
 
@@ -149,7 +151,10 @@ def test_checks_know_what_the_roles_set() -> None:
     ]
     variables = {name: value for text in texts for name, value in yaml.safe_load(text).items()}
     assert tuple(variables["__masters_admission_plugins"]) == _flag_checks.ADMISSION_PLUGINS
-    assert variables["__masters_lease"] == {"duration": _flag_checks.LEASE, "renewal": _flag_checks.RENEWAL}
+    assert variables["__masters_lease"] == {
+        "duration": _flag_checks.LEASE_DURATION,
+        "renewal": _flag_checks.RENEW_DEADLINE,
+    }
     assert [
         port for port in _flag_checks.HEALTH_PORTS.values() if f"127.0.0.1:{port}/healthz" not in "".join(texts)
     ] == []

@@ -9,7 +9,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 
 
 def problems_of(inventory):
-    return [f"{'+'.join(problem.hosts)}: {problem.what}" for problem in _host_checks.problems(inventory)]
+    return [f"{'+'.join(problem.hosts)}: {problem.what}" for problem in _host_checks.find_problems(inventory)]
 
 
 @pytest.mark.parametrize(
@@ -70,14 +70,14 @@ def test_addresses(connection, node_address, found, address, expected):
 @pytest.mark.parametrize(("node_address", "is_recorded"), [(None, True), ("192.0.2.2", False)])
 def test_duplicate_that_is_not_in_the_inventory_names_the_record(node_address, is_recorded):
     connections, values = {"a": "192.0.2.1", "b": "192.0.2.2"}, {"a": {"node_address": node_address}}
-    [problem] = _host_checks.problems(
+    [problem] = _host_checks.find_problems(
         Inventory({"masters": ["a", "b"]}, values, connections, {}, found_addresses={"a": "192.0.2.2"})
     )
     assert ("on a, and node_addresses.txt" in problem.remedy) == is_recorded
 
 
 def test_spare_needs_its_address_unless_it_is_a_node_too():
-    [problem] = _host_checks.problems(
+    [problem] = _host_checks.find_problems(
         Inventory({"masters": ["m1"], "workers": ["w1"], "etcd_spares": ["s1", "w1"]}, {}, {}, {})
     )
     assert problem.hosts == ("s1",)
@@ -85,5 +85,7 @@ def test_spare_needs_its_address_unless_it_is_a_node_too():
 
 def test_playbooks_that_find_no_addresses_need_only_those_of_masters_and_members():
     groups = {"masters": ["m1", "m2"], "etcd": ["e1"], "workers": ["w1"]}
-    [problem] = _host_checks.unknown_addresses(Inventory(groups, {}, {}, {}, found_addresses={"m1": "192.0.2.1"}))
+    [problem] = _host_checks.check_addresses_are_known(
+        Inventory(groups, {}, {}, {}, found_addresses={"m1": "192.0.2.1"})
+    )
     assert sorted(problem.hosts) == ["e1", "m2"]

@@ -26,7 +26,7 @@ def inventory(
 
 
 def problems_of(cluster: Inventory) -> list[str]:
-    found = [*_group_checks.problems(cluster), *_label_checks.problems(cluster)]
+    found = [*_group_checks.find_problems(cluster), *_label_checks.find_problems(cluster)]
     return [f"{problem.place or '+'.join(problem.hosts)}: {problem.what}" for problem in found]
 
 
@@ -246,12 +246,12 @@ def test_two_clusters_are_the_only_problem() -> None:
 def test_groups_of_remove_are_reserved(
     groups: dict[str, list[str]], variables: dict[str, Any], kept: list[str], *, refused: bool
 ) -> None:
-    result, problems = _group_checks.without_foreign_leaving(groups, {"a": variables, "b": variables})
+    result, problems = _group_checks.clean_removal_groups(groups, {"a": variables, "b": variables})
     assert (result["leaving"], bool(problems)) == (kept, refused)
 
 
 def test_number_of_hosts_is_limited() -> None:
-    assert [len(_group_checks.size_problems(["h"] * count)) for count in (6000, 6001)] == [0, 1]
+    assert [len(_group_checks.check_host_count(["h"] * count)) for count in (6000, 6001)] == [0, 1]
 
 
 def test_leaving_hosts_are_not_part_of_the_cluster() -> None:

@@ -11,7 +11,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale, _topology
 from tests.unit.plugins.plugin_utils._inventory.test_topology import fact, inventory
 
-NEW, OLD = _scale.Scale(local_etcd=True, nftables=True, policies=True), _scale.Scale()
+NEW, OLD = _scale.ScaleRecord(local_etcd=True, nftables=True, policies=True), _scale.ScaleRecord()
 OPTIONAL = {"flanneld", "kube-proxy", "kube-network-policies", "etcd-load-balancer", "api-virtual-address"}
 FORMER = {"flanneld", "kube-proxy"}
 OWN = {"cluster_network": "none", "cluster_kube_proxy": False}
@@ -35,17 +35,17 @@ OWN = {"cluster_network": "none", "cluster_kube_proxy": False}
     ],
 )
 def test_components_of_a_master(scale, settings, expected):
-    found = _topology.topology(dataclasses.replace(inventory(**settings), scale=scale))
-    assert OPTIONAL.intersection(_component_table.on_host(found["hosts"]["m1"]["kinds"])) == expected
+    found = _topology.build_topology(dataclasses.replace(inventory(**settings), scale=scale))
+    assert OPTIONAL.intersection(_component_table.list_host_components(found["hosts"]["m1"]["kinds"])) == expected
     assert found["network"]["proxy_mode"] == ("nftables" if scale is NEW else "iptables")
 
 
 def test_replaced_programs_are_not_downloaded():
     def files(topology):
-        target = _plan.Target(
+        target = _plan.ArtifactTarget(
             frozenset(topology["hosts"]["w1"]["kinds"]), topology["versions"], "amd64", "/opt", images=False
         )
-        return {one.file for one in _plan.expand(_component_table.artifacts(), target)}
+        return {one.file for one in _plan.expand_catalogue(_component_table.build_artifact_table(), target)}
 
     assert files(fact()) - files(fact(**OWN)) == {"flannel", "flanneld", "kube-proxy"}
 

@@ -68,14 +68,14 @@ def test_dual_stack_adds_a_family_and_changes_no_other_value():
     ids=str,
 )
 def test_each_mistake_gets_one_error(settings, words):
-    [error] = {f"{one.what}. {one.remedy}" for one in _topology.problems(inventory(**{**DUAL, **settings}))}
+    [error] = {f"{one.what}. {one.remedy}" for one in _topology.find_problems(inventory(**{**DUAL, **settings}))}
     assert words in error
 
 
 def test_dual_stack_by_flags_is_refused_only_for_a_new_cluster():
     running = inventory(masters_controller_manager_flags={"cluster-cidr": "10.244.0.0/16,fd00:10:244::/56"})
-    assert (list(_network_checks.problems(running)), len(_network_checks.warnings(running))) == ([], 1)
-    [remedy] = {one.remedy for one in _network_checks.problems(dataclasses.replace(running, is_new=True))}
+    assert (list(_network_checks.find_problems(running)), len(_network_checks.find_warnings(running))) == ([], 1)
+    [remedy] = {one.remedy for one in _network_checks.find_problems(dataclasses.replace(running, is_new=True))}
     assert "cluster_pod_network_ipv6" in remedy
 
 
@@ -83,5 +83,5 @@ def test_dual_stack_by_flags_is_refused_only_for_a_new_cluster():
     "settings", [{"node_address_ipv6": "2001:db8::12"}, {"cluster_api_virtual_router_id": 7}], ids=str
 )
 def test_setting_without_effect_gives_a_warning(settings):
-    assert [line.split()[0] for line in _network_checks.warnings(inventory(**settings))] == [*settings]
-    assert _network_checks.warnings(inventory(**DUAL)) == []
+    assert [line.split()[0] for line in _network_checks.find_warnings(inventory(**settings))] == [*settings]
+    assert _network_checks.find_warnings(inventory(**DUAL)) == []

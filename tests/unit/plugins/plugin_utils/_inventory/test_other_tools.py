@@ -45,17 +45,19 @@ INVENTORY = Inventory(groups={"masters": ["a"]}, variables={}, connections={"a":
     ],
 )
 def test_problems(found: dict[str, Any], given: list[str], remedy: str) -> None:
-    problems = _other_tools.problems(INVENTORY, found={"a": found}, given={"a": given})
+    problems = _other_tools.find_problems(INVENTORY, found={"a": found}, given={"a": given})
     assert [problem.remedy[: len(remedy)] for problem in problems] == ([remedy] if remedy else [])
 
 
 def test_no_name_of_another_tool_is_one_of_ours() -> None:
-    assert {*_other_tools.NAMES, *_other_tools.COMMON_VARIABLES}.isdisjoint(_expressions.known().specs)
+    assert {*_other_tools.NAMES, *_other_tools.COMMON_VARIABLES}.isdisjoint(
+        _expressions.load_declared_variables().specs
+    )
 
 
 def test_ours_may_be_set_only_for_the_hosts_that_need_it() -> None:
     given = {"a": [], "e": ["etcd_data_directory"]}
-    assert list(_other_tools.problems(INVENTORY, found={"a": {"etcd_data_dir": "/srv/etcd"}}, given=given)) == []
+    assert list(_other_tools.find_problems(INVENTORY, found={"a": {"etcd_data_dir": "/srv/etcd"}}, given=given)) == []
 
 
 def test_common_names_count_only_in_the_groups_of_an_installer() -> None:

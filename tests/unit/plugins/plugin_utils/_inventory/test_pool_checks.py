@@ -14,7 +14,7 @@ VALID = {"network": "10.0.1.0/24", "maximum": 3}
 
 
 def inventory(pools, **variables):
-    pools = _expressions.known().read("cluster_pools", pools)
+    pools = _expressions.load_declared_variables().read("cluster_pools", pools)
     return Inventory({"masters": ["Node_1"]}, {"Node_1": {"cluster_pools": pools, **variables}}, {}, DEFAULTS)
 
 
@@ -22,8 +22,8 @@ def test_text_and_empty_values_are_read_as_everywhere():
     given = inventory(
         {"web": {**VALID, "maximum": "0", "names": "", "labels": None, "taints": "a:NoSchedule", "architectures": []}}
     )
-    assert list(_pool_checks.problems(given)) == []
-    assert _pool_checks.pools(given) == {"web": Pool("web-*", "10.0.1.0/24", 0, taints=["a:NoSchedule"])}
+    assert list(_pool_checks.find_problems(given)) == []
+    assert _pool_checks.read_pools(given) == {"web": Pool("web-*", "10.0.1.0/24", 0, taints=["a:NoSchedule"])}
 
 
 @pytest.mark.parametrize(
@@ -51,14 +51,14 @@ def test_text_and_empty_values_are_read_as_everywhere():
     ],
 )
 def test_each_mistake_is_one_problem(pools, words):
-    checked = _variables.check({"Node_1": {"cluster_pools": pools}}, known=_expressions.known())
-    [problem] = checked.problems or _pool_checks.problems(inventory(pools))
+    checked = _variables.check({"Node_1": {"cluster_pools": pools}}, known=_expressions.load_declared_variables())
+    [problem] = checked.problems or _pool_checks.find_problems(inventory(pools))
     assert problem.remedy
     assert words in f"{problem.what}. {problem.remedy}"
 
 
 def test_pools_need_the_default_store_of_flannel():
-    [problem] = _pool_checks.problems(inventory({"web": VALID}, flannel_store="etcd"))
+    [problem] = _pool_checks.find_problems(inventory({"web": VALID}, flannel_store="etcd"))
     assert "flannel_store is etcd" in problem.what
 
 
@@ -75,5 +75,7 @@ def test_pools_need_the_default_store_of_flannel():
 )
 def test_firewall_that_would_block_a_pool_is_a_warning(of_hosts, of_pool, words):
     pools = {"web": {**VALID, "settings": {"node_firewall_networks": of_pool}}}
-    found = list(_pool_checks.warnings(inventory(pools, node_address="192.0.2.1", node_firewall_networks=of_hosts)))
+    found = list(
+        _pool_checks.find_warnings(inventory(pools, node_address="192.0.2.1", node_firewall_networks=of_hosts))
+    )
     assert [words in text for text in found] == [True] * bool(words)

@@ -8,7 +8,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._record import RecordError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._replacement import Replacement
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import build_topology
 from tests.defaults import DEFAULTS
 
 TIME = "2026-11-21T12:00:00Z"
@@ -43,7 +43,9 @@ def record(*pairs: str) -> list[Replacement]:
 def test_effective_members_and_spares(
     members: str, spares: str, pairs: list[str], expected: tuple[str, str, dict[str, str]]
 ) -> None:
-    result = _replacement.effective(members=members.split(), spares=spares.split(), replacements=record(*pairs))
+    result = _replacement.apply_replacements(
+        members=members.split(), spares=spares.split(), replacements=record(*pairs)
+    )
     assert (" ".join(result.members), " ".join(result.spares), result.replaced) == expected
 
 
@@ -60,7 +62,7 @@ def test_effective_members_and_spares(
     ],
 )
 def test_entries_are_removed_once_the_inventory_is_changed(members: str, pairs: list[str], expected: list[str]) -> None:
-    assert _replacement.remaining(members=members.split(), replacements=record(*pairs)) == record(*expected)
+    assert _replacement.select_pending(members=members.split(), replacements=record(*pairs)) == record(*expected)
 
 
 @pytest.mark.parametrize(
@@ -83,13 +85,13 @@ def test_entries_are_removed_once_the_inventory_is_changed(members: str, pairs: 
 )
 def test_incomplete_change_of_the_inventory_is_a_problem(groups: dict[str, str], expected: list[str]) -> None:
     known = inventory(groups)
-    problems = [f"{', '.join(one.hosts)}: {one.what}" for one in _group_checks.problems(known)]
+    problems = [f"{', '.join(one.hosts)}: {one.what}" for one in _group_checks.find_problems(known)]
     assert len(problems) == len(expected), problems
     assert all(problem.startswith(start) for problem, start in zip(problems, expected))
 
 
 def test_topology_contains_the_spare_instead_of_the_old_member() -> None:
-    fact = topology(inventory({"etcd": "e1 e2 e3", "etcd_spares": "s1 s2"}))
+    fact = build_topology(inventory({"etcd": "e1 e2 e3", "etcd_spares": "s1 s2"}))
     assert (fact["etcd"], fact["etcd_spares"], fact["etcd_replaced"]) == (["e1", "e3", "s1"], ["s2"], {"e2": "s1"})
     assert fact["hosts"]["s1"]["kinds"] == ["etcd"]
     assert "e2" not in fact["hosts"]
@@ -97,8 +99,8 @@ def test_topology_contains_the_spare_instead_of_the_old_member() -> None:
 
 def test_master_remains_a_master_after_the_replacement_of_its_member() -> None:
     known = inventory({"masters": "e1 e2 e3", "etcd_spares": "s1"})
-    assert list(_group_checks.problems(known)) == []
-    fact = topology(known)
+    assert list(_group_checks.find_problems(known)) == []
+    fact = build_topology(known)
     assert (fact["etcd"], fact["masters"]) == (["e1", "e3", "s1"], ["e1", "e2", "e3"])
     assert fact["hosts"]["e2"]["kinds"] == ["master", "node"]
 
@@ -141,8 +143,10 @@ def test_invalid_line_is_an_error(line: str) -> None:
     ],
 )
 def test_advice_for_the_inventory(own_group: bool, pairs: list[str], lines: list[str]) -> None:
-    known = _replacement.effective(members=["e1", "e2", "e3"], spares=["s1", "s2"], replacements=record(*pairs))
-    assert _replacement.advice(known, own_group=own_group) == lines
+    known = _replacement.apply_replacements(
+        members=["e1", "e2", "e3"], spares=["s1", "s2"], replacements=record(*pairs)
+    )
+    assert _replacement.describe_inventory_changes(known, own_group=own_group) == lines
 
 
 def inventory(groups: dict[str, str]) -> Inventory:

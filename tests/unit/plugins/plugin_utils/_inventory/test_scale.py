@@ -5,20 +5,22 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _scale
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._scale import Scale
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._scale import ScaleRecord
 
 
 @pytest.mark.parametrize(
     ("former", "numbers", "expected"),
     [
-        pytest.param(Scale(), (100, 0, 0), Scale(), id="no record is needed"),
-        pytest.param(Scale(), (5, 400, 0), Scale(600, 100), id="pools count"),
-        pytest.param(Scale(200, 200), (3, 0, 0), Scale(200, 200), id="it does not shrink"),
-        pytest.param(Scale(600, 200, "10.244.0.0/14"), (3, 0, 50), Scale(100, 100, "10.244.0.0/14"), id="chosen"),
+        pytest.param(ScaleRecord(), (100, 0, 0), ScaleRecord(), id="no record is needed"),
+        pytest.param(ScaleRecord(), (5, 400, 0), ScaleRecord(600, 100), id="pools count"),
+        pytest.param(ScaleRecord(200, 200), (3, 0, 0), ScaleRecord(200, 200), id="it does not shrink"),
+        pytest.param(
+            ScaleRecord(600, 200, "10.244.0.0/14"), (3, 0, 50), ScaleRecord(100, 100, "10.244.0.0/14"), id="chosen"
+        ),
     ],
 )
 def test_growth(former, numbers, expected):
-    found = _scale.grown(former, **dict(zip(("nodes", "in_pools", "chosen"), numbers)))
+    found = _scale.grow(former, **dict(zip(("nodes", "in_pools", "chosen"), numbers)))
     assert found == expected == _scale.parse(_scale.render(found))
 
 
@@ -29,7 +31,10 @@ def test_growth(former, numbers, expected):
         b"[]",
         b"{}",
         b"\xff",
-        *(_scale.render(one) for one in (Scale(7), Scale([]), Scale(pod_network="x"), Scale(pod_network=1))),
+        *(
+            _scale.render(one)
+            for one in (ScaleRecord(7), ScaleRecord([]), ScaleRecord(pod_network="x"), ScaleRecord(pod_network=1))
+        ),
     ],
 )
 def test_damaged_record_is_refused(content):

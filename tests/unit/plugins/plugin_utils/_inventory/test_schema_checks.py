@@ -28,7 +28,7 @@ def check(variables: dict[str, Any], *, pools: Any = None, is_new: bool = True) 
         variables={"m1": variables, "w1": variables},
         connections={},
         defaults=DEFAULTS,
-        scale=_scale.Scale(merged_eviction=is_new),
+        scale=_scale.ScaleRecord(merged_eviction=is_new),
     )
     return _schema_checks.check(inventory, pools=pools or {})
 

@@ -22,11 +22,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _variable_rules,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._empty_values import Spec
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 
-KNOWN = _expressions.known()
+KNOWN = _expressions.load_declared_variables()
 WORDS = ("web", "no", "1.10", "010", "a-b.example.com", "x/y")
 SUFFIXES = {
     "seconds": {"s": 1, "m": 60},
@@ -196,7 +196,7 @@ def test_refusal_has_advice_and_no_secret(name: str, written: Any, advice: str) 
 
 @pytest.mark.parametrize("text", ["2026-01-31", "2026-01-31T10:00:00Z", "2026-01-31T10:00:00+02:00"])
 def test_time_without_quotes_keeps_its_form(text: str) -> None:
-    assert plain(yaml.safe_load(text)) == text
+    assert to_plain(yaml.safe_load(text)) == text
 
 
 def test_mistake_in_an_addon_stops_only_runs_that_apply_addons() -> None:

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import (
     as_list,
     as_mapping,
-    size_problem,
+    check_size,
 )
 
 
@@ -69,6 +69,6 @@ def nested(levels: int, *, width: int = 1) -> Any:
 
 
 def test_limits() -> None:
-    assert size_problem(nested(64)) == ""
-    assert size_problem(nested(65)) == size_problem(nested(5000)) == "is nested more than 64 levels deep"
-    assert size_problem(nested(12, width=10)) == "has more than 1,000,000 items"
+    assert check_size(nested(64)) == ""
+    assert check_size(nested(65)) == check_size(nested(5000)) == "is nested more than 64 levels deep"
+    assert check_size(nested(12, width=10)) == "has more than 1,000,000 items"

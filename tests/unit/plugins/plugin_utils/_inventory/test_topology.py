@@ -9,7 +9,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology, kinds_of_pools
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import (
+    Topology,
+    list_common_pool_kinds,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation_shape
@@ -41,8 +44,8 @@ def inventory(
 
 def fact(*args: Any, **settings: Any) -> dict[str, Any]:
     cluster = inventory(*args, **settings)
-    assert list(_topology.problems(cluster)) == []
-    return _topology.topology(cluster)
+    assert list(_topology.find_problems(cluster)) == []
+    return _topology.build_topology(cluster)
 
 
 def test_enabled_options_are_kinds_of_a_host() -> None:
@@ -99,7 +102,7 @@ def test_addon_of_the_masters_brings_its_packages_to_all_nodes(
     assert [name for name, host in result["hosts"].items() if kind in host["kinds"]] == ["m1", "w1"]
     assert set(result["packages"]) - set(without["packages"]) == packages
     assert packages.isdisjoint(result["binaries"])
-    assert (kind in kinds_of_pools(without), kind in kinds_of_pools(result)) == (False, in_pools)
+    assert (kind in list_common_pool_kinds(without), kind in list_common_pool_kinds(result)) == (False, in_pools)
 
 
 def test_stacked_cluster() -> None:
@@ -383,30 +386,30 @@ def test_names_and_addresses_in_the_api_server_certificate() -> None:
     ],
 )
 def test_problems(settings: dict[str, Any], what: str) -> None:
-    result = [problem.what for problem in _topology.problems(inventory(**settings))]
+    result = [problem.what for problem in _topology.find_problems(inventory(**settings))]
     assert len(result) == 1, result
     assert result[0].startswith(what)
 
 
 @pytest.mark.parametrize("quota", [(8 << 30) + 1, -1])
 def test_etcd_quota_has_a_maximum(quota: int) -> None:
-    [problem] = _topology.problems(inventory(hosts={"m1": {"etcd_quota_bytes": quota}}))
+    [problem] = _topology.find_problems(inventory(hosts={"m1": {"etcd_quota_bytes": quota}}))
     assert problem.hosts == ("m1",)
     assert problem.what.startswith(f"etcd_quota_bytes is {quota}, but must be a number of bytes up to 8589934592")
 
 
 def test_flannel_mode_may_differ_between_nodes_unless_etcd_has_the_configuration() -> None:
     hosts = {"w1": {"flannel_mode": "iptables"}}
-    assert list(_topology.problems(inventory(hosts=hosts))) == []
-    [problem] = _topology.problems(inventory(hosts=hosts, flannel_store="etcd"))
+    assert list(_topology.find_problems(inventory(hosts=hosts))) == []
+    [problem] = _topology.find_problems(inventory(hosts=hosts, flannel_store="etcd"))
     assert problem.what.startswith("flannel_mode is not the same for all nodes")
 
 
 def test_flannel_store_must_be_the_same_for_all_nodes() -> None:
-    [problem] = _topology.problems(inventory(hosts={"w1": {"flannel_store": "etcd"}}))
+    [problem] = _topology.find_problems(inventory(hosts={"w1": {"flannel_store": "etcd"}}))
     assert problem.what.startswith("flannel_store is not the same for all nodes (w1: etcd; ")
-    assert _topology.topology(inventory(flannel_store="etcd"))["flannel_store"] == "etcd"
-    assert _topology.topology(inventory())["flannel_store"] == "kubernetes"
+    assert _topology.build_topology(inventory(flannel_store="etcd"))["flannel_store"] == "etcd"
+    assert _topology.build_topology(inventory())["flannel_store"] == "kubernetes"
 
 
 def test_fixed_settings() -> None:
@@ -423,15 +426,17 @@ def test_fixed_settings() -> None:
 def test_etcd_flags_must_exist_in_its_version() -> None:
     """etcd does not start with an unknown flag."""
     flags = {"m1": {"etcd_flags": {"experimental-initial-corrupt-check": True}}}
-    assert list(_topology.problems(inventory(hosts=flags, cluster_version="1.36.4"))) == []
-    [problem] = _topology.problems(inventory(hosts=flags))
+    assert list(_topology.find_problems(inventory(hosts=flags, cluster_version="1.36.4"))) == []
+    [problem] = _topology.find_problems(inventory(hosts=flags))
     assert problem.hosts == ("m1",)
     assert "not known to etcd 3.7" in problem.what
-    assert list(_topology.problems(inventory(hosts={"w1": {"etcd_flags": {"nothing": 1}}}))) == [], "no etcd runs there"
+    assert list(_topology.find_problems(inventory(hosts={"w1": {"etcd_flags": {"nothing": 1}}}))) == [], (
+        "no etcd runs there"
+    )
 
 
 def test_invalid_etcd_version_is_reported_once() -> None:
-    [problem] = _topology.problems(
+    [problem] = _topology.find_problems(
         inventory(cluster_versions={"etcd": 3.7}, hosts={"m1": {"etcd_flags": {"nothing": 1}}})
     )
     assert "which is no text: quote it" in problem.what
@@ -440,7 +445,7 @@ def test_invalid_etcd_version_is_reported_once() -> None:
 def test_problem_names_hosts_inside_the_pod_network() -> None:
     shares = {"node-cidr-mask-size": 32}
     result = list(
-        _topology.problems(inventory(cluster_pod_network="192.0.2.12/30", masters_controller_manager_flags=shares))
+        _topology.find_problems(inventory(cluster_pod_network="192.0.2.12/30", masters_controller_manager_flags=shares))
     )
     assert [problem.hosts for problem in result] == [("m2", "m3", "w1", "w2")]
 
@@ -448,21 +453,22 @@ def test_problem_names_hosts_inside_the_pod_network() -> None:
 def test_firewall_networks_contain_all_hosts() -> None:
     """Only w1 filters. It would refuse m1, although m1 has no list itself."""
     networks = {"w1": {"node_firewall_networks": ["198.51.100.0/24", "192.0.2.12/30"]}}
-    [problem] = _topology.problems(inventory(hosts=networks))
+    [problem] = _topology.find_problems(inventory(hosts=networks))
     assert (problem.hosts, "node_firewall_networks of w1" in problem.what) == (("m1",), True)
 
 
 def test_endpoint_for_logs_is_required() -> None:
-    [problem] = _topology.problems(inventory(hosts={"w1": {"node_logs": True}}))
+    [problem] = _topology.find_problems(inventory(hosts={"w1": {"node_logs": True}}))
     assert (problem.hosts, problem.what) == (("w1",), "node_logs is true, but log_shipper_endpoint is empty")
     assert (
-        list(_topology.problems(inventory(node_logs=True, log_shipper_endpoint="https://logs.example.com:4318"))) == []
+        list(_topology.find_problems(inventory(node_logs=True, log_shipper_endpoint="https://logs.example.com:4318")))
+        == []
     )
 
 
 def test_all_problems_are_reported() -> None:
     cluster = inventory({"masters": ["m1", "m2"]}, cluster_version="1.99.0", cluster_domain="-", cluster_api_port=70000)
-    assert len(list(_topology.problems(cluster))) == 5
+    assert len(list(_topology.find_problems(cluster))) == 5
 
 
 def test_leaving_hosts_are_listed_separately_with_their_addresses() -> None:
@@ -487,7 +493,7 @@ def test_leaving_hosts_are_listed_separately_with_their_addresses() -> None:
 )
 def test_api_is_reached_from_outside_as_ansible_reaches_the_master(connection: str, outside: str) -> None:
     cluster = inventory({"masters": ["M_1"], "workers": ["M_1"]})
-    result = _topology.topology(
+    result = _topology.build_topology(
         dataclasses.replace(cluster, connections={"M_1": connection}, found_addresses={"M_1": "10.0.0.5"})
     )
     api = result["api"]
@@ -514,7 +520,7 @@ def test_moved_ports_are_not_checked() -> None:
 
 
 def test_domain_as_the_name_of_the_cluster_leads_to_its_variable():
-    [problem] = _topology.problems(inventory(cluster_name="cluster.local"))
+    [problem] = _topology.find_problems(inventory(cluster_name="cluster.local"))
     assert "cluster_domain" in problem.remedy
 
 
@@ -530,14 +536,14 @@ def test_domain_as_the_name_of_the_cluster_leads_to_its_variable():
     ids=str,
 )
 def test_room_of_the_pod_network(settings, room):
-    assert _topology.topology(inventory(**settings))["room_for_nodes"] == room
+    assert _topology.build_topology(inventory(**settings))["room_for_nodes"] == room
 
 
 def test_fact_has_its_type() -> None:
     """mypy does not see the values of variables, and those that come from the classes Scale and Pool."""
     found = fact(cluster_pools={"web": {"network": "10.0.1.0/24", "maximum": 20}})
     assert found["pools"]
-    assert list(_observation_shape.of_type(Topology)("topology", found)) == []
+    assert list(_observation_shape.build_shape(Topology)("topology", found)) == []
 
 
 def test_each_version_may_begin_with_v() -> None:

@@ -174,7 +174,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
 
 
 def reasons(name: str, value: Any) -> list[str]:
-    return list(_variable_rules.reasons(name, value))
+    return list(_variable_rules.check_value(name, value))
 
 
 def test_each_rule_has_cases() -> None:

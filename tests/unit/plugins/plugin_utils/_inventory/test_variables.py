@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
-KNOWN = _variables.declared(
+KNOWN = _variables.collect_declared(
     {
         "cluster": {
             "argument_specs": {
@@ -170,7 +170,7 @@ def test_invalid_values(spec: dict[str, Any], value: Any, reason: str) -> None:
     ],
 )
 def test_unknown_variable(name: str, remedy: str | None) -> None:
-    problem = _variables.unknown(name, known=KNOWN, foreign=["etcd_exporter_*"])
+    problem = _variables.check_misspelling(name, known=KNOWN, foreign=["etcd_exporter_*"])
     if remedy is None:
         assert problem is None
     else:
@@ -212,7 +212,7 @@ def test_paths_on_hosts_must_be_absolute(name: str, value: Any, expected: str) -
     if name == "etcd_data_directory":
         spec["default"] = "/var/lib/etcd"
     found = _variables.check(
-        {"m1": {name: value}}, known=_variables.Declared(specs={name: spec}, roles=("etcd",))
+        {"m1": {name: value}}, known=_variables.DeclaredVariables(specs={name: spec}, roles=("etcd",))
     ).problems
     assert [problem.what for problem in found if not problem.what.startswith(expected or "none")] == []
     assert len(found) == bool(expected)
@@ -244,7 +244,7 @@ def test_each_violated_rule_is_a_separate_problem() -> None:
     }
     found = _variables.check(
         {"m1": {"etcd_ready_timeout": "-5", "node_sysctls": {"a b": 1, "c": ""}}, "m2": {"etcd_ready_timeout": 60}},
-        known=_variables.Declared(specs=specs, roles=("etcd", "node")),
+        known=_variables.DeclaredVariables(specs=specs, roles=("etcd", "node")),
     )
     assert [(problem.hosts, problem.what.split(", but ")[0]) for problem in found.problems] == [
         (("m1",), "etcd_ready_timeout is -5"),
@@ -275,12 +275,15 @@ def test_invalid_list_of_foreign_variables_is_reported() -> None:
     ],
 )
 def test_empty_values_that_mean_the_default(name: str, spec: dict[str, Any], value: Any, *, expected: bool) -> None:
-    assert _variables.Declared(specs={name: spec}, roles=()).means_default(name, value) is expected
+    assert _variables.DeclaredVariables(specs={name: spec}, roles=()).means_default(name, value) is expected
 
 
 def test_a_word_of_its_own_is_no_abbreviation() -> None:
-    known = _variables.Declared(specs={"reboot_timeout": {}}, roles=("reboot",))
-    assert [_variables.unknown(name, known=known) is None for name in ("reboot_time", "reboot_timeo")] == [True, False]
+    known = _variables.DeclaredVariables(specs={"reboot_timeout": {}}, roles=("reboot",))
+    assert [_variables.check_misspelling(name, known=known) is None for name in ("reboot_time", "reboot_timeo")] == [
+        True,
+        False,
+    ]
 
 
 @pytest.mark.parametrize(
@@ -297,13 +300,15 @@ def test_a_word_of_its_own_is_no_abbreviation() -> None:
     ],
 )
 def test_name_of_a_company_is_no_error(names: str, *, is_error: bool) -> None:
-    found = _variables.check({"m1": dict.fromkeys(names.split(), "paris")}, known=_expressions.known())
+    found = _variables.check(
+        {"m1": dict.fromkeys(names.split(), "paris")}, known=_expressions.load_declared_variables()
+    )
     assert {problem.what.split()[0] for problem in found.problems} == set(names.split() if is_error else ())
 
 
 def test_truth_value_for_a_choice_is_answered_with_the_choices() -> None:
     with pytest.raises(_value_reader.VariableError, match="is true, but only auto, enforce"):
-        _expressions.known().read("cluster_network_policy", True)
+        _expressions.load_declared_variables().read("cluster_network_policy", True)
 
 
 @pytest.mark.parametrize(
@@ -320,7 +325,7 @@ def test_truth_value_for_a_choice_is_answered_with_the_choices() -> None:
     ],
 )
 def test_value_for_the_roles(name: str, value: Any, meant: Any) -> None:
-    found = _expressions.known().read(name, value)
+    found = _expressions.load_declared_variables().read(name, value)
     assert (repr(found), _text_values.is_usable_as_written(value, found)) == (repr(meant), repr(meant) == repr(value))
 
 
@@ -339,4 +344,4 @@ def test_value_for_the_roles(name: str, value: Any, meant: Any) -> None:
     ],
 )
 def test_suggestion_follows_the_words(name: str, meant: str) -> None:
-    assert _variables.suggest(name, known=_expressions.known()) == meant
+    assert _variables.suggest(name, known=_expressions.load_declared_variables()) == meant

@@ -12,7 +12,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
 
 from .test_topology import fact, inventory
 
-KUBERNETES, ETCD = _version.NEXT["kubernetes"], _version.NEXT["etcd"]
+KUBERNETES, ETCD = _version.NEXT_MINOR["kubernetes"], _version.NEXT_MINOR["etcd"]
 LATER = f"1.{int(KUBERNETES.partition('.')[2]) + 1}"
 BOTH = {"cluster_version": f"{KUBERNETES}.0-rc.0", "cluster_versions": {"etcd": f"{ETCD}.0"}}
 OF_KUBERNETES, OF_ETCD = f"kubernetes={KUBERNETES}", f"etcd={ETCD}"
@@ -33,14 +33,14 @@ def test_accepting_one_version_accepts_no_other(
     settings: dict[str, Any], accepted: list[str], missing: list[str], warned: list[str]
 ) -> None:
     cluster = inventory(**settings, cluster_accept_unsupported=accepted)
-    remedies = [problem.remedy.rpartition(", ")[2] for problem in _version_checks.problems(cluster)]
+    remedies = [problem.remedy.rpartition(", ")[2] for problem in _version_checks.find_problems(cluster)]
     assert remedies == [f"add {entry} to cluster_accept_unsupported" for entry in missing]
-    assert [warning.split()[0] for warning in _version_checks.warnings(cluster)] == warned
+    assert [warning.split()[0] for warning in _version_checks.find_warnings(cluster)] == warned
 
 
 def test_later_minor_versions_cannot_be_accepted() -> None:
     cluster = inventory(cluster_version=f"{LATER}.0", cluster_accept_unsupported=[OF_KUBERNETES, f"kubernetes={LATER}"])
-    (problem,) = _version_checks.problems(cluster)
+    (problem,) = _version_checks.find_problems(cluster)
     assert f"Kubernetes {LATER} is not known" in problem.what
 
 
@@ -53,7 +53,7 @@ def test_other_packages_have_the_newest_defaults() -> None:
 def test_only_the_newest_release_can_be_upgraded_to_it(minor: str) -> None:
     release = _version.RELEASES[minor]
     running = {"m1": {"kube-apiserver": release.kubernetes, "etcd": release.etcd}}
-    found = _upgrade.problems(running, kubernetes=f"{KUBERNETES}.0-rc.0", etcd=f"{ETCD}.0")
+    found = _upgrade.check_version_rules(running, kubernetes=f"{KUBERNETES}.0-rc.0", etcd=f"{ETCD}.0")
     assert (found == []) is (release == _version.NEWEST)
     assert all("skips a minor version" in line for line in found)
 
@@ -70,7 +70,8 @@ def test_only_the_newest_release_can_be_upgraded_to_it(minor: str) -> None:
 )
 def test_package_with_the_name_of_an_addon(entry: dict[str, Any], addons: list[str], is_refused: bool) -> None:
     found = {
-        one.what for one in _version_checks.name_problems(inventory(artifacts_extra={"traefik": entry}), addons=addons)
+        one.what
+        for one in _version_checks.check_package_names(inventory(artifacts_extra={"traefik": entry}), addons=addons)
     }
     assert (
         list(found) == ["artifacts_extra has its own package traefik, but addons_ingress needs this name"] * is_refused

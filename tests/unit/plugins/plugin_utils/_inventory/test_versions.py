@@ -69,33 +69,36 @@ BEFORE = {"kubernetes": "1.36.1", "etcd": "3.6.11", "coredns": "1.14.0", "runc":
 )
 def test_lines_that_a_run_changes(kubernetes, masters, members, expected):
     chosen = {"kubernetes": kubernetes, "etcd": "3.7.0", "coredns": "1.15.0", "runc": "1.1.0", "docker": "29.0.0"}
-    after = _versions.in_force({**BEFORE, "later": "1.0"}, chosen, masters=masters, members=members)
+    after = _versions.update_record({**BEFORE, "later": "1.0"}, chosen, masters=masters, members=members)
     assert after == {**BEFORE, "later": "1.0", **{package: chosen[package] for package in (*expected, "docker")}}
 
 
 @pytest.mark.parametrize(
     ("said", "named", "expected"),
     [
-        pytest.param([], "", _versions.UNRECORDED["1.37"], id="nobody answers"),
-        pytest.param([], "1.35.9", _versions.UNRECORDED["1.35"], id="only the inventory"),
+        pytest.param([], "", _versions.LEGACY_DEFAULTS["1.37"], id="nobody answers"),
+        pytest.param([], "1.35.9", _versions.LEGACY_DEFAULTS["1.35"], id="only the inventory"),
         pytest.param(
             [("kubernetes", "1.36.10"), ("kubernetes", "1.36.9"), ("runc", "1.3.4")],
             "1.37.1",
-            {**_versions.UNRECORDED["1.36"], "kubernetes": "1.36.10", "runc": "1.3.4"},
+            {**_versions.LEGACY_DEFAULTS["1.36"], "kubernetes": "1.36.10", "runc": "1.3.4"},
             id="the newest that a host has",
         ),
         pytest.param(
-            [("runc", "../1.0"), ("etcd", "3.6"), ("own", "1.0.0")], "", _versions.UNRECORDED["1.37"], id="nonsense"
+            [("runc", "../1.0"), ("etcd", "3.6"), ("own", "1.0.0")],
+            "",
+            _versions.LEGACY_DEFAULTS["1.37"],
+            id="nonsense",
         ),
     ],
 )
 def test_cluster_without_a_record(said, named, expected):
-    assert _versions.of_hosts(said, kubernetes=named) == expected
+    assert _versions.infer_from_hosts(said, kubernetes=named) == expected
 
 
 def test_former_defaults_can_still_be_installed():
     digests = (Path(__file__).parents[5] / "roles/artifacts/files/digests.txt").read_text(encoding="utf-8")
-    former = {one for versions in _versions.UNRECORDED.values() for one in versions.items()}
+    former = {one for versions in _versions.LEGACY_DEFAULTS.values() for one in versions.items()}
     with_digest = {(package, version) for package, version in former if f" {package}/{version}/" in digests}
     images = {(package, version) for package, image in _version.IMAGES.items() for version in image.digests}
     # No release had digests of these.
@@ -114,7 +117,11 @@ def test_order():
         "1.10",
         "1.10.1",
     ]
-    assert [pair for pair in itertools.pairwise(versions) if _versions.order(pair[0]) >= _versions.order(pair[1])] == []
+    assert [
+        pair
+        for pair in itertools.pairwise(versions)
+        if _versions.make_sort_key(pair[0]) >= _versions.make_sort_key(pair[1])
+    ] == []
 
 
 def test_record_is_read_as_it_was_written():
@@ -128,6 +135,8 @@ def test_damaged_record(text):
 
 
 def test_used_packages_follow_the_kinds():
-    assert _versions.used([["etcd"]]) == ["etcd"]
-    found = set(_versions.used([["node", "worker", "crio", "own_network"], ["node", "docker", "own_network"]]))
+    assert _versions.list_used_packages([["etcd"]]) == ["etcd"]
+    found = set(
+        _versions.list_used_packages([["node", "worker", "crio", "own_network"], ["node", "docker", "own_network"]])
+    )
     assert found == {"kubernetes", "coredns", "pause", "cni_plugins", "crio", "docker", "cri_dockerd", "cri_tools"}

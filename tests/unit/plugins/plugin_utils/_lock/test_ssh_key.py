@@ -23,7 +23,7 @@ def key(tmp_path):
 
 
 def test_agent_of_the_run_is_replaced_for_the_block(key, monkeypatch):
-    monkeypatch.setenv(_ssh_key.SOCKET, f"{_ansible.setting('DEFAULT_LOCAL_TMP')}/ssh_agent/gone")
+    monkeypatch.setenv(_ssh_key.SOCKET, f"{_ansible.get_setting('DEFAULT_LOCAL_TMP')}/ssh_agent/gone")
     with _ssh_key.provide_key(connection := Connection(private_key=key.read_text())):
         subprocess.run(["ssh-add", "-T", connection["private_key_file"]], check=True)
         folder = Path(connection["private_key_file"]).parent

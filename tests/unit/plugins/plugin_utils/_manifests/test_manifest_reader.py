@@ -35,7 +35,7 @@ def as_json(name="a"):
 
 
 def read(text):
-    return _reader.read(_reader.Given(text=text))
+    return _reader.read(_reader.ManifestInput(text=text))
 
 
 def names(reading):
@@ -151,7 +151,7 @@ def test_only_text_may_have_a_document_in_the_line_of_its_separator(tmp_path):
     text = f"--- {as_json('a')}\n---\n{thing(name='b')}--- {as_json('c')}\n"
     assert [one.place for one in read(text).objects] == ["text, line 1", "text, line 3", "text, line 7"]
     (tmp_path / "a.yaml").write_text(thing() + "--- " + as_json("b"))
-    [found] = problems(_reader.read(_reader.Given(files=["a.yaml"], directory=str(tmp_path))))
+    [found] = problems(_reader.read(_reader.ManifestInput(files=["a.yaml"], directory=str(tmp_path))))
     assert "line 5: only a comment may follow ---" in found
 
 
@@ -198,9 +198,9 @@ def test_later_object_replaces_one_of_the_same_name():
 def test_list_of_ansible_is_unpacked_only_by_its_kind():
     own = {**json.loads(as_json()), "items": [1]}
     assert (
-        _reader.read(_reader.Given(objects=[None, {"kind": "List", "items": [json.loads(as_json("b"))]}, own])).objects[
-            1
-        ]
+        _reader.read(
+            _reader.ManifestInput(objects=[None, {"kind": "List", "items": [json.loads(as_json("b"))]}, own])
+        ).objects[1]
         == own
     )
 
@@ -210,17 +210,17 @@ def files(tmp_path):
     def read_files(*entries, password=b"right"):
         loader = DataLoader()
         loader.set_vault_secrets([("default", VaultSecret(password))])
-        return _reader.read(_reader.Given(files=entries, directory=str(tmp_path / "inventory")), loader=loader)
+        return _reader.read(_reader.ManifestInput(files=entries, directory=str(tmp_path / "inventory")), loader=loader)
 
     for folder in ("inventory", "app", "empty"):
         (tmp_path / folder).mkdir()
     (tmp_path / "app/b.yml").write_text(thing(name="b"))
-    (tmp_path / "app/a.yaml").write_bytes(_ansible.vault("right").encrypt(thing()))
+    (tmp_path / "app/a.yaml").write_bytes(_ansible.create_vault("right").encrypt(thing()))
     (tmp_path / "linked").symlink_to("app")
     (tmp_path / "dangling.yaml").symlink_to("gone")
     os.mkfifo(tmp_path / "pipe")
     with (tmp_path / "large").open("wb") as large:
-        large.truncate(_model.LARGEST_SOURCE + 1)
+        large.truncate(_model.MAX_SOURCE_BYTES + 1)
     return read_files
 
 
@@ -255,10 +255,10 @@ def test_files_that_cannot_be_used(entry, problem, files):
 def test_each_variable_with_manifests_is_checked():
     declared = {
         name
-        for name in _expressions.known().specs
+        for name in _expressions.load_declared_variables().specs
         if name.startswith("addons_") and name.endswith(("_files", "_objects", "_text"))
     }
-    assert {name for one in _inventory_check.SETS for name in dataclasses.astuple(one)} == declared
+    assert {name for one in _inventory_check.MANIFEST_VARIABLES for name in dataclasses.astuple(one)} == declared
 
 
 def imports(path):

@@ -36,7 +36,7 @@ RUN = {"cluster_topology": {"run": "7"}}
     ],
 )
 def test_current_observation(variables: dict[str, Any], expected: dict[str, Any]) -> None:
-    assert _observation.current(variables) == expected
+    assert _observation.get_current(variables) == expected
 
 
 def test_observations_of_hosts() -> None:
@@ -44,7 +44,7 @@ def test_observations_of_hosts() -> None:
         "m1": {"ansible_facts": {"host_observation": CURRENT}},
         "m2": {"ansible_facts": {"host_observation": OLD}},
     }
-    assert _observation.of_hosts(["m1", "m2", "m3"], hostvars, run="7") == {"m1": CURRENT, "m2": {}, "m3": {}}
+    assert _observation.get_for_hosts(["m1", "m2", "m3"], hostvars, run="7") == {"m1": CURRENT, "m2": {}, "m3": {}}
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_observations_of_hosts() -> None:
 )
 def test_update_is_merged(part: dict[str, Any], merged: dict[str, Any]) -> None:
     observation = {"a": {"x": 1, "y": 1}, "b": 2}
-    assert _observation.merged(observation, part) == merged
+    assert _observation.merge(observation, part) == merged
     assert observation == {"a": {"x": 1, "y": 1}, "b": 2}, "the fact of the host must not change in place"
 
 
@@ -83,4 +83,6 @@ def test_module_result_without_an_observation_does_not_update_the_fact() -> None
 
 def test_observations_of_the_cluster_have_only_observed_hosts() -> None:
     hostvars = {"m1": {"ansible_facts": {"host_observation": CURRENT}}, "m2": {}}
-    assert _observation.of_cluster({"hosts": {"m1": {}, "m2": {}, "m3": {}}, "run": "7"}, hostvars) == {"m1": CURRENT}
+    assert _observation.get_for_cluster({"hosts": {"m1": {}, "m2": {}, "m3": {}}, "run": "7"}, hostvars) == {
+        "m1": CURRENT
+    }

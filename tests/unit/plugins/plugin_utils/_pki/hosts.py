@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 )
 from tests.observations import NETWORK
 
-SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
 KINDS = {**{name: ["etcd", "master", "node"] for name in ("m1", "m2", "m3")}, "w1": ["worker", "node", "node_metrics"]}
 
 
@@ -64,14 +64,14 @@ class Hosts:
         store = self.store()
         key = _x509.make_key("ecdsa-p256").public_key()
         for host, observation in self.observations.items():
-            for path, name in _host_files.of_host(_host_files.BUNDLES, self.topology, host).items():
+            for path, name in _host_files.select_for_host(_host_files.BUNDLES, self.topology, host).items():
                 self._write(host, _model.File(path, store.chain(name) if "chain" in path else store.trusted(name)))
-            for path, name in _host_files.of_host(_host_files.CERTIFICATES, self.topology, host).items():
+            for path, name in _host_files.select_for_host(_host_files.CERTIFICATES, self.topology, host).items():
                 if not store.is_without_key(name):
                     pem = store.sign(name, _x509.Subject(host), public_key=key, life=datetime.timedelta(days=1))
                     observation["certificates"][path] = {"pem": pem, "authority": name, "key_matches": True}
             named = {
-                "kube-apiserver": [key["name"] for key in store.encryption_keys()],
+                "kube-apiserver": [key["name"] for key in store.read_encryption_keys()],
                 "api-load-balancer": [_model.File("", store.chain("kubernetes")).digest],
             }
             for component in self._components(host):
@@ -93,12 +93,12 @@ class Hosts:
     def _components(self, host: str) -> list[_model.Component]:
         store = self.store()
         contents = {
-            _host_files.SIGNING_KEY: store.service_account_key(),
-            _host_files.CONTROLLER_SIGNING_KEY: store.service_account_key(),
-            _host_files.KUBELET_CA: _pool_secrets.kubelet_bundle(store),
-            _host_files.POOL_SIGNER: _pool_secrets.signer(store),
-            _host_files.PUBLIC_KEYS: store.service_account_trusted(),
-            _host_files.ENCRYPTION_CONFIG: str(store.encryption_keys()),
+            _host_files.SIGNING_KEY: store.read_service_account_key(),
+            _host_files.CONTROLLER_SIGNING_KEY: store.read_service_account_key(),
+            _host_files.KUBELET_CA: _pool_secrets.build_kubelet_bundle(store),
+            _host_files.POOL_SIGNER: _pool_secrets.read_signing_certificate(store),
+            _host_files.PUBLIC_KEYS: store.read_service_account_public_keys(),
+            _host_files.ENCRYPTION_CONFIG: str(store.read_encryption_keys()),
         }
         readers = [
             _model.Component(
@@ -110,7 +110,7 @@ class Hosts:
                 ),
                 watch=tuple(path for path in paths if path not in contents),
             )
-            for name, paths in _host_files.of_host(_host_files.READERS, self.topology, host).items()
+            for name, paths in _host_files.select_for_host(_host_files.READERS, self.topology, host).items()
         ]
         config = _model.File(_host_files.LOAD_BALANCER_CONFIG, store.chain("kubernetes"), restart=False, reload=True)
         return [*readers, _model.Component("api-load-balancer", unit="[Service]", files=(config,))]
@@ -125,9 +125,9 @@ class Hosts:
         unit = _model.Unit(
             active="active",
             process=True,
-            inputs=_model.inputs_digest(component, observation["files"]),
+            inputs=_model.compute_inputs_digest(component, observation["files"]),
             started=time.time(),
         )
         observation["components"][component.name].update(
-            unit=dataclasses.asdict(unit), reloaded=_model.reload_digest(component)
+            unit=dataclasses.asdict(unit), reloaded=_model.compute_reload_digest(component)
         )

@@ -30,9 +30,9 @@ def directory(tmp_path: Path) -> Path:
 
 
 def test_archive_contains_all_files(directory: Path) -> None:
-    files = _archive.files_of(str(directory))
+    files = _archive.read_directory(str(directory))
     assert files == FILES
-    encrypted = _archive.encrypted(files, "secret")
+    encrypted = _archive.create_archive(files, "secret")
     assert b"certificate" not in encrypted
     assert _archive.open_archive(encrypted, "secret") == FILES
 
@@ -41,12 +41,12 @@ def test_symlinks_are_archived_with_their_content(directory: Path, tmp_path: Pat
     (tmp_path / "company.crt").write_bytes(b"company")
     (directory / "kubernetes").mkdir()
     (directory / "kubernetes/ca.crt").symlink_to(tmp_path / "company.crt")
-    assert _archive.files_of(str(directory))["kubernetes/ca.crt"] == b"company"
+    assert _archive.read_directory(str(directory))["kubernetes/ca.crt"] == b"company"
 
 
 @pytest.mark.parametrize("passphrase", ["secret", " secret \n"])
 def test_ansible_vault_and_tar_can_extract_the_archive(tmp_path: Path, passphrase: str) -> None:
-    (tmp_path / "x.pki.vault").write_bytes(_archive.encrypted(FILES, passphrase))
+    (tmp_path / "x.pki.vault").write_bytes(_archive.create_archive(FILES, passphrase))
     (tmp_path / "password").write_text(f"{passphrase}\n", encoding="ascii")
     vault = Path(sys.executable).with_name("ansible-vault")
     subprocess.run(
@@ -56,7 +56,7 @@ def test_ansible_vault_and_tar_can_extract_the_archive(tmp_path: Path, passphras
         capture_output=True,
     )
     subprocess.run(["tar", "-xzf", "pki.tar.gz"], cwd=tmp_path, check=True)
-    assert _archive.files_of(str(tmp_path / "pki")) == FILES
+    assert _archive.read_directory(str(tmp_path / "pki")) == FILES
     assert {path.stat().st_mode & 0o077 for path in (tmp_path / "pki").rglob("*") if path.is_file()} == {0}
 
 
@@ -65,17 +65,17 @@ def test_ansible_vault_and_tar_can_extract_the_archive(tmp_path: Path, passphras
     [("secret\n", "secret\n"), (" secret ", " secret "), ("secret\n", "secret"), ("secret", "secret\r\n")],
 )
 def test_what_an_earlier_version_has_encrypted_opens(then: str, now: str) -> None:
-    assert _archive.open_archive(bytes(_ansible.vault(then).encrypt(_archive.packed(FILES))), now) == FILES
-    assert _x509.read_private_key(_x509.private_pem(_x509.make_key("ecdsa-p256"), then), now)
+    assert _archive.open_archive(bytes(_ansible.create_vault(then).encrypt(_archive.pack(FILES))), now) == FILES
+    assert _x509.read_private_key(_x509.dump_private_key(_x509.make_key("ecdsa-p256"), then), now)
 
 
 def test_everything_in_the_format_of_vault_has_the_passphrase_as_vault_reads_it() -> None:
-    assert _ansible.vault("secret").decrypt(_vault.encrypted(b"keys", " secret\n")) == b"keys"
+    assert _ansible.create_vault("secret").decrypt(_vault.encrypt(b"keys", " secret\n")) == b"keys"
 
 
 def test_white_space_alone_is_no_passphrase() -> None:
     with pytest.raises(ArchiveError, match="only white space"):
-        _archive.encrypted(FILES, " " * 16)
+        _archive.create_archive(FILES, " " * 16)
 
 
 def tar(name: str) -> bytes:
@@ -89,13 +89,13 @@ def tar(name: str) -> bytes:
     ("content", "passphrase", "words"),
     [
         pytest.param(
-            _archive.encrypted(FILES, "secret"),
+            _archive.create_archive(FILES, "secret"),
             "wrong",
             "passphrase is wrong, or the file is damaged",
             id="wrong passphrase",
         ),
         pytest.param(
-            _archive.encrypted(FILES, "secret")[:-200],
+            _archive.create_archive(FILES, "secret")[:-200],
             "secret",
             "passphrase is wrong, or the file is damaged",
             id="truncated",
@@ -111,12 +111,12 @@ def test_invalid_archive_is_an_error(content: bytes, passphrase: str, words: str
 
 def test_only_archives_expire() -> None:
     names = ["20261121T120000Z.pki.vault", "20261120T120000Z.pki.vault", "20261119T120000Z.db", "mine.pki.vault"]
-    assert _archive.expired(names, 1) == ["20261120T120000Z.pki.vault"]
-    assert _archive.expired(names, 0) == []
-    assert _archive.expired(names, 1, new=names[1]) == [names[0]]
+    assert _archive.select_expired(names, 1) == ["20261120T120000Z.pki.vault"]
+    assert _archive.select_expired(names, 0) == []
+    assert _archive.select_expired(names, 1, new=names[1]) == [names[0]]
 
 
 def test_last_archive_with_a_key_stays() -> None:
     forgetful = keys.without(keys.rotated(keys.made(), "encryption"), _authority.FORMER_ENCRYPTION_KEYS)
     archives = {"1": keys.made("other"), "2": keys.made(), "3": keys.made(), "4": forgetful, "5": forgetful}
-    assert _archive.replaceable(archives, among=["0", "1", "2", "3", "4"], pki_passphrase="") == ["2", "4"]
+    assert _archive.select_deletable(archives, among=["0", "1", "2", "3", "4"], pki_passphrase="") == ["2", "4"]

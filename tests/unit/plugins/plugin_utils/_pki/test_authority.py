@@ -26,7 +26,7 @@ NOW = datetime.datetime.now(tz=datetime.timezone.utc)
 
 
 def maker(directory: Path, passphrase: str = "", *, days: int = 3650) -> _authority_apply.AuthorityMaker:
-    settings = _authority_apply.Settings(passphrase=passphrase, days=days, key_type="ecdsa-p256")
+    settings = _authority_apply.AuthoritySettings(passphrase=passphrase, days=days, key_type="ecdsa-p256")
     return _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(directory), passphrase), settings)
 
 
@@ -64,11 +64,11 @@ def test_invalid_validity_period_is_an_error_before_a_key_is_created(tmp_path: P
 
 def test_missing_files_are_created_once(tmp_path: Path) -> None:
     directory = tmp_path / "pki"
-    planned = words(maker(directory).steps(), directory)
+    planned = words(maker(directory).plan(), directory)
     assert planned == words(maker(directory).carry_out(), directory)
     assert planned[0] == "make PKI (directory)"
     assert planned[-1] == "make PKI/encryption/keys.json"
-    assert maker(directory).steps() == []
+    assert maker(directory).plan() == []
     assert maker(directory).check() == []
     assert maker(directory).carry_out() == []
 
@@ -81,19 +81,19 @@ def test_files_are_readable_only_for_their_owner(pki: Path) -> None:
 
 def test_each_authority_has_its_own_key_and_subject(pki: Path) -> None:
     certificates = [store(pki).certificates(f"{name}/ca.crt")[0] for name in _model.AUTHORITIES]
-    assert len({_x509.public_digest(certificate.public_key()) for certificate in certificates}) == 3
+    assert len({_x509.hash_public_key(certificate.public_key()) for certificate in certificates}) == 3
     assert len({certificate.subject for certificate in certificates}) == 3
 
 
 @pytest.mark.parametrize("stop", range(18))
 def test_creation_can_be_resumed_after_each_step(tmp_path: Path, stop: int) -> None:
     directory = tmp_path / "pki"
-    for step in maker(directory).steps()[:stop]:
+    for step in maker(directory).plan()[:stop]:
         step.do()
     before = {path: path.read_bytes() for path in directory.rglob("*") if path.is_file()}
     maker(directory).carry_out()
     assert {path: path.read_bytes() for path in before} == before
-    assert maker(directory).steps() == []
+    assert maker(directory).plan() == []
     for authority in _model.AUTHORITIES:
         assert store(directory).signer(authority)
 
@@ -104,33 +104,36 @@ def test_passphrase_encrypts_all_secrets(tmp_path: Path) -> None:
         assert b"BEGIN ENCRYPTED PRIVATE KEY" in (tmp_path / "pki" / name).read_bytes()
     assert (tmp_path / "pki/encryption/keys.json").read_bytes().startswith(b"$ANSIBLE_VAULT;")
     unlocked = store(tmp_path / "pki", "secret")
-    assert unlocked.service_account_key().startswith("-----BEGIN PRIVATE KEY-----")
-    assert len(base64.b64decode(unlocked.encryption_keys()[0]["secret"])) == 32
+    assert unlocked.read_service_account_key().startswith("-----BEGIN PRIVATE KEY-----")
+    assert len(base64.b64decode(unlocked.read_encryption_keys()[0]["secret"])) == 32
 
 
 @pytest.mark.parametrize("passphrase", [pytest.param("", id="none"), pytest.param("other", id="wrong")])
 def test_secrets_cannot_be_read_without_the_passphrase(tmp_path: Path, passphrase: str) -> None:
     maker(tmp_path / "pki", "secret").carry_out()
     locked = store(tmp_path / "pki", passphrase)
-    for attempt in (locked.service_account_key, locked.encryption_keys, lambda: locked.signer("etcd")):
+    for attempt in (locked.read_service_account_key, locked.read_encryption_keys, lambda: locked.signer("etcd")):
         with pytest.raises(_authority.AuthorityError, match="passphrase"):
             attempt()
     assert ["passphrase" in problem for problem in locked.problems()] == [True] * 5
 
 
 def test_new_passphrase_encrypts_existing_secrets(pki: Path) -> None:
-    key, secrets = store(pki).service_account_key(), store(pki).encryption_keys()
+    key, secrets = store(pki).read_service_account_key(), store(pki).read_encryption_keys()
     done = maker(pki, "secret").carry_out()
     assert [sentence.split()[0] for sentence in words(done, pki)] == ["encrypt"] * 5
-    assert (store(pki, "secret").service_account_key(), store(pki, "secret").encryption_keys()) == (key, secrets)
-    assert maker(pki, "secret").steps() == []
+    assert (store(pki, "secret").read_service_account_key(), store(pki, "secret").read_encryption_keys()) == (
+        key,
+        secrets,
+    )
+    assert maker(pki, "secret").plan() == []
 
 
 def test_wrong_file_modes_are_corrected(pki: Path) -> None:
     (pki / "etcd/ca.key").chmod(0o644)
     pki.chmod(0o755)
     assert words(maker(pki).carry_out(), pki) == ["set mode 0700 of PKI", "set mode 0600 of PKI/etcd/ca.key"]
-    assert maker(pki).steps() == []
+    assert maker(pki).plan() == []
 
 
 # --- signing -----------------------------------------------------------------------------------------------------------
@@ -152,19 +155,19 @@ def test_client_certificate_is_issued_without_files(pki: Path, tmp_path: Path) -
     assert (content.common_name, content.organizations, content.usages) == ("admin", ("system:masters",), ("client",))
     remaining = content.not_after - datetime.datetime.now(tz=datetime.timezone.utc).timestamp()
     assert 0 < remaining <= 10 * 60
-    assert content.public_key == _x509.public_digest(_x509.read_private_key(pair.key.encode()).public_key())
+    assert content.public_key == _x509.hash_public_key(_x509.read_private_key(pair.key.encode()).public_key())
 
 
 def test_intermediate_ca_is_trusted_and_part_of_the_chain(pki: Path) -> None:
     root_key, key = _x509.make_key("ecdsa-p256"), _x509.make_key("rsa-2048")
     root = _authority_certificate("root", root_key.public_key(), issuer="root", key=root_key)
     intermediate = _authority_certificate("intermediate", key.public_key(), issuer="root", key=root_key)
-    (pki / "etcd/ca.crt").write_text(_x509.bundle_pem([intermediate, root]))
-    (pki / "etcd/ca.key").write_bytes(_x509.private_pem(key))
+    (pki / "etcd/ca.crt").write_text(_x509.dump_bundle([intermediate, root]))
+    (pki / "etcd/ca.key").write_bytes(_x509.dump_private_key(key))
     (pki / "etcd/trusted.crt").unlink()
     assert names(maker(pki).carry_out(), pki) == ["etcd/trusted.crt"]
-    assert store(pki).trusted("etcd") == _x509.bundle_pem([intermediate])
-    assert store(pki).chain("etcd") == _x509.bundle_pem([intermediate, root])
+    assert store(pki).trusted("etcd") == _x509.dump_bundle([intermediate])
+    assert store(pki).chain("etcd") == _x509.dump_bundle([intermediate, root])
     assert store(pki).chain("kubernetes") == store(pki).trusted("kubernetes")
     assert maker(pki).check() == []
     pair = store(pki).issue(authority="etcd", common_name="m1", organizations=[], minutes=10)
@@ -178,8 +181,8 @@ def test_intermediate_ca_is_trusted_and_part_of_the_chain(pki: Path) -> None:
 def test_warning_for_an_intermediate_ca_without_its_root(pki: Path) -> None:
     root_key, key = _x509.make_key("ecdsa-p256"), _x509.make_key("ecdsa-p256")
     intermediate = _authority_certificate("intermediate", key.public_key(), issuer="root", key=root_key)
-    (pki / "etcd/ca.crt").write_text(_x509.bundle_pem([intermediate]))
-    (pki / "etcd/ca.key").write_bytes(_x509.private_pem(key))
+    (pki / "etcd/ca.crt").write_text(_x509.dump_bundle([intermediate]))
+    (pki / "etcd/ca.key").write_bytes(_x509.dump_private_key(key))
     (pki / "etcd/trusted.crt").unlink()
     assert [warning for warning in maker(pki).check() if "The root above the authority etcd is missing" in warning]
 
@@ -213,12 +216,12 @@ def test_imported_authority_that_cannot_sign_is_an_error(
     imported = _authority_certificate(
         "imported", key.public_key(), issuer="imported", key=key, days=days, may_sign=may_sign
     )
-    (pki / "etcd/ca.crt").write_text(_x509.bundle_pem([imported]))
+    (pki / "etcd/ca.crt").write_text(_x509.dump_bundle([imported]))
     (pki / "etcd/trusted.crt").unlink()
     if own_key is None:
         (pki / "etcd/ca.key").unlink()
     elif own_key:
-        (pki / "etcd/ca.key").write_bytes(_x509.private_pem(key))
+        (pki / "etcd/ca.key").write_bytes(_x509.dump_private_key(key))
     with pytest.raises(_authority.AuthorityError, match=reason):
         store(pki).issue(authority="etcd", common_name="m1", organizations=[], minutes=1)
 
@@ -229,14 +232,14 @@ def test_authority_that_expires_within_a_day_is_an_error(pki: Path, days: float)
     imported = _authority_certificate(
         "imported", key.public_key(), issuer="imported", key=key, days=days, may_sign=True
     )
-    (pki / "etcd/ca.crt").write_text(_x509.bundle_pem([imported]))
+    (pki / "etcd/ca.crt").write_text(_x509.dump_bundle([imported]))
     with pytest.raises(_authority.AuthorityError, match="expires within a day"):
         maker(pki).check()
 
 
 def test_authority_without_a_key_is_accepted(pki: Path) -> None:
     (pki / "etcd/ca.key").unlink()
-    assert maker(pki).steps() == []
+    assert maker(pki).plan() == []
     assert maker(pki).check() == []
 
 
@@ -249,9 +252,9 @@ def test_authority_missing_in_its_own_bundle_is_an_error(pki: Path) -> None:
 def test_warning_for_an_authority_that_expires_soon(pki: Path) -> None:
     key = _x509.make_key("ecdsa-p256")
     imported = _authority_certificate("imported", key.public_key(), issuer="imported", key=key, days=30)
-    (pki / "etcd/ca.crt").write_text(_x509.bundle_pem([imported]))
-    (pki / "etcd/ca.key").write_bytes(_x509.private_pem(key))
-    (pki / "etcd/trusted.crt").write_text(_x509.bundle_pem([imported]))
+    (pki / "etcd/ca.crt").write_text(_x509.dump_bundle([imported]))
+    (pki / "etcd/ca.key").write_bytes(_x509.dump_private_key(key))
+    (pki / "etcd/trusted.crt").write_text(_x509.dump_bundle([imported]))
     assert [warning for warning in maker(pki).check() if "authority etcd" in warning and "Rotate it before" in warning]
 
 
@@ -299,7 +302,7 @@ def test_certificate_of_a_foreign_authority_is_an_error(pki: Path, tmp_path: Pat
     with pytest.raises(_authority.AuthorityError) as error:
         _foreign_certificates.refuse(store(pki), {"m1": certificates, "m2": {}})
     other = store(tmp_path / "other").certificates("etcd/ca.crt")[0]
-    assert f"m1: certificates of {_x509.subject_name(other)}, but " in str(error.value)
+    assert f"m1: certificates of {_x509.describe_subject(other)}, but " in str(error.value)
     assert reason in str(error.value)
 
 
@@ -311,11 +314,11 @@ def test_unreadable_certificates_are_ignored(pki: Path) -> None:
 
 def test_no_authority_is_created_while_a_host_is_unreachable(tmp_path: Path) -> None:
     with pytest.raises(_authority.AuthorityError, match="m2 were not reached"):
-        _authority_apply.refuse_lost(maker(tmp_path / "pki"), store(tmp_path / "pki"), {"m1": {}, "m2": None})
+        _authority_apply.refuse_lost_secrets(maker(tmp_path / "pki"), store(tmp_path / "pki"), {"m1": {}, "m2": None})
 
 
 def test_authorities_may_be_created_for_fresh_hosts(tmp_path: Path) -> None:
-    _authority_apply.refuse_lost(maker(tmp_path / "pki"), store(tmp_path / "pki"), {"m1": {}, "m2": {}})
+    _authority_apply.refuse_lost_secrets(maker(tmp_path / "pki"), store(tmp_path / "pki"), {"m1": {}, "m2": {}})
 
 
 @pytest.mark.parametrize("name", ["encryption/keys.json", "service_account/signing.key"])
@@ -323,7 +326,7 @@ def test_lost_secret_of_a_running_cluster_is_not_created_again(pki: Path, name: 
     certificates = observed(store(pki), "kubernetes")
     (pki / name).unlink()
     with pytest.raises(_authority.AuthorityError, match=f"{name} is missing in"):
-        _authority_apply.refuse_lost(maker(pki), store(pki), {"m1": certificates})
+        _authority_apply.refuse_lost_secrets(maker(pki), store(pki), {"m1": certificates})
 
 
 def test_error_without_the_library_cryptography(pki: Path, monkeypatch: pytest.MonkeyPatch) -> None:

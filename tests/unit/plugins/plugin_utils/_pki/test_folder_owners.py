@@ -33,7 +33,7 @@ SECOND = cluster(file="/a/staging.yml", network="198.51.100")
 def store(tmp_path: Path) -> _authority.AuthorityStore:
     found = _authority.AuthorityStore(str(tmp_path / "pki"))
     _authority_apply.AuthorityMaker(
-        found, _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+        found, _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
     ).carry_out()
     return found
 

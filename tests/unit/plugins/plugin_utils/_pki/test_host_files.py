@@ -68,7 +68,7 @@ def test_readers_are_the_components_with_a_bundle_or_key_among_their_inputs() ->
 
 
 def test_hosts_report_the_keys_that_these_files_name() -> None:
-    assert set(_observe.KEY_NAMES) == {_host_files.ENCRYPTION_CONFIG, _host_files.LOAD_BALANCER_CONFIG}
+    assert set(_observe.KEY_NAME_PATTERNS) == {_host_files.ENCRYPTION_CONFIG, _host_files.LOAD_BALANCER_CONFIG}
     assert [file["path"] for file in COMPONENTS[_host_files.LOAD_BALANCER]["files"] if file["reload"]] == [
         _host_files.LOAD_BALANCER_CONFIG
     ]

@@ -28,7 +28,7 @@ def algorithms(pem: bytes) -> list[str]:
 def test_stored_key_opens_and_is_not_encrypted_again(kind: str) -> None:
     stored = (FIXTURES / f"{kind}.pem").read_bytes()
     key = _x509.read_private_key(stored, PASSPHRASE)
-    assert _x509.public_pem(key.public_key()) == (FIXTURES / f"{kind}.pub").read_text(encoding="ascii")
+    assert _x509.dump_public_key(key.public_key()) == (FIXTURES / f"{kind}.pub").read_text(encoding="ascii")
     assert _key_encryption.is_strong(stored)
 
 

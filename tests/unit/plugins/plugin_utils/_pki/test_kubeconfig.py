@@ -21,7 +21,7 @@ DAYS = 365
 @pytest.fixture(scope="module")
 def store(tmp_path_factory: pytest.TempPathFactory) -> _authority.AuthorityStore:
     authority_store = _authority.AuthorityStore(str(tmp_path_factory.mktemp("pki")))
-    settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
     _authority_apply.AuthorityMaker(authority_store, settings).carry_out()
     return authority_store
 
@@ -46,7 +46,7 @@ def written(store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, *,
 
 
 def reasons(store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, text: bytes | None) -> list[str]:
-    return _kubeconfig.reasons(
+    return _kubeconfig.find_write_reasons(
         wanted,
         text,
         issuer=store.issuer("kubernetes"),
@@ -112,7 +112,7 @@ def test_other_issuer_is_a_reason(
     store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, tmp_path: Path
 ) -> None:
     other = _authority.AuthorityStore(str(tmp_path / "pki"))
-    settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
     _authority_apply.AuthorityMaker(other, settings).carry_out()
     assert reasons(store, wanted, written(other, wanted).encode()) == ["issuer differs"]
 

@@ -24,7 +24,7 @@ TOPOLOGY: dict[str, Any] = {
 def store(tmp_path_factory: pytest.TempPathFactory) -> _authority.AuthorityStore:
     authority_store = _authority.AuthorityStore(str(tmp_path_factory.mktemp("pki")), "")
     _authority_apply.AuthorityMaker(
-        authority_store, _authority_apply.Settings(passphrase="", days=10, key_type="ecdsa-p256")
+        authority_store, _authority_apply.AuthoritySettings(passphrase="", days=10, key_type="ecdsa-p256")
     ).carry_out()
     return authority_store
 
@@ -60,7 +60,7 @@ def observation(
 )
 def test_only_one_address_may_change(store: _authority.AuthorityStore, addresses: list[str], moved: list[str]) -> None:
     observed = {f"e{number}": observation(store, address) for number, address in enumerate(addresses, 1)}
-    problem = _moved_members.problem(TOPOLOGY, observed)
+    problem = _moved_members.find_problem(TOPOLOGY, observed)
     assert bool(problem) is bool(moved)
     for words in moved:
         assert words in problem
@@ -68,7 +68,7 @@ def test_only_one_address_may_change(store: _authority.AuthorityStore, addresses
 
 def test_several_addresses_may_change_without_quorum(store: _authority.AuthorityStore) -> None:
     observed = {name: observation(store, "192.0.2.9", quorum=False) for name in TOPOLOGY["etcd"]}
-    assert _moved_members.problem(TOPOLOGY, observed) == ""
+    assert _moved_members.find_problem(TOPOLOGY, observed) == ""
 
 
 def test_hosts_without_etcd_data_are_ignored(store: _authority.AuthorityStore) -> None:
@@ -77,5 +77,5 @@ def test_hosts_without_etcd_data_are_ignored(store: _authority.AuthorityStore) -
         "e2": observation(store, "192.0.2.9", member=None),
         "e3": observation(store, "192.0.2.8"),
     }
-    assert _moved_members.problem(TOPOLOGY, observed) == ""
-    assert _moved_members.problem(TOPOLOGY, {"e1": observation(store, "192.0.2.1"), "w1": {}}) == ""
+    assert _moved_members.find_problem(TOPOLOGY, observed) == ""
+    assert _moved_members.find_problem(TOPOLOGY, {"e1": observation(store, "192.0.2.1"), "w1": {}}) == ""

@@ -23,7 +23,7 @@ ENTRY: dict[str, Any] = {
     "owner": "etcd",
 }
 WANTED = c.parse_certificate(ENTRY)
-CONTENT = p.Content(
+CONTENT = p.CertificateContent(
     common_name="m1",
     organizations=("a", "b"),
     dns=("localhost", "m1"),
@@ -37,22 +37,26 @@ CONTENT = p.Content(
     not_before=NOW - 165 * p.DAY,
     not_after=NOW + 200 * p.DAY,
 )
-FACTS = p.Facts(
+FACTS = p.CertificateFacts(
     recorded=True,
     content=CONTENT,
-    certificate=p.Attributes("x", "0644", "etcd", "etcd"),
-    key=p.Attributes("y", "0600", "etcd", "etcd"),
+    certificate=p.FileAttributes("x", "0644", "etcd", "etcd"),
+    key=p.FileAttributes("y", "0600", "etcd", "etcd"),
     key_matches=True,
 )
 
 
 def plan(
-    facts: p.Facts, *, wanted: c.Certificate = WANTED, issuer: Optional[p.Issuer] = ISSUER, before: float = 60
+    facts: p.CertificateFacts,
+    *,
+    wanted: c.Certificate = WANTED,
+    issuer: Optional[p.Issuer] = ISSUER,
+    before: float = 60,
 ) -> Optional[p.CertificateStep]:
     return p.plan_certificate(wanted, facts, issuer=issuer, now=NOW, renew_before_days=before)
 
 
-def content(**changes: Any) -> p.Facts:
+def content(**changes: Any) -> p.CertificateFacts:
     return dataclasses.replace(FACTS, content=dataclasses.replace(CONTENT, **changes))
 
 
@@ -64,7 +68,10 @@ def test_no_step_if_the_certificate_is_up_to_date() -> None:
     ("facts", "sentence", "rekey"),
     [
         pytest.param(
-            p.Facts(), "make /etc/etcd/pki/server.crt: it is missing (etcd signs m1, for ", True, id="fresh host"
+            p.CertificateFacts(),
+            "make /etc/etcd/pki/server.crt: it is missing (etcd signs m1, for ",
+            True,
+            id="fresh host",
         ),
         pytest.param(
             dataclasses.replace(FACTS, recorded=False),
@@ -124,7 +131,7 @@ def test_no_step_if_the_certificate_is_up_to_date() -> None:
         ),
     ],
 )
-def test_reasons_for_a_new_certificate(facts: p.Facts, sentence: str, rekey: bool) -> None:
+def test_reasons_for_a_new_certificate(facts: p.CertificateFacts, sentence: str, rekey: bool) -> None:
     step = plan(facts)
     assert step is not None
     assert sentence in str(step)
@@ -136,17 +143,17 @@ def test_reasons_for_a_new_certificate(facts: p.Facts, sentence: str, rekey: boo
     ("changes", "reason"),
     [
         pytest.param(
-            {"certificate": p.Attributes("x", "0600", "etcd", "etcd")},
+            {"certificate": p.FileAttributes("x", "0600", "etcd", "etcd")},
             "certificate: mode is 0600, wanted 0644",
             id="mode",
         ),
         pytest.param(
-            {"key": p.Attributes("y", "0640", "etcd", "etcd")},
+            {"key": p.FileAttributes("y", "0640", "etcd", "etcd")},
             "key: mode is 0640, wanted 0600",
             id="key readable for the group",
         ),
         pytest.param(
-            {"key": p.Attributes("y", "0600", "root", "root")},
+            {"key": p.FileAttributes("y", "0600", "root", "root")},
             "key: owner is root, wanted etcd; key: group is",
             id="owner",
         ),
@@ -161,7 +168,7 @@ def test_wrong_owner_or_mode_needs_no_new_certificate(changes: dict[str, Any], r
 
 
 def renewal(
-    facts: p.Facts, *, requested: bool = False, wanted: c.Certificate = WANTED
+    facts: p.CertificateFacts, *, requested: bool = False, wanted: c.Certificate = WANTED
 ) -> Optional[tuple[c.Certificate, p.CertificateStep]]:
     return p.plan_renewal(wanted, facts, issuer=ISSUER, now=NOW, renew_before_days=60, requested=requested)
 
@@ -173,10 +180,12 @@ SOON: dict[str, Any] = {"not_after": NOW + 59 * p.DAY}
     "facts",
     [
         pytest.param(FACTS, id="up to date"),
-        pytest.param(p.Facts(), id="not installed yet"),
+        pytest.param(p.CertificateFacts(), id="not installed yet"),
         pytest.param(dataclasses.replace(FACTS, recorded=False), id="not recorded"),
         pytest.param(dataclasses.replace(FACTS, content=None), id="damaged"),
-        pytest.param(dataclasses.replace(FACTS, key=p.Attributes("y", "0640", "etcd", "etcd")), id="mode of the key"),
+        pytest.param(
+            dataclasses.replace(FACTS, key=p.FileAttributes("y", "0640", "etcd", "etcd")), id="mode of the key"
+        ),
         pytest.param(content(addresses=("192.0.2.9",)), id="other address"),
         pytest.param(content(common_name="m2"), id="other subject"),
         pytest.param(content(issuer="old"), id="other CA"),
@@ -186,7 +195,7 @@ SOON: dict[str, Any] = {"not_after": NOW + 59 * p.DAY}
         ),
     ],
 )
-def test_renewal_ignores_changes_of_the_definition(facts: p.Facts) -> None:
+def test_renewal_ignores_changes_of_the_definition(facts: p.CertificateFacts) -> None:
     assert renewal(facts) is None
 
 
@@ -202,7 +211,7 @@ def test_renewal_ignores_changes_of_the_definition(facts: p.Facts) -> None:
         ),
     ],
 )
-def test_reasons_for_a_renewal(facts: p.Facts, requested: bool, reason: str, rekey: bool) -> None:
+def test_reasons_for_a_renewal(facts: p.CertificateFacts, requested: bool, reason: str, rekey: bool) -> None:
     planned = renewal(facts, requested=requested)
     assert planned is not None
     assert planned[0] == WANTED
@@ -274,15 +283,15 @@ def test_existing_certificate_is_replaced_if_the_ca_does_not_exist_yet() -> None
 @pytest.mark.parametrize(
     ("file", "digest", "reasons"),
     [
-        pytest.param(p.Attributes("d", "0644", "root", "root"), "d", None, id="up to date"),
+        pytest.param(p.FileAttributes("d", "0644", "root", "root"), "d", None, id="up to date"),
         pytest.param(None, "d", ("it is missing",), id="missing"),
         pytest.param(None, None, ("it is missing",), id="missing, CA does not exist yet"),
         pytest.param(
-            p.Attributes("e", "0644", "root", "root"), "d", ("the trusted authorities differ",), id="other content"
+            p.FileAttributes("e", "0644", "root", "root"), "d", ("the trusted authorities differ",), id="other content"
         ),
-        pytest.param(p.Attributes("d", "0600", "root", "root"), "d", ("mode is 0600, wanted 0644",), id="mode"),
+        pytest.param(p.FileAttributes("d", "0600", "root", "root"), "d", ("mode is 0600, wanted 0644",), id="mode"),
     ],
 )
-def test_bundle(file: Optional[p.Attributes], digest: Optional[str], reasons: Optional[tuple[str, ...]]) -> None:
+def test_bundle(file: Optional[p.FileAttributes], digest: Optional[str], reasons: Optional[tuple[str, ...]]) -> None:
     step = p.plan_trust(c.parse_trust({"path": "/etc/ca.crt", "authorities": ["etcd"]}), file, digest)
     assert (step.reasons if step else None) == reasons

@@ -6,7 +6,7 @@ import re
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _pool_secrets
 
-SETTINGS = _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256")
+SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=30, key_type="ecdsa-p256")
 
 
 def make(folder, *, pools=True):
@@ -18,11 +18,12 @@ def make(folder, *, pools=True):
 def test_token_follows_from_key_pool_and_version(tmp_path):
     one, other = make(tmp_path / "one"), make(tmp_path / "other")
     tokens = [
-        _pool_secrets.token(*parts) for parts in ((one, "web", 1), (one, "web", 2), (other, "web", 1), (one, "db", 1))
+        _pool_secrets.derive_token(*parts)
+        for parts in ((one, "web", 1), (one, "web", 2), (other, "web", 1), (one, "db", 1))
     ]
     assert all(re.fullmatch(r"[a-z0-9]{6}\.[a-z0-9]{16}", token) for token in tokens)
     assert len({token[7:] for token in tokens}) == 4
-    assert (tokens[0][:6] == tokens[1][:6], _pool_secrets.token(one, "web", 1)) == (True, tokens[0])
+    assert (tokens[0][:6] == tokens[1][:6], _pool_secrets.derive_token(one, "web", 1)) == (True, tokens[0])
 
 
 def test_cluster_without_pools_has_no_such_ca(tmp_path):

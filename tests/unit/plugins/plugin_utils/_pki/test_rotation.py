@@ -28,7 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._rotation 
 )
 from tests.signing_program import write_program
 
-SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
 
 
 class Directory:
@@ -173,7 +173,7 @@ def expire(directory: Directory, authority: str) -> None:
     _certificate, key = directory.store().signer(authority)
     expired = _x509.make_authority(f"{authority}-expired", key, days=10, now=now - datetime.timedelta(days=11))
     for name in ("ca.crt", "trusted.crt"):
-        (directory.path / authority / name).write_text(_x509.bundle_pem([expired]), encoding="ascii")
+        (directory.path / authority / name).write_text(_x509.dump_bundle([expired]), encoding="ascii")
 
 
 @pytest.mark.parametrize("begun", [0, 1, 2, 3])
@@ -196,7 +196,7 @@ def test_first_stage_replaces_an_expired_authority(directory: Directory, tmp_pat
     assert new.accepts(new, tmp_path)
     assert directory.rotation().carry_out(["kubernetes"], USE) == []
     assert directory.rotation().carry_out(["kubernetes"], DROP)
-    assert len(directory.store().trusted_certificates("kubernetes")) == 1
+    assert len(directory.store().read_trusted_certificates("kubernetes")) == 1
     assert directory.client().accepts(new, tmp_path)
 
 
@@ -244,8 +244,8 @@ def test_authority_with_its_key_elsewhere_is_replaced(directory: Directory, tmp_
     new = _x509.make_authority("new", new_key, days=100, now=datetime.datetime.now(tz=datetime.timezone.utc))
     link = _x509.cross_sign(new, issuer=old, key=old_key)
     assert link
-    (keys / "new.key").write_bytes(_x509.private_pem(new_key))
-    (kubernetes / "next.crt").write_text(_x509.bundle_pem([new, link] if linked else [new]), encoding="ascii")
+    (keys / "new.key").write_bytes(_x509.dump_private_key(new_key))
+    (kubernetes / "next.crt").write_text(_x509.dump_bundle([new, link] if linked else [new]), encoding="ascii")
     before = directory.client()
     for stage in STAGES:
         assert directory.rotation().can_cross_sign("kubernetes") is linked if stage == USE else True
@@ -289,10 +289,10 @@ def test_invalid_prepared_authority_is_an_error_before_any_change(
 
 
 def test_tokens_of_both_keys_are_accepted_until_the_last_stage(directory: Directory) -> None:
-    keys = [directory.store().service_account_trusted()]
+    keys = [directory.store().read_service_account_public_keys()]
     for stage in STAGES:
         directory.rotation().carry_out([SERVICE_ACCOUNT], stage)
-        keys.append(directory.store().service_account_trusted())
+        keys.append(directory.store().read_service_account_public_keys())
     old, both, still_both, new = keys
     assert both == still_both == old + new
 
@@ -306,8 +306,10 @@ def test_order_of_encryption_keys_in_each_stage(
     names = []
     for stage in STAGES:
         directory.rotation().carry_out([ENCRYPTION], stage)
-        names.append([key["name"] for key in directory.store().encryption_keys()])
+        names.append([key["name"] for key in directory.store().read_encryption_keys()])
         assert directory.rotation().list_old_encryption_keys() == (names[0][:1] if stage == USE else [])
     old, new = names[0]
     assert names == [[old, new], [new, old], [new]]
-    assert [key["name"] for key in directory.store().encryption_entries(_authority.FORMER_ENCRYPTION_KEYS)] == [old]
+    assert [key["name"] for key in directory.store().read_encryption_entries(_authority.FORMER_ENCRYPTION_KEYS)] == [
+        old
+    ]

@@ -21,7 +21,7 @@ def hosts(tmp_path: Path) -> Hosts:
 
 
 def behind(hosts: Hosts, *names: str, certificates: bool = True) -> dict[str, list[str]]:
-    return _rotation_progress.behind(
+    return _rotation_progress.find_outdated_hosts(
         hosts.store(), hosts.topology, hosts.observations, names=names or _rotation.NAMES, certificates=certificates
     )
 

@@ -32,8 +32,8 @@ def rotate(hosts: Hosts, stages: str, *, names: tuple[str, ...] = ("etcd",), res
         (hosts.apply if restart else hosts.install)()
 
 
-def find(hosts: Hosts) -> list[_rotation_repair.CutOff]:
-    return _rotation_repair.find(hosts.store(), hosts.topology, hosts.observations)
+def find(hosts: Hosts) -> list[_rotation_repair.CutOffProcesses]:
+    return _rotation_repair.find_cut_off_processes(hosts.store(), hosts.topology, hosts.observations)
 
 
 def found(hosts: Hosts) -> dict[str, object]:
@@ -111,7 +111,7 @@ def test_running_processes_accept_new_certificates_after_the_repair(
     assert not repaired.accepts(running, tmp_path), "the former CA must not be trusted again"
     assert found(hosts) == {}
     assert rotation(hosts).find_next_stage("etcd") == next_stage
-    assert "etcd" in _rotation.unfinished(hosts.store())
+    assert "etcd" in _rotation.read_unfinished(hosts.store())
 
 
 @pytest.mark.parametrize(("name", "downtime"), [("etcd", True), ("kubernetes", False)])

@@ -47,8 +47,8 @@ def openssl(*arguments: str) -> str:
 @pytest.mark.parametrize("key_type", ["ecdsa-p256", "ecdsa-p384", "rsa-2048"])
 def test_openssl_verifies_signed_certificates(tmp_path: Path, key_type: str) -> None:
     issuer = authority(key_type)
-    (tmp_path / "ca.crt").write_text(_x509.bundle_pem([issuer[0]]))
-    (tmp_path / "leaf.crt").write_text(_x509.bundle_pem([leaf(issuer, key_type)]))
+    (tmp_path / "ca.crt").write_text(_x509.dump_bundle([issuer[0]]))
+    (tmp_path / "leaf.crt").write_text(_x509.dump_bundle([leaf(issuer, key_type)]))
     for purpose in ("sslserver", "sslclient"):
         strict = ["-x509_strict", "-purpose", purpose, "-verify_ip", "192.0.2.1", "-verify_hostname", "m1"]
         assert ": OK" in openssl("verify", *strict, "-CAfile", str(tmp_path / "ca.crt"), str(tmp_path / "leaf.crt"))
@@ -65,7 +65,7 @@ def test_certificate_without_ca_flag_cannot_sign(tmp_path: Path) -> None:
     middle = _x509.sign(SUBJECT, key.public_key(), issuer=issuer[0], key=issuer[1], life=YEAR, now=NOW)
     end = _x509.sign(SUBJECT, _x509.make_key("ecdsa-p256").public_key(), issuer=middle, key=key, life=YEAR, now=NOW)
     for name, entries in (("ca", [issuer[0]]), ("middle", [middle]), ("end", [end])):
-        (tmp_path / name).write_text(_x509.bundle_pem(entries))
+        (tmp_path / name).write_text(_x509.dump_bundle(entries))
     with pytest.raises(subprocess.CalledProcessError):
         openssl(
             "verify", "-CAfile", str(tmp_path / "ca"), "-untrusted", str(tmp_path / "middle"), str(tmp_path / "end")
@@ -76,16 +76,16 @@ def test_certificate_without_ca_flag_cannot_sign(tmp_path: Path) -> None:
 def test_signed_certificate_is_read_with_the_same_content(key_type: str) -> None:
     issuer = authority()
     certificate = leaf(issuer, key_type)
-    content = _x509.read_content(_x509.bundle_pem([certificate]), [authority()[0], issuer[0]])
+    content = _x509.read_content(_x509.dump_bundle([certificate]), [authority()[0], issuer[0]])
     assert content is not None
     assert (content.common_name, content.organizations) == (SUBJECT.common_name, SUBJECT.organizations)
     assert (content.dns, content.addresses, content.usages) == (SUBJECT.dns, SUBJECT.addresses, SUBJECT.usages)
     assert (content.key_type, content.issuer, content.chain) == (key_type, _x509.fingerprint(issuer[0]), ())
-    assert content.public_key == _x509.public_digest(certificate.public_key())
+    assert content.public_key == _x509.hash_public_key(certificate.public_key())
 
 
 def test_unknown_authority_with_a_known_name_is_not_the_issuer() -> None:
-    content = _x509.read_content(_x509.bundle_pem([leaf(authority())]), [authority()[0]])
+    content = _x509.read_content(_x509.dump_bundle([leaf(authority())]), [authority()[0]])
     assert content is not None
     assert content.issuer == ""
 
@@ -103,7 +103,7 @@ def test_invalid_certificate_has_no_content(pem: str) -> None:
 
 
 def test_truncated_certificate_has_no_content() -> None:
-    pem = _x509.bundle_pem([leaf(authority())])
+    pem = _x509.dump_bundle([leaf(authority())])
     assert all(_x509.read_content(pem[:length], []) is None for length in range(0, len(pem) - 30, 50))
 
 
@@ -141,7 +141,9 @@ def request(key: Any) -> str:
 
 def test_request_contains_its_public_key() -> None:
     key = _x509.make_key("ecdsa-p256")
-    assert _x509.public_digest(_x509.read_request(request(key)).public_key()) == _x509.public_digest(key.public_key())
+    assert _x509.hash_public_key(_x509.read_request(request(key)).public_key()) == _x509.hash_public_key(
+        key.public_key()
+    )
 
 
 def test_request_with_an_invalid_signature_is_an_error() -> None:
@@ -161,7 +163,7 @@ def test_invalid_request_is_an_error(pem: str) -> None:
 
 
 def test_encrypted_key_needs_the_correct_passphrase() -> None:
-    pem = _x509.private_pem(_x509.make_key("ecdsa-p256"), "secret")
+    pem = _x509.dump_private_key(_x509.make_key("ecdsa-p256"), "secret")
     assert _x509.is_encrypted(pem)
     assert _x509.read_private_key(pem, "secret")
     with pytest.raises(_x509.X509Error, match="the passphrase is wrong"):
@@ -173,14 +175,14 @@ def test_encrypted_key_needs_the_correct_passphrase() -> None:
 @pytest.mark.parametrize("kind", ["ecdsa-p256", "rsa-2048"])
 def test_openssl_reads_an_encrypted_key_with_strong_key_derivation(kind: str) -> None:
     key = _x509.make_key(kind)
-    pem = _x509.private_pem(key, "correct horse battery")
+    pem = _x509.dump_private_key(key, "correct horse battery")
     decrypted = subprocess.run(
         ["openssl", "pkey", "-pubout", "-passin", "pass:correct horse battery"],
         input=pem,
         capture_output=True,
         check=True,
     )
-    assert decrypted.stdout.decode() == _x509.public_pem(key.public_key())
+    assert decrypted.stdout.decode() == _x509.dump_public_key(key.public_key())
     parsed = subprocess.run(["openssl", "asn1parse"], input=pem, capture_output=True, check=True).stdout.decode()
     assert [int(line.rpartition(":")[2], 16) for line in parsed.splitlines() if "INTEGER" in line] == [600_000]
     assert _key_encryption.is_strong(pem)
@@ -195,7 +197,7 @@ def test_key_derivation_with_few_iterations_is_not_strong() -> None:
 
 
 def test_passphrase_is_ignored_for_an_unencrypted_key() -> None:
-    pem = _x509.private_pem(_x509.make_key("ecdsa-p256"))
+    pem = _x509.dump_private_key(_x509.make_key("ecdsa-p256"))
     assert not _x509.is_encrypted(pem)
     assert _x509.read_private_key(pem, "secret")
 
@@ -229,7 +231,7 @@ def test_damaged_requests_are_an_error_or_contain_the_original_key() -> None:
         except _x509.X509Error:
             continue
         accepted += 1
-        assert _x509.public_digest(parsed.public_key()) == _x509.public_digest(key.public_key())
+        assert _x509.hash_public_key(parsed.public_key()) == _x509.hash_public_key(key.public_key())
     assert accepted
 
 

@@ -88,7 +88,7 @@ def test_versions_do_not_change_the_agent_and_components_do(agent, sources):
 def test_comments_do_not_restart_the_approver_and_code_does(sources):
     def compute_inputs():
         component = _model.parse({"name": "pool-approver", "files": pool_approver_files.list_files("/opt/approver")})
-        return _model.inputs_digest(component, {})
+        return _model.compute_inputs_digest(component, {})
 
     path = "module_utils/_pools/_approver.py"
     before = compute_inputs()
@@ -105,7 +105,7 @@ def test_python_3_9_imports_the_approver(tmp_path):
 @pytest.mark.parametrize(("definition_bytes", "is_compressed"), [(150_000, False), (750_000, True)])
 def test_the_agent_fits_into_the_secret_and_python_3_9_imports_it(agent, definition_bytes, is_compressed, tmp_path):
     archive = agent.build_archive()
-    objects = _objects.of_pool("web", token="", definition={"trust": "x" * definition_bytes}, agent=archive)
+    objects = _objects.build_pool_objects("web", token="", definition={"trust": "x" * definition_bytes}, agent=archive)
     data = {name: base64.b64decode(value) for name, value in objects[1]["data"].items()}
     assert sum(len(value) for value in data.values()) <= 2**20
     assert (data["agent.zip"] != archive) == is_compressed

@@ -5,16 +5,16 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _addon_ports
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, PreflightFacts
 from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
 
 ADDRESSES = {"addons_load_balancer_addresses": ["192.0.2.240-192.0.2.249"]}
 
 
 def record(kind):
-    return _model.text_of(_model.Record((Identity("apps/v1", kind, "kube-system", "any"),)))
+    return _model.serialize_record(_model.AddonRecord((ObjectIdentity("apps/v1", kind, "kube-system", "any"),)))
 
 
 def findings(*, port=443, protocol="tcp", records=(), applies=True, **settings):
@@ -26,7 +26,10 @@ def findings(*, port=443, protocol="tcp", records=(), applies=True, **settings):
     }
     answer = {} if records is None else {"addons": {"records": dict(records)}}
     seen = {"m1": running | answer, "old": running | {"addons": {"records": {}}}, "new": running | {"components": {}}}
-    return {one.hosts[0]: one.severity for one in _addon_ports.check(Facts(topology, seen, applies_inventory=applies))}
+    return {
+        one.hosts[0]: one.severity
+        for one in _addon_ports.check(PreflightFacts(topology, seen, applies_inventory=applies))
+    }
 
 
 @pytest.mark.parametrize(

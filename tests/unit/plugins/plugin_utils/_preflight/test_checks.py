@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, WARNING, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+    ERROR,
+    NOTE,
+    WARNING,
+    PreflightFinding,
+)
 
 
 def test_hosts_with_the_same_finding_share_a_line():
     found = [
-        Finding("a", ERROR, ("w1",)),
-        Finding("b", ERROR),
-        Finding("a", WARNING, ("w2",)),
-        Finding("a", ERROR, ("w3",)),
+        PreflightFinding("a", ERROR, ("w1",)),
+        PreflightFinding("b", ERROR),
+        PreflightFinding("a", WARNING, ("w2",)),
+        PreflightFinding("a", ERROR, ("w3",)),
     ]
-    assert [_checks.lines(found, severity) for severity in (ERROR, WARNING, NOTE)] == [
+    assert [_checks.format_findings(found, severity) for severity in (ERROR, WARNING, NOTE)] == [
         ["w1, w3: a", "b"],
         ["w2: a"],
         [],
@@ -22,7 +27,7 @@ def test_hosts_with_the_same_finding_share_a_line():
 
 def test_errors_of_many_hosts_fit_on_a_screen_and_hide_none_of_the_cluster():
     found = [
-        *(Finding(f"It has 10.0.{number}.1", ERROR, (f"w{number}",)) for number in range(200)),
-        Finding("last", ERROR),
+        *(PreflightFinding(f"It has 10.0.{number}.1", ERROR, (f"w{number}",)) for number in range(200)),
+        PreflightFinding("last", ERROR),
     ]
-    assert _checks.lines(found, ERROR)[29:] == ["w29: It has 10.0.29.1", "... and 170 more.", "last"]
+    assert _checks.format_findings(found, ERROR)[29:] == ["w29: It has 10.0.29.1", "... and 170 more.", "last"]

@@ -39,7 +39,10 @@ REQUIREMENTS = {
 def problems(
     observation: dict[str, Any], *, kinds: tuple[str, ...] = ("node", "worker", "containerd"), **required: Any
 ) -> list[str]:
-    return [one.text for one in _fitness.findings(observation, kinds=kinds, requirements={**REQUIREMENTS, **required})]
+    return [
+        one.text
+        for one in _fitness.check_requirements(observation, kinds=kinds, requirements={**REQUIREMENTS, **required})
+    ]
 
 
 def fit_host_except(**sections: Any) -> dict[str, Any]:
@@ -163,7 +166,7 @@ def test_unsuitable_hosts(observation: dict[str, Any], words: list[str]) -> None
     ],
 )
 def test_warnings(sections: dict[str, Any], words: list[str]) -> None:
-    result = _fitness.warnings(fit_host_except(**sections))
+    result = _fitness.find_warnings(fit_host_except(**sections))
     assert len(result) == len(words)
     assert [part for part, sentence in zip(words, result) if part not in sentence] == []
 

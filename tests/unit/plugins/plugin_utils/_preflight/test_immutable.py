@@ -7,7 +7,7 @@ import json
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _immutable
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import PreflightFacts
 from tests import observations
 from tests.unit.plugins.plugin_utils._inventory.test_network import OWN
 from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
@@ -25,7 +25,7 @@ def test_what_cannot_change(name, etcd, expected):
     found = [
         one.text
         for one in _immutable.check_identity(
-            Facts({}, {}), {"name": name}, {**observations.built_as("m1", "192.0.2.1"), "etcd": etcd}
+            PreflightFacts({}, {}), {"name": name}, {**observations.built_as("m1", "192.0.2.1"), "etcd": etcd}
         )
     ]
     assert len(found) == len(expected)
@@ -34,6 +34,10 @@ def test_what_cannot_change(name, etcd, expected):
 
 def test_network_cannot_change_in_either_direction():
     usual, own = fact()["fixed_settings"], fact(**OWN)["fixed_settings"]
-    assert _immutable.setting_changes(own, recorded="") == []
-    assert _immutable.setting_changes(own, recorded=json.dumps(usual)) == ["cluster_network from flannel to none"]
-    assert _immutable.setting_changes(usual, recorded=json.dumps(own)) == ["cluster_network from none to flannel"]
+    assert _immutable.describe_setting_changes(own, recorded="") == []
+    assert _immutable.describe_setting_changes(own, recorded=json.dumps(usual)) == [
+        "cluster_network from flannel to none"
+    ]
+    assert _immutable.describe_setting_changes(usual, recorded=json.dumps(own)) == [
+        "cluster_network from none to flannel"
+    ]

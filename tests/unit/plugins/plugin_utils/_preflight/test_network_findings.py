@@ -8,8 +8,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
     WARNING,
-    Facts,
-    on_each_host,
+    PreflightFacts,
+    combine_host_checks,
 )
 from tests import observations
 from tests.unit.plugins.plugin_utils._inventory.test_network_checks import DUAL
@@ -18,10 +18,10 @@ from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
 VIRTUAL = {"cluster_api_virtual_address": "192.0.2.5"}
 FREE = {"links": ["eth0"], "managed": False, "owner": ""}
 IPV6 = {"addresses": {"2001:db8::11": "eth0"}, "advertised": []}
-OF_HOSTS = on_each_host(
+OF_HOSTS = combine_host_checks(
     _network_findings.check_kernel,
     _network_findings.check_proxy,
-    _network_findings.check_engine,
+    _network_findings.check_policy_engine,
     _network_findings.check_ipv6,
 )
 
@@ -82,7 +82,7 @@ def observed(*addresses, **network):
     ],
 )
 def test_findings_about_a_master(settings, observation, words):
-    facts = Facts(fact(**settings), {"m1": observation})
+    facts = PreflightFacts(fact(**settings), {"m1": observation})
     found = [
         (one.severity, one.hosts, words in one.text)
         for one in (*OF_HOSTS(facts), *_network_findings.check_virtual_address(facts))
@@ -95,7 +95,7 @@ def test_new_master_may_find_the_address_on_another_one():
         "m1": observed(virtual_address={**FREE, "owner": "02:00:00:00:00:01"}),
         "m2": observed("192.0.2.12", virtual_address={**FREE, "managed": True}),
     }
-    assert list(_network_findings.check_virtual_address(Facts(fact(**VIRTUAL), masters))) == []
+    assert list(_network_findings.check_virtual_address(PreflightFacts(fact(**VIRTUAL), masters))) == []
 
 
 @pytest.mark.parametrize(
@@ -111,5 +111,7 @@ def test_new_master_may_find_the_address_on_another_one():
     ids=str,
 )
 def test_policies_without_effect_are_named(settings, lister, warns):
-    found = _network_findings.check_policies(Facts(fact(**settings), {lister: observed(policies=["shop/deny"])}))
+    found = _network_findings.check_policies(
+        PreflightFacts(fact(**settings), {lister: observed(policies=["shop/deny"])})
+    )
     assert ["shop/deny" in one.text for one in found if one.severity is WARNING] == [True] * warns

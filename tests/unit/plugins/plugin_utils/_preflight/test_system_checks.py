@@ -9,8 +9,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
     WARNING,
-    Facts,
-    on_each_host,
+    PreflightFacts,
+    combine_host_checks,
 )
 from tests import observations
 
@@ -37,7 +37,7 @@ def findings(system, *, observed=None, configured=False, kinds=tuple(KINDS), plu
     observation = {**empty, **(observed or {}), "system": {**observations.system(ADDRESS), **system}}
     topology = {"hosts": {"m1": host}, "api": {"port": 6443, "balanced": False}, "network": {"plugin": plugin}}
     topology["networks"] = {"services": "10.96.0.0/12"}
-    return list(on_each_host(_system_checks.check)(Facts(topology, {"m1": observation})))
+    return list(combine_host_checks(_system_checks.check)(PreflightFacts(topology, {"m1": observation})))
 
 
 def folder(path, **changes):
@@ -154,7 +154,7 @@ def test_other_cni_is_a_problem_only_for_a_network_of_the_collection():
 )
 def test_new_node_needs_a_route_to_services(rows, kinds, warns):
     lines = ["{} {} 00000000 0001 0 0 0 {} 0 0 0".format(*row.split()) for row in ("eth0 000200C0 00FFFFFF", *rows)]
-    routes = _system.widest_routes(
+    routes = _system.parse_widest_routes(
         "\n".join(["Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT", *lines])
     )
     assert [one.severity for one in findings({"widest_routes": routes}, kinds=kinds)] == [WARNING] * warns

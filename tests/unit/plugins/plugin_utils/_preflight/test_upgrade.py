@@ -25,7 +25,7 @@ def test_running_versions_are_read_from_program_paths() -> None:
             "kube-proxy": component(""),
         }
     }
-    assert _upgrade.running_versions(observation) == {"kubelet": "1.36.4", "etcd": "3.6.16"}
+    assert _upgrade.read_running_versions(observation) == {"kubelet": "1.36.4", "etcd": "3.6.16"}
 
 
 @pytest.mark.parametrize(
@@ -46,7 +46,7 @@ def test_running_versions_are_read_from_program_paths() -> None:
     ],
 )
 def test_allowed_upgrades(running: dict[str, dict[str, str]]) -> None:
-    assert _upgrade.problems(running, kubernetes="1.37.1", etcd="3.7.3") == []
+    assert _upgrade.check_version_rules(running, kubernetes="1.37.1", etcd="3.7.3") == []
 
 
 @pytest.mark.parametrize(
@@ -72,7 +72,7 @@ def test_allowed_upgrades(running: dict[str, dict[str, str]]) -> None:
     ],
 )
 def test_refused_upgrades(running: dict[str, dict[str, str]], words: list[str]) -> None:
-    problems = "\n".join(_upgrade.problems(running, kubernetes="1.37.1", etcd="3.7.3"))
+    problems = "\n".join(_upgrade.check_version_rules(running, kubernetes="1.37.1", etcd="3.7.3"))
     assert [word for word in words if word not in problems] == []
 
 
@@ -88,7 +88,7 @@ def test_refused_upgrades(running: dict[str, dict[str, str]], words: list[str]) 
     ],
 )
 def test_versions_of_all_components_are_checked(running: dict[str, dict[str, str]], words: list[str]) -> None:
-    problems = "\n".join(_upgrade.problems(running, kubernetes="1.37.1", etcd="3.7.3"))
+    problems = "\n".join(_upgrade.check_version_rules(running, kubernetes="1.37.1", etcd="3.7.3"))
     assert [word for word in words if word not in problems] == []
 
 
@@ -102,7 +102,7 @@ def test_versions_of_all_components_are_checked(running: dict[str, dict[str, str
 )
 def test_nodes_are_not_upgraded_before_excluded_masters(absent: set[str], refused: bool) -> None:
     running = {"m2": {"kube-apiserver": "1.36.4"}, "w1": {"kubelet": "1.36.4"}}
-    problems = _upgrade.problems(running, kubernetes="1.37.1", etcd="3.7.3", absent=absent)
+    problems = _upgrade.check_version_rules(running, kubernetes="1.37.1", etcd="3.7.3", absent=absent)
     assert bool(problems) is refused
     assert all("(on m2)" in problem for problem in problems)
 
@@ -121,12 +121,14 @@ def test_nodes_are_not_upgraded_before_excluded_masters(absent: set[str], refuse
 )
 def test_running_versions_differ_from_wanted_versions(running: dict[str, str], differs: bool) -> None:
     wanted = {"kubernetes": "1.37.1", "etcd": "3.7.3", "containerd": "2.4.2", "flannel": "0.28.4", "coredns": "1.15.0"}
-    assert _upgrade.differs(running, wanted) is differs
+    assert _upgrade.has_other_version(running, wanted) is differs
 
 
 def test_only_wanted_packages_are_compared() -> None:
-    assert not _upgrade.differs({"kubelet": "1.36.4", "containerd": "2.4.1"}, {})
-    assert not _upgrade.differs({"kubelet": "1.37.1", "containerd": "2.4.1"}, {"kubernetes": "1.37.1", "etcd": "3.7.3"})
+    assert not _upgrade.has_other_version({"kubelet": "1.36.4", "containerd": "2.4.1"}, {})
+    assert not _upgrade.has_other_version(
+        {"kubelet": "1.37.1", "containerd": "2.4.1"}, {"kubernetes": "1.37.1", "etcd": "3.7.3"}
+    )
 
 
 CLUSTER: dict[str, Any] = {
@@ -145,14 +147,14 @@ def test_other_minor_versions_are_reported_with_their_hosts() -> None:
         "m2": {"kube-apiserver": "1.36.4", "etcd": "3.7.0"},
         "w1": {"kubelet": "1.37.0"},
     }
-    assert _upgrade.other_minors(running, kubernetes="1.37.1", etcd="3.7.3") == [
+    assert _upgrade.describe_minor_changes(running, kubernetes="1.37.1", etcd="3.7.3") == [
         "etcd 3.6.16 runs, 3.7.3 is wanted (on m1).",
         "kube-apiserver 1.36.4 runs, 1.37.1 is wanted (on m1, m2).",
     ]
 
 
 def test_versions_of_unobserved_hosts_come_from_the_cluster() -> None:
-    versions = _upgrade.all_running_versions({"m1": {"kube-apiserver": "1.37.1"}}, cluster=CLUSTER, etcd=ETCD)
+    versions = _upgrade.add_reported_versions({"m1": {"kube-apiserver": "1.37.1"}}, cluster=CLUSTER, etcd=ETCD)
     assert versions == {
         "m1": {"kube-apiserver": "1.37.1", "etcd": "3.6.16"},
         "m2": {"kube-apiserver": "1.36.4"},
@@ -229,7 +231,7 @@ NOT_READY = {"name": "w1", "version": "v1.36.4", "ready": False, "reason": "kube
 def test_health_problems(
     cluster: dict[str, Any], etcd: dict[str, Any], observations: dict[str, Any], words: list[str]
 ) -> None:
-    result = _upgrade.health_problems(cluster=cluster, etcd=etcd, observations=observations, upgrades=True)
+    result = _upgrade.check_health(cluster=cluster, etcd=etcd, observations=observations, upgrades=True)
     assert len(result) == len(words)
     assert [word for word, line in zip(words, result) if word not in line] == []
 
@@ -250,7 +252,7 @@ def test_node_that_is_not_ready_may_get_another_version_of_its_components(
     nodes: list[dict[str, Any]], run: list[str], *, upgrades: bool, refused: bool
 ) -> None:
     observations = {name: observed_unit("kubelet") for name in run}
-    result = _upgrade.health_problems(cluster={"nodes": nodes}, etcd={}, observations=observations, upgrades=upgrades)
+    result = _upgrade.check_health(cluster={"nodes": nodes}, etcd={}, observations=observations, upgrades=upgrades)
     assert [line.partition(":")[0] for line in result] == (["The node w1 is not ready"] if refused else [])
 
 
@@ -264,7 +266,7 @@ def test_node_that_is_not_ready_may_get_another_version_of_its_components(
 )
 def test_downgrade_of_etcd_needs_all_members(target: str, active: str, *, refused: bool) -> None:
     running = {"m1": {"etcd": "3.7.3"}, "m2": {"etcd": "3.7.3"}}
-    result = _upgrade.downgrade_problems(
+    result = _upgrade.check_etcd_downgrade(
         running, etcd=target, observations={"m1": observed_unit("etcd"), "m2": observed_unit("etcd", active=active)}
     )
     assert [line.split(",")[0] for line in result] == (["The etcd member on m2 does not run"] if refused else [])
@@ -304,7 +306,7 @@ def test_downgrade_of_etcd_needs_all_members(target: str, active: str, *, refuse
     ],
 )
 def test_warnings(cluster: dict[str, Any], words: list[str]) -> None:
-    result = _upgrade.warnings(
+    result = _upgrade.find_warnings(
         {"m1": {"etcd": "3.6.16"}}, kubernetes=DEFAULT, etcd="3.7.3", cluster=cluster, hosts={"w1"}
     )
     assert len(result) == len(words)
@@ -312,7 +314,7 @@ def test_warnings(cluster: dict[str, Any], words: list[str]) -> None:
 
 
 def test_warning_if_a_newer_patch_release_is_known() -> None:
-    result = _upgrade.warnings({}, kubernetes="1.37.0", etcd="3.7.3", cluster={}, hosts=set())
+    result = _upgrade.find_warnings({}, kubernetes="1.37.0", etcd="3.7.3", cluster={}, hosts=set())
     assert result == [f"Kubernetes 1.37.0 is older than {DEFAULT}, the default patch version of this collection."]
 
 
@@ -328,7 +330,7 @@ def test_warning_if_a_newer_patch_release_is_known() -> None:
     ],
 )
 def test_errors(problems: list[str], other_minors: list[str], expected: list[str]) -> None:
-    result = _upgrade.errors(problems, other_minors, kubernetes="1.37.1", etcd="3.7.3")
+    result = _upgrade.format_errors(problems, other_minors, kubernetes="1.37.1", etcd="3.7.3")
     assert len(result) == len(expected)
     assert all(line.startswith(start) for line, start in zip(result, expected))
 
@@ -348,13 +350,13 @@ def events_member(state):
 )
 def test_lost_etcd_for_events_can_be_repaired_during_an_upgrade(causes, state, wanted, repairs):
     cluster = {"servers": {f"m{number}": {"cause": cause} for number, cause in enumerate(causes, 1)}}
-    assert _upgrade.repairs_api(cluster, events_member(state), wants_events=wanted) is repairs
-    assert not _upgrade.repairs_api(cluster, {"m1": {"components": {}}}, wants_events=wanted)
+    assert _upgrade.is_api_repair(cluster, events_member(state), wants_events=wanted) is repairs
+    assert not _upgrade.is_api_repair(cluster, {"m1": {"components": {}}}, wants_events=wanted)
 
 
 def test_etcd_for_events_changes_its_minor_version_like_the_other():
     running = {"m2": {"etcd": "3.6.16", "etcd-events": "3.7.3"}}
-    (stopped,) = _upgrade.downgrade_problems(running, etcd="3.6.16", observations=events_member("failed"))
-    (other,) = _upgrade.other_minors(running, kubernetes="1.37.1", etcd="3.6.16")
+    (stopped,) = _upgrade.check_etcd_downgrade(running, etcd="3.6.16", observations=events_member("failed"))
+    (other,) = _upgrade.describe_minor_changes(running, kubernetes="1.37.1", etcd="3.6.16")
     assert "etcd-events member on m1 does not run" in stopped
     assert "etcd-events 3.7.3 runs" in other

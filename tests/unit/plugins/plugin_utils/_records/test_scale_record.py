@@ -20,14 +20,14 @@ def store(tmp_path):
 
 def make_keys(store):
     _authority_apply.AuthorityMaker(
-        store, _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256")
+        store, _authority_apply.AuthoritySettings(passphrase="", days=30, key_type="ecdsa-p256")
     ).carry_out()
 
 
 def topology(store, **settings):
     found, problems = _scale_record.with_scale(inventory(**settings), store)
     assert problems == []
-    return _topology.topology(found)
+    return _topology.build_topology(found)
 
 
 @pytest.mark.parametrize(
@@ -102,7 +102,7 @@ def test_record_without_events_by_size_opens(store, tmp_path):
     ids=str,
 )
 def test_etcd_for_events_that_cannot_work_is_refused(settings, named):
-    assert {named in problem.what for problem in _topology.problems(inventory(**settings))} == {True}
+    assert {named in problem.what for problem in _topology.find_problems(inventory(**settings))} == {True}
 
 
 @pytest.mark.parametrize(
@@ -113,7 +113,7 @@ def test_only_a_new_cluster_gets_what_its_kernels_can_do(store, is_new, abilitie
     if not is_new:
         make_keys(store)
     found, _problems = _scale_record.with_scale(inventory(), store, abilities=abilities)
-    _scale_record.record(store, _topology.topology(found), apply=True)
+    _scale_record.record(store, _topology.build_topology(found), apply=True)
     make_keys(store)
     later = topology(store)["scale"]
     assert [name for name in ("local_etcd", "nftables", "policies") if later[name]] == (
@@ -136,6 +136,6 @@ def test_flannel_of_a_new_cluster_follows_kube_proxy_to_nftables(store, is_new, 
     if not is_new:
         make_keys(store)
     found, _problems = _scale_record.with_scale(inventory(), store, abilities=abilities)
-    _scale_record.record(store, _topology.topology(found), apply=True)
+    _scale_record.record(store, _topology.build_topology(found), apply=True)
     make_keys(store)
     assert topology(store)["network"]["plugin_mode"] == mode

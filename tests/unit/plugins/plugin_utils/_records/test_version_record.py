@@ -30,13 +30,13 @@ def memory():
 def read(folder, **settings):
     found = inventory(container_runtime_name="containerd", **settings)
     found, problems = _version_record.with_versions(found, directory=str(folder), upgrades=False, hosts=found.hosts)
-    return found, [one.what for one in (*problems, *_topology.problems(found))]
+    return found, [one.what for one in (*problems, *_topology.find_problems(found))]
 
 
 def topology(folder, *, pool_kinds=(), **settings):
     found, problems = read(folder, **settings)
     assert problems == []
-    return _topology.topology(found, directory=str(folder), pool_kinds=pool_kinds)
+    return _topology.build_topology(found, directory=str(folder), pool_kinds=pool_kinds)
 
 
 def test_record_has_the_packages_of_hosts_and_pools(tmp_path):
@@ -69,7 +69,9 @@ def test_workers_do_not_tell_the_versions_of_the_cluster(tmp_path, memory):
     ]
     assert _version_record.reconcile_versions(topology(tmp_path), memory) == []
     assert memory.is_outdated
-    assert topology(tmp_path)["versions"].items() >= {**_versions.UNRECORDED["1.36"], "kubernetes": "1.36.2"}.items()
+    assert (
+        topology(tmp_path)["versions"].items() >= {**_versions.LEGACY_DEFAULTS["1.36"], "kubernetes": "1.36.2"}.items()
+    )
 
 
 @pytest.mark.parametrize(
@@ -78,16 +80,16 @@ def test_workers_do_not_tell_the_versions_of_the_cluster(tmp_path, memory):
         pytest.param(["1.1.0", "1.3.4"], [], "1.3.4", id="the last one that was installed"),
         pytest.param(["1.3.4", DEFAULTS["runc"]], [], "1.3.4", id="not one that waits for an upgrade"),
         pytest.param(["1.3.4"], ["runc/1.1.0"], "1.1.0", id="a master knows better"),
-        pytest.param([], [], _versions.UNRECORDED["1.37"]["runc"], id="no checksum file"),
+        pytest.param([], [], _versions.LEGACY_DEFAULTS["1.37"]["runc"], id="no checksum file"),
     ],
 )
 def test_checksum_file_tells_of_a_package_that_only_workers_run(tmp_path, memory, pinned, said, expected):
     memory.masters, memory.reports = ["m1"], [HostReport("m1", versions=["kubernetes/1.37.1", *said])]
-    memory.installed = _versions.of_checksums(
+    memory.installed = _versions.infer_from_checksums(
         ["other", "coredns/1.13.1/amd64/coredns.tar", *(f"runc/{one}/amd64/runc" for one in pinned)]
     )
     _version_record.reconcile_versions(topology(tmp_path), memory)
-    assert topology(tmp_path)["versions"] == {**DEFAULTS, **_versions.UNRECORDED["1.37"], "runc": expected}
+    assert topology(tmp_path)["versions"] == {**DEFAULTS, **_versions.LEGACY_DEFAULTS["1.37"], "runc": expected}
 
 
 def test_restore_warns_of_the_versions_that_it_assumes(tmp_path, memory):
@@ -118,7 +120,7 @@ def test_run_warns_if_nothing_tells_the_version_of_kubernetes(tmp_path, memory):
     [
         ("kubernetes 1.99.0\n", {}, f"Kubernetes 1.99.0, as {_versions.FILE} says"),
         ("etcd 3.99.0\n", {}, f"etcd 3.99.0, as {_versions.FILE} says"),
-        (f"kubernetes {_version.NEXT['kubernetes']}.0\n", {}, f"kubernetes in {_versions.FILE}"),
+        (f"kubernetes {_version.NEXT_MINOR['kubernetes']}.0\n", {}, f"kubernetes in {_versions.FILE}"),
         ("runc\n", {}, f"Line 1 of {_versions.FILE}"),
         ("", {"upgrade_only": ["run"]}, 'upgrade_only names "run"'),
     ],

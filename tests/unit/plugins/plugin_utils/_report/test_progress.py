@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component, Ready
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component, ReadinessChecks
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _progress
 
@@ -15,18 +15,22 @@ RESTART = [ComponentStep("write", "/etc/web"), ComponentStep("restart", "web.ser
     ("ready", "checks"),
     [
         pytest.param(
-            Ready(url="https://127.0.0.1/readyz", timeout=90), "https://127.0.0.1/readyz (90 s at most)", id="URL"
+            ReadinessChecks(url="https://127.0.0.1/readyz", timeout=90),
+            "https://127.0.0.1/readyz (90 s at most)",
+            id="URL",
         ),
-        pytest.param(Ready(port=7443, paths=("/run/x",)), "port 7443, /run/x (60 s at most)", id="port and path"),
         pytest.param(
-            Ready(url="http://127.0.0.1/healthz", object="https://127.0.0.1/nodes/w1"),
+            ReadinessChecks(port=7443, paths=("/run/x",)), "port 7443, /run/x (60 s at most)", id="port and path"
+        ),
+        pytest.param(
+            ReadinessChecks(url="http://127.0.0.1/healthz", object="https://127.0.0.1/nodes/w1"),
             "http://127.0.0.1/healthz, https://127.0.0.1/nodes/w1 (60 s at most)",
             id="object",
         ),
-        pytest.param(Ready(), "its process (60 s at most)", id="no readiness check"),
+        pytest.param(ReadinessChecks(), "its process (60 s at most)", id="no readiness check"),
     ],
 )
-def test_message_before_a_restart(ready: Ready, checks: str) -> None:
+def test_message_before_a_restart(ready: ReadinessChecks, checks: str) -> None:
     web = Component(name="web", ready=ready)
     assert _progress.describe_interruptions("m2", [web], [RESTART]) == [
         f"m2: web is restarted, then waited for: {checks}"

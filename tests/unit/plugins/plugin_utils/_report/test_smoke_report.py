@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import Finding, Outcome
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CheckOutcome, SmokeFinding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _smoke_report
 
 
 def test_texts_of_a_host_cannot_control_the_terminal() -> None:
     text = "a\x1b[2J\npassed"
     outcome = _smoke_report.parse(
-        {"outcome": dataclasses.asdict(Outcome([text], text, [Finding((text,), text, text)]))}
+        {"outcome": dataclasses.asdict(CheckOutcome([text], text, [SmokeFinding((text,), text, text)]))}
     )
     assert all(line.isprintable() for line in _smoke_report.format_report({"network": outcome}))
 
@@ -23,13 +23,13 @@ def test_failed_module_fails_its_check_and_leaves_no_node() -> None:
 
 
 def test_report_of_a_thousand_findings_fits_on_a_screen() -> None:
-    findings = [Finding((f"w{number}", "m1"), f"error {number}", "cause") for number in range(1000)]
-    lines = _smoke_report.format_report({"network": Outcome([], "", findings)})
+    findings = [SmokeFinding((f"w{number}", "m1"), f"error {number}", "cause") for number in range(1000)]
+    lines = _smoke_report.format_report({"network": CheckOutcome([], "", findings)})
     assert len(lines) < 20
     assert "995 more" in lines[-1]
 
 
 def test_check_mode_does_not_claim_a_pass() -> None:
-    verdict = _smoke_report.format_verdict({"nodes": Outcome(["m1", "w1"], "")}, cluster="shop", preview=True)
+    verdict = _smoke_report.format_verdict({"nodes": CheckOutcome(["m1", "w1"], "")}, cluster="shop", preview=True)
     assert "passed" not in verdict
     assert "m1, w1" in verdict

@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._removal_plan import (
     ClusterState,
     RemovalPlan,
-    Request,
-    plan,
+    RemovalRequest,
+    plan_removal,
 )
 
 MASTER, WORKER = ("etcd", "master"), ("worker",)
@@ -88,7 +88,7 @@ def summary(removal: RemovalPlan) -> str:
     ],
 )
 def test_plan(hosts: str, members: str, state: ClusterState, expected: str) -> None:
-    removal = plan(Request(tuple(hosts.split()), tuple(members.split())), state)
+    removal = plan_removal(RemovalRequest(tuple(hosts.split()), tuple(members.split())), state)
     assert removal.problems == ()
     assert summary(removal) == expected
     assert len(removal.sentences) == len([*hosts.split(), *members.split()])
@@ -117,13 +117,13 @@ def test_plan(hosts: str, members: str, state: ClusterState, expected: str) -> N
     ],
 )
 def test_problems(hosts: str, members: str, state: ClusterState, words: str) -> None:
-    request = Request(tuple(hosts.split()), tuple(members.split()))
-    (problem,) = plan(request, state).problems
+    request = RemovalRequest(tuple(hosts.split()), tuple(members.split()))
+    (problem,) = plan_removal(request, state).problems
     assert words in problem
 
 
 def test_compromised_host_is_not_contacted() -> None:
-    removal = plan(Request(("w2",), compromised=True), cluster_state({"w2": WORKER}, dead="w2"))
+    removal = plan_removal(RemovalRequest(("w2",), compromised=True), cluster_state({"w2": WORKER}, dead="w2"))
     assert summary(removal) == "|  | w2"
     assert removal.sentences == (
         "w2: the API servers refuse its certificates; its pods are deleted at once; the host itself is not contacted: switch it off; "
@@ -132,12 +132,12 @@ def test_compromised_host_is_not_contacted() -> None:
 
 
 def test_compromised_host_outside_the_inventory_is_not_drained() -> None:
-    assert plan(Request(("x9",), compromised=True), cluster_state({}, nodes="m1 x9")).drained == ()
+    assert plan_removal(RemovalRequest(("x9",), compromised=True), cluster_state({}, nodes="m1 x9")).drained == ()
 
 
 def test_force_ignores_problems() -> None:
     state = cluster_state({"m2": MASTER, "m3": MASTER})
-    assert plan(Request(("m2", "m3")), state, force=True).problems == ()
+    assert plan_removal(RemovalRequest(("m2", "m3")), state, force=True).problems == ()
 
 
 @pytest.mark.parametrize(
@@ -156,14 +156,14 @@ def test_force_ignores_problems() -> None:
     ],
 )
 def test_planned_steps_of_a_host(state: ClusterState, words: str) -> None:
-    assert words in plan(Request(("m3",)), state).sentences[0]
+    assert words in plan_removal(RemovalRequest(("m3",)), state).sentences[0]
 
 
 def test_node_has_another_name_than_its_host() -> None:
     state = dataclasses.replace(cluster_state({"W_2": WORKER}, nodes="m1 w-2"), inventory=("m1", "W_2"))
-    removal = plan(Request(hosts=("W_2",)), state)
+    removal = plan_removal(RemovalRequest(hosts=("W_2",)), state)
     assert (summary(removal), removal.problems) == ("W_2 |  | W_2", ())
-    assert plan(Request(hosts=("w-2",)), dataclasses.replace(state, leaving={})).problems == (
+    assert plan_removal(RemovalRequest(hosts=("w-2",)), dataclasses.replace(state, leaving={})).problems == (
         "w-2 is W_2 in the inventory. Use that name.",
     )
 
@@ -184,7 +184,7 @@ def test_node_has_another_name_than_its_host() -> None:
 )
 def test_volumes(known, wanted, names, asks):
     state = ClusterState(leaving={}, inventory=[], dead=[], etcd=[], nodes=[{"name": "web-1", "ready": True}], **known)
-    removal = plan(Request(**wanted), state)
+    removal = plan_removal(RemovalRequest(**wanted), state)
     assert ("the-cause" in str(removal.sentences), "the-cause" in str(removal.problems), bool(removal.problems)) == (
         names,
         asks,

@@ -8,7 +8,7 @@ import pytest
 from ansible.utils.helpers import pct_to_int
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import Cluster, HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan, RolloutContext
 
 CONTROLLERS = {"kube-controller-manager": "restart", "kube-scheduler": "restart"}
 NODE = {"kubelet": "restart", "kube-proxy": "restart"}
@@ -17,17 +17,19 @@ MASTERS = ("m1", "m2", "m3")
 HOSTS = {**dict.fromkeys(MASTERS, MASTER), **dict.fromkeys(("w1", "w2", "w3", "w4"), HostPlan(node=NODE))}
 
 
-def order(plans: dict[str, HostPlan], cluster: Cluster, stage: str) -> list[str]:
-    return [step.host for step in _rollout_plan.steps(plans, cluster) if step.stage == stage]
+def order(plans: dict[str, HostPlan], cluster: RolloutContext, stage: str) -> list[str]:
+    return [step.host for step in _rollout_plan.plan_steps(plans, cluster) if step.stage == stage]
 
 
 def test_leaders_come_last() -> None:
-    cluster = Cluster(masters=MASTERS, leader="m1", leaders={"kube-controller-manager": "m1", "kube-scheduler": "m2"})
+    cluster = RolloutContext(
+        masters=MASTERS, leader="m1", leaders={"kube-controller-manager": "m1", "kube-scheduler": "m2"}
+    )
     assert order(HOSTS, cluster, "restart_etcd") == ["m2", "m3", "m1"]
     assert order(HOSTS, cluster, "restart_api_servers") == ["m1", "m2", "m3"]
     steps = [
         (step.stage, step.host, list(step.actions))
-        for step in _rollout_plan.steps(HOSTS, cluster)
+        for step in _rollout_plan.plan_steps(HOSTS, cluster)
         if "controllers" in step.stage
     ]
     assert steps == [
@@ -40,20 +42,24 @@ def test_leaders_come_last() -> None:
 
 
 def test_components_that_are_down_come_first() -> None:
-    cluster = Cluster(masters=MASTERS, leader="m1", down={("m3", "kube-apiserver"), ("m2", "etcd"), ("m1", "kubelet")})
+    cluster = RolloutContext(
+        masters=MASTERS, leader="m1", down={("m3", "kube-apiserver"), ("m2", "etcd"), ("m1", "kubelet")}
+    )
     assert order(HOSTS, cluster, "restart_etcd") == ["m2", "m3", "m1"]
     assert order(HOSTS, cluster, "restart_api_servers") == ["m3", "m1", "m2"]
 
 
 def test_returning_members_join_before_new_ones() -> None:
     plans = dict.fromkeys(MASTERS, HostPlan(etcd="join"))
-    assert order(plans, Cluster(masters=MASTERS, returning={"m3"}), "join_etcd") == ["m3", "m1", "m2"]
+    assert order(plans, RolloutContext(masters=MASTERS, returning={"m3"}), "join_etcd") == ["m3", "m1", "m2"]
 
 
 def test_order_of_the_stages() -> None:
-    stages = list(dict.fromkeys(step.stage for step in _rollout_plan.steps(HOSTS, Cluster(masters=MASTERS))))
+    stages = list(
+        dict.fromkeys(step.stage for step in _rollout_plan.plan_steps(HOSTS, RolloutContext(masters=MASTERS)))
+    )
     assert stages == ["restart_etcd", "restart_api_servers", "restart_controllers", "restart_nodes"]
-    assert order(HOSTS, Cluster(masters=MASTERS), "restart_nodes") == ["m1", "m2", "m3", "w1", "w2", "w3", "w4"]
+    assert order(HOSTS, RolloutContext(masters=MASTERS), "restart_nodes") == ["m1", "m2", "m3", "w1", "w2", "w3", "w4"]
 
 
 @pytest.mark.parametrize(
@@ -87,7 +93,9 @@ def test_order_of_the_stages() -> None:
     ],
 )
 def test_only_hosts_with_a_restart_have_steps(plan: HostPlan, steps: list[tuple[str, dict[str, str]]]) -> None:
-    assert [(step.stage, step.actions) for step in _rollout_plan.steps({"m1": plan}, Cluster(masters=["m1"]))] == steps
+    assert [
+        (step.stage, step.actions) for step in _rollout_plan.plan_steps({"m1": plan}, RolloutContext(masters=["m1"]))
+    ] == steps
 
 
 @pytest.mark.parametrize(
@@ -102,7 +110,7 @@ def test_only_hosts_with_a_restart_have_steps(plan: HostPlan, steps: list[tuple[
     ],
 )
 def test_batches(hosts: list[str], size: str, batches: list[list[str]]) -> None:
-    assert _rollout_plan.batches(hosts, size) == batches
+    assert _rollout_plan.split_into_batches(hosts, size) == batches
 
 
 def test_a_percentage_is_rounded_as_ansible_does() -> None:
@@ -111,16 +119,16 @@ def test_a_percentage_is_rounded_as_ansible_does() -> None:
         (count, share)
         for count in range(1, len(hosts) + 1)
         for share in range(1, 101)
-        for result in [_rollout_plan.batches(hosts[:count], f"{share}%")]
+        for result in [_rollout_plan.split_into_batches(hosts[:count], f"{share}%")]
         if len(result) > 1 and len(result[1]) != min(pct_to_int(f"{share}%", count), count - 1)
     ]
     assert different == []
 
 
 def test_batches_of_nodes() -> None:
-    steps = _rollout_plan.steps(HOSTS, Cluster(masters=MASTERS, batch="2"))
-    assert _rollout_plan.batch_sizes(steps, "restart_nodes") == [1, 1, 1, 1, 2, 1]
-    assert _rollout_plan.batch_sizes([], "restart_nodes") == []
+    steps = _rollout_plan.plan_steps(HOSTS, RolloutContext(masters=MASTERS, batch="2"))
+    assert _rollout_plan.count_batch_sizes(steps, "restart_nodes") == [1, 1, 1, 1, 2, 1]
+    assert _rollout_plan.count_batch_sizes([], "restart_nodes") == []
 
 
 @pytest.mark.parametrize(
@@ -133,16 +141,16 @@ def test_batches_of_nodes() -> None:
     ],
 )
 def test_batch_setting(variables: list[dict[str, object]], size: str) -> None:
-    assert _rollout_plan.batch_setting(variables) == size
+    assert _rollout_plan.read_batch_size(variables) == size
 
 
 def test_text_of_a_step() -> None:
     step = _rollout_plan.RolloutStep("restart_nodes", 0, "w1", {**NODE, "flanneld": "start"})
     after = "after, kubelet reports the wanted version and the node is ready"
-    assert _rollout_plan.text(step) == f"w1: restart kubelet, kube-proxy and start flanneld; {after}"
+    assert _rollout_plan.describe_step(step) == f"w1: restart kubelet, kube-proxy and start flanneld; {after}"
     drained = dataclasses.replace(step, drained=True)
     assert (
-        _rollout_plan.text(drained)
+        _rollout_plan.describe_step(drained)
         == f"w1: restart kubelet, kube-proxy and start flanneld; before, its pods have moved; {after}"
     )
 
@@ -158,15 +166,15 @@ def test_text_of_a_step() -> None:
     ],
 )
 def test_drained_nodes(plan: HostPlan, drained: bool, replaces_runtime: bool) -> None:
-    [step] = _rollout_plan.steps({"w1": plan}, Cluster(masters=["m1"]))
+    [step] = _rollout_plan.plan_steps({"w1": plan}, RolloutContext(masters=["m1"]))
     assert (step.drained, step.replaces_runtime) == (drained, replaces_runtime)
 
 
 def test_only_steps_of_nodes_drain() -> None:
     plan = dataclasses.replace(MASTER, drain=True)
-    assert {step.stage for step in _rollout_plan.steps({"m1": plan}, Cluster(masters=["m1"])) if step.drained} == {
-        "restart_nodes"
-    }
+    assert {
+        step.stage for step in _rollout_plan.plan_steps({"m1": plan}, RolloutContext(masters=["m1"])) if step.drained
+    } == {"restart_nodes"}
 
 
 REBOOT = HostPlan(reboot="a new kernel")
@@ -174,24 +182,24 @@ REBOOT = HostPlan(reboot="a new kernel")
 
 def test_masters_and_hosts_of_etcd_reboot_alone_before_the_workers() -> None:
     hosts = ("e1", "m1", "m2", "w1", "w2", "w3", "w4")
-    cluster = Cluster(masters=("m1", "m2"), members=("e1", "w1"), batch="2")
-    steps = _rollout_plan.steps({**dict.fromkeys(hosts, REBOOT), "w5": HostPlan()}, cluster)
+    cluster = RolloutContext(masters=("m1", "m2"), members=("e1", "w1"), batch="2")
+    steps = _rollout_plan.plan_steps({**dict.fromkeys(hosts, REBOOT), "w5": HostPlan()}, cluster)
     assert [(step.stage, step.actions, step.reason) for step in steps] == [
         ("reboot_hosts", {"host": "reboot"}, "a new kernel")
     ] * 7
     assert [step.host for step in steps] == ["e1", "m1", "m2", "w1", "w2", "w3", "w4"]
-    assert _rollout_plan.batch_sizes(steps, "reboot_hosts") == [1, 1, 1, 1, 1, 2]
+    assert _rollout_plan.count_batch_sizes(steps, "reboot_hosts") == [1, 1, 1, 1, 1, 2]
 
 
 def test_reboots_begin_where_etcd_or_the_api_server_is_down_and_end_with_the_leaders() -> None:
     plans = dict.fromkeys(("m1", "m2", "m3", "m4", "m5"), REBOOT)
     leaders = {"kube-scheduler": "m2"}
     down = {("m4", "kube-apiserver"), ("m5", "etcd"), ("m1", "node-exporter")}
-    cluster = Cluster(masters=tuple(plans), members=tuple(plans), leader="m1", leaders=leaders, down=down)
+    cluster = RolloutContext(masters=tuple(plans), members=tuple(plans), leader="m1", leaders=leaders, down=down)
     assert order(plans, cluster, "reboot_hosts") == ["m4", "m5", "m3", "m2", "m1"]
 
 
 def test_text_of_a_reboot() -> None:
-    [step] = _rollout_plan.steps({"w1": REBOOT}, Cluster(masters=["m1"]))
+    [step] = _rollout_plan.plan_steps({"w1": REBOOT}, RolloutContext(masters=["m1"]))
     conditions = "etcd and the API have to work without it; after, all its components are ready"
-    assert _rollout_plan.text(step) == f"w1: reboot host (a new kernel); {conditions}"
+    assert _rollout_plan.describe_step(step) == f"w1: reboot host (a new kernel); {conditions}"

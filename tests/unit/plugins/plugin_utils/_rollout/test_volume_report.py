@@ -17,4 +17,4 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import
     ],
 )
 def test_lines(volumes, last):
-    assert _volume_report.lines({"w-1": volumes, "w2": volumes}, ["W_1", "w3"])[-1] == f"  W_1: {last}"
+    assert _volume_report.format_lines({"w-1": volumes, "w2": volumes}, ["W_1", "w3"])[-1] == f"  W_1: {last}"

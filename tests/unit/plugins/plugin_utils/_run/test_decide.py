@@ -134,8 +134,8 @@ def test_changes(host, plan, plays):
 def test_order_has_the_hosts_and_batches_of_each_play(starts_masters, add_masters):
     plans = {name: HostPlan(node=RESTART, drain=True) for name in ("w1", "w2", "w3", "w4")}
     plans["m1"] = HostPlan(control_plane={"kube-apiserver": "restart", "kube-scheduler": "restart"}, node=RESTART)
-    steps = _rollout_plan.steps(
-        plans, _rollout_plan.Cluster(masters=["m1"], leaders={"kube-scheduler": "m1"}, batch="2")
+    steps = _rollout_plan.plan_steps(
+        plans, _rollout_plan.RolloutContext(masters=["m1"], leaders={"kube-scheduler": "m1"}, batch="2")
     )
     order = _decide.plan_order(steps, nodes=["m1", "w1"], starts_masters=starts_masters)
     assert (order.restart_nodes.hosts, order.restart_nodes.batches) == (["m1", "w1", "w2", "w3", "w4"], [1, 1, 2, 1])

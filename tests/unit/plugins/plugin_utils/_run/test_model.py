@@ -11,7 +11,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _de
 
 def test_plan_is_the_same_after_ansible_has_stored_it():
     hosts = {"w1": _rollout_plan.HostPlan(node={"kubelet": "restart"}, drain=True)}
-    steps = _rollout_plan.steps(hosts, _rollout_plan.Cluster(masters=["m1"]))
+    steps = _rollout_plan.plan_steps(hosts, _rollout_plan.RolloutContext(masters=["m1"]))
     plan = _model.Plan(
         changes=_model.Changes(hosts=hosts), order=_decide.plan_order(steps, nodes=["w1"], starts_masters=False)
     )

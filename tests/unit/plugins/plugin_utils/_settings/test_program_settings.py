@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import unit_arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_unit_arguments
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _program_settings
 
 API_SERVER, KUBELET = "masters_api_server_flags", "workers_kubelet_config"
@@ -37,7 +37,7 @@ API_SERVER, KUBELET = "masters_api_server_flags", "workers_kubelet_config"
     ids=str,
 )
 def test_refused(variable, value, words):
-    [found] = _program_settings.problems(variable, value)
+    [found] = _program_settings.find_problems(variable, value)
     assert words in ". ".join(found)
 
 
@@ -70,7 +70,7 @@ def test_refused(variable, value, words):
     ids=str,
 )
 def test_accepted(variable, value):
-    assert list(_program_settings.problems(variable, value)) == []
+    assert list(_program_settings.find_problems(variable, value)) == []
 
 
 @pytest.mark.parametrize(
@@ -78,4 +78,4 @@ def test_accepted(variable, value):
     [(1600 / 2, "800"), ("800.0", "800"), (0.5, "0.5"), ("1.30.0", "1.30.0"), ({"v": "1.0"}, "v=1.0")],
 )
 def test_flag_has_a_whole_number_without_a_point(value, text):
-    assert unit_arguments({"a": value}) == f"  --a={text}"
+    assert format_unit_arguments({"a": value}) == f"  --a={text}"

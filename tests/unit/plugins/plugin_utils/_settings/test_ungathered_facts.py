@@ -28,4 +28,4 @@ VARIABLES = {
     ],
 )
 def test_missing(value, facts):
-    assert _ungathered_facts.missing(value, variables=VARIABLES) == facts
+    assert _ungathered_facts.find_missing(value, variables=VARIABLES) == facts

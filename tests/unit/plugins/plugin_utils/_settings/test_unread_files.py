@@ -46,7 +46,7 @@ GROUPS = {
 def test_unread_file(name: str, tmp_path: Path, *, refused: bool) -> None:
     (tmp_path / name).parent.mkdir(parents=True)
     (tmp_path / name).touch()
-    found = _unread_files.unread_problems(
+    found = _unread_files.find_problems(
         read=[str(tmp_path / "i")],
         others=[str(tmp_path / "project")],
         groups=GROUPS,
@@ -59,7 +59,7 @@ def test_unread_file(name: str, tmp_path: Path, *, refused: bool) -> None:
 def test_only_our_variables_that_no_host_has_are_lost() -> None:
     content = {"cluster_name": "a", "node_zone": "b", "other": 1}
     variables = [{"cluster_name": "a", "node_zone": "c"}]
-    assert _unread_files.lost_variables(content, declared=("cluster_name", "node_zone"), variables=variables) == [
+    assert _unread_files.find_lost_variables(content, declared=("cluster_name", "node_zone"), variables=variables) == [
         "node_zone"
     ]
 
@@ -68,7 +68,7 @@ def test_a_file_beside_a_folder_matters_only_for_groups_of_the_cluster(tmp_path:
     for group in ("masters", "worker"):
         (tmp_path / "group_vars" / group).mkdir(parents=True)
         (tmp_path / "group_vars" / f"{group}.yml").touch()
-    found = _unread_files.unread_problems(
+    found = _unread_files.find_problems(
         read=[str(tmp_path)], others=[], groups=GROUPS, hosts=["w1.example.com"], lost=lambda _path: []
     )
     assert [problem.place for problem in found] == ["group_vars/masters.yml"]

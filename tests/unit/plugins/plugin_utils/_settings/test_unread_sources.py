@@ -13,7 +13,9 @@ def problems(folder: Path, name: str, content: bytes, *, parsed: bool) -> list[s
     path = folder / name
     path.parent.mkdir(exist_ok=True)
     path.write_bytes(content)
-    found = _unread_sources.problems([str(folder)], parsed=[str(path)] * parsed, used=(), unset={"cluster_version"})
+    found = _unread_sources.find_problems(
+        [str(folder)], parsed=[str(path)] * parsed, used=(), unset={"cluster_version"}
+    )
     return [problem.what for problem in found]
 
 
@@ -63,5 +65,5 @@ def test_parts_of_yaml_that_ansible_skips(content: str, expected: str, tmp_path:
 
 
 def test_missing_source(tmp_path: Path) -> None:
-    found = _unread_sources.problems([str(tmp_path / "none"), "a,b,"], parsed=(), used=(), unset=())
+    found = _unread_sources.find_problems([str(tmp_path / "none"), "a,b,"], parsed=(), used=(), unset=())
     assert [problem.what for problem in found] == ["this inventory does not exist"]

@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import Declared
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import DeclaredVariables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
 
-KNOWN = Declared(
+KNOWN = DeclaredVariables(
     specs={
         "artifacts_source": {"default": "official"},
         "artifacts_mirror": {"default": ""},
@@ -39,9 +39,9 @@ TEMPLATES = ("mine.j2", "/srv/mine.j2")
 def problems(hosts: dict[str, dict[str, Any]], *, later: str = "", installs: bool = True, **versions: str) -> list[str]:
     """Problems of the host variables. `later` is a variable of each host that cannot be rendered yet."""
     given = {host: {*values, *([later] if later else [])} for host, values in hosts.items()}
-    settings = _value_checks.Settings(values=hosts, given=given, known=KNOWN)
+    settings = _value_checks.InventorySettings(values=hosts, given=given, known=KNOWN)
     result = list(
-        _value_checks.problems(
+        _value_checks.find_problems(
             settings,
             pods="10.244.0.0/16",
             versions=versions,
@@ -205,7 +205,7 @@ def test_directory_may_be_missing_if_nothing_is_installed(directory: str, count:
     assert len(problems({"m1": values}, installs=False)) == count
 
 
-NEXT, NEWEST = _version.NEXT["kubernetes"], _version.NEWEST.packages
+NEXT, NEWEST = _version.NEXT_MINOR["kubernetes"], _version.NEWEST.packages
 
 
 @pytest.mark.parametrize(

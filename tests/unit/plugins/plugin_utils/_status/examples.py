@@ -23,7 +23,7 @@ from tests.observations import NETWORK
 NOW = 1_800_000_000.0  # 2027-01-15 08:00 UTC
 DAY = 86400.0
 MASTERS = ("m1", "m2", "m3")
-PACKAGES = _component_table.package_of_component()
+PACKAGES = _component_table.get_component_packages()
 VERSIONS = {**_component_table.versions("1.37"), "kubernetes": "1.37.1", "etcd": "3.7.3"}
 
 
@@ -71,7 +71,7 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
 
 def host(name: str, kinds: list[str], **changes: Any) -> HostState:
     """A host on which all components run."""
-    units = dict.fromkeys(_component_table.on_host(kinds), "active")
+    units = dict.fromkeys(_component_table.list_host_components(kinds), "active")
     return HostState(
         login=f"root@{name}",
         **{

@@ -365,7 +365,9 @@ def test_what_could_not_be_checked_is_not_healthy() -> None:
 
 
 def test_members_with_a_dropped_ca_lead_to_rotate_ca_and_not_to_a_lost_quorum() -> None:
-    cut_off = _rotation_repair.CutOff("etcd", mock.Mock(), {"etcd": list(MASTERS), "kube-apiserver": list(MASTERS)})
+    cut_off = _rotation_repair.CutOffProcesses(
+        "etcd", mock.Mock(), {"etcd": list(MASTERS), "kube-apiserver": list(MASTERS)}
+    )
     [finding] = _findings.run_checks(
         facts(cut_off=(cut_off,), etcd={"problem": "unknown ca", "members": ()}, servers=dict.fromkeys(MASTERS, "500"))
     )
@@ -650,7 +652,7 @@ def test_command_for_a_shared_subnet_deletes_one_lease() -> None:
 
 
 def test_unsupported_version_is_a_warning() -> None:
-    version = f"{_version.NEXT['etcd']}.0"
+    version = f"{_version.NEXT_MINOR['etcd']}.0"
     tried = facts(hosts={name: {"versions": {"etcd": version}} for name in MASTERS})
     tried = dataclasses.replace(
         tried, topology={**tried.topology, "versions": {**tried.topology["versions"], "etcd": version}}

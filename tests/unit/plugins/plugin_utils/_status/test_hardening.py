@@ -77,8 +77,8 @@ def test_on(values):
 
 
 def test_defaults_of_the_roles_are_on():
-    assert notes({name: _expressions.role_defaults()[name] for name in _hardening.VARIABLES}) == []
-    assert notes({KUBELET: _expressions.of_role("workers")[f"__{KUBELET}"]}) == []
+    assert notes({name: _expressions.load_role_defaults()[name] for name in _hardening.VARIABLES}) == []
+    assert notes({KUBELET: _expressions.load_role_variables("workers")[f"__{KUBELET}"]}) == []
 
 
 def test_note_names_its_hosts_and_leaves_the_cluster_healthy():

@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _pki_summary
 
-SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
 POOLS = {"web": {"token_version": 2}}
 KEY = _x509.make_key("ecdsa-p256").public_key()
 AS_EXPECTED = {"is_current": True, "others": []}
@@ -33,7 +33,7 @@ def answer(folder, **changes):
     """The result of the module on a healthy master."""
     store = _authority.AuthorityStore(str(folder))
     bundles = {name: store.trusted(name) for name in _host_report.CERTIFICATES} | {
-        "service_account": store.service_account_trusted()
+        "service_account": store.read_service_account_public_keys()
     }
     contents = {_host_report.BUNDLES[name]: bundle for name, bundle in bundles.items()}
     for name, path in _host_report.CERTIFICATES.items():
@@ -42,12 +42,12 @@ def answer(folder, **changes):
         "components": ["etcd", "kube-apiserver"],
         "contents": {
             **contents,
-            _pool_secrets.RECORD: _pool_secrets.record(store, POOLS) if store.exists("pools") else "",
+            _pool_secrets.RECORD: _pool_secrets.render_record(store, POOLS) if store.exists("pools") else "",
         },
         "digests": dict.fromkeys(
-            _host_report.SIGNING_KEYS, hashlib.sha256(store.service_account_key().encode()).hexdigest()
+            _host_report.SIGNING_KEYS, hashlib.sha256(store.read_service_account_key().encode()).hexdigest()
         ),
-        "encryption_keys": [key["name"] for key in store.encryption_keys()],
+        "encryption_keys": [key["name"] for key in store.read_encryption_keys()],
         "members": AS_EXPECTED,
         "masters": AS_EXPECTED,
         "endpoints": [],

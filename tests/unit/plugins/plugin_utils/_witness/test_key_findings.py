@@ -162,7 +162,7 @@ def test_one_master_with_a_later_token_is_enough(pki, version, refused):
 
 @pytest.mark.parametrize(("version", "refused"), [(2, True), (3, False)])
 def test_record_of_tokens_needs_no_master(version, refused):
-    record = _tokens.raised(_tokens.raised("", {"web": 3, "db": 1}), {"web": 2})
+    record = _tokens.raise_versions(_tokens.raise_versions("", {"web": 3, "db": 1}), {"web": 2})
     assert _tokens.parse(record) == {"web": 3}
     assert (
         any(_key_findings.check_token_versions({"web": {"token_version": version}}, [], recorded=_tokens.parse(record)))

@@ -118,7 +118,7 @@ def test_external_etcd_adds_one_member(world):
         {"masters": peers("s1"), "nodes": ["s1"], "endpoints": peers("s1")["others"]},
         {"contents": {_pool_secrets.RECORD: '{"token_versions": {"a": 1e999}}'}},
         {"contents": {_pool_secrets.RECORD: "[" * 200_000}},
-        {"components": ["x" * _host_report.LARGEST]},
+        {"components": ["x" * _host_report.MAX_OBSERVATION_BYTES]},
     ],
     ids=["members", "masters and nodes", "a huge number", "deep nesting", "a long answer"],
 )
@@ -131,7 +131,7 @@ def test_one_host_of_etcd_stops_no_run(world, said):
         {**dict.fromkeys(MASTERS, master), "e1": {**member, **said}, "e2": member}, world["keys"], etcd=MEMBERS
     )
     assert stopped(validation) == []
-    assert len(str(validation.reports)) < _host_report.LARGEST
+    assert len(str(validation.reports)) < _host_report.MAX_OBSERVATION_BYTES
 
 
 def test_api_server_tells_of_members_if_those_of_the_inventory_do_not_answer(world):

@@ -18,7 +18,7 @@ def inventory(proposal, changes):
         host: {**own, **_settings.merge({name: own.get(name) for name in changes}, changes)}
         for host, own in proposal.variables.items()
     }
-    return _topology.topology(_inventory_check.build_inventory(proposal.cluster, variables)[0]), variables
+    return _topology.build_topology(_inventory_check.build_inventory(proposal.cluster, variables)[0]), variables
 
 
 def problems(changes, *edits):

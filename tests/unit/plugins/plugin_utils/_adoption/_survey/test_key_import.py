@@ -26,7 +26,7 @@ def keys(*edits, **files):
 
 
 def write(directory, found, passphrase=""):
-    _key_import.write(str(directory), found, passphrase=passphrase, record=_scale.Scale())
+    _key_import.write(str(directory), found, passphrase=passphrase, record=_scale.ScaleRecord())
     return _authority.AuthorityStore(str(directory), passphrase)
 
 
@@ -34,9 +34,12 @@ def test_import_is_complete_encrypted_and_signs(tmp_path):
     found = keys(encrypting())
     store = write(tmp_path / "pki", found, PASSPHRASE)
     assert (
-        _authority_apply.AuthorityMaker(store, _authority_apply.Settings(PASSPHRASE, 3650, "ecdsa-p256")).steps() == []
+        _authority_apply.AuthorityMaker(
+            store, _authority_apply.AuthoritySettings(PASSPHRASE, 3650, "ecdsa-p256")
+        ).plan()
+        == []
     )
-    assert store.encryption_keys() == BOX_KEYS
+    assert store.read_encryption_keys() == BOX_KEYS
     issued = store.issue(authority="kubernetes", common_name="me", organizations=[], minutes=1)
     _x509.read_bundle(issued.certificate)[0].verify_directly_issued_by(_x509.read_bundle(certificate("ca"))[0])
     assert _key_import.is_imported(store, found)
@@ -49,7 +52,7 @@ def test_kill_leaves_no_pki_and_the_next_run_no_remains(tmp_path):
         write(tmp_path / "pki", found)
     os.waitpid(child, 0)
     assert os.listdir(tmp_path) == ["pki.importing"]
-    assert len(write(tmp_path / "pki", found).encryption_keys()) == 1
+    assert len(write(tmp_path / "pki", found).read_encryption_keys()) == 1
     assert os.listdir(tmp_path) == ["pki"]
 
 
@@ -57,7 +60,7 @@ def test_directory_with_other_keys_is_refused(tmp_path):
     store = write(tmp_path, keys())
     with pytest.raises(_authority.AuthorityError, match=r"keys\.json is missing or not that of this cluster"):
         _key_import.is_imported(store, keys(encrypting()))
-    (tmp_path / "etcd/ca.key").write_bytes(_x509.private_pem(key("other")))
+    (tmp_path / "etcd/ca.key").write_bytes(_x509.dump_private_key(key("other")))
     store.forget()
     with pytest.raises(_authority.AuthorityError, match=r"etcd/ca\.key"):
         _key_import.is_imported(store, keys())
@@ -66,4 +69,4 @@ def test_directory_with_other_keys_is_refused(tmp_path):
 @pytest.mark.parametrize("name", ["ca.key", "sa.key"])
 def test_key_must_fit_what_the_masters_have_agreed_on(name):
     with pytest.raises(_authority.AuthorityError, match=f"does not use: {name}"):
-        keys(**{name: _x509.private_pem(key("other")).decode()})
+        keys(**{name: _x509.dump_private_key(key("other")).decode()})

@@ -355,5 +355,5 @@ def test_limits_are_those_of_the_role():
 
 
 def test_all_forms_of_flags():
-    found = _survey_model.flags(["--a=b=c", "--d", "e", "--f", "-v=2", "--a", "-", "stray"])
+    found = _survey_model.parse_flags(["--a=b=c", "--d", "e", "--f", "-v=2", "--a", "-", "stray"])
     assert found == {"a": ["b=c", "-"], "d": ["e"], "f": ["true"], "v": ["2"], "": ["stray"]}

@@ -10,7 +10,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
 
 
-def store_of(settings: _value_checks.Settings, *, folder: str) -> _authority.AuthorityStore | None:
+def find_ca_store(settings: _value_checks.InventorySettings, *, folder: str) -> _authority.AuthorityStore | None:
     """Return the CAs of the cluster. None if a mistake in the inventory hides where they are."""
     names = ("pki_directory", "pki_passphrase")
     host = next(iter(settings.values), "")
@@ -20,9 +20,9 @@ def store_of(settings: _value_checks.Settings, *, folder: str) -> _authority.Aut
     return _authority.AuthorityStore(values.get("pki_directory") or f"{folder}/pki", values.get("pki_passphrase") or "")
 
 
-def problems(settings: _value_checks.Settings, *, folder: str) -> list[Problem]:
+def find_problems(settings: _value_checks.InventorySettings, *, folder: str) -> list[Problem]:
     """Report CAs and keys that cannot be used, for example because the passphrase is wrong."""
-    store = store_of(settings, folder=folder)
+    store = find_ca_store(settings, folder=folder)
     if store is None:
         return []
     remedy = "Correct pki_passphrase or the file, or restore the directory from a backup"

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import Declared
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _state_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._value_checks import Settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import DeclaredVariables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _state_directory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._value_checks import InventorySettings
 
 GROUPS = {"masters": ["m1", "m2"], "workers": ["w1", "w2"]}
 
@@ -29,15 +29,17 @@ def test_find(folders: dict[str, str], state: list[str], expected: str | None, t
     for name in ("i", *(f"{folder}/pki" for folder in state)):
         (tmp_path / name).mkdir(parents=True, exist_ok=True)
     absolute = {host: folder and str(tmp_path / folder) for host, folder in folders.items()}
-    folder, problems = _state_folder.find(absolute, groups=GROUPS, sources=[str(tmp_path / "i")])
+    folder, problems = _state_directory.find_inventory_directory(absolute, groups=GROUPS, sources=[str(tmp_path / "i")])
     assert (None if problems else str(Path(folder).relative_to(tmp_path))) == expected
 
 
 @pytest.mark.parametrize(("on_master", "count"), [("/srv/i/pki", 0), ("/srv/other", 1)])
 def test_hosts_need_the_same_pki_directory(on_master: str, count: int) -> None:
     values = {"m1": {"pki_directory": on_master}, "w1": {}}
-    settings = Settings(values=values, given=values, known=Declared(specs={"pki_directory": {}}, roles=("pki",)))
-    assert len(_state_folder.authority_problems(settings, folder="/srv/i")) == count
+    settings = InventorySettings(
+        values=values, given=values, known=DeclaredVariables(specs={"pki_directory": {}}, roles=("pki",))
+    )
+    assert len(_state_directory.check_pki_directory(settings, folder="/srv/i")) == count
 
 
 def test_two_dots_after_a_link_lead_where_the_kernel_goes(tmp_path: Path) -> None:
@@ -45,9 +47,11 @@ def test_two_dots_after_a_link_lead_where_the_kernel_goes(tmp_path: Path) -> Non
         (tmp_path / name).mkdir()
     (link := tmp_path / "deploy/current").symlink_to("../inventory")
     values = {"m1": {"cluster_state_directory": f"{link}/../state", "pki_directory": f"{link}/../pki"}}
-    settings = Settings(values=values, given=values, known=Declared(specs={}, roles=()))
-    assert _state_folder.of_state(settings, folder=str(link)) == (str(tmp_path / "state"), [])
-    assert [problem.what.split()[0] for problem in _state_folder.link_problems(settings)] == ["pki_directory"]
+    settings = InventorySettings(values=values, given=values, known=DeclaredVariables(specs={}, roles=()))
+    assert _state_directory.find_state_directory(settings, folder=str(link)) == (str(tmp_path / "state"), [])
+    assert [problem.what.split()[0] for problem in _state_directory.check_ambiguous_paths(settings)] == [
+        "pki_directory"
+    ]
     (tmp_path / "deploy/state/pki").mkdir(parents=True)
-    [problem] = _state_folder.of_state(settings, folder=str(link))[1]
+    [problem] = _state_directory.find_state_directory(settings, folder=str(link))[1]
     assert problem.remedy.endswith(f"mv {tmp_path}/deploy/state/pki {tmp_path}/state")

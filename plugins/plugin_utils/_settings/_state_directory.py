@@ -17,28 +17,30 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
 
 # What runs leave in the directory of a cluster.
-STATE = ("pki", "admin.kubeconfig", *_revision.SUBJECTS, ".quorate-run")
+STATE_FILES = ("pki", "admin.kubeconfig", *_revision.SUBJECTS, ".quorate-run")
 
 VARIABLE = "cluster_state_directory"
-OWN_PLACES = {"pki": "pki_directory", _revision.PINS: "artifacts_lock_file"}
+PATH_VARIABLES = {"pki": "pki_directory", _revision.PINS: "artifacts_lock_file"}
 
-ONE_EACH = "Give each cluster an inventory directory of its own, and pass only one cluster's inventory with -i"
+SEPARATE_CLUSTERS_REMEDY = (
+    "Give each cluster an inventory directory of its own, and pass only one cluster's inventory with -i"
+)
 
 
-def of_host(variables: Mapping[str, Any], *, templar: Any) -> str:
+def get_host_directory(variables: Mapping[str, Any], *, templar: Any) -> str:
     """Return the directory of the file that names a host.
 
     Empty for a host from C(add_host), from C(-i HOST,) or from a pipe.
     """
     value = variables.get("inventory_dir") or ""
     if not _expressions.is_plain(value):
-        value = _ansible.templar_with(templar, available_variables=variables).template(value)
+        value = _ansible.copy_templar(templar, available_variables=variables).template(value)
     directory = str(value)
     is_pipe = directory == "/dev" or directory.startswith(("/dev/fd", "/proc/"))
     return "" if is_pipe or directory == "None" else directory
 
 
-def find(
+def find_inventory_directory(
     folders: Mapping[str, str], *, groups: Mapping[str, Sequence[str]], sources: Sequence[str]
 ) -> tuple[str, list[Problem]]:
     """Return the directory of the cluster, from the directory of each host. Empty if no host has one."""
@@ -60,13 +62,13 @@ def find(
     shown = "; ".join(f"{show_hosts(hosts[folder])}: {folder}" for folder in sorted(hosts))
     if len(complete_clusters) > 1:
         what = f"the hosts look like several clusters, because several directories have masters and workers ({shown})"
-        remedy = ONE_EACH
+        remedy = SEPARATE_CLUSTERS_REMEDY
     elif not root:
         what = f"the hosts come from files in different directories ({shown})"
         remedy = "Put these files into one directory, and pass each with -i"
     elif len(used) > 1:
         what = f"several directories have CAs or records of a cluster: {', '.join(used)}"
-        remedy = f"{ONE_EACH}. If it is one cluster, move them to {root}"
+        remedy = f"{SEPARATE_CLUSTERS_REMEDY}. If it is one cluster, move them to {root}"
     else:
         return (used[0] if used else root), []
     return min(hosts), [Problem(place="all hosts", what=what, remedy=remedy)]
@@ -82,10 +84,10 @@ def _find_common_source(sources: Sequence[str], directories: Sequence[str]) -> s
 
 
 def _list_state_files(directory: str) -> list[str]:
-    return [os.path.join(directory, name) for name in STATE if Path(directory, name).exists()]
+    return [os.path.join(directory, name) for name in STATE_FILES if Path(directory, name).exists()]
 
 
-def from_settings(settings: _value_checks.Settings) -> tuple[str, list[Problem]]:
+def derive_inventory_directory(settings: _value_checks.InventorySettings) -> tuple[str, list[Problem]]:
     """Derive the directory of a cluster whose hosts come from no file.
 
     It is C(cluster_state_directory), or the parent of C(pki_directory).
@@ -100,7 +102,7 @@ def from_settings(settings: _value_checks.Settings) -> tuple[str, list[Problem]]
     return "", [Problem(place="all hosts", what=what, remedy=remedy)]
 
 
-def of_state(settings: _value_checks.Settings, *, folder: str) -> tuple[str, list[Problem]]:
+def find_state_directory(settings: _value_checks.InventorySettings, *, folder: str) -> tuple[str, list[Problem]]:
     """Return the directory for all that runs write. C(folder) is that of the inventory."""
     configured = _get_path_setting(settings, VARIABLE)
     if not configured:
@@ -108,7 +110,9 @@ def of_state(settings: _value_checks.Settings, *, folder: str) -> tuple[str, lis
     if not (os.path.isabs(configured) and os.path.isdir(configured)):
         what = f"{VARIABLE} is {configured}, which is not the absolute path of a directory"
         return folder, [Problem(place="all hosts", what=what, remedy="Correct it, or create or mount this directory")]
-    names = [name for name in ("pki", *_revision.SUBJECTS) if not _get_path_setting(settings, OWN_PLACES.get(name, ""))]
+    names = [
+        name for name in ("pki", *_revision.SUBJECTS) if not _get_path_setting(settings, PATH_VARIABLES.get(name, ""))
+    ]
     left_behind = [name for name in names if Path(folder, name).exists() and not os.path.samefile(folder, configured)]
     if left_behind:
         what = f"{VARIABLE} is {configured}, but {folder} still has {', '.join(left_behind)}, which no run would read"
@@ -132,9 +136,9 @@ def of_state(settings: _value_checks.Settings, *, folder: str) -> tuple[str, lis
     return real, []
 
 
-def checksum_file(settings: _value_checks.Settings, *, folder: str) -> str:
+def find_checksum_file(settings: _value_checks.InventorySettings, *, folder: str) -> str:
     """Return the path of the checksum file. Empty if there is none."""
-    variable = OWN_PLACES[_revision.PINS]
+    variable = PATH_VARIABLES[_revision.PINS]
     if variable in _get_first_host_values(settings):
         return _get_path_setting(settings, variable)
     return os.path.join(folder, _revision.PINS) if folder else ""
@@ -148,7 +152,7 @@ def _has_dots_after_link(path: str) -> bool:
     return ".." in Path(path).parts and os.path.realpath(path) != os.path.realpath(os.path.normpath(path))
 
 
-def link_problems(settings: _value_checks.Settings) -> list[Problem]:
+def check_ambiguous_paths(settings: _value_checks.InventorySettings) -> list[Problem]:
     """Report paths of keys that could mean two places."""
     problems = []
     for name in ("pki_directory", "pki_archive_directory", "pki_admin_kubeconfig"):
@@ -160,16 +164,16 @@ def link_problems(settings: _value_checks.Settings) -> list[Problem]:
     return problems
 
 
-def _get_first_host_values(settings: _value_checks.Settings) -> Mapping[str, Any]:
+def _get_first_host_values(settings: _value_checks.InventorySettings) -> Mapping[str, Any]:
     return next(iter(settings.values.values()), {})
 
 
-def _get_path_setting(settings: _value_checks.Settings, variable: str) -> str:
+def _get_path_setting(settings: _value_checks.InventorySettings, variable: str) -> str:
     path = _get_first_host_values(settings).get(variable) or ""
     return os.path.expanduser(str(path))
 
 
-def authority_problems(settings: _value_checks.Settings, *, folder: str) -> list[Problem]:
+def check_pki_directory(settings: _value_checks.InventorySettings, *, folder: str) -> list[Problem]:
     """Check that all hosts have the same C(pki_directory). Otherwise a run would look for CAs in several places."""
     hosts: dict[str, list[str]] = {}
     for host, values in settings.select_variables(("pki_directory",)):
