@@ -139,7 +139,11 @@ class ActionModule(_base.LocalAction):
         # A repair shows in no change of a host, but it is drift.
         for name in repair.steps:
             self.notes.add(
-                kind="authority", name=name, action="cross_sign", content=store.trusted(name), host=_journal.CLUSTER
+                kind="authority",
+                name=name,
+                action="cross_sign",
+                content=store.read_trusted(name),
+                host=_journal.CLUSTER,
             )
 
 
@@ -147,12 +151,12 @@ def _build_facts(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) ->
     """Return the public data of the CAs for the roles. In check mode, values are empty if a CA does not exist yet."""
     facts: dict[str, Any] = {}
     for authority in _model.AUTHORITIES:
-        issuer = store.issuer(authority)
+        issuer = store.read_issuer(authority)
         facts[authority] = {
-            "trusted": store.trusted(authority),
+            "trusted": store.read_trusted(authority),
             "issuer_fingerprint": issuer.fingerprint if issuer else "",
             "not_after": _plan.format_date(issuer.not_after) if issuer else "",
-            "chain_digest": hashlib.sha256(store.chain(authority).encode()).hexdigest(),
+            "chain_digest": hashlib.sha256(store.read_chain(authority).encode()).hexdigest(),
         }
     facts["service_account"] = {"trusted": store.read_service_account_public_keys()}
     if pools:

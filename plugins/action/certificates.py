@@ -218,7 +218,7 @@ def _note_changes(
     for certificate, step in changes.certificates_with_steps():
         contents[certificate.path] = [
             _to_module_argument(certificate),
-            store.trusted(certificate.authority),
+            store.read_trusted(certificate.authority),
             step.rekey,
         ]
     for bundle in changes.trust_with_steps():

@@ -21,7 +21,9 @@ class ActionModule(_reading.KubeadmInfoAction):
     """Read a host of a kubeadm cluster."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        return self.read_host({"modules": _expressions.load_declared_variables().default("node_modules")}, task_vars)
+        return self.read_host(
+            {"modules": _expressions.load_declared_variables().get_default("node_modules")}, task_vars
+        )
 
     def handle_answer(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002
         return {"changed": False, "answer": _answer.parse_answer(raw)}

@@ -50,7 +50,7 @@ class ActionModule(_base.LocalAction):
             nodes = _cluster_topology.get_topology(task_vars)["nodes"]
             return self._admit_inventory(_survey_hosts(nodes, hostvars), task_vars)
         proposal = _survey_hosts(sorted(task_vars["groups"]["all"]), hostvars)
-        directory = arguments["directory"].strip() or _expressions.load_declared_variables().default(
+        directory = arguments["directory"].strip() or _expressions.load_declared_variables().get_default(
             "adopt_survey_directory"
         )
         return self._write_proposal(proposal, os.path.abspath(directory), hostvars)

@@ -55,7 +55,7 @@ class ActionModule(_base.LocalAction):
         wanted, reasons = _plan(arguments, store, path)
         foreign_server = ""
         if reasons:
-            foreign_server = _kubeconfig.find_foreign_server(wanted, _local.read(path), store.known(AUTHORITY))
+            foreign_server = _kubeconfig.find_foreign_server(wanted, _local.read(path), store.read_known(AUTHORITY))
         # Ansible does not read files as inventory whose name ends with .bak.
         backup = f"{path}.backup-{format_timestamp()}.bak"
         if reasons and not self._task.check_mode:
@@ -94,8 +94,8 @@ def _plan(
     if arguments["keep_server"]:
         wanted = _kubeconfig.keep_server(wanted, text)
     options: dict[str, Any] = {
-        "issuer": store.issuer(AUTHORITY),
-        "authorities": store.known(AUTHORITY),
+        "issuer": store.read_issuer(AUTHORITY),
+        "authorities": store.read_known(AUTHORITY),
         "renew_before_days": arguments["renew_before_days"],
         "now": time.time(),
     }
@@ -126,5 +126,5 @@ def _build_wanted(arguments: Mapping[str, Any], store: _authority.AuthorityStore
         others=tuple(sorted((str(name), str(server)) for name, server in arguments["other_servers"].items())),
         common_name=str(arguments["common_name"]),
         organizations=tuple(sorted(str(name) for name in arguments["organizations"])),
-        trusted=store.trusted(AUTHORITY),
+        trusted=store.read_trusted(AUTHORITY),
     )

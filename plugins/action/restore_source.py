@@ -151,7 +151,7 @@ def _read_credentials(
 ) -> _restore_plan.CurrentCredentials:
     """Read from pki which CAs, keys and tokens the cluster has after the restore."""
     has_token_key = store.read(_authority.TOKEN_KEY) is not None
-    ca_bundle = "".join(store.chain(name) for name in _model.ALL_AUTHORITIES)
+    ca_bundle = "".join(store.read_chain(name) for name in _model.ALL_AUTHORITIES)
 
     api_flags = _go_flags.normalize(arguments["api_server_flags"])
     signing_keys = None
@@ -214,7 +214,7 @@ def _find_newer_keys(
 
 def _find_newer_cas(store: _authority.AuthorityStore, plan: _restore_plan.RestorePlan) -> Iterator[str]:
     """Yield a sentence for each CA of the snapshot that is newer than all in pki."""
-    pki_cas = store.known("kubernetes")
+    pki_cas = store.read_known("kubernetes")
     if not pki_cas or not _objects.find_certificates(plan.root_bundle):
         return
     snapshot_cas = _x509.read_bundle(plan.root_bundle)

@@ -50,12 +50,12 @@ class Planner:
         self._topology = _cluster_topology.get_topology(task_vars)
         self._hostvars = task_vars["hostvars"]
 
-    def cluster(self, _former: _model.Plan) -> _model.Plan:
+    def begin(self, _former: _model.Plan) -> _model.Plan:
         """Begin a new plan. In the playbooks of the collection, the module topology does this."""
         playbook = _model.Playbook(leaves_out=self._arguments["leaves_out"])
         return _decide.begin_plan(self._topology, self._task_vars["groups"], playbook)
 
-    def survey(self, plan: _model.Plan) -> _model.Plan:
+    def survey_hosts(self, plan: _model.Plan) -> _model.Plan:
         """Sort the hosts by their observations, and drop what was decided from earlier ones."""
         observations = self._collect_observations(self._task_vars["ansible_play_hosts"])
         connected = list(self._arguments["connected"])
@@ -120,7 +120,7 @@ class Planner:
             raise _base.Refused("\n".join(["Nothing was changed.", *problems]))
         return found.addresses
 
-    def unchanged(self, plan: _model.Plan) -> _model.Plan:
+    def skip_unchanged_workers(self, plan: _model.Plan) -> _model.Plan:
         """Compare the workers that are alike all at once, and spare the unchanged ones further comparisons."""
         candidates = set(plan.cluster.only_workers).difference(plan.survey.other_version, plan.survey.renew_pods)
         candidates.difference_update(plan.survey.rebuild_runtime)
@@ -128,7 +128,7 @@ class Planner:
         unchanged = _alike.find_unchanged(self._action, self._task_vars, hosts=workers)
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
 
-    def differing(self, plan: _model.Plan) -> _model.Plan:
+    def skip_unchanged_hosts(self, plan: _model.Plan) -> _model.Plan:
         """Spare the hosts in which the module compare_host has found no difference further comparisons."""
         unchanged = set()
         for name in plan.survey.maybe_unchanged:
@@ -137,7 +137,7 @@ class Planner:
                 unchanged.add(name)
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
 
-    def programs(self, plan: _model.Plan) -> _model.Plan:
+    def plan_binaries(self, plan: _model.Plan) -> _model.Plan:
         """Find the hosts that lack binaries."""
         hosts = _run_plan.without_left_out(plan.survey.to_compare, self._task_vars)
         lacking = [name for name in hosts if self._require_result(name, _host_plans.BINARIES)["plan"]]
@@ -145,7 +145,7 @@ class Planner:
             plan, programs=_decide.plan_binaries(lacking, in_use=bool(plan.survey.other_version))
         )
 
-    def changes(self, plan: _model.Plan) -> _model.Plan:
+    def plan_changes(self, plan: _model.Plan) -> _model.Plan:
         """Build the plan of each compared host, and from these the hosts of each play."""
         needed, earlier = self._list_expected_results(plan)
         plans = {}
@@ -180,7 +180,7 @@ class Planner:
         needed = {step.registers: set(_steps.select_hosts(step, view)) for step in _steps.load_table()[_steps.COMPARE]}
         return needed, [step.registers for step in _steps.list_planning_steps() if step.registers not in needed]
 
-    def order(self, plan: _model.Plan) -> _model.Plan:
+    def plan_order(self, plan: _model.Plan) -> _model.Plan:
         """Decide the order and the batches in which running hosts are interrupted."""
         joining = [name for name, host in plan.changes.hosts.items() if host.etcd == _rollout_plan.JOIN]
         returning = [name for name in joining if self._require_result(name, _host_plans.ETCD)["also"]["returns"]]
@@ -195,7 +195,7 @@ class Planner:
 
         The survey of the run stays as it is, because a CA that the run creates may change a worker.
         """
-        preview = dataclasses.replace(plan.preview, survey=self.unchanged(plan).survey)
+        preview = dataclasses.replace(plan.preview, survey=self.skip_unchanged_workers(plan).survey)
         return dataclasses.replace(plan, preview=preview)
 
     def preview_changes(self, plan: _model.Plan) -> _model.Plan:
@@ -203,10 +203,10 @@ class Planner:
         # The playbook diagnose goes on without the hosts whose comparison has failed.
         failed = set(_run_plan.build_view(self._task_vars)["run"]["failed"])
         survey = _decide.without_unchanged(plan.preview.survey, failed)
-        changes = self.changes(dataclasses.replace(plan, survey=survey)).changes
+        changes = self.plan_changes(dataclasses.replace(plan, survey=survey)).changes
         return dataclasses.replace(plan, preview=dataclasses.replace(plan.preview, changes=changes))
 
-    def healing(self, plan: _model.Plan) -> _model.Plan:
+    def plan_healing(self, plan: _model.Plan) -> _model.Plan:
         """Choose the hosts that the playbook heal contacts after the decision of the module etcd_healing."""
         decided = self._arguments["healing"]
         healing = _decide.plan_healing(
@@ -218,7 +218,7 @@ class Planner:
         )
         return dataclasses.replace(plan, healing=healing)
 
-    def replacement(self, plan: _model.Plan) -> _model.Plan:
+    def plan_replacement(self, plan: _model.Plan) -> _model.Plan:
         """Choose the spares that replace dead members, and the masters that get their addresses."""
         masters = self._collect_observations(plan.cluster.masters)
         control_planes = {name: self._require_result(name, _host_plans.CONTROL_PLANE)["actions"] for name in masters}
@@ -231,7 +231,7 @@ class Planner:
         plan = dataclasses.replace(plan, replacement=replacement)
         return self._with_changes(plan, _decide.plan_replacement_changes(replacement))
 
-    def rejoin(self, plan: _model.Plan) -> _model.Plan:
+    def plan_rejoin(self, plan: _model.Plan) -> _model.Plan:
         """Choose the members with damaged data that join again."""
         observations = self._collect_observations(plan.cluster.etcd)
         healing = self._arguments["healing"]
@@ -245,7 +245,7 @@ class Planner:
             raise _base.Refused(f"Nothing was changed. {error}") from error
         return dataclasses.replace(plan, rejoin=rejoin)
 
-    def removal(self, plan: _model.Plan) -> _model.Plan:
+    def plan_removal(self, plan: _model.Plan) -> _model.Plan:
         """Sort the leaving hosts into those that can be reset and those that cannot."""
         dead = []
         reset = []
@@ -273,17 +273,17 @@ class Planner:
 
 
 PARTS: Mapping[str, Callable[[Planner, _model.Plan], _model.Plan]] = {
-    "cluster": Planner.cluster,
-    "survey": Planner.survey,
-    "unchanged": Planner.unchanged,
-    "differing": Planner.differing,
-    "programs": Planner.programs,
-    "changes": Planner.changes,
-    "order": Planner.order,
-    "healing": Planner.healing,
-    "replacement": Planner.replacement,
-    "rejoin": Planner.rejoin,
-    "removal": Planner.removal,
+    "cluster": Planner.begin,
+    "survey": Planner.survey_hosts,
+    "unchanged": Planner.skip_unchanged_workers,
+    "differing": Planner.skip_unchanged_hosts,
+    "programs": Planner.plan_binaries,
+    "changes": Planner.plan_changes,
+    "order": Planner.plan_order,
+    "healing": Planner.plan_healing,
+    "replacement": Planner.plan_replacement,
+    "rejoin": Planner.plan_rejoin,
+    "removal": Planner.plan_removal,
     "preview_survey": Planner.preview_survey,
     "preview_changes": Planner.preview_changes,
 }

@@ -119,7 +119,7 @@ def collect_facts(
     etcd_result = cluster_result.get("etcd") or _find_registered(variables, "status_etcd")
     store = _authority.AuthorityStore(arguments["pki_directory"])
     ca_names = _pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES
-    issuers = {name: store.issuer(name) for name in ca_names}
+    issuers = {name: store.read_issuer(name) for name in ca_names}
     memory = _memory.read()
     drill = memory.document.drill
     return _status_model.ClusterFacts(

@@ -317,7 +317,7 @@ class ActionModule(_base.LocalAction):
         """Check the values of the hosts. Those of pools are checked only if all else is valid."""
         check = functools.partial(
             _value_checks.find_problems,
-            pods=state.inventory.setting("cluster_pod_network"),
+            pods=state.inventory.get_setting("cluster_pod_network"),
             versions=_version_checks.select_valid_versions(state.inventory),
             installs=state.arguments["installs"],
             has_template=templates.has,

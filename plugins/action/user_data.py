@@ -68,7 +68,7 @@ def _render_files(arguments: Mapping[str, Any], topology: Topology, *, unit: str
     """Return both forms of the user data of each pool, by their paths on the control node."""
     store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
     loader = (_templates.ROLES / "pools/files/load_agent.py").read_text(encoding="utf-8")
-    ca_bundle = _sort_certificates(store.trusted("kubernetes"))
+    ca_bundle = _sort_certificates(store.read_trusted("kubernetes"))
     files = {}
     for name, pool in topology["pools"].items():
         token = _pool_secrets.derive_token(store, name, pool["token_version"])

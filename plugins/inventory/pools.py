@@ -72,7 +72,7 @@ def _connect(kubeconfig: Path) -> _client.Client:
 def _list_pool_nodes(kubeconfig: Path) -> list[dict[str, Any]]:
     try:
         client = _connect(kubeconfig)
-        return client.collection(_client.NODES.path(), query={"labelSelector": _model.POOL})
+        return client.list_objects(_client.NODES.path(), query={"labelSelector": _model.POOL})
     except (LookupError, TypeError, ValueError, yaml.YAMLError):
         raise AnsibleParserError(
             f"{kubeconfig} is no kubeconfig with a client certificate in it. The playbook kubeconfig writes one."

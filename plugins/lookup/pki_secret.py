@@ -97,7 +97,7 @@ class LookupModule(LookupBase):
             if check_mode and _local.read(store.path(TERMS[term])) is None:
                 return PLACEHOLDERS[term]
             if term == "pool_authority_key":
-                _certificate, key = store.signer("pools")
+                _certificate, key = store.load_signer("pools")
                 return _x509.dump_private_key(key).decode()
             if term == "service_account_key":
                 return store.read_service_account_key()

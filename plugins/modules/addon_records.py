@@ -154,13 +154,13 @@ class AddonRecords:
 
     def _find_resource(self, name: ObjectIdentity) -> _client.Resource | None:
         """Find the resource of an object in any version of its API. The recorded one may no longer be served."""
-        resource = self._client.resource(name.api_version, name.kind)
+        resource = self._client.find_resource(name.api_version, name.kind)
         group_name = name.key[0]
         if resource or not group_name:
             return resource
         group = self._client.get(_client.ApiPath("apis", group_name)) or {}
         for version in group.get("versions") or []:
-            resource = self._client.resource(version["groupVersion"], name.kind)
+            resource = self._client.find_resource(version["groupVersion"], name.kind)
             if resource:
                 return resource
         return None
@@ -174,7 +174,7 @@ class AddonRecords:
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Do the work of the module, and return its result."""
     client = _client.build_module_client(parameters)
-    if check_mode and not client.reachable():
+    if check_mode and not client.is_reachable():
         return {"changed": bool(parameters["records"]), "objects": [], "waiting": []}
     client.wait_ready(0 if check_mode else START_SECONDS)
     seconds, is_last_call = _client.read_wait_part(parameters)

@@ -244,7 +244,7 @@ class ClusterReader:
         # Each API server counts only the requests that it received itself.
         for name, client in self._clients.items():
             try:
-                metrics = client.text(_kubernetes_client.ApiPath("metrics"))
+                metrics = client.get_text(_kubernetes_client.ApiPath("metrics"))
             except _kubernetes_client.KubernetesError as error:
                 self.unread.append(f"requests for deprecated APIs on {name}: {error}")
                 continue
@@ -298,7 +298,7 @@ class ClusterReader:
         query: Optional[Mapping[str, str]] = None,
     ) -> list[dict[str, Any]]:
         try:
-            return server.collection(path, query=query)
+            return server.list_objects(path, query=query)
         except _kubernetes_client.KubernetesError as error:
             self.unread.append(f"{path}: {error}")
             return []
@@ -306,7 +306,7 @@ class ClusterReader:
 
 def _read_server(client: _kubernetes_client.Client) -> dict[str, str]:
     try:
-        client.text(_kubernetes_client.READY)
+        client.get_text(_kubernetes_client.READY)
         response = client.request("GET", _kubernetes_client.ApiPath("version"))
     except _kubernetes_client.KubernetesError as error:
         return {"version": "", "cause": str(error)}
@@ -317,7 +317,7 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
     """Do the work of the module, and return its result."""
     context = _kubernetes_client.build_module_context(parameters)
     clients = {
-        name: _kubernetes_client.Client(url, context=context, timeout=ANSWER_SECONDS, patience=0)
+        name: _kubernetes_client.Client(url, context=context, timeout=ANSWER_SECONDS, retry_seconds=0)
         for name, url in parameters["servers"].items()
     }
     cluster = ClusterReader(clients)

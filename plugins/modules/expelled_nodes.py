@@ -175,9 +175,9 @@ class ExpelledNodes:
 
     def _request_status(self, server: str, context: Any) -> int:
         """Return the HTTP status that an API server gives to a user, or 0 if it does not answer."""
-        client = _client.Client(self._servers[server], context=context, timeout=ANSWER_SECONDS, patience=0)
+        client = _client.Client(self._servers[server], context=context, timeout=ANSWER_SECONDS, retry_seconds=0)
         try:
-            client.text(PUBLIC_PATH)
+            client.get_text(PUBLIC_PATH)
         except _client.KubernetesError as error:
             return error.status
         finally:
@@ -190,12 +190,12 @@ class ExpelledNodes:
         Nodes come first, or DaemonSets would create new pods on them.
         """
         to_delete = {}
-        for node in self._client.collection(_client.NODES.path()):
+        for node in self._client.list_objects(_client.NODES.path()):
             name = node["metadata"]["name"]
             uid = node["metadata"]["uid"]
             if name in self._names:
                 to_delete[f"delete the Node {name}"] = (_client.NODES.path(name=name), uid)
-        for request in self._client.collection(_client.SIGNING_REQUESTS.path()):
+        for request in self._client.list_objects(_client.SIGNING_REQUESTS.path()):
             name = request["metadata"]["name"]
             uid = request["metadata"]["uid"]
             if request["spec"].get("username") in self._users:

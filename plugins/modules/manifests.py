@@ -280,7 +280,7 @@ class Manifests:
         """
         steps = []
         for manifest in reversed(self._objects):
-            if self._client.resource(manifest["apiVersion"], manifest["kind"]):
+            if self._client.find_resource(manifest["apiVersion"], manifest["kind"]):
                 name = _manifests_plan.identify(self._add_default_namespace(manifest))
                 live = self._client.get(self._build_path(name))
             else:
@@ -353,7 +353,7 @@ class Manifests:
         name = _manifests_plan.identify(wanted)
         live = None
         result = None
-        if self._client.resource(name.api_version, name.kind) and name.namespace not in new_namespaces:
+        if self._client.find_resource(name.api_version, name.kind) and name.namespace not in new_namespaces:
             live = self._client.get(self._build_path(name))
             if live is not None:
                 self._live[name] = live
@@ -389,7 +389,7 @@ class Manifests:
     def _was_applied_before(self) -> bool:
         """Whether the field manager has any of the objects. If not, somebody else has installed the same software."""
         for wanted in self._objects:
-            if self._client.resource(wanted["apiVersion"], wanted["kind"]):
+            if self._client.find_resource(wanted["apiVersion"], wanted["kind"]):
                 live = self._client.get(self._build_path(_manifests_plan.identify(self._add_default_namespace(wanted))))
                 if live and _manifests_plan.list_owned_fields(live, self._manager):
                     return True
@@ -422,7 +422,7 @@ class Manifests:
             for version, _kind in kinds:
                 self._client.forget(version)
             state = _readiness.check_readiness(self._client.get(path) or {})
-            return state.ready and all(self._client.resource(version, kind) for version, kind in kinds)
+            return state.ready and all(self._client.find_resource(version, kind) for version, kind in kinds)
 
         if not _host.wait_until(is_served, timeout=DEFINED_SECONDS):
             state = _readiness.check_readiness(self._client.get(path) or {})
@@ -438,7 +438,7 @@ class Manifests:
         return {**wanted, "metadata": {**wanted["metadata"], "namespace": "default"}}
 
     def _find_resource(self, version: str, kind: str) -> _client.Resource:
-        served = self._client.resource(version, kind)
+        served = self._client.find_resource(version, kind)
         if served:
             return served
         if (version, kind) in self._defined:
@@ -458,7 +458,7 @@ class Manifests:
         if not owner or not selector:
             return []
         path = _client.PODS.path(namespace=owner["metadata"]["namespace"])
-        return self._client.collection(path, query={"labelSelector": selector})
+        return self._client.list_objects(path, query={"labelSelector": selector})
 
 
 def wait(
@@ -492,7 +492,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
         lost_nodes=parameters["lost_nodes"],
         replace=parameters["replace"],
     )
-    if check_mode and not client.reachable():
+    if check_mode and not client.is_reachable():
         steps = _manifests_plan.plan_without_server(objects, present=present)
         return {
             **_manifests_plan.build_result(steps),

@@ -362,7 +362,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     client = _client.build_module_client(parameters)
     state = parameters["state"]
     nodes = _node_apply.NodeEditor(client, parameters)
-    if check_mode and not client.reachable():
+    if check_mode and not client.is_reachable():
         return {
             **_node_plan.build_result_without_server(parameters),
             "msg": f"No API server answers at {parameters['server']} yet.",

@@ -116,9 +116,9 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 
 def read_volumes(params: dict[str, Any], nodes: list[dict[str, Any]]) -> dict[str, Any]:
     """List the local volumes. Neither retry nor fail: that would hold up the expulsion of a compromised host."""
-    client = _client.Client(params["server"], context=_client.build_module_context(params), timeout=10, patience=0)
+    client = _client.Client(params["server"], context=_client.build_module_context(params), timeout=10, retry_seconds=0)
     try:
-        return {"volumes": _volumes.group_by_node(client.collection(_volumes.VOLUMES.path()), nodes)}
+        return {"volumes": _volumes.group_by_node(client.list_objects(_volumes.VOLUMES.path()), nodes)}
     except _client.KubernetesError as error:
         return {"problem": str(error)}
 
@@ -126,7 +126,7 @@ def read_volumes(params: dict[str, Any], nodes: list[dict[str, Any]]) -> dict[st
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(_client.KubernetesError):
-        nodes = _client.build_module_client(module.params).collection(_client.NODES.path())
+        nodes = _client.build_module_client(module.params).list_objects(_client.NODES.path())
         volumes = read_volumes(module.params, nodes) if module.params["volumes"] else {}
     module.exit_json(changed=False, nodes=_node_plan.summarize_nodes(nodes), **volumes)
 

@@ -114,7 +114,7 @@ class PoolNodes:
         """Read those of the named Nodes that exist, belong to a pool, and have something to follow."""
         names = set(self._options["names"])
         if len(names) > MAX_SINGLE_READS:
-            nodes = self._client.collection(_client.NODES.path(), query={"labelSelector": _model.POOL})
+            nodes = self._client.list_objects(_client.NODES.path(), query={"labelSelector": _model.POOL})
         else:
             answers = [self._client.get(_client.NODES.path(name=name)) for name in sorted(names)]
             nodes = [node for node in answers if node]

@@ -129,7 +129,7 @@ class RestoredDns:
             time.sleep(POLL_SECONDS)
 
     def _poll(self) -> list[str]:
-        slices = self._client.collection(
+        slices = self._client.list_objects(
             _client.ENDPOINT_SLICES.path(namespace=NAMESPACE),
             query={"labelSelector": "kubernetes.io/service-name=kube-dns"},
         )
@@ -163,7 +163,7 @@ class RestoredDns:
         """Return whether the user's own DNS, pod network or NetworkPolicy may keep this master from the servers."""
         if not self._options["managed"] or self._options["own_network"]:
             return True
-        policies = self._client.collection(_client.NETWORK_POLICIES.path(namespace=NAMESPACE))
+        policies = self._client.list_objects(_client.NETWORK_POLICIES.path(namespace=NAMESPACE))
         return bool(policies)
 
     def _probe(self, servers: list[_dns.DnsServer]) -> dict[_dns.DnsServer, str]:
@@ -190,7 +190,7 @@ class RestoredDns:
         deployment = self._client.get(_client.DEPLOYMENTS.path(name="coredns", namespace=NAMESPACE))
         if deployment is None:
             return []
-        pods = self._client.collection(
+        pods = self._client.list_objects(
             _client.PODS.path(namespace=NAMESPACE), query={"labelSelector": "k8s-app=kube-dns"}
         )
         replicas = deployment["spec"]["replicas"]

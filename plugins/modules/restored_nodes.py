@@ -121,7 +121,7 @@ class RestoredNodes:
         not_ready = [name for name, node in self._read_nodes().items() if not _restored_plan.is_ready(node)]
         if not not_ready:
             return []
-        pods = self._client.collection(_client.PODS.path(namespace=NAMESPACE))
+        pods = self._client.list_objects(_client.PODS.path(namespace=NAMESPACE))
         for pod in _restored_plan.find_stranded_pods(pods, nodes=not_ready):
             name = pod["metadata"]["name"]
             self.changes.append(f"delete the pod {NAMESPACE}/{name}")
@@ -130,7 +130,7 @@ class RestoredNodes:
         return not_ready
 
     def _read_nodes(self) -> dict[str, _model.Node]:
-        nodes = self._client.collection(_client.NODES.path())
+        nodes = self._client.list_objects(_client.NODES.path())
         return {node["metadata"]["name"]: node for node in nodes if node["metadata"]["name"] not in self._restarted}
 
     def _label_node(self, name: str) -> None:

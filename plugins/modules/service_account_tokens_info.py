@@ -115,8 +115,10 @@ def main() -> None:
     module = _module.HostModule(argument_spec=spec, supports_check_mode=True)
     with module.failing_on(_client.KubernetesError):
         client = _client.build_module_client(module.params)
-        seconds = compute_max_lifetime(module.params["api_server_flags"], client.collection(_client.PODS.path()))
-        secrets = client.collection(_client.SECRETS.path(), query=_client.select_by_field("type", _tokens.SECRET_TYPE))
+        seconds = compute_max_lifetime(module.params["api_server_flags"], client.list_objects(_client.PODS.path()))
+        secrets = client.list_objects(
+            _client.SECRETS.path(), query=_client.select_by_field("type", _tokens.SECRET_TYPE)
+        )
     module.exit_json(changed=False, seconds=seconds, secrets=find_outdated_secrets(secrets, module.params["key_id"]))
 
 

@@ -29,7 +29,7 @@ BUNDLES = {
 def expired_copy(pem: str, *, store: _authority.AuthorityStore, authority: str) -> str:
     """Sign the same certificate again, with an end of validity that was yesterday."""
     leaf = x509.load_pem_x509_certificates(pem.encode())[0]
-    issuer, key = store.signer(authority)
+    issuer, key = store.load_signer(authority)
     end = datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=1)
     expired = certificates.build_certificate(
         leaf.subject,
@@ -59,7 +59,9 @@ def expire_cas(hosts: Mapping[str, Host], inventory: Path) -> None:
     """Replace all CAs by expired copies, on the control node and on all hosts, with all certificates that they signed."""
     expire_certificates(hosts, inventory)
     store = _authority.AuthorityStore(str(inventory / "pki"))
-    expired = {name: expired_copy(store.trusted(name), store=store, authority=name) for name in set(BUNDLES.values())}
+    expired = {
+        name: expired_copy(store.read_trusted(name), store=store, authority=name) for name in set(BUNDLES.values())
+    }
     for name, pem in expired.items():
         for file in ("ca.crt", "trusted.crt"):
             (inventory / "pki" / name / file).write_text(pem, encoding="ascii")

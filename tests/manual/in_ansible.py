@@ -83,7 +83,7 @@ def inventory(sources: list[str], extra_vars: list[str]) -> dict[str, Any]:
 
 def manifest(path: str) -> dict[str, Any]:
     reader = ours("_manifests._reader")
-    reading = reader.read(reader.Given(files=[path], directory=os.getcwd()))
+    reading = reader.read(reader.ManifestInput(files=[path], directory=os.getcwd()))
     return {"problems": [*(f"{problem.place}: {problem.what}" for problem in reading.problems), *reading.warnings]}
 
 

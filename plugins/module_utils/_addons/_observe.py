@@ -23,7 +23,7 @@ MISSING = "it does not exist"
 def observe(client: _client.Client) -> Addons:
     """Return the section C(addons) of a master's observation."""
     texts = read_records(client)
-    deployments = client.collection(
+    deployments = client.list_objects(
         _client.DEPLOYMENTS.path(namespace=_model.NAMESPACE), query={"labelSelector": "k8s-app"}
     )
     unhealthy = {}
@@ -46,7 +46,7 @@ def read_records(client: _client.Client) -> dict[str, str]:
     """Return the text of each record, by add-on."""
     path = _client.CONFIG_MAPS.path(namespace=_model.NAMESPACE)
     texts = {}
-    for config_map in client.collection(path, query={"labelSelector": _model.LABEL}):
+    for config_map in client.list_objects(path, query={"labelSelector": _model.LABEL}):
         metadata = config_map["metadata"]
         addon_name = metadata["labels"][_model.LABEL]
         if metadata["name"] == _model.PREFIX + addon_name:
@@ -70,13 +70,13 @@ def find_health_problems(client: _client.Client, health_conditions: Iterable[_mo
 
 def find_object(client: _client.Client, name: _manifests_plan.ObjectIdentity) -> Optional[dict[str, Any]]:
     """Read an object with a list request. Return None if it or its kind does not exist."""
-    resource = client.resource(name.api_version, name.kind)
+    resource = client.find_resource(name.api_version, name.kind)
     if not resource:
         # An operator may still define the kind.
         client.forget(name.api_version)
         return None
     path = resource.path(namespace=name.namespace or "default")
-    matches = client.collection(path, query=_client.select_by_field("metadata.name", name.name))
+    matches = client.list_objects(path, query=_client.select_by_field("metadata.name", name.name))
     return {**matches[0], "kind": name.kind} if matches else None
 
 

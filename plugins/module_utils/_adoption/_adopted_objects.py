@@ -80,14 +80,14 @@ class AdoptedObjects:
         """Return the pods of the replaced DaemonSets on the node, by DaemonSet."""
         query = _client.select_by_field("spec.nodeName", self._options["node"])
         pods = {}
-        for pod in self._client.collection(_client.PODS.path(), query=query):
+        for pod in self._client.list_objects(_client.PODS.path(), query=query):
             daemon_set = _objects_plan.get_daemon_set_name(pod)
             if daemon_set in self._options["daemon_sets"]:
                 pods[daemon_set] = pod
         return pods
 
     def _fetch_node_names(self, selector: str) -> list[str]:
-        nodes = self._client.collection(NODES.path(), query={"labelSelector": selector})
+        nodes = self._client.list_objects(NODES.path(), query={"labelSelector": selector})
         return [node["metadata"]["name"] for node in nodes]
 
     def _exclude_nodes(self, nodes: Sequence[str]) -> None:
@@ -173,7 +173,7 @@ class AdoptedObjects:
     def revoke_access(self) -> list[str]:
         """Delete the roles, bindings and admission policies that the collection has created."""
         for resource in ACCESS_RESOURCES:
-            for item in self._client.collection(resource.path()):
+            for item in self._client.list_objects(resource.path()):
                 name = item["metadata"]["name"]
                 if "quorate" in name and _manifests_plan.list_owned_fields(item, MANIFESTS_MANAGER):
                     self._delete(resource.path(name=name))
@@ -200,7 +200,7 @@ class AdoptedObjects:
 
     def _find_kubeadm_tokens(self) -> list[ApiPath]:
         query = _client.select_by_field("type", "bootstrap.kubernetes.io/token")
-        tokens = self._client.collection(_client.SECRETS.path(namespace=SYSTEM_NAMESPACE), query=query)
+        tokens = self._client.list_objects(_client.SECRETS.path(namespace=SYSTEM_NAMESPACE), query=query)
         names = [token["metadata"]["name"] for token in tokens if _objects_plan.is_kubeadm_token(token)]
         return [_client.SECRETS.path(name=name, namespace=SYSTEM_NAMESPACE) for name in names]
 

@@ -61,7 +61,7 @@ def _fetch_system_object(client: _client.Client, resource: _client.Resource, nam
 
 
 def _fetch_deployment_names(client: _client.Client) -> list[str]:
-    deployments = client.collection(_client.DEPLOYMENTS.path(namespace=SYSTEM_NAMESPACE))
+    deployments = client.list_objects(_client.DEPLOYMENTS.path(namespace=SYSTEM_NAMESPACE))
     return [deployment["metadata"]["name"] for deployment in deployments]
 
 

@@ -153,7 +153,7 @@ class Downloader:
 
         return self._retry(url, attempt)
 
-    def size(self, url: str) -> int:
+    def fetch_size(self, url: str) -> int:
         """Return the size of a file in bytes, without downloading it; 0 if the server does not say."""
 
         def attempt() -> int:

@@ -182,7 +182,7 @@ class ComponentOnHost:
 
     def build_diffs(self) -> list[dict[str, str]]:
         """Return the diffs of the files that the plan writes, and a list of its other steps."""
-        written = {file.path: file for file in self._component.written()}
+        written = {file.path: file for file in self._component.list_written_files()}
         diffs: list[dict[str, str]] = []
         other_steps = []
         for step in self.steps:
@@ -199,7 +199,7 @@ class ComponentOnHost:
     def _run_steps(self) -> None:
         """Run all steps but enable, start, restart and reload, which L(_activate) runs for several components."""
         component = self._component
-        written = {file.path: file for file in component.written()}
+        written = {file.path: file for file in component.list_written_files()}
         for step in self.steps:
             if step.verb == "user":
                 _users.make_system_user(step.target)

@@ -154,14 +154,14 @@ class Component:
         """The drop-in with the restart policy and the priority. It comes first by name, so drop-ins of users win."""
         return f"{UNIT_DIRECTORY}/{self.service}.d/00-protection.conf"
 
-    def written(self) -> tuple[File, ...]:
+    def list_written_files(self) -> tuple[File, ...]:
         """Return the files that the collection writes for the component, with its unit file."""
         unit = (File(self.unit_path, self.unit, mode="0600"),) if self.unit else ()
         return (*self.files, *unit)
 
     def paths(self) -> tuple[str, ...]:
         """Return the paths of all files on which the plan of the component depends."""
-        return (*(file.path for file in self.written()), *self.watch, *self.obsolete, self.inputs_path)
+        return (*(file.path for file in self.list_written_files()), *self.watch, *self.obsolete, self.inputs_path)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -283,7 +283,7 @@ def _parse_readiness_checks(entry: Mapping[str, Any]) -> ReadinessChecks:
 def _validate(component: Component) -> None:
     if not component.name or "/" in component.name or component.name.endswith(".service"):
         raise ComponentError(f"'{component.name}' is no component name: it is the name of a unit without '.service'.")
-    file_paths = [file.path for file in component.written()]
+    file_paths = [file.path for file in component.list_written_files()]
     directory_paths = [directory.path for directory in component.directories]
     for path in [*file_paths, *component.watch, *component.obsolete, *directory_paths]:
         if not path.startswith("/") or "/../" in path + "/":
@@ -309,7 +309,7 @@ def collect_secret_words(components: Iterable[Component]) -> set[str]:
 
 def compute_inputs_digest(component: Component, files: Mapping[str, Mapping[str, Any] | None]) -> str:
     """Compute the digest of all files that the component reads at its start."""
-    parts = [f"{file.path} {file.digest}" for file in component.written() if file.restart]
+    parts = [f"{file.path} {file.digest}" for file in component.list_written_files() if file.restart]
     for path in component.watch:
         observed = files.get(path) or {}
         parts.append(f"{path} {observed.get('digest', '')}")
@@ -318,7 +318,7 @@ def compute_inputs_digest(component: Component, files: Mapping[str, Mapping[str,
 
 def compute_reload_digest(component: Component) -> str:
     """Compute the digest of all files that the component reads when it is reloaded; empty if there are none."""
-    parts = [f"{file.path} {file.digest}" for file in component.written() if file.reload]
+    parts = [f"{file.path} {file.digest}" for file in component.list_written_files() if file.reload]
     return _hash_sorted(parts) if parts else ""
 
 

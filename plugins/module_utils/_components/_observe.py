@@ -67,7 +67,7 @@ def read_records() -> dict[str, dict[str, Any]]:
 
 def build_record(component: _model.Component) -> dict[str, Any]:
     """Build the record of a component, with which it can be observed and removed without its definition."""
-    files = component.written()
+    files = component.list_written_files()
     return {
         "files": [file.path for file in files] + [component.inputs_path],
         # Other tasks may write the files that are no inputs.

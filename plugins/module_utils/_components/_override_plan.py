@@ -37,7 +37,7 @@ def compute_digest(text: str) -> str:
 
 def get_file_contents(component: _model.Component) -> dict[str, str]:
     """Return the content of each file that the definition of a component has, by path."""
-    return {file.path: file.content for file in component.written()}
+    return {file.path: file.content for file in component.list_written_files()}
 
 
 def collect_environment(own_files: Mapping[str, str]) -> dict[str, str]:

@@ -90,7 +90,7 @@ def _plan_files(component: Component, facts: ComponentFacts) -> list[ComponentSt
         observed = facts.directories.get(directory.path)
         if observed is None or tuple(observed) != (directory.mode, directory.owner, directory.group):
             steps.append(ComponentStep("directory", directory.path, f"mode {directory.mode}, owner {directory.owner}"))
-    for file in component.written():
+    for file in component.list_written_files():
         reason = _compare_file(file, facts.files.get(file.path))
         if reason in ("absent", "content"):
             steps.append(ComponentStep("write", file.path, reason))
@@ -103,7 +103,7 @@ def _plan_files(component: Component, facts: ComponentFacts) -> list[ComponentSt
 
 
 def _select_unwanted(component: Component, paths: Sequence[str]) -> list[str]:
-    wanted = {file.path for file in component.written()} | {component.inputs_path}
+    wanted = {file.path for file in component.list_written_files()} | {component.inputs_path}
     return [path for path in dict.fromkeys(paths) if path not in wanted]
 
 
@@ -153,7 +153,9 @@ def _find_restart_reason(component: Component, facts: ComponentFacts, digest: st
         if changed:
             return f"changed: {', '.join(changed)}"
         return "a file that it watches has changed, or a run was interrupted before its restart"
-    altered = [file.path for file in component.written() if file.restart and _was_altered_before_start(file, facts)]
+    altered = [
+        file.path for file in component.list_written_files() if file.restart and _was_altered_before_start(file, facts)
+    ]
     if altered:
         return f"it was started with an altered {', '.join(altered)}"
     if unit.invocation and unit.invocation == facts.replaced:
@@ -181,7 +183,7 @@ def _was_changed_after_start(path: str, facts: ComponentFacts) -> bool:
 def _list_changed_inputs(component: Component, facts: ComponentFacts) -> list[str]:
     """List the inputs that this run changes, and those that were changed after the start of the process."""
     changed = []
-    for file in component.written():
+    for file in component.list_written_files():
         if not file.restart:
             continue
         needs_write = _needs_write(file, facts)

@@ -223,7 +223,7 @@ class Client:
         *,
         context: Optional[ssl.SSLContext],
         timeout: float = 15.0,
-        patience: float = 15.0,
+        retry_seconds: float = 15.0,
         token: str = "",
         headers: Optional[Mapping[str, str]] = None,
     ) -> None:
@@ -233,14 +233,14 @@ class Client:
             server: URL of the API server.
             context: TLS context; None only if the URL is plain HTTP.
             timeout: seconds that one request may take.
-            patience: seconds during which a request is retried if the server is unavailable or overloaded.
+            retry_seconds: seconds during which a request is retried if the server is unavailable or overloaded.
             token: a bearer token, for a context without a client certificate.
             headers: further headers for each request.
         """
         self.server = server.rstrip("/")
         self._context = context
         self._timeout = timeout
-        self._patience = patience
+        self._retry_seconds = retry_seconds
         self._headers = dict(headers or {})
         if token:
             self._headers["Authorization"] = f"Bearer {token}"
@@ -260,7 +260,7 @@ class Client:
                 return None
             raise
 
-    def collection(self, path: ApiPath, *, query: Optional[Mapping[str, str]] = None) -> list[dict[str, Any]]:
+    def list_objects(self, path: ApiPath, *, query: Optional[Mapping[str, str]] = None) -> list[dict[str, Any]]:
         """Return the objects of a collection."""
         return self.request("GET", path, query=query).get("items") or []
 
@@ -303,7 +303,7 @@ class Client:
 
     # --- discovery ----------------------------------------------------------------------------------------------------
 
-    def resource(self, api_version: str, kind: str) -> Optional[Resource]:
+    def find_resource(self, api_version: str, kind: str) -> Optional[Resource]:
         """Return the resource of a kind; None if the API does not serve it."""
         if api_version not in self._served:
             prefix = build_group_prefix(api_version)
@@ -321,7 +321,7 @@ class Client:
 
     # --- requests -----------------------------------------------------------------------------------------------------
 
-    def reachable(self) -> bool:
+    def is_reachable(self) -> bool:
         """Return whether the server answers at all. This is not retried."""
         try:
             return self._send("GET", READY, None, {})[0] != 0
@@ -343,7 +343,7 @@ class Client:
                 )
             time.sleep(RETRY_SECONDS)
 
-    def text(self, path: ApiPath) -> str:
+    def get_text(self, path: ApiPath) -> str:
         """Return the text at a path that is not an object, such as C(/metrics). This is not retried."""
         status, text = self._send("GET", path, None, {"User-Agent": "quorate.kubernetes"})
         if status != 200:
@@ -400,7 +400,7 @@ class Client:
         target = path + ("?" + urllib.parse.urlencode(query) if query else "")
         content = encode_json(body) if body is not None else None
         headers = {"Accept": "application/json", "Content-Type": content_type, "User-Agent": "quorate.kubernetes"}
-        deadline = time.monotonic() + (0 if method == "POST" else self._patience)
+        deadline = time.monotonic() + (0 if method == "POST" else self._retry_seconds)
         while True:
             status, text = self._send(method, target, content, headers)
             if not _is_retryable(status, text) or time.monotonic() >= deadline:

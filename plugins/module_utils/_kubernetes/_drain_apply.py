@@ -47,7 +47,7 @@ class Drainer:
         """Decide what happens to each pod on the nodes."""
         if self._daemon_sets is None:
             self._daemon_sets = frozenset(
-                _get_key(entry) for entry in self._client.collection(_client.DAEMON_SETS.path())
+                _get_key(entry) for entry in self._client.list_objects(_client.DAEMON_SETS.path())
             )
         return [
             _drain_plan.decide(pod, options=self._options, daemon_sets=self._daemon_sets)
@@ -110,7 +110,7 @@ class Drainer:
         if not decisions:
             return {}
         pods = {_get_key(pod): pod for pod in self._list_pods(nodes)}
-        budgets = self._client.collection(_client.BUDGETS.path())
+        budgets = self._client.list_objects(_client.BUDGETS.path())
         causes: dict[str, list[str]] = {}
         for decision in decisions:
             causes[decision.pod] = []
@@ -164,7 +164,7 @@ def list_pods_on_nodes(client: _client.Client, names: Iterable[str]) -> list[dic
     """Return the pods of some nodes."""
     pods: list[dict[str, Any]] = []
     for name in names:
-        pods += client.collection(_client.PODS.path(), query=_client.select_by_field("spec.nodeName", name))
+        pods += client.list_objects(_client.PODS.path(), query=_client.select_by_field("spec.nodeName", name))
     return pods
 
 

@@ -49,7 +49,7 @@ class NodeEditor:
                     existing[name] = node
             if len(existing) == len(names) or self.options["state"] in ("present", "initialized", "absent"):
                 return existing
-        return {node["metadata"]["name"]: node for node in self.client.collection(_client.NODES.path())}
+        return {node["metadata"]["name"]: node for node in self.client.list_objects(_client.NODES.path())}
 
     def plan(self, live: Mapping[str, Mapping[str, Any]], *, state: str = "") -> list[_node_plan.NodeChange]:
         """Plan the changes for the state of the task, or for another state."""

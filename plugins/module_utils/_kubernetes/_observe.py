@@ -67,7 +67,7 @@ def read_object_digests(server: str | None) -> dict[str, str | None] | None:
 def list_network_policies(server: str) -> list[str] | None:
     """Return all NetworkPolicies, as NAMESPACE/NAME. None if no API server responds."""
     try:
-        items = connect_as_controller(server).collection(_client.NETWORK_POLICIES.path())
+        items = connect_as_controller(server).list_objects(_client.NETWORK_POLICIES.path())
     except (_host.HostError, _client.KubernetesError):
         return None
     return [f"{policy['metadata']['namespace']}/{policy['metadata']['name']}" for policy in items]
@@ -79,7 +79,7 @@ def read_node_addresses(
     """Return the first internal address of each Node that a label selector matches. None if no API server responds."""
     try:
         client = connect_as_controller(server, timeout=timeout)
-        nodes = client.collection(_client.NODES.path(), query={"labelSelector": selector})
+        nodes = client.list_objects(_client.NODES.path(), query={"labelSelector": selector})
     except (_host.HostError, _client.KubernetesError):
         return None
     by_name = {}
@@ -93,4 +93,4 @@ def read_node_addresses(
 def connect_as_controller(server: str, *, timeout: float = _http.OBSERVATION_TIMEOUT) -> _client.Client:
     """Return a client that has the certificate of this master's controller manager, and does not retry."""
     context = _http.create_tls_context(ca=KUBERNETES_CA, certificate=CONTROLLER_CERTIFICATE, key=CONTROLLER_KEY)
-    return _client.Client(server, context=context, timeout=timeout, patience=0)
+    return _client.Client(server, context=context, timeout=timeout, retry_seconds=0)

@@ -100,7 +100,7 @@ def _list_bridge_networks(
     Those that something has only added beside pods of the right subnet are left to a repair in place.
     """
     bridge = kernel.links.get(cni.bridge if cni else BRIDGE)
-    bridge_addresses = kernel.addresses_of(bridge) if bridge else ()
+    bridge_addresses = kernel.get_addresses(bridge) if bridge else ()
     networks = [address.network for address in bridge_addresses if address.version == version]
     reservations = _reservations.read(cni) if cni else ()
     reserved = [address for address in reservations if address.version == version]

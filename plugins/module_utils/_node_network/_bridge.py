@@ -113,7 +113,7 @@ def _plan_gateway_repair(
     """Check the address and the route of the bridge for one IP version."""
     if not any(address in gateway.network for address in reserved):
         return
-    present = [address for address in kernel.addresses_of(bridge) if address.version == gateway.version]
+    present = [address for address in kernel.get_addresses(bridge) if address.version == gateway.version]
     outside_subnet = [address for address in reserved if address not in gateway.network]
     for bridge_address in present:
         if any(address in bridge_address.network for address in outside_subnet):

@@ -74,7 +74,7 @@ class NodeNetwork:
     @functools.cached_property
     def config(self) -> _model.FlannelConfig | None:
         """The configuration of flannel. None if the store does not answer: what depends on it is not compared then."""
-        return self.store.config()
+        return self.store.read_config()
 
     @property
     def _has_forward_rules(self) -> bool:

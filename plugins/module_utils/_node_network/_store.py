@@ -29,7 +29,7 @@ class KubernetesStore:
         self._flags = flags
         self._name = name
 
-    def config(self) -> _model.FlannelConfig | None:
+    def read_config(self) -> _model.FlannelConfig | None:
         return _model.FlannelConfig.parse(_files.read_file(self._flags.get("net-config-path", _model.NODE_SETTINGS)))
 
     def read_announcements(
@@ -172,7 +172,7 @@ class EtcdStore:
         )
         self._prefix = flags.get("etcd-prefix", "/coreos.com/network").rstrip("/")
 
-    def config(self) -> _model.FlannelConfig | None:
+    def read_config(self) -> _model.FlannelConfig | None:
         key = f"{self._prefix}/config"
         try:
             return _model.FlannelConfig.parse(self._etcd.read(key).values.get(key))

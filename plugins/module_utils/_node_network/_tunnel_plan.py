@@ -60,7 +60,7 @@ class KernelNetwork:
     forwarding: Sequence[Neighbour] = ()
     vxlan_port: int = 8472
 
-    def addresses_of(self, link: Link) -> list[Interface]:
+    def get_addresses(self, link: Link) -> list[Interface]:
         return [entry.address for entry in self.addresses if entry.link == link.number]
 
     def find_uplink(self, iface: str) -> Link | None:
@@ -183,7 +183,7 @@ def _find_tunnel_fault(link: Link, config: FlannelConfig, kernel: KernelNetwork,
     if not link.up:
         return "is down"
     wanted = gateway.network.network_address
-    if not any(address.ip == wanted for address in kernel.addresses_of(link)):
+    if not any(address.ip == wanted for address in kernel.get_addresses(link)):
         return f"lacks its address {wanted}"
     return ""
 
@@ -245,7 +245,7 @@ def _check_direct_routes(kernel: KernelNetwork, uplink: Link | None, peers: Sequ
     """Check the routes of the backend host-gw. The kernel accepts only a gateway in a network of the uplink."""
     if uplink is None:
         return
-    local_networks = [address.network for address in kernel.addresses_of(uplink)]
+    local_networks = [address.network for address in kernel.get_addresses(uplink)]
     routes = {(route.network, route.gateway) for route in kernel.routes}
     for peer in peers:
         if (peer.subnet, peer.host) in routes:

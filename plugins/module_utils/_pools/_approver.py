@@ -120,7 +120,7 @@ class Approver:
         return _approval_plan.parse_settings(config_map["data"]["settings.json"])
 
     def _read_nodes(self) -> dict[str, _model.Node]:
-        return {node["metadata"]["name"]: node for node in self._client.collection(_client.NODES.path())}
+        return {node["metadata"]["name"]: node for node in self._client.list_objects(_client.NODES.path())}
 
     def _decide(
         self, request: Request, *, wanted: _approval_plan.ApproverSettings, nodes: dict[str, _model.Node]
@@ -171,7 +171,7 @@ class Approver:
 
     def _delete_silent_nodes(self) -> None:
         wanted = self._read_settings()
-        for node in self._client.collection(_client.NODES.path(), query={"labelSelector": _model.POOL}):
+        for node in self._client.list_objects(_client.NODES.path(), query={"labelSelector": _model.POOL}):
             if not self._lease.is_held():
                 return
             with _skip_on_error("Node", node):
@@ -194,7 +194,7 @@ def main(arguments: Optional[Sequence[str]] = None) -> None:
     for name in ("server", "ca", "certificate", "key"):
         parser.add_argument(f"--{name}", required=True)
     options = parser.parse_args(arguments)
-    client = _client.Client(options.server, context=None, timeout=_lease.DURATION_SECONDS / 4, patience=0)
+    client = _client.Client(options.server, context=None, timeout=_lease.DURATION_SECONDS / 4, retry_seconds=0)
     approver = Approver(client)
     loaded_at = float("-inf")
     last_error = ""

@@ -229,7 +229,9 @@ class SmokeTest:
         with contextlib.closing(self._connect(self._settings.server)) as client:
             try:
                 text = (
-                    client.text(path / "log") if is_log else client.execute(path, [_objects.COREDNS_BINARY, "-version"])
+                    client.get_text(path / "log")
+                    if is_log
+                    else client.execute(path, [_objects.COREDNS_BINARY, "-version"])
                 )
             except _client.KubernetesError as error:
                 if is_log and not error.status:
@@ -314,7 +316,7 @@ class SmokeTest:
             url = self._cluster.build_path("Pod", pod_and_port) / "proxy" / "health"
             with contextlib.closing(self._connect(self._settings.api_servers[path.source])) as client:
                 try:
-                    client.text(url)
+                    client.get_text(url)
                 except _client.KubernetesError as error:
                     return str(error)
             return ""

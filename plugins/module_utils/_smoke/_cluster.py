@@ -82,11 +82,11 @@ class SmokeTestClient:
         return self._client.request("GET", self.build_path(kind, name))
 
     def list_nodes(self) -> list[KubernetesObject]:
-        return self._client.collection(_client.NODES.path())
+        return self._client.list_objects(_client.NODES.path())
 
     def list_pods(self, role: str, *, names: Iterable[str] = ()) -> dict[str, KubernetesObject]:
         """Return the pods with a role in the test, by name. Those in C(names) have to exist."""
-        listed = self._client.collection(self.build_path("Pod"), query={"labelSelector": f"{_objects.LABEL}={role}"})
+        listed = self._client.list_objects(self.build_path("Pod"), query={"labelSelector": f"{_objects.LABEL}={role}"})
         by_name = {pod["metadata"]["name"]: pod for pod in listed}
         missing = sorted(set(names).difference(by_name))
         if missing:
@@ -97,11 +97,11 @@ class SmokeTestClient:
         return by_name
 
     def list_warnings(self) -> list[KubernetesObject]:
-        return self._client.collection(self.build_path("Event"), query=_client.select_by_field("type", "Warning"))
+        return self._client.list_objects(self.build_path("Event"), query=_client.select_by_field("type", "Warning"))
 
     def read_events(self, name: str) -> dict[str, str]:
         """Return the last message for each reason in the Events of an object."""
-        listed = self._client.collection(
+        listed = self._client.list_objects(
             self.build_path("Event"), query=_client.select_by_field("involvedObject.name", name)
         )
         return {event.get("reason", ""): event.get("message", "") for event in listed}
@@ -120,7 +120,7 @@ class SmokeTestClient:
         Returns the namespace of each.
         """
         namespaces = {}
-        for volume in self._client.collection(VOLUMES.path()):
+        for volume in self._client.list_objects(VOLUMES.path()):
             name = volume["metadata"]["name"]
             claim = volume["spec"].get("claimRef") or {}
             if not _objects.is_own_claim(claim):
@@ -134,7 +134,9 @@ class SmokeTestClient:
 
     def list_dns_servers(self) -> list[tuple[str, str, int]]:
         """Return the node, address and UDP port of each ready endpoint of the cluster's DNS."""
-        slices = self._client.collection(DNS_ENDPOINTS, query={"labelSelector": "kubernetes.io/service-name=kube-dns"})
+        slices = self._client.list_objects(
+            DNS_ENDPOINTS, query={"labelSelector": "kubernetes.io/service-name=kube-dns"}
+        )
         return [(server.node, server.address, server.port) for server in _dns.list_servers(slices)]
 
     def list_tests(self, resource: _client.Resource) -> dict[str, KubernetesObject]:
@@ -142,7 +144,7 @@ class SmokeTestClient:
 
         An object needs both the label and the name, because it will be deleted.
         """
-        listed = self._client.collection(resource.path(), query={"labelSelector": f"{_objects.LABEL}=true"})
+        listed = self._client.list_objects(resource.path(), query={"labelSelector": f"{_objects.LABEL}=true"})
         return {
             item["metadata"]["name"]: item for item in listed if item["metadata"]["name"].startswith(_objects.PREFIX)
         }

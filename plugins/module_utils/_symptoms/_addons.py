@@ -67,7 +67,7 @@ def _check_release_status(context: ProbeContext, addon: str, release: str) -> It
     namespace, _slash, name = release.partition("/")
     query = {"labelSelector": f"owner=helm,name={name}"}
     with context.reader.connect(headers=_reader.METADATA_ONLY) as client:
-        secrets = client.collection(_client.SECRETS.path(namespace=namespace), query=query)
+        secrets = client.list_objects(_client.SECRETS.path(namespace=namespace), query=query)
     revisions = []
     for secret in secrets:
         labels = secret["metadata"]["labels"]
@@ -83,7 +83,7 @@ def _check_release_workloads(context: ProbeContext, addon: str, release: str) ->
     query = {"labelSelector": "app.kubernetes.io/managed-by=Helm"}
     with context.reader.connect() as client:
         for kind, listing in WORKLOADS.items():
-            for workload in client.collection(listing.path(namespace=namespace), query=query):
+            for workload in client.list_objects(listing.path(namespace=namespace), query=query):
                 if get_field(workload, "metadata", "annotations", "meta.helm.sh/release-name") == name:
                     live = {**workload, "apiVersion": "apps/v1", "kind": kind}
                     health = _model.HealthCondition(_manifests_plan.identify(live))

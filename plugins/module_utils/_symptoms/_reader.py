@@ -87,7 +87,7 @@ class ApiReader:
         """Return a client for the API server of a master, or for the first one."""
         url = self.servers[server or next(iter(self.servers))]
         return contextlib.closing(
-            _client.Client(url, context=self._context, timeout=timeout, patience=2, headers=headers)
+            _client.Client(url, context=self._context, timeout=timeout, retry_seconds=2, headers=headers)
         )
 
     def list_objects(self, listing: Listing, *, fresh: bool) -> tuple[list[KubernetesObject], bool]:

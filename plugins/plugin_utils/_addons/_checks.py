@@ -29,7 +29,7 @@ def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Pr
     # Most inventories have no add-ons of their own, and should not pay for loading this code.
     from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _extra_checks
 
-    built_in = [addon.name for addon in BUILT_IN.values() if inventory.option(master, addon.switch)]
+    built_in = [addon.name for addon in BUILT_IN.values() if inventory.get_option(master, addon.switch)]
     problems += _extra_checks.check_addons(extra, built_in=built_in, directory=directory)
     if problems:
         return problems, []

@@ -71,7 +71,7 @@ class WebClient:
     def fetch_size(self, url: str) -> int:
         """Return the size of a file; 0 if the server does not say. A missing file is an error."""
         with _translate_errors(url):
-            return self._client.size(url)
+            return self._client.fetch_size(url)
 
     def read(self, url: str) -> bytes:
         """Return the content of a small file at upstream; empty if the server lacks it."""
@@ -150,7 +150,7 @@ def is_available(url: str, *, timeout: float) -> bool:
     limits = _download.DownloadLimits(pauses=(), timeout=timeout)
     client = _download.Downloader(open_url, on_retry=print, limits=limits)
     try:
-        client.size(url)
+        client.fetch_size(url)
     except _download.DownloadError:
         return False
     return True

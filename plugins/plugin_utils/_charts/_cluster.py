@@ -30,7 +30,7 @@ class ReleaseClient:
 
     def read_history(self) -> ReleaseHistory:
         query = {"labelSelector": f"owner=helm,name={self._chart.release}"}
-        secrets = self._client.collection(_client.SECRETS.path(namespace=self._chart.namespace), query=query)
+        secrets = self._client.list_objects(_client.SECRETS.path(namespace=self._chart.namespace), query=query)
         revisions = [Revision(secret) for secret in secrets]
         return ReleaseHistory(sorted(revisions, key=lambda revision: revision.number))
 
@@ -49,7 +49,7 @@ class ReleaseClient:
             # An aggregated API may be down.
             with contextlib.suppress(_client.KubernetesError):
                 path = _client.ApiPath.parse(_client.build_group_prefix(version))
-                resources = json.loads(self._client.text(path)).get("resources") or ()
+                resources = json.loads(self._client.get_text(path)).get("resources") or ()
                 kinds += sorted({f"{version}/{resource['kind']}" for resource in resources})
         return versions + kinds
 
@@ -132,14 +132,14 @@ class ReleaseClient:
         if not selector:
             return []
         path = _client.PODS.path(namespace=owner["metadata"].get("namespace", ""))
-        return self._client.collection(path, query={"labelSelector": selector})
+        return self._client.list_objects(path, query={"labelSelector": selector})
 
     def _find_path(self, manifest: KubernetesObject) -> _client.ApiPath | None:
         name = _manifests_plan.identify(manifest)
         # A failed revision may have a name that no object can have.
         if re.search(r"[/%]", name.namespace + name.name):
             return None
-        resource = self._client.resource(name.api_version, name.kind)
+        resource = self._client.find_resource(name.api_version, name.kind)
         if not resource:
             return None
         return resource.path(name=name.name, namespace=name.namespace or self._chart.namespace)

@@ -117,7 +117,7 @@ def _get_reported_files(masters: Collection[str]) -> list[str]:
 def _get_ca_times(store: _authority.AuthorityStore, *, now: float) -> dict[str, str]:
     """Return when a rotation made the oldest trusted CA, and when no certificate of today can be valid any more."""
     trusted = store.read_trusted_certificates(CA_NAME)
-    former = store.certificates(f"{CA_NAME}/{_authority.FORMER}")
+    former = store.read_certificates(f"{CA_NAME}/{_authority.FORMER}")
     replaced = ""
     if trusted and former and not any(ca in former for ca in trusted):
         created = min(ca.not_valid_before_utc for ca in trusted) + _x509.CLOCK_SKEW

@@ -57,7 +57,7 @@ class Planner:
         return [step for step in steps if step]
 
     def _plan_certificate(self, wanted: _model.Certificate) -> Optional[_plan.CertificateStep]:
-        facts = self._read_facts(wanted, self._store.known(wanted.authority))
+        facts = self._read_facts(wanted, self._store.read_known(wanted.authority))
         return _plan.plan_certificate(wanted, facts, **self._build_options(wanted))
 
     def plan_renewal(self, wanted: _model.Certificate) -> Optional[tuple[_model.Certificate, _plan.CertificateStep]]:
@@ -68,7 +68,7 @@ class Planner:
 
     def _build_options(self, wanted: _model.Certificate) -> dict[str, Any]:
         return {
-            "issuer": self._store.issuer(wanted.authority),
+            "issuer": self._store.read_issuer(wanted.authority),
             "now": self._now,
             "renew_before_days": self._renew_before_days,
             "requested": _model.ALL in self._renew or wanted.name.partition(" ")[0] in self._renew,
@@ -103,7 +103,7 @@ class Planner:
 
 def build_trust_bundle(store: _authority.AuthorityStore, trust: _model.TrustBundle) -> str:
     """Return the content of a file with the certificates of some CAs."""
-    read_pem = store.chain if trust.chain else store.trusted
+    read_pem = store.read_chain if trust.chain else store.read_trusted
     return "".join(read_pem(name) for name in trust.authorities)
 
 

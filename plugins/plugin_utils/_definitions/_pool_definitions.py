@@ -103,8 +103,8 @@ class PoolRenderer:
 
     def _read_trust_bundle(self, bundle: Mapping[str, Any]) -> str:
         if bundle.get("chain"):
-            return self._store.chain("kubernetes")
-        return self._store.trusted("kubernetes")
+            return self._store.read_chain("kubernetes")
+        return self._store.read_trusted("kubernetes")
 
     def _build_variables(self, settings: Mapping[str, Any]) -> dict[str, Any]:
         """Build the variables of a worker, with all that is known of a machine before it exists."""
@@ -124,7 +124,7 @@ class PoolRenderer:
             "region": "",
             "taints": [],
         }
-        chain = hashlib.sha256(self._store.chain("kubernetes").encode()).hexdigest()
+        chain = hashlib.sha256(self._store.read_chain("kubernetes").encode()).hexdigest()
         observation = {
             "commands": PartialMapping({"haproxy": None}),
             "components": {},

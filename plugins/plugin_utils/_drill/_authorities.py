@@ -57,7 +57,7 @@ def find_archive_problems(files: _keys.PkiFiles, *, current: _authority.Authorit
     try:
         # Load each key, to find those that are damaged or have another passphrase.
         for name in cas_with_key:
-            archived.signer(name)
+            archived.load_signer(name)
         archived.read_service_account_key()
         archived.read_encryption_keys()
         return list(_find_outdated_cas(archived, current))
@@ -71,9 +71,9 @@ def _find_outdated_cas(archived: _authority.AuthorityStore, current: _authority.
     A restore refuses the workers that have survived, if another CA has signed their certificates.
     """
     for name in list_cas(current):
-        issuer = current.issuer(name)
+        issuer = current.read_issuer(name)
         if not issuer:
             continue
-        fingerprints = [_x509.fingerprint(certificate) for certificate in archived.known(name)]
+        fingerprints = [_x509.fingerprint(certificate) for certificate in archived.read_known(name)]
         if issuer.fingerprint not in fingerprints:
             yield f"Its CA {name} is not the one that the cluster has now."

@@ -166,7 +166,7 @@ def implies_host_ports(inventory: Inventory) -> bool:
     """
     master = inventory.masters[0]
     has_address = (
-        _is_on(BUILT_IN["load-balancer"], inventory) or inventory.setting("cluster_cloud_provider") == "external"
+        _is_on(BUILT_IN["load-balancer"], inventory) or inventory.get_setting("cluster_cloud_provider") == "external"
     )
     return (
         _is_on(BUILT_IN["ingress"], inventory)

@@ -103,9 +103,9 @@ def _check_hosts_agree(inventory: Inventory, master: str) -> Findings:
     """
     for name in _list_cluster_wide_variables():
         workers = [host for host in inventory.workers if inventory.get_variable(host, name, None) is not None]
-        value = inventory.option(master, name)
+        value = inventory.get_option(master, name)
         for other in (*inventory.masters, *workers):
-            other_value = inventory.option(other, name)
+            other_value = inventory.get_option(other, name)
             if other_value != value:
                 yield (
                     f"{name} must be the same everywhere, but is {show(value)} on {master}; "
@@ -153,12 +153,12 @@ def _list_taken_addresses(inventory: Inventory) -> Iterator[tuple[str, str]]:
         SERVICES_IPV6,
         "cluster_api_virtual_address",
     ):
-        yield name, inventory.setting(name)
-    yield "cluster_api_endpoint", inventory.setting("cluster_api_endpoint").rpartition(":")[0]
+        yield name, inventory.get_setting(name)
+    yield "cluster_api_endpoint", inventory.get_setting("cluster_api_endpoint").rpartition(":")[0]
     for host in (*inventory.hosts, *inventory.leaving):
         for text in (
-            inventory.address(host),
-            inventory.connection(host),
+            inventory.get_address(host),
+            inventory.get_connection(host),
             inventory.get_variable(host, "node_address_ipv6", ""),
         ):
             yield f"the address of {host}", text
@@ -170,7 +170,7 @@ def _check_load_balancer(inventory: Inventory, master: str) -> Findings:
     items = inventory.get_variable(master, ADDRESSES, [])
     if not items:
         return
-    if inventory.setting("cluster_cloud_provider") == "external":
+    if inventory.get_setting("cluster_cloud_provider") == "external":
         yield (
             f"{ADDRESSES} is set beside cluster_cloud_provider, "
             "so MetalLB and the cloud would both claim each Service of type LoadBalancer",
@@ -201,7 +201,7 @@ def _check_address_ranges(inventory: Inventory, items: list[object]) -> Findings
             )
         elif overlapping:
             yield f"{subject}, which overlaps {overlapping[0]}", remedy
-        elif address_range.family == 6 and not inventory.setting(SERVICES_IPV6):
+        elif address_range.family == 6 and not inventory.get_setting(SERVICES_IPV6):
             yield f"{subject}, but the cluster has only IPv4", remedy
         elif address_range.family == 4 and all(
             number % 256 in (0, 255) for number in range(address_range.first, address_range.last + 1)
@@ -222,7 +222,7 @@ def _check_host_ports(inventory: Inventory, master: str) -> Findings:
     if on_masters:
         variables.append("cluster_api_port")
     for name in variables:
-        port = inventory.setting(name)
+        port = inventory.get_setting(name)
         if port in _addon_table.BUILT_IN["ingress"].host_ports:
             yield (
                 f"{name} is {port}, so the host port of Traefik would take the connections to the API",
@@ -233,11 +233,11 @@ def _check_host_ports(inventory: Inventory, master: str) -> Findings:
 def _list_taken_directories(inventory: Inventory, node: str) -> Iterator[tuple[str, object]]:
     """Yield the variable or a description, and the path, of each directory that is in use on a node."""
     for name in HOST_PATHS:
-        value = inventory.option(node, name) or inventory.defaults.get(name)
+        value = inventory.get_option(node, name) or inventory.defaults.get(name)
         paths = value if isinstance(value, list) else [value]
         for path in paths:
             yield name, path
-    yield "root-dir in workers_kubelet_flags", inventory.flags(node, "workers_kubelet_flags").get("root-dir")
+    yield "root-dir in workers_kubelet_flags", inventory.get_flags(node, "workers_kubelet_flags").get("root-dir")
     for name, key in MOVED_DIRECTORIES:
         yield f"{key} in {name}", inventory.get_variable(node, name, {}).get(key)
     for path in TAKEN_DIRECTORIES:
@@ -246,7 +246,7 @@ def _list_taken_directories(inventory: Inventory, node: str) -> Iterator[tuple[s
 
 def _check_directory(inventory: Inventory, variable: str, *, master: str) -> Iterator[Problem]:
     """Report, for each node, the first directory that overlaps the data directory of an add-on."""
-    directory = PurePosixPath(inventory.option(master, variable))
+    directory = PurePosixPath(inventory.get_option(master, variable))
     for node in inventory.nodes:
         for description, path in _list_taken_directories(inventory, node):
             if description == variable or not isinstance(path, str) or not path:

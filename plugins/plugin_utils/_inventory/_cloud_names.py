@@ -35,13 +35,13 @@ def find_warnings(inventory: Inventory) -> Iterator[str]:
 
 def _find_affected_nodes(inventory: Inventory) -> tuple[str, ...]:
     shortened = [host for host in inventory.nodes if PRIVATE_DNS_NAME.fullmatch(host) and to_node_name(host) != host]
-    if not shortened or inventory.setting("cluster_cloud_provider") != "external":
+    if not shortened or inventory.get_setting("cluster_cloud_provider") != "external":
         return ()
     return tuple(host for host in shortened if not _has_provider_id(inventory, host))
 
 
 def _has_provider_id(inventory: Inventory, host: str) -> bool:
     """Return whether kubelet gets a provider ID. The cloud controller manager then needs no name."""
-    flags = inventory.flags(host, "workers_kubelet_flags")
+    flags = inventory.get_flags(host, "workers_kubelet_flags")
     config = inventory.get_variable(host, "workers_kubelet_config", {})
     return "provider-id" in flags or "providerID" in config

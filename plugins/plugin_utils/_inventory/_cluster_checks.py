@@ -62,7 +62,7 @@ def find_masters_with_etcd_overrides(inventory: Inventory) -> list[str]:
 
 
 def _check_events_store(inventory: Inventory) -> Iterator[Problem]:
-    store = inventory.setting("cluster_events_store")
+    store = inventory.get_setting("cluster_events_store")
     if store == "separate" and (masters := find_masters_with_etcd_overrides(inventory)):
         yield Problem(
             hosts=tuple(masters),
@@ -94,7 +94,7 @@ def _check_log_shipping(inventory: Inventory) -> Iterator[Problem]:
 
 
 def _check_name_and_domain(inventory: Inventory) -> Iterator[Problem]:
-    name = inventory.setting("cluster_name")
+    name = inventory.get_setting("cluster_name")
     if not is_label(name):
         # Kubespray has this name for the domain.
         remedy = "Correct cluster_name. The DNS domain of Services is cluster_domain" if is_domain(name) else ""
@@ -103,7 +103,7 @@ def _check_name_and_domain(inventory: Inventory) -> Iterator[Problem]:
             reason=f"{show(name)} is no name: up to 63 lower-case letters, digits and dashes",
             remedy=remedy,
         )
-    domain = inventory.setting("cluster_domain")
+    domain = inventory.get_setting("cluster_domain")
     if not is_domain(domain):
         yield _make_problem(
             "cluster_domain", reason=f"{show(domain)} is no DNS name in lower case, such as cluster.local"
@@ -113,7 +113,7 @@ def _check_name_and_domain(inventory: Inventory) -> Iterator[Problem]:
 def _check_networks(inventory: Inventory) -> Iterator[Problem]:
     networks: dict[str, ipaddress.IPv4Network] = {}
     for name in ("cluster_pod_network", "cluster_service_network"):
-        text = inventory.setting(name)
+        text = inventory.get_setting(name)
         parsed = parse_ipv4_network(text)
         if parsed is None:
             remedy = f"Give it the IPv4 network only. For dual stack, set {name}_ipv6 too" if ":" in text else ""
@@ -172,7 +172,7 @@ def _check_node_capacity(inventory: Inventory, pods: ipaddress.IPv4Network | Non
 
 def _parse_host_addresses(inventory: Inventory) -> dict[str, ipaddress.IPv4Address]:
     """Return the address of each host that has a valid one."""
-    addresses = {host: parse_ipv4_address(inventory.address(host)) for host in inventory.hosts}
+    addresses = {host: parse_ipv4_address(inventory.get_address(host)) for host in inventory.hosts}
     return {host: parsed for host, parsed in addresses.items() if parsed}
 
 
@@ -196,13 +196,13 @@ def _check_firewall(inventory: Inventory) -> Iterator[Problem]:
 
 def _compute_subnets(inventory: Inventory) -> NodeSubnets | None:
     """Return how the pod network is divided among the nodes, or None if the settings do not tell."""
-    pods = parse_ipv4_network(inventory.setting("cluster_pod_network"))
+    pods = parse_ipv4_network(inventory.get_setting("cluster_pod_network"))
     plugin = _network.get_plugin(inventory)
     if pods is None or not inventory.masters:
         return None
     if plugin.get_store(inventory) != KUBERNETES:
         return plugin.compute_subnets(inventory, pods)
-    flags = inventory.flags(inventory.masters[0], "masters_controller_manager_flags")
+    flags = inventory.get_flags(inventory.masters[0], "masters_controller_manager_flags")
     prefix = flags.get("node-cidr-mask-size-ipv4") or flags.get("node-cidr-mask-size") or NODE_PREFIX
     if not re.fullmatch(r"[12]?[0-9]|30", str(prefix)):
         return None
@@ -220,18 +220,18 @@ def count_node_subnets(inventory: Inventory) -> int:
 
 
 def _check_api(inventory: Inventory) -> Iterator[Problem]:
-    ports = {name: inventory.setting(name) for name in ("cluster_api_port", "cluster_api_local_port")}
+    ports = {name: inventory.get_setting(name) for name in ("cluster_api_port", "cluster_api_local_port")}
     for name, port in ports.items():
         if not is_port(port):
             yield _make_problem(name, reason=f"{port} is no port (1 to 65535)")
-    balanced = inventory.setting("cluster_api_balanced")
+    balanced = inventory.get_setting("cluster_api_balanced")
     if balanced and len(set(ports.values())) == 1:
         yield _make_problem(
             "cluster_api_local_port",
             reason=f"{ports['cluster_api_port']} is also cluster_api_port, but a master listens on both",
             remedy="Choose two different ports",
         )
-    text = inventory.setting("cluster_api_endpoint")
+    text = inventory.get_setting("cluster_api_endpoint")
     if text and parse_endpoint(text) is None:
         yield _make_problem(
             "cluster_api_endpoint", reason=f"{show(text)} is no HOST:PORT, such as kubernetes.example.com:6443"
@@ -242,7 +242,7 @@ def _check_api(inventory: Inventory) -> Iterator[Problem]:
             reason="is false, but there is no cluster_api_endpoint that the nodes could use instead",
             remedy="Set cluster_api_endpoint to your load balancer, or leave cluster_api_balanced true",
         )
-    for name in inventory.setting("cluster_api_names"):
+    for name in inventory.get_setting("cluster_api_names"):
         if not is_domain(name) and not parse_ipv4_address(name):
             yield _make_problem(
                 "cluster_api_names",

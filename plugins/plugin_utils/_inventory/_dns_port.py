@@ -37,7 +37,7 @@ def add_dns_port(inventory: Inventory, *, source: Callable[[str], str]) -> tuple
 
     C(source) returns the text of a template, and nothing if there is none.
     """
-    masters = [name for name in inventory.masters if inventory.option(name, "addons_coredns") is not False]
+    masters = [name for name in inventory.masters if inventory.get_option(name, "addons_coredns") is not False]
     requested_ports = {inventory.get_variable(name, VARIABLE, 0) for name in masters}
     if len(requested_ports) > 1:
         what = f"{VARIABLE} differs between the masters"

@@ -156,7 +156,7 @@ class _HostSettings:
 
     def get_flags(self, variable: str) -> dict[str, str]:
         """Return the flags that the inventory adds or changes, as the unit has them."""
-        given = self.inventory.flags(self.name, variable)
+        given = self.inventory.get_flags(self.name, variable)
         return {
             name: format_flag_value(value)
             for name, value in given.items()
@@ -359,7 +359,7 @@ def _list_leader_elections(host: _HostSettings) -> Iterator[tuple[str, dict[str,
     if isinstance(election, Mapping):
         from_file = {flag: election[key] for key, flag in ELECTION_FLAGS.items() if key in election}
     flags_by_place = {
-        CONTROLLERS: merge(ROLE_ELECTION, host.inventory.flags(host.name, CONTROLLERS)),
+        CONTROLLERS: merge(ROLE_ELECTION, host.inventory.get_flags(host.name, CONTROLLERS)),
         f"masters_scheduler_config or {SCHEDULER}": merge(ROLE_ELECTION, from_file, host.get_flags(SCHEDULER)),
     }
     for place, flags in flags_by_place.items():
@@ -413,7 +413,7 @@ def _check_domain(host: _HostSettings) -> Findings:
     domain = host.get_flags(KUBELET).get("cluster-domain", host.get_config(config, "clusterDomain"))
     inventory = host.inventory
     has_custom_dns = any(
-        inventory.option(master, "addons_coredns") is False
+        inventory.get_option(master, "addons_coredns") is False
         or inventory.get_variable(master, "addons_corefile_template", "")
         for master in inventory.masters
     )

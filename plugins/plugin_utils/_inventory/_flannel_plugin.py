@@ -51,7 +51,7 @@ class Flannel(NetworkPlugin):
     def get_store(self, inventory: Inventory) -> str:
         if not inventory.nodes:
             return KUBERNETES
-        return str(inventory.option(inventory.nodes[0], "flannel_store") or KUBERNETES)
+        return str(inventory.get_option(inventory.nodes[0], "flannel_store") or KUBERNETES)
 
     def compute_subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> NodeSubnets | None:
         config = inventory.get_variable(inventory.nodes[0], "flannel_network", {})
@@ -70,7 +70,7 @@ class Flannel(NetworkPlugin):
     def collect_fixed_settings(self, inventory: Inventory) -> dict[str, str]:
         settings = {"flannel_store": self.get_store(inventory)}
         if self.get_store(inventory) == "etcd":
-            settings["flannel_etcd_prefix"] = str(inventory.option(inventory.nodes[0], "flannel_etcd_prefix"))
+            settings["flannel_etcd_prefix"] = str(inventory.get_option(inventory.nodes[0], "flannel_etcd_prefix"))
         return settings
 
     def list_kernel_requirements(self, inventory: Inventory, node: str, *, by_default: str) -> dict[str, bool]:
@@ -89,7 +89,7 @@ class Flannel(NetworkPlugin):
     def check_cluster(self, inventory: Inventory) -> Findings:
         nodes_by_store: dict[str, list[str]] = {}
         for node in inventory.nodes:
-            nodes_by_store.setdefault(str(inventory.option(node, "flannel_store")), []).append(node)
+            nodes_by_store.setdefault(str(inventory.get_option(node, "flannel_store")), []).append(node)
         modes = {inventory.get_variable(node, "flannel_mode", "auto") for node in inventory.nodes}
         if len(nodes_by_store) > 1:
             shown = "; ".join(f"{show_hosts(nodes)}: {store}" for store, nodes in sorted(nodes_by_store.items()))

@@ -29,7 +29,7 @@ def list_references(inventory: Inventory) -> Iterator[str]:
         for addon in BUILT_IN.values():
             for variable, package in addon.images.items():
                 if package is None and inventory.get_variable(host, addon.switch, False):
-                    yield inventory.option(host, variable)
+                    yield inventory.get_option(host, variable)
 
 
 def build_packages(images: Iterable[str]) -> dict[str, dict[str, str]]:

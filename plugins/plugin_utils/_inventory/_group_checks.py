@@ -168,7 +168,7 @@ def _check_membership(inventory: Inventory) -> Iterator[Problem]:
 
 
 def _check_group_spelling(inventory: Inventory) -> Iterator[Problem]:
-    foreign = inventory.setting(FOREIGN_GROUPS) if FOREIGN_GROUPS in inventory.defaults else ()
+    foreign = inventory.get_setting(FOREIGN_GROUPS) if FOREIGN_GROUPS in inventory.defaults else ()
     for name in sorted(inventory.groups):
         common = _other_tools.COMMON_GROUPS.get(name.lower().replace("-", "_"), "")
         intended = find_intended_group(name)
@@ -196,7 +196,7 @@ def _check_member_count(inventory: Inventory) -> Iterator[Problem]:
             remedy="Keep at least one, add others first, or remove the whole cluster with the playbook reset",
         )
     # While members are being removed, an even number cannot be avoided.
-    if count % 2 or not count or inventory.leaving or inventory.setting("cluster_allow_even_etcd"):
+    if count % 2 or not count or inventory.leaving or inventory.get_setting("cluster_allow_even_etcd"):
         return
     if inventory.group("etcd"):
         place = "group etcd"

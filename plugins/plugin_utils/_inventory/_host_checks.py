@@ -23,7 +23,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _check_names(inventory.hosts)
     yield from _check_addresses(inventory)
     spares = tuple(
-        host for host in inventory.etcd_spares if not inventory.address(host) and host not in inventory.nodes
+        host for host in inventory.etcd_spares if not inventory.get_address(host) and host not in inventory.nodes
     )
     if spares:
         yield Problem(
@@ -35,7 +35,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
 
 def check_addresses_are_known(inventory: Inventory) -> Iterator[Problem]:
     """Report masters and members of etcd whose address only a run of site would find."""
-    if unknown := tuple(host for host in {*inventory.masters, *inventory.etcd} if not inventory.address(host)):
+    if unknown := tuple(host for host in {*inventory.masters, *inventory.etcd} if not inventory.get_address(host)):
         yield Problem(
             hosts=unknown,
             what="the address is not known, and this playbook does not look for it",
@@ -66,7 +66,7 @@ def _check_names(hosts: Iterable[str]) -> Iterator[Problem]:
 def _check_addresses(inventory: Inventory) -> Iterator[Problem]:
     owners: dict[str, list[str]] = {}
     for host in inventory.hosts:
-        text = inventory.address(host)
+        text = inventory.get_address(host)
         owners.setdefault(text, []).append(host)
         if text and (reason := check_host_address(text)):
             yield Problem(

@@ -154,7 +154,7 @@ class Inventory:
         """The versions that the cluster keeps, overridden by cluster_versions. None has a leading v."""
         versions = dict(self.choice.chosen)
         versions.pop(_versions.KUBERNETES, None)
-        versions.update(self.setting("cluster_versions"))
+        versions.update(self.get_setting("cluster_versions"))
         for package, version in versions.items():
             if isinstance(version, str):
                 versions[package] = re.sub(r"^v(?=[0-9])", "", version)
@@ -165,24 +165,24 @@ class Inventory:
         value = self.variables.get(host, {}).get(name)
         return default if value is None else value
 
-    def flags(self, host: str, name: str) -> dict[str, Any]:
+    def get_flags(self, host: str, name: str) -> dict[str, Any]:
         """Return the flags of a program of Kubernetes in this variable, by the names that the program reads."""
         return _go_flags.normalize(self.get_variable(host, name, {}))
 
-    def option(self, host: str, name: str) -> Any:
+    def get_option(self, host: str, name: str) -> Any:
         """Return the value of a variable for a host, or the default of its role."""
         return self.get_variable(host, name, self.host_defaults.get(name))
 
-    def connection(self, host: str) -> str:
+    def get_connection(self, host: str) -> str:
         """Return the name or address at which the control node reaches a host."""
         return self.connections.get(host) or host
 
-    def address(self, host: str) -> str:
+    def get_address(self, host: str) -> str:
         """Return the address at which other hosts reach this one; empty if it is not known yet.
 
         It is node_address, the one that a run has detected, or ansible_host.
         """
-        connection = "" if check_host_address(self.connection(host)) else self.connection(host)
+        connection = "" if check_host_address(self.get_connection(host)) else self.get_connection(host)
         return str(self.get_variable(host, "node_address", "") or self.found_addresses.get(host) or connection)
 
     def values(self, name: str, hosts: Optional[Iterable[str]] = None) -> dict[str, list[str]]:
@@ -199,7 +199,7 @@ class Inventory:
             hosts_by_value.setdefault(json_by_id[id(value)], []).append(host)
         return hosts_by_value
 
-    def setting(self, name: str) -> Any:
+    def get_setting(self, name: str) -> Any:
         """Return the value of a cluster-wide variable. If the hosts differ, return the most common value."""
         hosts_by_value = self.values(name)
         if not hosts_by_value:

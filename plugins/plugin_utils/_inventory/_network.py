@@ -31,14 +31,14 @@ PLUGINS = {"flannel": Flannel(), NONE: NetworkPlugin()}
 
 
 def get_plugin(inventory: Inventory) -> NetworkPlugin:
-    return PLUGINS[inventory.setting("cluster_network")]
+    return PLUGINS[inventory.get_setting("cluster_network")]
 
 
 def build_network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
     """Build the network part of the topology from an inventory that has no errors."""
-    plugin_name = inventory.setting("cluster_network")
+    plugin_name = inventory.get_setting("cluster_network")
     plugin = PLUGINS[plugin_name]
-    policy = inventory.setting("cluster_network_policy")
+    policy = inventory.get_setting("cluster_network_policy")
     pods = _parse_networks(inventory, "cluster_pod_network", PODS_IPV6)
     services = _parse_networks(inventory, "cluster_service_network", SERVICES_IPV6)
     store = plugin.get_store(inventory)
@@ -49,7 +49,7 @@ def build_network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Netwo
     components = list(_component_table.list_role_components(plugin_name))
     if is_own:
         node_kinds.append(_component_table.OWN_NETWORK)
-    if inventory.setting("cluster_kube_proxy"):
+    if inventory.get_setting("cluster_kube_proxy"):
         pki_kinds.append("kube_proxy")
     else:
         node_kinds.append(_component_table.OWN_PROXY)
@@ -74,13 +74,13 @@ def build_network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Netwo
         proxy_mode="nftables" if inventory.scale.nftables else "iptables",
         plugin_mode="nftables" if inventory.scale.flannel_nftables else "iptables",
         policy=policy,
-        policy_fails_open=inventory.setting("cluster_network_policy_failure") == "open",
+        policy_fails_open=inventory.get_setting("cluster_network_policy_failure") == "open",
         node_kinds=node_kinds,
     )
 
 
 def _parse_networks(inventory: Inventory, *variables: str) -> list[ipaddress.IPv4Network | ipaddress.IPv6Network]:
-    texts = [inventory.setting(variable) for variable in variables]
+    texts = [inventory.get_setting(variable) for variable in variables]
     return [ipaddress.ip_network(text) for text in texts if text]
 
 

@@ -45,7 +45,7 @@ FLAGS_WITH_BOTH_FAMILIES = {
 
 def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Yield all errors in these settings."""
-    ipv6_settings = {name: inventory.setting(name) for name in (PODS_IPV6, SERVICES_IPV6)}
+    ipv6_settings = {name: inventory.get_setting(name) for name in (PODS_IPV6, SERVICES_IPV6)}
     findings = list(_check_plugin_choice(inventory))
     findings += get_plugin(inventory).check_cluster(inventory)
     findings += _check_virtual_address(inventory)
@@ -83,11 +83,11 @@ def find_warnings(inventory: Inventory) -> list[str]:
             {f"{what}. The collection does not manage it." for _node, what in _find_unmanaged_ipv6(inventory)}
         )
     nodes = [node for node in inventory.nodes if inventory.get_variable(node, "node_address_ipv6", "")]
-    if nodes and not inventory.setting(PODS_IPV6):
+    if nodes and not inventory.get_setting(PODS_IPV6):
         messages.append(
             f"node_address_ipv6 of {show_hosts(nodes)} has no effect, because the cluster has only IPv4. {DUAL_STACK_REMEDY}."
         )
-    if inventory.setting("cluster_api_virtual_router_id") and not inventory.setting(VIRTUAL_ADDRESS):
+    if inventory.get_setting("cluster_api_virtual_router_id") and not inventory.get_setting(VIRTUAL_ADDRESS):
         messages.append(f"cluster_api_virtual_router_id has no effect, because {VIRTUAL_ADDRESS} is not set.")
     return messages
 
@@ -95,7 +95,7 @@ def find_warnings(inventory: Inventory) -> list[str]:
 def _list_network_flags(inventory: Inventory, node: str) -> Iterator[tuple[str, str, list[str]]]:
     """Yield the variable, the name and the values of each flag of a node that has one value for each family."""
     for variable, names in FLAGS_WITH_BOTH_FAMILIES.items():
-        flags = inventory.flags(node, variable)
+        flags = inventory.get_flags(node, variable)
         for name in names:
             if name in flags:
                 yield variable, name, [value.strip() for value in format_scalar(flags[name]).split(",")]
@@ -103,7 +103,7 @@ def _list_network_flags(inventory: Inventory, node: str) -> Iterator[tuple[str, 
 
 def _find_unmanaged_ipv6(inventory: Inventory) -> Iterator[tuple[str, str]]:
     """Yield the nodes whose flags have IPv6 in a cluster without IPv6 networks, each with a message."""
-    if inventory.setting(PODS_IPV6) or inventory.setting(SERVICES_IPV6):
+    if inventory.get_setting(PODS_IPV6) or inventory.get_setting(SERVICES_IPV6):
         return
     for node in inventory.nodes:
         for variable, name, values in _list_network_flags(inventory, node):
@@ -112,11 +112,11 @@ def _find_unmanaged_ipv6(inventory: Inventory) -> Iterator[tuple[str, str]]:
 
 
 def _check_plugin_choice(inventory: Inventory) -> Findings:
-    plugin = inventory.setting("cluster_network")
+    plugin = inventory.get_setting("cluster_network")
     if plugin == NONE:
         return
     remedy = "For a CNI of your own, set cluster_network: none. Otherwise remove"
-    if not inventory.setting("cluster_kube_proxy"):
+    if not inventory.get_setting("cluster_kube_proxy"):
         yield (
             f"cluster_kube_proxy is false, but {plugin} does not replace kube-proxy, so no Service would work",
             f"{remedy} cluster_kube_proxy",
@@ -127,7 +127,7 @@ def _check_plugin_choice(inventory: Inventory) -> Findings:
 
 
 def _check_virtual_address(inventory: Inventory) -> Findings:
-    text = inventory.setting(VIRTUAL_ADDRESS)
+    text = inventory.get_setting(VIRTUAL_ADDRESS)
     if not text:
         return
     remedy = "Choose a free address on the link of the masters, without a prefix or port"
@@ -135,10 +135,10 @@ def _check_virtual_address(inventory: Inventory) -> Findings:
         yield f"{VIRTUAL_ADDRESS} {show(text)} {reason}", remedy
         return
     for host in inventory.hosts:
-        if text in (inventory.address(host), inventory.connection(host)):
+        if text in (inventory.get_address(host), inventory.get_connection(host)):
             yield f"{VIRTUAL_ADDRESS} {text} is the address of {host}", remedy
     for name in ("cluster_pod_network", "cluster_service_network"):
-        cidr = parse_ipv4_network(inventory.setting(name))
+        cidr = parse_ipv4_network(inventory.get_setting(name))
         if cidr and parse_ipv4_address(text) in cidr:
             yield f"{VIRTUAL_ADDRESS} {text} lies in {name}", remedy
 
@@ -164,7 +164,7 @@ def _check_dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Finding
         yield f"{PODS_IPV6} {pods} overlaps {SERVICES_IPV6} {services}", "Choose two networks that do not overlap"
     if pods and inventory.masters:
         yield from _check_ipv6_capacity(inventory, pods)
-    if inventory.setting("cluster_pools"):
+    if inventory.get_setting("cluster_pools"):
         yield (
             "cluster_pools is set, but the nodes of pools get no IPv6 address",
             "List the workers of a dual-stack cluster in the inventory",
@@ -172,7 +172,7 @@ def _check_dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Finding
 
 
 def _check_ipv6_capacity(inventory: Inventory, pods: ipaddress.IPv6Network) -> Findings:
-    prefix = str(inventory.flags(inventory.masters[0], CONTROLLERS).get("node-cidr-mask-size-ipv6") or NODE_PREFIX)
+    prefix = str(inventory.get_flags(inventory.masters[0], CONTROLLERS).get("node-cidr-mask-size-ipv6") or NODE_PREFIX)
     if not re.fullmatch(r"[0-9]{1,3}", prefix):
         return
     bits = int(prefix) - pods.prefixlen
@@ -234,7 +234,7 @@ def _check_node_flags(inventory: Inventory, node: str, *, services: ipaddress.IP
                 f"{name} in {variable} has {given}, but DNS has its address in {services}",
                 f"Remove the flag, and set {SERVICES_IPV6}",
             )
-    if inventory.flags(node, CONTROLLERS).get("node-cidr-mask-size"):
+    if inventory.get_flags(node, CONTROLLERS).get("node-cidr-mask-size"):
         yield (
             f"{CONTROLLERS} has node-cidr-mask-size, which Kubernetes refuses with dual stack",
             "Rename it to node-cidr-mask-size-ipv4",

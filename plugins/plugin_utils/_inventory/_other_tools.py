@@ -157,7 +157,7 @@ def _find_equivalent(name: str) -> str:
 
 
 def _check_address(inventory: Inventory, host: str, *, name: str, value: Any) -> Iterator[Problem]:
-    if parse_ipv4_address(str(value)) and value != inventory.address(host):
+    if parse_ipv4_address(str(value)) and value != inventory.get_address(host):
         yield Problem(
             hosts=(host,),
             what=f"{name} is {show(value)} and would have no effect: the node could get another address",
@@ -185,7 +185,8 @@ def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> b
         return str(inventory.get_variable(host, "cluster_api_endpoint", "")).rpartition(":")[0] == value
     if name == "api_endpoint":
         return any(
-            value in (master, inventory.connection(master), inventory.address(master)) for master in inventory.masters
+            value in (master, inventory.get_connection(master), inventory.get_address(master))
+            for master in inventory.masters
         )
     equivalent = _find_equivalent(name)
     if equivalent == "workers_kube_proxy_mode":

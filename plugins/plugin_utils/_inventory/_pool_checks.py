@@ -29,7 +29,7 @@ RESERVED_LABEL_PREFIX = "node-restriction.kubernetes.io/quorate-"
 
 
 def _get_entries(inventory: Inventory) -> Mapping[str, Any]:
-    return inventory.setting(VARIABLE) if VARIABLE in inventory.defaults else {}
+    return inventory.get_setting(VARIABLE) if VARIABLE in inventory.defaults else {}
 
 
 def _make_pool(name: str, entry: Mapping[str, Any]) -> Pool:
@@ -89,7 +89,7 @@ def find_warnings(inventory: Inventory) -> Iterator[str]:
         yield from _check_firewall(show_hosts(hosts), json.loads(value), peers=peers)
     # The machines of a pool have to accept the hosts too.
     for host in inventory.hosts:
-        peers[show_hosts([host])] = parse_ipv4_network(f"{inventory.address(host)}/32")
+        peers[show_hosts([host])] = parse_ipv4_network(f"{inventory.get_address(host)}/32")
     for name, pool_settings in extract_settings(_get_entries(inventory)).items():
         yield from _check_firewall(f"the pool {name}", _text_values.as_list(pool_settings.get(FIREWALL)), peers=peers)
 
@@ -149,7 +149,7 @@ def _check_network(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]
         )
         return
     for variable in ("cluster_pod_network", "cluster_service_network"):
-        other = parse_ipv4_network(inventory.setting(variable))
+        other = parse_ipv4_network(inventory.get_setting(variable))
         if other and pool_network.overlaps(other):
             yield (
                 f"network {pool_network} overlaps {variable} {other}, so a node could take the address of a pod or Service",

@@ -65,7 +65,7 @@ def _format_warning(*, where: str, what: str, remedy: str) -> str:
 def _is_used(program: _schema.Program, inventory: Inventory) -> bool:
     if program.name == "flanneld":
         return program.flags_variable in _network.get_plugin(inventory).flags
-    return program.name != "kube-proxy" or bool(inventory.setting("cluster_kube_proxy"))
+    return program.name != "kube-proxy" or bool(inventory.get_setting("cluster_kube_proxy"))
 
 
 def _group_hosts(program: _schema.Program, inventory: Inventory) -> list[list[str]]:

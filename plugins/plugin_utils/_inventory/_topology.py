@@ -90,15 +90,15 @@ def build_topology(
 
     The other arguments become the fields of their names.
     """
-    services = ipaddress.IPv4Network(inventory.setting("cluster_service_network"))
+    services = ipaddress.IPv4Network(inventory.get_setting("cluster_service_network"))
     versions = _version.resolve_package_versions(
-        _version.parse(inventory.setting("cluster_version")), inventory.versions
+        _version.parse(inventory.get_setting("cluster_version")), inventory.versions
     )
-    binaries_directory = inventory.setting("cluster_binaries_directory")
+    binaries_directory = inventory.get_setting("cluster_binaries_directory")
     masters = inventory.masters
     etcd = inventory.etcd
     unused_spares = set(inventory.etcd_spares).difference(masters, inventory.workers, etcd)
-    chosen = inventory.setting("cluster_size")
+    chosen = inventory.get_setting("cluster_size")
     scale = _scale.grow(
         inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.count_max_nodes(inventory), chosen=chosen
     )
@@ -133,8 +133,8 @@ def build_topology(
         dns_port=inventory.dns_port,
         room_for_nodes=_cluster_checks.count_node_subnets(inventory),
         is_new=inventory.is_new,
-        name=inventory.setting("cluster_name"),
-        domain=inventory.setting("cluster_domain"),
+        name=inventory.get_setting("cluster_name"),
+        domain=inventory.get_setting("cluster_domain"),
         layout=STACKED if etcd == masters else EXTERNAL,
         versions=versions,
         named_versions=sorted(inventory.choice.named),
@@ -151,22 +151,22 @@ def build_topology(
         cipher_suites=list(CIPHER_SUITES),
         flannel_store=network["store"],
         fixed_settings={
-            "cluster_domain": inventory.setting("cluster_domain"),
-            "cluster_pod_network": inventory.setting("cluster_pod_network"),
+            "cluster_domain": inventory.get_setting("cluster_domain"),
+            "cluster_pod_network": inventory.get_setting("cluster_pod_network"),
             "cluster_service_network": str(services),
             **_network.collect_fixed_settings(inventory, network),
             "etcd-prefix in masters_api_server_flags": _get_etcd_prefix(inventory),
         },
-        has_cloud_provider=inventory.setting("cluster_cloud_provider") == "external",
-        hooks={name: path for name, path in inventory.setting("cluster_hooks").items() if path},
+        has_cloud_provider=inventory.get_setting("cluster_cloud_provider") == "external",
+        hooks={name: path for name, path in inventory.get_setting("cluster_hooks").items() if path},
         pipeline={
-            "json": inventory.setting("cluster_plan_json"),
-            "markdown": inventory.setting("cluster_plan_markdown"),
-            "fail_on_drift": inventory.setting("cluster_plan_fail_on_drift"),
-            "approved": inventory.setting("cluster_plan_approved"),
+            "json": inventory.get_setting("cluster_plan_json"),
+            "markdown": inventory.get_setting("cluster_plan_markdown"),
+            "fail_on_drift": inventory.get_setting("cluster_plan_fail_on_drift"),
+            "approved": inventory.get_setting("cluster_plan_approved"),
         },
         pools={name: to_plain(dataclasses.asdict(pool)) for name, pool in _pool_checks.read_pools(inventory).items()},
-        networks={"pods": inventory.setting("cluster_pod_network"), "services": str(services)},
+        networks={"pods": inventory.get_setting("cluster_pod_network"), "services": str(services)},
         services={"api": str(services[1]), "dns": network["dns"][0]},
         api=_build_api(inventory, service=str(services[1])),
         hosts=hosts,
@@ -200,7 +200,7 @@ def _build_image_references(inventory: Inventory, versions: Mapping[str, str]) -
 
 def _has_events_store(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
     """Return whether the hosts of etcd run a second one for Events."""
-    chosen: str = inventory.setting("cluster_events_store")
+    chosen: str = inventory.get_setting("cluster_events_store")
     if (
         chosen == "auto"
         and inventory.scale.events_by_size
@@ -224,22 +224,22 @@ def _find_public_name(inventory: Inventory, host: str) -> str:
 
     A name without a dot is taken as an alias that only SSH knows.
     """
-    connection = inventory.connection(host).lower()
+    connection = inventory.get_connection(host).lower()
     usable = not check_host_address(connection) or (is_domain(connection) and "." in connection)
-    return connection if usable and connection != inventory.address(host) else ""
+    return connection if usable and connection != inventory.get_address(host) else ""
 
 
 def _build_api(inventory: Inventory, *, service: str) -> Api:
-    port = inventory.setting("cluster_api_port")
-    balanced = inventory.setting("cluster_api_balanced")
-    virtual_address = inventory.setting("cluster_api_virtual_address")
-    own_endpoint = inventory.setting("cluster_api_endpoint")
+    port = inventory.get_setting("cluster_api_port")
+    balanced = inventory.get_setting("cluster_api_balanced")
+    virtual_address = inventory.get_setting("cluster_api_virtual_address")
+    own_endpoint = inventory.get_setting("cluster_api_endpoint")
     if virtual_address and not own_endpoint:
         own_endpoint = f"{virtual_address}:{port}"
     first_master = inventory.masters[0]
-    master_address = _find_public_name(inventory, first_master) or inventory.address(first_master)
+    master_address = _find_public_name(inventory, first_master) or inventory.get_address(first_master)
     public_endpoint = own_endpoint or f"{master_address}:{port}"
-    local_endpoint = f"{LOOPBACK}:{inventory.setting('cluster_api_local_port')}" if balanced else own_endpoint
+    local_endpoint = f"{LOOPBACK}:{inventory.get_setting('cluster_api_local_port')}" if balanced else own_endpoint
 
     alt_names = _collect_api_alt_names(inventory)
     alt_names.add(service)
@@ -255,7 +255,7 @@ def _build_api(inventory: Inventory, *, service: str) -> Api:
         endpoint=f"https://{public_endpoint}",
         has_own_endpoint=bool(own_endpoint),
         virtual_address=virtual_address,
-        virtual_router_id=inventory.setting("cluster_api_virtual_router_id") or _derive_router_id(virtual_address),
+        virtual_router_id=inventory.get_setting("cluster_api_virtual_router_id") or _derive_router_id(virtual_address),
         servers={host: _format_url(inventory, host, port) for host in inventory.masters},
         names=sorted(alt_names - addresses),
         addresses=sorted(addresses, key=ipaddress.IPv4Address),
@@ -268,11 +268,11 @@ def _collect_api_alt_names(inventory: Inventory) -> set[str]:
         "kubernetes",
         "kubernetes.default",
         "kubernetes.default.svc",
-        f"kubernetes.default.svc.{inventory.setting('cluster_domain')}",
+        f"kubernetes.default.svc.{inventory.get_setting('cluster_domain')}",
         "localhost",
         LOOPBACK,
     }
-    names.update(inventory.setting("cluster_api_names"))
+    names.update(inventory.get_setting("cluster_api_names"))
     for host in inventory.masters:
         if public_name := _find_public_name(inventory, host):
             names.add(public_name)
@@ -286,7 +286,7 @@ def _derive_router_id(virtual_address: str) -> int:
 
 
 def _format_url(inventory: Inventory, host: str, port: int) -> str:
-    return f"https://{inventory.address(host)}:{port}"
+    return f"https://{inventory.get_address(host)}:{port}"
 
 
 def _build_host(
@@ -301,7 +301,7 @@ def _build_host(
     ipv6 = parse_ipv6_address(inventory.get_variable(host, "node_address_ipv6", "")) if is_dual_stack else None
     return Host(
         name=to_node_name(host),
-        address=inventory.address(host),
+        address=inventory.get_address(host),
         address_ipv6=str(ipv6) if ipv6 else "",
         address_is_set=bool(inventory.get_variable(host, "node_address", "")),
         outside=_find_public_name(inventory, host),
@@ -341,7 +341,7 @@ def _list_kinds(inventory: Inventory, host: str, *, network: Network, events: bo
         has_kind[kind] = is_node
     has_kind["pool_approver"] = is_master and is_enabled("cluster_pools")
     for runtime in _component_table.RUNTIMES:
-        has_kind[runtime] = is_node and inventory.option(host, "container_runtime_name") == runtime
+        has_kind[runtime] = is_node and inventory.get_option(host, "container_runtime_name") == runtime
     has_kind[_component_table.STATIC_CONTAINERD] = is_node and is_enabled("container_runtime_static")
     for kind in _network.list_node_kinds(inventory, host, network):
         has_kind[kind] = is_node
@@ -349,13 +349,13 @@ def _list_kinds(inventory: Inventory, host: str, *, network: Network, events: bo
 
 
 def _build_requirements(inventory: Inventory, host: str) -> Requirements:
-    kubelet_config = inventory.option(host, "workers_kubelet_config") or {}
+    kubelet_config = inventory.get_option(host, "workers_kubelet_config") or {}
     return Requirements(
-        clock_skew=inventory.option(host, "node_clock_skew"),
-        free_space=inventory.option(host, "node_free_space"),
-        features=list(inventory.option(host, "node_features") or ()),
+        clock_skew=inventory.get_option(host, "node_clock_skew"),
+        free_space=inventory.get_option(host, "node_free_space"),
+        features=list(inventory.get_option(host, "node_features") or ()),
         cgroup_v1=kubelet_config.get("failCgroupV1") is False,
-        firewall_configured=inventory.option(host, "node_firewall_networks") is not None,
+        firewall_configured=inventory.get_option(host, "node_firewall_networks") is not None,
         allows_selinux=inventory.get_variable(host, "node_allow_selinux_enforcing", False),
     )
 
@@ -365,7 +365,7 @@ def _build_expectations(inventory: Inventory, host: str, *, binaries_directory: 
     installs_from_directory = inventory.get_variable(host, "artifacts_source", "") == "directory"
     replaces_containerd = "containerd" in inventory.get_variable(host, "artifacts_extra", {})
     return Expectations(
-        modules=list(inventory.option(host, "node_modules") or ()) if is_node else [],
+        modules=list(inventory.get_option(host, "node_modules") or ()) if is_node else [],
         programs_directory=binaries_directory,
         abilities=_network.list_kernel_requirements(inventory, host, network) if is_node else {},
         moved_ports=_list_moved_ports(inventory, host, network),

@@ -76,7 +76,7 @@ class DeclaredVariables:
     def prefixes(self) -> tuple[str, ...]:
         return tuple(f"{role}_" for role in self.roles)
 
-    def default(self, name: str) -> Any:
+    def get_default(self, name: str) -> Any:
         return self.specs[name].get("default")
 
     def means_default(self, name: str, value: Any) -> bool:
@@ -96,7 +96,7 @@ class DeclaredVariables:
         is_meaningful = value == "" and _empty_values.has_sentence(spec, _empty_values.HAS_MEANING)
         return not is_meaningful
 
-    def type_of(self, name: str) -> _empty_values.Spec:
+    def get_type(self, name: str) -> _empty_values.Spec:
         return _value_types.complete_spec(name, self.specs[name])
 
     def read(self, name: str, value: Any) -> Any:
@@ -104,7 +104,7 @@ class DeclaredVariables:
         if _empty_values.is_off(value, self.specs[name]):
             return ""
         try:
-            return _value_reader.read(value, self.type_of(name), place=name)
+            return _value_reader.read(value, self.get_type(name), place=name)
         except VariableError:
             if name == CHECKED_LATER and isinstance(_text_values.as_mapping(value), Mapping):
                 return _value_reader.read(value, self.specs[name], place=name)
@@ -112,7 +112,7 @@ class DeclaredVariables:
 
     def read_structure(self, name: str, value: Any) -> Any:
         """Return a list or mapping with all its entries, at the place where it is used. Null is an empty one."""
-        return _value_reader.read("" if value is None else value, self.type_of(name), place=name)
+        return _value_reader.read("" if value is None else value, self.get_type(name), place=name)
 
 
 def collect_declared(specifications: Mapping[str, Mapping[str, Any]]) -> DeclaredVariables:
@@ -174,18 +174,18 @@ def _check_value(name: str, value: Any, *, known: DeclaredVariables) -> tuple[An
         result = known.read(name, value)
     except VariableError as error:
         return _INVALID, list(error.problems)
-    spec = known.type_of(name)
+    spec = known.get_type(name)
     has_example = "example" in spec or (spec.get("default") and "{{" not in str(spec["default"]))
     # The words of a rule show the form too.
     remedy = _value_reader.suggest_example(spec) if has_example else f"Correct {name}, or leave it out"
-    reasons = _variable_rules.check_value(name, result, default=known.default(name))
+    reasons = _variable_rules.check_value(name, result, default=known.get_default(name))
     return result, [Problem(what=f"{name}{reason}", remedy=remedy) for reason in reasons]
 
 
 def list_foreign_patterns(variables: Mapping[str, Any], *, known: DeclaredVariables) -> tuple[str, ...]:
     """Return the patterns of the variables that belong to something else. Those of a host add to the default."""
     given = _text_values.as_list(variables.get(FOREIGN_VARIABLE))
-    default = known.default(FOREIGN_VARIABLE) if FOREIGN_VARIABLE in known.specs else ()
+    default = known.get_default(FOREIGN_VARIABLE) if FOREIGN_VARIABLE in known.specs else ()
     patterns = list(default)
     if isinstance(given, (list, tuple)):
         patterns.extend(given)
@@ -204,7 +204,7 @@ def check_misspelling(
     None unless it is likely a misspelling of one that they do.
     """
     intended = "" if is_foreign(name, foreign) else find_similar(name, known=known)
-    if not intended or _has_own_prefix(name, intended) or _has_other_type(value, spec=known.type_of(intended)):
+    if not intended or _has_own_prefix(name, intended) or _has_other_type(value, spec=known.get_type(intended)):
         return None
     return Problem(
         what=f"{show(name)[1:-1]} is no variable of quorate.kubernetes and would have no effect",

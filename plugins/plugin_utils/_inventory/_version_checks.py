@@ -25,7 +25,7 @@ VARIABLES = {"kubernetes": "cluster_version", "etcd": "etcd in cluster_versions"
 
 def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Yield all errors in cluster_version and cluster_versions, and in the flags that depend on them."""
-    text = inventory.setting("cluster_version")
+    text = inventory.get_setting("cluster_version")
     try:
         _version.get_release(_version.parse(text))
     except _version.VersionError as error:
@@ -73,7 +73,7 @@ def check_package_names(inventory: Inventory, *, addons: Collection[str]) -> Ite
 def find_warnings(inventory: Inventory) -> list[str]:
     """Return a warning for each accepted version that is not supported."""
     versions = select_valid_versions(inventory)
-    accepted = inventory.setting(ACCEPTED)
+    accepted = inventory.get_setting(ACCEPTED)
     return [
         f"{TITLES[package]} {versions[package]} is not supported by this collection. {ACCEPTED} allows it. Do not use it in production."
         for package, minor in _version.find_unsupported(versions).items()
@@ -88,7 +88,7 @@ def select_valid_versions(inventory: Inventory) -> dict[str, str]:
     """
     try:
         versions = _version.resolve_package_versions(
-            _version.parse(inventory.setting("cluster_version")), inventory.versions
+            _version.parse(inventory.get_setting("cluster_version")), inventory.versions
         )
     except _version.VersionError:
         return {}
@@ -117,7 +117,7 @@ def _make_record_problem(inventory: Inventory, package: str, reason: str) -> Pro
 
 def _check_consent(inventory: Inventory, versions: Mapping[str, str]) -> Iterator[Problem]:
     for package, minor in _version.find_unsupported(versions).items():
-        if f"{package}={minor}" not in inventory.setting(ACCEPTED):
+        if f"{package}={minor}" not in inventory.get_setting(ACCEPTED):
             supported = ", ".join(_version.SUPPORTED[package])
             source = f"{package} in {_versions.FILE}" if _is_from_record(inventory, package) else VARIABLES[package]
             yield _make_problem(

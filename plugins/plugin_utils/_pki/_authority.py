@@ -109,7 +109,7 @@ class AuthorityStore:
         except _x509.X509Error as error:
             raise AuthorityError(f"The key {self.path(name)} cannot be used: {error}.") from None
 
-    def certificates(self, name: str) -> list[x509.Certificate]:
+    def read_certificates(self, name: str) -> list[x509.Certificate]:
         """Return the certificates in a file, or none if it does not exist. The result is cached."""
         if name not in self._certificate_cache:
             self._certificate_cache[name] = self._read_certificates(name)
@@ -132,44 +132,44 @@ class AuthorityStore:
         By default that is only the signing certificate. If hosts trusted the root CA of a company, every certificate
         below that root could log in.
         """
-        trusted = self.certificates(f"{authority}/{TRUSTED}")
+        trusted = self.read_certificates(f"{authority}/{TRUSTED}")
         if trusted:
             return trusted
-        return self.certificates(f"{authority}/{CERTIFICATE}")[:1]
+        return self.read_certificates(f"{authority}/{CERTIFICATE}")[:1]
 
-    def trusted(self, authority: str) -> str:
+    def read_trusted(self, authority: str) -> str:
         """Return the bundle that hosts trust, as PEM. The result is empty if the CA does not exist yet."""
         return _x509.dump_bundle(self.read_trusted_certificates(authority))
 
-    def chain(self, authority: str) -> str:
+    def read_chain(self, authority: str) -> str:
         """Return the trusted bundle with all certificates above it, up to the root, as PEM.
 
         OpenSSL needs the root, because it does not accept an intermediate as the end of a chain.
         """
-        certificates = self.certificates(f"{authority}/{CERTIFICATE}")
+        certificates = self.read_certificates(f"{authority}/{CERTIFICATE}")
         ancestors = _select_ancestors(certificates)
         # Hosts have to know the ancestors of the next CA before it signs.
-        ancestors += _select_ancestors(self.certificates(f"{authority}/{NEXT_CERTIFICATE}"))
+        ancestors += _select_ancestors(self.read_certificates(f"{authority}/{NEXT_CERTIFICATE}"))
         # Sorted, so that pods do not get another bundle if only the order of the trusted certificates changes.
         trusted = sorted(self.read_trusted_certificates(authority), key=_x509.fingerprint)
         return _x509.dump_bundle([*trusted, *certificates[:1], *ancestors])
 
     def has_root(self, authority: str) -> bool:
         """Return whether the root certificate of the chain is available."""
-        entries = [*self.read_trusted_certificates(authority), *self.certificates(f"{authority}/{CERTIFICATE}")]
+        entries = [*self.read_trusted_certificates(authority), *self.read_certificates(f"{authority}/{CERTIFICATE}")]
         return any(entry.subject == entry.issuer for entry in entries)
 
-    def known(self, authority: str) -> list[x509.Certificate]:
+    def read_known(self, authority: str) -> list[x509.Certificate]:
         """Return all certificates of the CA, former ones included. The current signing certificate comes first."""
         by_fingerprint = {}
         for name in (CERTIFICATE, TRUSTED, FORMER):
-            for certificate in self.certificates(f"{authority}/{name}"):
+            for certificate in self.read_certificates(f"{authority}/{name}"):
                 by_fingerprint[_x509.fingerprint(certificate)] = certificate
         return list(by_fingerprint.values())
 
-    def issuer(self, authority: str) -> Optional[_plan.Issuer]:
+    def read_issuer(self, authority: str) -> Optional[_plan.Issuer]:
         """Return the current signing certificate, or None if the CA does not exist yet."""
-        chain = self.certificates(f"{authority}/{CERTIFICATE}")
+        chain = self.read_certificates(f"{authority}/{CERTIFICATE}")
         if not chain:
             return None
         return _plan.Issuer(
@@ -187,7 +187,7 @@ class AuthorityStore:
         for authority in _model.ALL_AUTHORITIES:
             key = f"{authority}/{KEY}"
             if self.exists(authority):
-                checks[key] = functools.partial(self.signer, authority)
+                checks[key] = functools.partial(self.load_signer, authority)
             else:
                 # If only the key exists, its certificate will be created.
                 checks[key] = functools.partial(self.read_key, key)
@@ -200,7 +200,7 @@ class AuthorityStore:
 
     # --- signing
 
-    def signer(self, authority: str, certificate: str = CERTIFICATE) -> tuple[x509.Certificate, _x509.PrivateKey]:
+    def load_signer(self, authority: str, certificate: str = CERTIFICATE) -> tuple[x509.Certificate, _x509.PrivateKey]:
         """Return the first certificate of a file of the CA, and its key.
 
         Both are checked first. The certificate may have expired.
@@ -212,7 +212,7 @@ class AuthorityStore:
 
     def has_expired(self, authority: str) -> bool:
         """Return whether the signing certificate has expired. Then all certificates that it signed have expired too."""
-        return any(_has_expired(entry) for entry in self.certificates(f"{authority}/{CERTIFICATE}")[:1])
+        return any(_has_expired(entry) for entry in self.read_certificates(f"{authority}/{CERTIFICATE}")[:1])
 
     def is_without_key(self, authority: str) -> bool:
         """Return whether the CA exists, but has neither a key nor an external signer."""
@@ -225,8 +225,8 @@ class AuthorityStore:
     def check_signer(self, authority: str, certificate: str = CERTIFICATE) -> None:
         """Fail if the CA cannot sign."""
         if not self.find_external_signer(authority):
-            self.signer(authority, certificate)
-        for entry in self.certificates(f"{authority}/{certificate}")[:1]:
+            self.load_signer(authority, certificate)
+        for entry in self.read_certificates(f"{authority}/{certificate}")[:1]:
             if _has_expired(entry):
                 raise AuthorityError(
                     f"The authority {authority} in {self.path(authority)} expired on "
@@ -244,7 +244,7 @@ class AuthorityStore:
     ) -> str:
         """Sign a certificate for a public key. Return it with its intermediates, as PEM."""
         self.check_signer(authority, certificate)
-        chain = self.certificates(f"{authority}/{certificate}")
+        chain = self.read_certificates(f"{authority}/{certificate}")
         executable = self.find_external_signer(authority)
         if executable:
             try:
@@ -254,7 +254,7 @@ class AuthorityStore:
             except _external_signer.SignerError as error:
                 raise AuthorityError(str(error)) from error
         else:
-            issuer, key = self.signer(authority, certificate)
+            issuer, key = self.load_signer(authority, certificate)
             leaf = _x509.sign(subject, public_key, issuer=issuer, key=key, life=life, now=_now())
         return _x509.dump_bundle([leaf, *_select_intermediates(chain)])
 
@@ -269,7 +269,7 @@ class AuthorityStore:
             life=datetime.timedelta(minutes=minutes),
             certificate=self.choose_client_ca_file(authority),
         )
-        return IssuedPair(certificate, _x509.dump_private_key(key).decode(), self.trusted(authority))
+        return IssuedPair(certificate, _x509.dump_private_key(key).decode(), self.read_trusted(authority))
 
     def choose_client_ca_file(self, authority: str) -> str:
         """Return the name of the file with the CA that signs the certificates of L(issue).
@@ -279,7 +279,7 @@ class AuthorityStore:
         """
         if not self.is_without_key(authority):
             return CERTIFICATE
-        next_chain = self.certificates(f"{authority}/{NEXT_CERTIFICATE}")
+        next_chain = self.read_certificates(f"{authority}/{NEXT_CERTIFICATE}")
         if next_chain and next_chain[0] in self.read_trusted_certificates(authority):
             return NEXT_CERTIFICATE
         return CERTIFICATE
@@ -291,7 +291,7 @@ class AuthorityStore:
 
     def _load_signer(self, authority: str, certificate: str) -> tuple[x509.Certificate, _x509.PrivateKey]:
         directory = self.path(authority)
-        chain = self.certificates(f"{authority}/{certificate}")
+        chain = self.read_certificates(f"{authority}/{certificate}")
         if not chain:
             raise AuthorityError(
                 f"There is no authority {authority} in {directory}. The module authorities creates it."

@@ -112,7 +112,7 @@ class AuthorityMaker:
         self._check_days()
         warnings = []
         for authority in self._authorities:
-            issuer = self._store.issuer(authority)
+            issuer = self._store.read_issuer(authority)
             if issuer is None:
                 continue
             directory = self._store.path(authority)
@@ -217,7 +217,7 @@ class AuthorityMaker:
     def _trusts_itself(self, authority: str) -> bool:
         """Return whether the trusted bundle accepts a certificate in the chain of the CA."""
         trusted = self._store.read_trusted_certificates(authority)
-        for certificate in self._store.certificates(f"{authority}/{_authority.CERTIFICATE}"):
+        for certificate in self._store.read_certificates(f"{authority}/{_authority.CERTIFICATE}"):
             if any(certificate == anchor or _x509.is_issued_by(certificate, anchor) for anchor in trusted):
                 return True
         return False
@@ -255,7 +255,7 @@ class AuthorityMaker:
         self.write(f"{authority}/{certificate_name}", _x509.dump_bundle([certificate]).encode())
 
     def _make_trusted(self, authority: str) -> None:
-        self.write(f"{authority}/{_authority.TRUSTED}", self._store.trusted(authority).encode())
+        self.write(f"{authority}/{_authority.TRUSTED}", self._store.read_trusted(authority).encode())
 
     def _make_signing_trusted(self) -> None:
         key = self._store.read_key(_authority.SIGNING_KEY)

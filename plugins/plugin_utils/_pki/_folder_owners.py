@@ -118,7 +118,7 @@ def _is_in_use(store: _authority.AuthorityStore, topology: Topology, observed: M
 
     A worker proves nothing: it may come from the other cluster.
     """
-    known_cas = store.known("kubernetes") + store.known("etcd")
+    known_cas = store.read_known("kubernetes") + store.read_known("etcd")
     for name in _list_control_hosts(topology):
         certificates = observed.get(name, {}).get("certificates") or {}
         for certificate in certificates.values():
@@ -131,7 +131,7 @@ def _is_in_use(store: _authority.AuthorityStore, topology: Topology, observed: M
 def _read_kubeconfig_owner(path: str, store: _authority.AuthorityStore) -> Optional[_owner.DirectoryOwner]:
     """Return the cluster in a kubeconfig, if one of these CAs has signed its certificate."""
     try:
-        kubeconfig, content = _kubeconfig.read(_local.read(path), store.known("kubernetes"))
+        kubeconfig, content = _kubeconfig.read(_local.read(path), store.read_known("kubernetes"))
     except _kubeconfig.KubeconfigError:
         return None
     addresses = [urllib.parse.urlsplit(server).hostname or "" for server in kubeconfig.servers]

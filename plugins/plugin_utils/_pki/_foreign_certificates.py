@@ -25,7 +25,7 @@ def refuse(store: _authority.AuthorityStore, hosts: Mapping[str, Mapping[str, Ce
     lines = []
     for (authority, issuer), names in sorted(hosts_by_issuer.items()):
         ca_file = f"{authority}/{_authority.CERTIFICATE}"
-        local_chain = store.certificates(ca_file)
+        local_chain = store.read_certificates(ca_file)
         local_ca = _x509.describe_subject(local_chain[0]) if local_chain else "missing"
         lines.append(f"{show_hosts(names)}: certificates of {issuer}, but {ca_file} is {local_ca}")
     if lines:
@@ -47,7 +47,7 @@ def _find_foreign_paths(
         pem = entry.get("pem")
         if authority not in _model.AUTHORITIES or not pem:
             continue
-        content = _x509.read_content(pem, store.known(authority))
+        content = _x509.read_content(pem, store.read_known(authority))
         if content is not None and not content.issuer:
             paths.setdefault(authority, []).append(path)
     return paths

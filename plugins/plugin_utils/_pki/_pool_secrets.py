@@ -50,12 +50,12 @@ def _encode_base32(data: bytes) -> str:
 
 def read_signing_certificate(store: _authority.AuthorityStore) -> str:
     """Return the certificate with which the controller managers sign, as PEM. They refuse a file with more than one."""
-    return _x509.dump_bundle(store.certificates(f"{POOLS}/{_authority.CERTIFICATE}")[:1])
+    return _x509.dump_bundle(store.read_certificates(f"{POOLS}/{_authority.CERTIFICATE}")[:1])
 
 
 def build_kubelet_bundle(store: _authority.AuthorityStore) -> str:
     """Return the CAs of the certificates of all kubelets."""
-    return store.trusted("kubernetes") + store.trusted(POOLS)
+    return store.read_trusted("kubernetes") + store.read_trusted(POOLS)
 
 
 def read_token_key_digest(store: _authority.AuthorityStore) -> str:

@@ -334,7 +334,7 @@ class Rotation:
                 if _is_cross_signed(certificate, ca=new_ca, issuer=old_ca):
                     return certificate
             return None
-        _certificate, old_key = self._store.signer(authority)
+        _certificate, old_key = self._store.load_signer(authority)
         return _x509.cross_sign(new_ca, issuer=old_ca, key=old_key)
 
     def _rename_keys(self, authority: str) -> None:
@@ -442,7 +442,7 @@ class Rotation:
     # --- files
 
     def _read_certificates(self, authority: str, name: str) -> list[x509.Certificate]:
-        return self._store.certificates(f"{authority}/{name}")
+        return self._store.read_certificates(f"{authority}/{name}")
 
     def _write_certificates(self, name: str, certificates: list[x509.Certificate]) -> None:
         self._maker.write(name, _x509.dump_bundle(certificates).encode())

@@ -83,10 +83,10 @@ class _HostChecker:
                 yield f"{path} is outdated"
 
     def _is_certificate_current(self, certificate: Certificate | None, authority: str) -> bool:
-        issuer = self._store.issuer(authority)
+        issuer = self._store.read_issuer(authority)
         if not certificate or not certificate.get("key_matches"):
             return False
-        content = _x509.read_content(certificate.get("pem") or "", self._store.known(authority))
+        content = _x509.read_content(certificate.get("pem") or "", self._store.read_known(authority))
         if content is None or issuer is None:
             return False
         return content.issuer == issuer.fingerprint and content.chain == issuer.chain
@@ -140,8 +140,8 @@ class _HostChecker:
         if path == _host_files.PUBLIC_KEYS:
             return self._store.read_service_account_public_keys()
         if path == _host_files.KUBERNETES_CHAIN:
-            return self._store.chain(name)
-        return self._store.trusted(name)
+            return self._store.read_chain(name)
+        return self._store.read_trusted(name)
 
 
 def _get_named_keys(observation: Observation, component: str) -> Sequence[str]:

@@ -132,10 +132,10 @@ def plan(rotation: _rotation.Rotation, cut_off: Iterable[CutOffProcesses]) -> Re
 
 def _find_unlinked_cas(store: _authority.AuthorityStore, authority: str) -> list[x509.Certificate]:
     """Return the former CAs that do not accept the certificates of the current one."""
-    former_cas = store.certificates(f"{authority}/{_authority.FORMER}")
+    former_cas = store.read_certificates(f"{authority}/{_authority.FORMER}")
     if not former_cas:
         return []
-    chain = store.certificates(f"{authority}/{_authority.CERTIFICATE}")
+    chain = store.read_certificates(f"{authority}/{_authority.CERTIFICATE}")
     if not chain:
         return []
     return [former for former in former_cas if not _accepts_chain(former, chain)]
@@ -170,8 +170,8 @@ def _list_digest_combinations(
 
 def _compute_all_bundle_digests(store: _authority.AuthorityStore, authority: str) -> set[str]:
     """Return the digests of the current bundle, and of all bundles that hosts had between rotations."""
-    former_cas = store.certificates(f"{authority}/{_authority.FORMER}")
-    current_ca = store.certificates(f"{authority}/{_authority.CERTIFICATE}")[:1]
+    former_cas = store.read_certificates(f"{authority}/{_authority.FORMER}")
+    current_ca = store.read_certificates(f"{authority}/{_authority.CERTIFICATE}")[:1]
     digests = {_hash_bundle(store.read_trusted_certificates(authority))}
     for ca in former_cas + current_ca:
         digests.update(_compute_bundle_digests(store, authority, ca))
@@ -183,9 +183,9 @@ def _compute_bundle_digests(store: _authority.AuthorityStore, authority: str, si
 
     The user may have put further CAs before or after it.
     """
-    own_cas = list(store.certificates(f"{authority}/{_authority.FORMER}"))
+    own_cas = list(store.read_certificates(f"{authority}/{_authority.FORMER}"))
     for name in (_authority.CERTIFICATE, _authority.NEXT_CERTIFICATE):
-        own_cas += store.certificates(f"{authority}/{name}")[:1]
+        own_cas += store.read_certificates(f"{authority}/{name}")[:1]
     extra_cas = [ca for ca in store.read_trusted_certificates(authority) if ca not in own_cas]
 
     digests = set()

@@ -111,7 +111,7 @@ def record_addresses(inventory: Inventory, *, directory: str) -> None:
     """
     hosts = {*inventory.hosts, *inventory.leaving}
     unknown_hosts = inventory.found_addresses.keys() - hosts
-    used_addresses = {inventory.address(host) for host in hosts} if unknown_hosts else set()
+    used_addresses = {inventory.get_address(host) for host in hosts} if unknown_hosts else set()
     addresses = {}
     for host, address in inventory.found_addresses.items():
         if host in unknown_hosts and address in used_addresses:

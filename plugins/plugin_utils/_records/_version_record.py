@@ -49,7 +49,7 @@ def with_versions(
 def _get_named_versions(inventory: Inventory) -> dict[str, str]:
     named = {package: str(version) for package, version in inventory.versions.items() if package != KUBERNETES}
     if any(inventory.get_variable(host, CLUSTER_VERSION, None) is not None for host in inventory.hosts):
-        named[KUBERNETES] = str(inventory.setting(CLUSTER_VERSION)).removeprefix("v")
+        named[KUBERNETES] = str(inventory.get_setting(CLUSTER_VERSION)).removeprefix("v")
     return named
 
 

@@ -56,11 +56,11 @@ def build_state(topology: Topology, arguments: Mapping[str, Any]) -> _state.Stat
 def fetch(read: _reader.ParsedInventory, *, directory: str) -> FetchResult:
     """Update the directory of a cluster. Do nothing without a backup storage, or with invalid variables."""
     inventory = read.inventory
-    path = inventory.setting("cluster_remote")
+    path = inventory.get_setting("cluster_remote")
     if read.problems:
         return FetchResult({}, warnings=[], problems=[])
     if not path:
-        warnings = [UNUSED] if inventory.setting("cluster_remote_settings") else []
+        warnings = [UNUSED] if inventory.get_setting("cluster_remote_settings") else []
         return FetchResult({}, warnings, problems=[])
     masters = sorted(inventory.groups.get("masters", ()))
     store = _ca_check.find_ca_store(read.settings, folder=directory) if masters else None
@@ -71,10 +71,10 @@ def fetch(read: _reader.ParsedInventory, *, directory: str) -> FetchResult:
     state = _state.State(
         directory=Path(directory),
         pki=Path(store.directory),
-        storage=_client.BackupStorage(path, inventory.setting("cluster_remote_settings")),
+        storage=_client.BackupStorage(path, inventory.get_setting("cluster_remote_settings")),
         passphrase=inventory.get_variable(masters[0], "pki_archive_passphrase", pki_passphrase),
         owner=_describe_owner(inventory, masters),
-        take_over=inventory.setting("cluster_remote_take_over"),
+        take_over=inventory.get_setting("cluster_remote_take_over"),
         pki_passphrase=pki_passphrase,
         older_keys=inventory.get_variable(masters[0], "restore_older_keys", default=False),
     )
@@ -112,4 +112,7 @@ def _validate_and_fetch(state: _state.State, remote: Remote, *, directory: str) 
 
 
 def _describe_owner(inventory: Inventory, masters: Iterable[str]) -> dict[str, Any]:
-    return {"name": inventory.setting("cluster_name"), "masters": [inventory.connection(name) for name in masters]}
+    return {
+        "name": inventory.get_setting("cluster_name"),
+        "masters": [inventory.get_connection(name) for name in masters],
+    }

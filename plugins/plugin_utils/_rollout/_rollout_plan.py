@@ -121,7 +121,7 @@ class HostPlan:
     """Planned actions on a host.
 
     Attributes:
-        etcd: C(bootstrap), C(join), or a result of C(_plan.host_action).
+        etcd: C(bootstrap), C(join), or a result of C(_plan.choose_host_action).
         control_plane: action for each component of the control plane.
         node: action for each component of the node.
         reboot: why the host has to reboot; empty if it does not have to.

@@ -252,7 +252,7 @@ class Evaluator:
         if value == OMIT or load_declared_variables().means_default(name, value):
             value = self._render(self._templar_with_defaults, _load_fallback_variables()[name])
             # A default may be another variable, which may have a unit.
-            if not isinstance(value, str) or "unit" not in load_declared_variables().type_of(name):
+            if not isinstance(value, str) or "unit" not in load_declared_variables().get_type(name):
                 return value
         return load_declared_variables().read(name, value)
 

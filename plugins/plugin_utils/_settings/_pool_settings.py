@@ -69,7 +69,7 @@ def _list_pools(
     inventory: Inventory, *, templar: Any, task_vars: Mapping[str, Any], folder: str
 ) -> Iterator[tuple[str, Mapping[str, Any], _expressions.Evaluator]]:
     """Yield the name and the settings of each pool, and an evaluator for its machines."""
-    for pool, settings in _pool_checks.extract_settings(inventory.setting(_pool_checks.VARIABLE)).items():
+    for pool, settings in _pool_checks.extract_settings(inventory.get_setting(_pool_checks.VARIABLE)).items():
         variables = {**settings, "inventory_dir": folder, "inventory_hostname": pool}
         yield pool, settings, make_evaluator(templar, task_vars, variables)
 

@@ -195,7 +195,7 @@ class InventoryReader:
         values: Mapping[str, Mapping[str, Any]],
         readings: Mapping[str, _HostReading],
     ) -> Inventory:
-        defaults = {name: self._known.default(name) for name in self._known.specs}
+        defaults = {name: self._known.get_default(name) for name in self._known.specs}
         return Inventory(
             groups=groups,
             variables=values,
@@ -224,7 +224,7 @@ class InventoryReader:
         extra = _ansible.get_extra_variable_names(self._hostvars)
         texts = [name for name in extra if name in self._known.specs and isinstance(variables.get(name), str)]
         cut = [
-            name for name in texts if self._known.type_of(name).get("type") == "list" and variables[name].endswith(",")
+            name for name in texts if self._known.get_type(name).get("type") == "list" and variables[name].endswith(",")
         ]
         if not cut and "_raw_params" in extra:
             cut = texts

@@ -86,7 +86,7 @@ def find_ignored(
         if scope is None:
             continue
         readers = hosts_by_reader[scope.readers]
-        values = [inventory.option(host, name) for host in readers]
+        values = [inventory.get_option(host, name) for host in readers]
         if not readers:
             values = [common.get(name, inventory.host_defaults.get(name))]
         # One expression may give each host another value.
@@ -94,7 +94,7 @@ def find_ignored(
         ignored = [
             host
             for host in hosts
-            if id(written[host][name]) not in sources and inventory.option(host, name) not in values
+            if id(written[host][name]) not in sources and inventory.get_option(host, name) not in values
         ]
         if ignored:
             yield f"{name} of {show_hosts(ignored)} has no effect, because it is read on {scope.readers}. Set it in group_vars/all.yml."

@@ -58,7 +58,7 @@ class InventorySettings:
             host_values = self.values.get(host, {})
             set_names = [name for name in names if name in given]
             if set_names and all(name in host_values for name in set_names):
-                yield host, {name: host_values.get(name, self.known.default(name)) for name in names}
+                yield host, {name: host_values.get(name, self.known.get_default(name)) for name in names}
 
 
 def find_problems(

@@ -46,8 +46,8 @@ def summarize(store: _authority.AuthorityStore) -> PkiSummary:
     token_key = ""
     for name in filter(store.exists, _model.ALL_AUTHORITIES):
         with skip_damaged:
-            ca_certificates[name] = _x509.dump_bundle(store.known(name))
-            trusted[name] = _host_report.list_pem_ids(store.trusted(name))
+            ca_certificates[name] = _x509.dump_bundle(store.read_known(name))
+            trusted[name] = _host_report.list_pem_ids(store.read_trusted(name))
     with skip_damaged:
         trusted[_rotation.SERVICE_ACCOUNT] = _host_report.list_pem_ids(store.read_service_account_public_keys())
     with skip_damaged:
@@ -86,5 +86,5 @@ def _list_generations(store: _authority.AuthorityStore, name: str) -> list[str]:
         entries = [*store.read_encryption_entries(), *store.read_encryption_entries(_authority.FORMER_ENCRYPTION_KEYS)]
         entries.sort(key=lambda entry: -entry["created"])
         return [entry["name"] for entry in entries]
-    upcoming = store.certificates(f"{name}/{_authority.NEXT_CERTIFICATE}")[:1]
-    return [_x509.fingerprint(certificate) for certificate in (*upcoming, *store.known(name))]
+    upcoming = store.read_certificates(f"{name}/{_authority.NEXT_CERTIFICATE}")[:1]
+    return [_x509.fingerprint(certificate) for certificate in (*upcoming, *store.read_known(name))]

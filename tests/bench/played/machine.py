@@ -296,7 +296,7 @@ class Machine:
                 "changed": 0,
             }
         inputs = _model.compute_inputs_digest(component, files)
-        for file in (*component.written(), _model.build_inputs_file(component, inputs)):
+        for file in (*component.list_written_files(), _model.build_inputs_file(component, inputs)):
             self._write(file)
         # The units of the operating system among them run once.
         has_process = bool(component.unit) and "Type=oneshot" not in component.unit

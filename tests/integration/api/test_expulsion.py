@@ -29,7 +29,7 @@ def client(cluster: harness.Cluster, user: str, group: str = "") -> _client.Clie
         authority="kubernetes", common_name=user, organizations=[group] if group else [], minutes=5
     )
     context = _client.build_tls_context(_client.ClientCredentials(**dataclasses.asdict(pair)))
-    return _client.Client(cluster.server, context=context, patience=0)
+    return _client.Client(cluster.server, context=context, retry_seconds=0)
 
 
 def status(user: _client.Client, path: str = "/api") -> int:

@@ -61,7 +61,9 @@ class Objects:
         return {**body, "metadata": {"name": self.name, "namespace": self.name, **body.get("metadata", {})}}
 
     def create(self, body):
-        self.path = self.client.resource(body["apiVersion"], body["kind"]).path(name=self.name, namespace=self.name)
+        self.path = self.client.find_resource(body["apiVersion"], body["kind"]).path(
+            name=self.name, namespace=self.name
+        )
         return self.client.apply(self.path, self.name_object(body), manager="somebody")["metadata"]["uid"]
 
     def read_uid(self):

@@ -139,8 +139,8 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         cluster.patch(f"{SYSTEM}/secrets/changed", {"stringData": {"a": "second"}})
         cluster.kubectl("delete", "secret", "deleted", "--namespace=kube-system")
         old_token = entry_of(cluster, "secrets/robot", "token")
-        assert entry_of(cluster, "configmaps/kube-root-ca.crt", "ca.crt") == old.trusted("kubernetes")
-        assert entry_of(cluster, "configmaps/extension-apiserver-authentication", "client-ca-file") == old.trusted(
+        assert entry_of(cluster, "configmaps/kube-root-ca.crt", "ca.crt") == old.read_trusted("kubernetes")
+        assert entry_of(cluster, "configmaps/extension-apiserver-authentication", "client-ca-file") == old.read_trusted(
             "kubernetes"
         )
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "snapshot", "save", snapshot)
@@ -186,8 +186,8 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
             *_tokens.compute_key_ids(old.read_service_account_public_keys()),
             *_tokens.compute_key_ids(new.read_service_account_public_keys()),
         ]
-        assert entry_of(cluster, "configmaps/kube-root-ca.crt", "ca.crt") == new.trusted("kubernetes")
-        assert entry_of(cluster, "configmaps/extension-apiserver-authentication", "client-ca-file") == new.trusted(
+        assert entry_of(cluster, "configmaps/kube-root-ca.crt", "ca.crt") == new.read_trusted("kubernetes")
+        assert entry_of(cluster, "configmaps/extension-apiserver-authentication", "client-ca-file") == new.read_trusted(
             "kubernetes"
         )
         keys = set(filter(None, map(_encryption.parse_prefix, stored(cluster).values())))

@@ -198,7 +198,7 @@ def test_run_after_an_interrupted_one_restarts_the_component(host: Host, server:
     """The interrupted run has written some or all files, but not restarted the process."""
     component = _model.parse(server.definition("second"))
     inputs = _model.build_inputs_file(component, "digest of the interrupted run")
-    for file in [*component.written(), inputs][:written]:
+    for file in [*component.list_written_files(), inputs][:written]:
         host.write(file.path, file.content)
     assert (
         host.converge(server.definition("second"))

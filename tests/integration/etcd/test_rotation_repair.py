@@ -40,13 +40,13 @@ class Pki:
             self._install()
 
     def repair(self) -> None:
-        step = self._rotation.plan_repair("etcd", self._store.certificates("etcd/former.crt")[0])
+        step = self._rotation.plan_repair("etcd", self._store.read_certificates("etcd/former.crt")[0])
         assert step
         step.do()
         self._install()
 
     def _install(self) -> None:
-        files = {"ca": self._store.trusted("etcd")}
+        files = {"ca": self._store.read_trusted("etcd")}
         for name, key in self._keys.items():
             subject = _x509.Subject(name, addresses=self._addresses.get(name, ()), usages=("server", "client"))
             files[name] = self._store.sign(

@@ -94,7 +94,7 @@ def start(folder: Path, pools: dict[str, _model.Pool], *, forget_after: int = 0)
         folder, authority=authority, api_flags=api_flags, controller_flags=[*signers, controllers]
     ) as cluster:
         tokens = {name: _pool_secrets.derive_token(store, name, 1) for name in pools}
-        target = Target(cluster.api, store.trusted("kubernetes"), tokens, NETWORK, ("m1", f"{NETWORK}.11"))
+        target = Target(cluster.api, store.read_trusted("kubernetes"), tokens, NETWORK, ("m1", f"{NETWORK}.11"))
         running = Pools(
             cluster, target, folder / "approver.zip", authority.issue("approver", common_name="quorate:pool-approver")
         )

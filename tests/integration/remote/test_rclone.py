@@ -115,7 +115,7 @@ def test_settings_that_work_are_not_refused(path, settings, warning):
 def fetch(folder, **variables):
     values = {"m1": {"pki_archive_passphrase": PASSWORD, **variables}}
     defaults = {
-        name: _expressions.load_declared_variables().default(name)
+        name: _expressions.load_declared_variables().get_default(name)
         for name in _expressions.load_declared_variables().specs
     }
     settings = _value_checks.InventorySettings(values, values, _expressions.load_declared_variables())

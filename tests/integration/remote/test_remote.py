@@ -141,7 +141,7 @@ def test_master_that_leaves_opens_the_remote_for_the_last_time(store, anna):
     old, new = OWNER["masters"][0], "192.0.2.9"
     values = {name: {"pki_archive_passphrase": PASSPHRASE} for name in (old, new)}
     defaults = {
-        name: _expressions.load_declared_variables().default(name)
+        name: _expressions.load_declared_variables().get_default(name)
         for name in _expressions.load_declared_variables().specs
     } | {"cluster_remote": str(store)}
 

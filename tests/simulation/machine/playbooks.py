@@ -181,7 +181,7 @@ def _prepare(run: Run) -> None:
     _send_state(run, required="pki")
     run.call(cluster_records)
     store = run.open_pki()
-    bundles = {ca: store.trusted(ca) for ca in CAS}
+    bundles = {ca: store.read_trusted(ca) for ca in CAS}
     issued: dict[str, str] = {}
     for host in run.hosts:
         identities = {}

@@ -164,7 +164,7 @@ def published(tmp_path_factory):
 def files_of(published, pool, name="web-1"):
     definition = json.loads(published[2][f"quorate-pool-{pool}"]["definition.json"])
     components = _machine.build_components(definition, name=name, address="10.0.1.7", resolver="/etc/resolv.conf")
-    return {file.path: file.content for component in components for file in component.written()}
+    return {file.path: file.content for component in components for file in component.list_written_files()}
 
 
 def test_machine_gets_the_variables_of_all_and_its_own_values(published):

@@ -266,7 +266,7 @@ def test_programs_with_an_expired_ca_are_stopped_before_it_is_replaced(
     ).carry_out()
     long_ago = datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=20)
     for name in expired:
-        certificate = _x509.make_authority(name, store.signer(name)[1], days=10, now=long_ago)
+        certificate = _x509.make_authority(name, store.load_signer(name)[1], days=10, now=long_ago)
         (tmp_path / f"pki/{name}/ca.crt").write_text(_x509.dump_bundle([certificate]), encoding="ascii")
     code, output, calls = play(plays=ROTATION)
     assert code == 0, output

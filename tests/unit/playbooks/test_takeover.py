@@ -13,7 +13,7 @@ import runpy
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _problem
 from tests.bench.played.cluster import ROOT, Cluster
 from tests.cluster import releases
 
@@ -33,7 +33,10 @@ def files(folder):
 
 def answers_for(release):
     """Played hosts answer as the modules of today do. This takes out of each observation what a release would refuse as unknown."""
-    problem = runpy.run_path(str(next(release.glob("plugins/**/_observation_shape.py"))))["problem"]
+    with pytest.MonkeyPatch.context() as patch:
+        # The file of the release imports from this checkout, where the function has another name.
+        patch.setattr(_problem, "one_line", _problem.to_one_line, raising=False)
+        problem = runpy.run_path(str(next(release.glob("plugins/**/_observation_shape.py"))))["problem"]
 
     def watch(_name, _module, _arguments, answer):
         answer.update(json.loads(json.dumps(answer)))  # it shares parts with the state of the host

@@ -126,7 +126,7 @@ def survey_audit(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Survey
     policy = host.get_file(API_SERVER, "audit-policy-file")
     old_path = host.get_flag(API_SERVER, "audit-log-path")
     # The user of the API server becomes the owner of the directory, so it cannot be one that others use.
-    new_path = f"{_expressions.load_declared_variables().default('masters_audit_directory')}/audit.log"
+    new_path = f"{_expressions.load_declared_variables().get_default('masters_audit_directory')}/audit.log"
     if not (policy and old_path):
         yield Difference(f"The API servers begin to write an audit log of up to 1.1 GB, to {new_path}.")
         return

@@ -86,7 +86,7 @@ def survey_networks(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
     pod_networks = cluster.pod_networks
     if not pod_networks:
         chosen = cluster.user_choices.get("cluster_pod_network")
-        pod_networks = [chosen or _expressions.load_declared_variables().default("cluster_pod_network")]
+        pod_networks = [chosen or _expressions.load_declared_variables().get_default("cluster_pod_network")]
         yield Difference(
             "kubeadm knows no pod network, so cluster_pod_network is not from the cluster. "
             "Set it to the network of your CNI."

@@ -29,7 +29,7 @@ def build_inventory(
     known = _expressions.load_declared_variables()
     hostvars = {host: _inventory_files.add_user_choices(cluster, values) for host, values in variables.items()}
     checked = _variables.check(hostvars, known=known)
-    defaults = {name: known.default(name) for name in known.specs}
+    defaults = {name: known.get_default(name) for name in known.specs}
     cluster_defaults = {name: value for name, value in defaults.items() if name.startswith("cluster_")}
     inventory = Inventory(
         groups=cluster.groups,
@@ -41,7 +41,7 @@ def build_inventory(
     )
     value_problems = _value_checks.find_problems(
         _value_checks.InventorySettings(values=checked.values, given=checked.values, known=known),
-        pods=inventory.setting("cluster_pod_network"),
+        pods=inventory.get_setting("cluster_pod_network"),
         versions=_version_checks.select_valid_versions(inventory),
         installs=False,
         has_template=lambda _name: True,

@@ -77,7 +77,7 @@ def is_imported(store: _authority.AuthorityStore, keys: ClusterKeys) -> bool:
         return False
     mismatches = []
     for name, pem in keys.certificates.items():
-        if _x509.dump_bundle(store.certificates(name)) != pem:
+        if _x509.dump_bundle(store.read_certificates(name)) != pem:
             mismatches.append(name)
     for name, key in keys.private.items():
         stored = store.read_key(name)
@@ -132,7 +132,7 @@ def _fill_store(
     """Write the keys into a new store, create what kubeadm does not have, and check the result."""
     known = _expressions.load_declared_variables()
     settings = _authority_apply.AuthoritySettings(
-        passphrase, known.default("pki_authority_days"), known.default("pki_key_type")
+        passphrase, known.get_default("pki_authority_days"), known.get_default("pki_key_type")
     )
     maker = _authority_apply.AuthorityMaker(store, settings)
 

@@ -76,7 +76,7 @@ def survey_system(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Surve
     if system["has_swap"] or format_scalar(host.get_kubelet_setting("fail-swap-on", "failSwapOn")) in _go_flags.FALSE:
         yield ImportedSetting("node_keep_swap", value=True)
     if system["unloadable"]:
-        default_modules = _expressions.load_declared_variables().default("node_modules")
+        default_modules = _expressions.load_declared_variables().get_default("node_modules")
         loadable_modules = [name for name in default_modules if name not in system["unloadable"]]
         yield ImportedSetting("node_modules", loadable_modules)
     for name, value in system["limits"].items():

@@ -62,8 +62,8 @@ def read_variable(variables: Mapping[str, Any], name: str) -> Any:
     known = _expressions.load_declared_variables()
     value = to_plain(variables.get(name))
     if value is None or known.means_default(name, value):
-        return known.default(name)
-    typed_value = _value_reader.read(value, known.type_of(name), place=name)
+        return known.get_default(name)
+    typed_value = _value_reader.read(value, known.get_type(name), place=name)
     return json.loads(json.dumps(typed_value))
 
 
@@ -72,6 +72,6 @@ def read_choices(variables: Mapping[str, Any]) -> dict[str, Any]:
     choices = {}
     for name in CHOICE_VARIABLES:
         value = read_variable(variables, name)
-        if value != _expressions.load_declared_variables().default(name):
+        if value != _expressions.load_declared_variables().get_default(name):
             choices[name] = value
     return choices

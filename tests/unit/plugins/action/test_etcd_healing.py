@@ -84,7 +84,7 @@ def healing(tmp_path: Path) -> Healing:
 
 
 def memory(folder: Path) -> dict[str, Any]:
-    return dict(json.loads((folder / action.MEMORY).read_text(encoding="utf-8")))
+    return dict(json.loads((folder / action.MEMORY_FILE).read_text(encoding="utf-8")))
 
 
 def test_healing_from_the_first_check_to_the_record(healing: Healing, tmp_path: Path) -> None:
@@ -92,11 +92,11 @@ def test_healing_from_the_first_check_to_the_record(healing: Healing, tmp_path: 
     assert first["decision"]["action"] == "wait"
     assert first["unreachable_members"] == ["e2"]
     assert first["changed"] is False
-    assert (tmp_path / action.MEMORY).stat().st_mode & 0o777 == 0o600
+    assert (tmp_path / action.MEMORY_FILE).stat().st_mode & 0o777 == 0o600
 
     stored = memory(tmp_path)
     stored["since"]["e2"] -= 300
-    (tmp_path / action.MEMORY).write_text(json.dumps(stored), encoding="utf-8")
+    (tmp_path / action.MEMORY_FILE).write_text(json.dumps(stored), encoding="utf-8")
     assert healing(views=views(dead="e2"), **INVENTORY, **AUTOMATIC)["decision"]["action"] == "heal"
 
     after = {"members": ["e1", "e3", "s1"], "replaced": {"e2": "s1"}, "pairs": {"e2": "s1"}}

@@ -87,7 +87,7 @@ def test_file_written_again_has_the_cas_of_the_present_stage(node: ControlNode) 
         rotation.carry_out(["kubernetes"], stage)
         assert node.run()["changed"]
         bundles[stage] = node.trusted()
-        assert bundles[stage] == node.store.trusted("kubernetes")
+        assert bundles[stage] == node.store.read_trusted("kubernetes")
     assert [old in bundles[stage] for stage in _rotation.STAGES] == [True, True, False]
 
 

@@ -90,7 +90,7 @@ def test_authority_counts_as_expired_if_it_cannot_renew_expired_certificates(
     cluster: Cluster, hours: int, lost: bool, expired: list[str]
 ) -> None:
     store = _authority.AuthorityStore(str(cluster.directory))
-    key = store.signer("etcd")[1]
+    key = store.load_signer("etcd")[1]
     begin, life = (
         datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=1),
         datetime.timedelta(days=1, hours=hours),
@@ -235,22 +235,22 @@ def test_check_mode_names_the_hosts_that_are_behind(cluster: Cluster) -> None:
     ],
 )
 def test_ca_that_cannot_sign_is_replaced(cluster: Cluster, damage: Callable[[Path], None]) -> None:
-    old = cluster.hosts.store().trusted("etcd")
+    old = cluster.hosts.store().read_trusted("etcd")
     damage(cluster.directory)
     assert [cluster.run(stage, "etcd").get("msg") for stage in STAGES] == [None] * 4
-    assert old not in cluster.hosts.store().trusted("etcd")
+    assert old not in cluster.hosts.store().read_trusted("etcd")
     assert not (cluster.directory / "rotation.json").exists()
 
 
 def common_name(store: _authority.AuthorityStore, name: str) -> str:
     """A copy of an authority needs its name, or the certificates of the hosts are of another one."""
-    return str(next(iter(store.signer(name)[0].subject)).value)
+    return str(next(iter(store.load_signer(name)[0].subject)).value)
 
 
 def expire(directory: Path, name: str) -> None:
     long_ago = datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=20)
     store = _authority.AuthorityStore(str(directory))
-    certificate = _x509.make_authority(common_name(store, name), store.signer(name)[1], days=10, now=long_ago)
+    certificate = _x509.make_authority(common_name(store, name), store.load_signer(name)[1], days=10, now=long_ago)
     for file in ("ca.crt", "trusted.crt"):
         (directory / name / file).write_text(_x509.dump_bundle([certificate]), encoding="ascii")
 
@@ -312,4 +312,4 @@ def test_module_authorities_repairs_it_too(ahead: Cluster, *, check_mode: bool) 
     action = authorities.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
     hostvars = {name: {"ansible_facts": {"host_observation": one}} for name, one in ahead.hosts.observations.items()}
     assert action.run(None, {"cluster_topology": {**ahead.hosts.topology, "etcd": []}, "hostvars": hostvars})["changed"]
-    assert len(ahead.hosts.store().certificates("etcd/ca.crt")) == (1 if check_mode else 2)
+    assert len(ahead.hosts.store().read_certificates("etcd/ca.crt")) == (1 if check_mode else 2)

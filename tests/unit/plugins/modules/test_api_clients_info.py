@@ -76,7 +76,7 @@ class Client:
     def __init__(self, *config_maps: dict[str, Any]) -> None:
         self._config_maps = list(config_maps)
 
-    def collection(self, _path: str, *, query: dict[str, str]) -> list[dict[str, Any]]:
+    def list_objects(self, _path: str, *, query: dict[str, str]) -> list[dict[str, Any]]:
         assert query == {"fieldSelector": "metadata.name=kube-root-ca.crt"}
         return self._config_maps
 

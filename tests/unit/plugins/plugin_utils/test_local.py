@@ -87,7 +87,7 @@ def test_pki_stays_the_same(tmp_path, saved):
         return (
             generations,
             store.read_service_account_public_keys(),
-            store.trusted("etcd"),
+            store.read_trusted("etcd"),
             store.read_encryption_keys(),
             [*store.read_signing_keys()],
         )

@@ -137,7 +137,7 @@ def test_retries_end(downloads: Downloads, web: Web) -> None:
 def test_server_chooses_the_pause_within_limits(downloads: Downloads, web: Web, retry_after: str, pause: float) -> None:
     header = email.utils.formatdate(time.time() + 3600, usegmt=True) if retry_after == "in an hour" else retry_after
     web.faults["/file"] = [web_server.status(429, header)]
-    assert downloads.client().size(web.url + "/file") == len(CONTENT)
+    assert downloads.client().fetch_size(web.url + "/file") == len(CONTENT)
     assert downloads.pauses == [pause]
 
 

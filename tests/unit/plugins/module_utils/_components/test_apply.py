@@ -76,7 +76,7 @@ def test_diff_names_each_file(
     if present is not None:
         path.write_text(present, encoding="utf-8")
     component: Any = _apply.ComponentOnHost.__new__(_apply.ComponentOnHost)
-    component._component = SimpleNamespace(written=lambda: (_model.File(str(path), content, secret=secret),))
+    component._component = SimpleNamespace(list_written_files=lambda: (_model.File(str(path), content, secret=secret),))
     component.steps = [_plan.ComponentStep("write", str(path), "absent")]
     [diff] = component.build_diffs()
     assert {name: text.replace(str(path), "PATH") for name, text in diff.items() if name in expected} == expected

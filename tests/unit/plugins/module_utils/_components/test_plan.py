@@ -53,7 +53,9 @@ def observed_file(file: File, *, changed: float = BEFORE, **attributes: Any) -> 
 
 def up_to_date(component: Component = WEB) -> ComponentFacts:
     """Observed state of a component that runs with its defined inputs."""
-    files: dict[str, Mapping[str, Any] | None] = {file.path: observed_file(file) for file in component.written()}
+    files: dict[str, Mapping[str, Any] | None] = {
+        file.path: observed_file(file) for file in component.list_written_files()
+    }
     files.update({path: observed_file(File(path, "authority")) for path in component.watch})
     digest = _model.compute_inputs_digest(component, files)
     inputs = _model.build_inputs_file(component, digest)
@@ -62,7 +64,7 @@ def up_to_date(component: Component = WEB) -> ComponentFacts:
         unit=Unit(active="active", enabled=True, process=True, inputs=digest, started=STARTED_AT, invocation="abc"),
         files=files,
         directories={one.path: (one.mode, one.owner, one.group) for one in component.directories},
-        recorded=(*(file.path for file in component.written()), inputs.path),
+        recorded=(*(file.path for file in component.list_written_files()), inputs.path),
     )
 
 

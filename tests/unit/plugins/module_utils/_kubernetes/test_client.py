@@ -33,8 +33,8 @@ class Server:
     requests: list[tuple[str, str, Any, str]] = field(default_factory=list)
     connections: set[Any] = field(default_factory=set)
 
-    def client(self, *, patience: float = 5.0) -> _client.Client:
-        return _client.Client(f"http://127.0.0.1:{self.port}", context=None, patience=patience)
+    def client(self, *, retry_seconds: float = 5.0) -> _client.Client:
+        return _client.Client(f"http://127.0.0.1:{self.port}", context=None, retry_seconds=retry_seconds)
 
 
 @contextlib.contextmanager
@@ -91,15 +91,15 @@ def test_get_and_list() -> None:
         client = server.client()
         assert client.get(path_of("/a")) == {"kind": "Node"}
         assert client.get(path_of("/b")) is None
-        assert client.collection(path_of("/c")) == []
-        assert client.collection(path_of("/c"), query={"fieldSelector": "spec.nodeName=w 1"}) == [{"a": 1}]
+        assert client.list_objects(path_of("/c")) == []
+        assert client.list_objects(path_of("/c"), query={"fieldSelector": "spec.nodeName=w 1"}) == [{"a": 1}]
     assert server.requests[-1][1] == "/c?fieldSelector=spec.nodeName%3Dw+1"
     assert len(server.connections) == 1
 
 
 def test_client_reconnects_after_the_server_closed_the_connection() -> None:
     with serving((200, {}), close=True) as server:
-        client = server.client(patience=0)
+        client = server.client(retry_seconds=0)
         for _number in range(3):
             client.get(path_of("/a"))
     assert len(server.connections) == 3
@@ -175,8 +175,8 @@ def test_error_contains_the_request_and_the_message_of_the_api() -> None:
 
 
 def test_no_server() -> None:
-    client = _client.Client("http://127.0.0.1:1", context=None, patience=0)
-    assert not client.reachable()
+    client = _client.Client("http://127.0.0.1:1", context=None, retry_seconds=0)
+    assert not client.is_reachable()
     with pytest.raises(_client.KubernetesError, match=r"Does kube-apiserver run on this host\?") as error:
         client.get(path_of("/a"))
     assert error.value.status == 0
@@ -187,7 +187,7 @@ def test_no_server() -> None:
 def test_wait_ready() -> None:
     with serving((500, "[-]etcd failed"), (200, "ok")) as server:
         client = server.client()
-        assert client.reachable()
+        assert client.is_reachable()
         client.wait_ready(5)
     assert [path for _method, path, _body, _type in server.requests] == ["/readyz", "/readyz"]
 
@@ -199,12 +199,12 @@ def test_discovery_is_cached_until_it_is_invalidated() -> None:
     ]
     with serving((200, {"resources": resources}), (404, {})) as server:
         client = server.client()
-        resource = client.resource("apps/v1", "Deployment")
+        resource = client.find_resource("apps/v1", "Deployment")
         assert resource == _client.Resource("/apis/apps/v1", "deployments", namespaced=True)
-        assert client.resource("apps/v1", "Scale") is None
+        assert client.find_resource("apps/v1", "Scale") is None
         assert len(server.requests) == 1
         client.forget("apps/v1")
-        assert client.resource("apps/v1", "Deployment") is None
+        assert client.find_resource("apps/v1", "Deployment") is None
     assert [path for _method, path, _body, _type in server.requests] == ["/apis/apps/v1", "/apis/apps/v1"]
 
 
@@ -300,7 +300,7 @@ def test_server_certificate_of_another_ca_is_rejected(tmp_path: Path) -> None:
         certificate, key, _signer = issue(signer, "client")
         other, _key, _signer = issue(None, "other")
         context = _client.build_tls_context(_client.ClientCredentials(certificate, key, other))
-        client = _client.Client(f"https://127.0.0.1:{server.port}", context=context, patience=0)
+        client = _client.Client(f"https://127.0.0.1:{server.port}", context=context, retry_seconds=0)
         with pytest.raises(_client.KubernetesError, match="is not trusted"):
             client.get(path_of("/a"))
 

@@ -43,7 +43,7 @@ class FakeApi:
         self.statuses = statuses
         self.evictions: list[str] = []
 
-    def collection(self, path: str, *, query: Mapping[str, str] | None = None) -> list[dict[str, Any]]:
+    def list_objects(self, path: str, *, query: Mapping[str, str] | None = None) -> list[dict[str, Any]]:
         if path.endswith("/pods"):
             assert query == {"fieldSelector": "spec.nodeName=w1"}
             return list(self.pods.values())

@@ -28,9 +28,9 @@ def run(
         {"metadata": {"name": _objects.build_pod_name("client", node)}, "status": {"podIP": node}} for node in NODES
     ]
     client = mock.create_autospec(_client.Client, instance=True)
-    client.collection.side_effect = lambda path, **_query: pods if path.endswith("/pods") else []
+    client.list_objects.side_effect = lambda path, **_query: pods if path.endswith("/pods") else []
     client.request.return_value = {"spec": {"clusterIP": "10.96.0.7"}}
-    client.text.side_effect = proxy
+    client.get_text.side_effect = proxy
     unused: dict[str, Any] = {
         "server": "",
         "namespace": "test",

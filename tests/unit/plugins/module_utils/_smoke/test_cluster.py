@@ -31,7 +31,7 @@ def test_lasting_refusal_is_an_error(client: mock.Mock, monkeypatch: pytest.Monk
 
 
 def test_deleted_pod_is_an_error(client: mock.Mock) -> None:
-    client.collection.return_value = [POD]
+    client.list_objects.return_value = [POD]
     with pytest.raises(_client.KubernetesError, match="The pod b "):
         _cluster.SmokeTestClient(client, "test").list_pods("server", names=["a", "b"])
 
@@ -42,5 +42,5 @@ def test_only_ready_dns_servers_are_asked(client: mock.Mock) -> None:
         for number in (1, 2)
     ]
     ports = [{"port": 9153, "protocol": "TCP"}, {"port": 1053, "protocol": "UDP"}]
-    client.collection.return_value = [{"ports": ports, "endpoints": endpoints}, {"ports": None, "endpoints": None}]
+    client.list_objects.return_value = [{"ports": ports, "endpoints": endpoints}, {"ports": None, "endpoints": None}]
     assert _cluster.SmokeTestClient(client, "test").list_dns_servers() == [("m1", "10.244.1.2", 1053)]

@@ -23,7 +23,7 @@ from tests.defaults import DEFAULTS
 def inventory(variables: dict[str, Any]) -> Inventory:
     """Three masters, of which the first has these variables."""
     known = _expressions.load_declared_variables()
-    defaults = {name: known.default(name) for name in known.specs}
+    defaults = {name: known.get_default(name) for name in known.specs}
     return Inventory(
         groups={"masters": ["a", "b", "c"]},
         variables={"a": variables},

@@ -64,7 +64,7 @@ def test_addresses(connection, node_address, found, address, expected):
     inventory = Inventory(
         {"masters": ["a", "b"]}, {"a": {"node_address": node_address}}, connections, {}, found_addresses={"a": found}
     )
-    assert (inventory.address("a"), problems_of(inventory)) == (address, expected)
+    assert (inventory.get_address("a"), problems_of(inventory)) == (address, expected)
 
 
 @pytest.mark.parametrize(("node_address", "is_recorded"), [(None, True), ("192.0.2.2", False)])

@@ -41,7 +41,7 @@ TRUTHS = {
 
 
 def read(name: str, value: Any) -> Any:
-    return _value_reader.read(value, KNOWN.type_of(name), place=name)
+    return _value_reader.read(value, KNOWN.get_type(name), place=name)
 
 
 def element_of(spec: Spec) -> Spec:
@@ -106,7 +106,7 @@ def walk(spec: Spec) -> Iterator[Spec]:
 @pytest.mark.parametrize("seed", range(8))
 def test_each_spelling_gives_the_same_value(seed: int) -> None:
     for name in KNOWN.specs:
-        spec = {**KNOWN.type_of(name), "is_host_path": name in _variable_rules.HOST_PATHS}
+        spec = {**KNOWN.get_type(name), "is_host_path": name in _variable_rules.HOST_PATHS}
         value = draw(spec, random.Random(f"{seed} {name}"))  # noqa: S311 - no secret
         for written in spell(value, spec):
             # JSON tells 1 from 1.0 and from true.
@@ -119,7 +119,7 @@ def test_each_spelling_gives_the_same_value(seed: int) -> None:
 def test_empty_option_is_left_out_unless_that_could_delete_something(empty: Any, guards: set[str]) -> None:
     refused = set()
     mappings = [
-        {**spec, "type": "dict"} for name in KNOWN.specs for spec in walk(KNOWN.type_of(name)) if "options" in spec
+        {**spec, "type": "dict"} for name in KNOWN.specs for spec in walk(KNOWN.get_type(name)) if "options" in spec
     ]
     for spec in mappings:
         value = draw(spec, random.Random(0))  # noqa: S311 - no secret
@@ -134,7 +134,7 @@ def test_empty_option_is_left_out_unless_that_could_delete_something(empty: Any,
 
 
 def test_each_refusal_shows_a_form_that_is_accepted() -> None:
-    specs = [spec for name in KNOWN.specs for spec in walk(KNOWN.type_of(name)) if spec.get("type") != "raw"]
+    specs = [spec for name in KNOWN.specs for spec in walk(KNOWN.get_type(name)) if spec.get("type") != "raw"]
     for spec in specs:
         with pytest.raises(_value_reader.VariableError) as caught:
             _value_reader.read([[[True]]], spec, place="")

@@ -65,20 +65,22 @@ class Hosts:
         key = _x509.make_key("ecdsa-p256").public_key()
         for host, observation in self.observations.items():
             for path, name in _host_files.select_for_host(_host_files.BUNDLES, self.topology, host).items():
-                self._write(host, _model.File(path, store.chain(name) if "chain" in path else store.trusted(name)))
+                self._write(
+                    host, _model.File(path, store.read_chain(name) if "chain" in path else store.read_trusted(name))
+                )
             for path, name in _host_files.select_for_host(_host_files.CERTIFICATES, self.topology, host).items():
                 if not store.is_without_key(name):
                     pem = store.sign(name, _x509.Subject(host), public_key=key, life=datetime.timedelta(days=1))
                     observation["certificates"][path] = {"pem": pem, "authority": name, "key_matches": True}
             named = {
                 "kube-apiserver": [key["name"] for key in store.read_encryption_keys()],
-                "api-load-balancer": [_model.File("", store.chain("kubernetes")).digest],
+                "api-load-balancer": [_model.File("", store.read_chain("kubernetes")).digest],
             }
             for component in self._components(host):
-                for file in component.written():
+                for file in component.list_written_files():
                     self._write(host, file)
                 observation["components"].setdefault(component.name, {}).update(
-                    recorded=[*(file.path for file in component.written()), component.inputs_path],
+                    recorded=[*(file.path for file in component.list_written_files()), component.inputs_path],
                     named_keys=named.get(component.name, []),
                 )
 
@@ -112,7 +114,9 @@ class Hosts:
             )
             for name, paths in _host_files.select_for_host(_host_files.READERS, self.topology, host).items()
         ]
-        config = _model.File(_host_files.LOAD_BALANCER_CONFIG, store.chain("kubernetes"), restart=False, reload=True)
+        config = _model.File(
+            _host_files.LOAD_BALANCER_CONFIG, store.read_chain("kubernetes"), restart=False, reload=True
+        )
         return [*readers, _model.Component("api-load-balancer", unit="[Service]", files=(config,))]
 
     def _write(self, host: str, file: _model.File) -> None:

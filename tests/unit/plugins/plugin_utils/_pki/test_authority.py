@@ -80,7 +80,7 @@ def test_files_are_readable_only_for_their_owner(pki: Path) -> None:
 
 
 def test_each_authority_has_its_own_key_and_subject(pki: Path) -> None:
-    certificates = [store(pki).certificates(f"{name}/ca.crt")[0] for name in _model.AUTHORITIES]
+    certificates = [store(pki).read_certificates(f"{name}/ca.crt")[0] for name in _model.AUTHORITIES]
     assert len({_x509.hash_public_key(certificate.public_key()) for certificate in certificates}) == 3
     assert len({certificate.subject for certificate in certificates}) == 3
 
@@ -95,7 +95,7 @@ def test_creation_can_be_resumed_after_each_step(tmp_path: Path, stop: int) -> N
     assert {path: path.read_bytes() for path in before} == before
     assert maker(directory).plan() == []
     for authority in _model.AUTHORITIES:
-        assert store(directory).signer(authority)
+        assert store(directory).load_signer(authority)
 
 
 def test_passphrase_encrypts_all_secrets(tmp_path: Path) -> None:
@@ -112,7 +112,7 @@ def test_passphrase_encrypts_all_secrets(tmp_path: Path) -> None:
 def test_secrets_cannot_be_read_without_the_passphrase(tmp_path: Path, passphrase: str) -> None:
     maker(tmp_path / "pki", "secret").carry_out()
     locked = store(tmp_path / "pki", passphrase)
-    for attempt in (locked.read_service_account_key, locked.read_encryption_keys, lambda: locked.signer("etcd")):
+    for attempt in (locked.read_service_account_key, locked.read_encryption_keys, lambda: locked.load_signer("etcd")):
         with pytest.raises(_authority.AuthorityError, match="passphrase"):
             attempt()
     assert ["passphrase" in problem for problem in locked.problems()] == [True] * 5
@@ -150,7 +150,7 @@ def test_client_certificate_is_issued_without_files(pki: Path, tmp_path: Path) -
         check=False,
     )
     assert verified.returncode == 0
-    content = _x509.read_content(pair.certificate, store(pki).known("kubernetes"))
+    content = _x509.read_content(pair.certificate, store(pki).read_known("kubernetes"))
     assert content is not None
     assert (content.common_name, content.organizations, content.usages) == ("admin", ("system:masters",), ("client",))
     remaining = content.not_after - datetime.datetime.now(tz=datetime.timezone.utc).timestamp()
@@ -166,13 +166,16 @@ def test_intermediate_ca_is_trusted_and_part_of_the_chain(pki: Path) -> None:
     (pki / "etcd/ca.key").write_bytes(_x509.dump_private_key(key))
     (pki / "etcd/trusted.crt").unlink()
     assert names(maker(pki).carry_out(), pki) == ["etcd/trusted.crt"]
-    assert store(pki).trusted("etcd") == _x509.dump_bundle([intermediate])
-    assert store(pki).chain("etcd") == _x509.dump_bundle([intermediate, root])
-    assert store(pki).chain("kubernetes") == store(pki).trusted("kubernetes")
+    assert store(pki).read_trusted("etcd") == _x509.dump_bundle([intermediate])
+    assert store(pki).read_chain("etcd") == _x509.dump_bundle([intermediate, root])
+    assert store(pki).read_chain("kubernetes") == store(pki).read_trusted("kubernetes")
     assert maker(pki).check() == []
     pair = store(pki).issue(authority="etcd", common_name="m1", organizations=[], minutes=10)
     assert _x509.read_bundle(pair.certificate)[1:] == [intermediate]
-    content, issuer = _x509.read_content(pair.certificate, store(pki).known("etcd")), store(pki).issuer("etcd")
+    content, issuer = (
+        _x509.read_content(pair.certificate, store(pki).read_known("etcd")),
+        store(pki).read_issuer("etcd"),
+    )
     assert content is not None
     assert issuer is not None
     assert (content.issuer, content.chain) == (issuer.fingerprint, issuer.chain)
@@ -301,7 +304,7 @@ def test_certificate_of_a_foreign_authority_is_an_error(pki: Path, tmp_path: Pat
         (pki / "etcd/trusted.crt").unlink()
     with pytest.raises(_authority.AuthorityError) as error:
         _foreign_certificates.refuse(store(pki), {"m1": certificates, "m2": {}})
-    other = store(tmp_path / "other").certificates("etcd/ca.crt")[0]
+    other = store(tmp_path / "other").read_certificates("etcd/ca.crt")[0]
     assert f"m1: certificates of {_x509.describe_subject(other)}, but " in str(error.value)
     assert reason in str(error.value)
 
@@ -362,7 +365,7 @@ def test_program_signs_instead_of_the_key(pki: Path, tmp_path: Path) -> None:
     key = _x509.make_key("ecdsa-p256")
     content = _x509.read_content(
         signing.sign("etcd", subject, public_key=key.public_key(), life=datetime.timedelta(days=9)),
-        signing.known("etcd"),
+        signing.read_known("etcd"),
     )
     assert content
     assert (content.common_name, content.organizations, content.dns, content.addresses) == (

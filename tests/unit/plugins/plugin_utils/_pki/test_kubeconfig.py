@@ -34,7 +34,7 @@ def wanted(store: _authority.AuthorityStore) -> _kubeconfig.Kubeconfig:
         others=(("m1", "https://192.0.2.1:6443"), ("m2", "https://192.0.2.2:6443")),
         common_name="admin",
         organizations=("quorate:admins",),
-        trusted=store.trusted("kubernetes"),
+        trusted=store.read_trusted("kubernetes"),
     )
 
 
@@ -49,8 +49,8 @@ def reasons(store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, te
     return _kubeconfig.find_write_reasons(
         wanted,
         text,
-        issuer=store.issuer("kubernetes"),
-        authorities=store.known("kubernetes"),
+        issuer=store.read_issuer("kubernetes"),
+        authorities=store.read_known("kubernetes"),
         days=DAYS,
         renew_before_days=60,
         now=time.time(),

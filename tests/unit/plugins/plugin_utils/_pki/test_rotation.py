@@ -87,7 +87,7 @@ def test_old_clients_and_servers_work_until_the_last_stage(directory: Directory,
         assert old.accepts(now, tmp_path) is (stage != DROP)
         assert now.accepts(old, tmp_path) is (stage != DROP)
     assert directory.rotation().find_next_stage("kubernetes") == ADD
-    assert directory.store().known("kubernetes")[1:], "certificates of the old CA must still be recognized"
+    assert directory.store().read_known("kubernetes")[1:], "certificates of the old CA must still be recognized"
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -121,7 +121,7 @@ def test_a_run_for_all_also_replaces_those_that_were_not_begun(directory: Direct
     assert directory.rotation().select_due(_model.AUTHORITIES, ADD) == ["kubernetes", "front_proxy"]
     for stage in STAGES:
         directory.rotation().carry_out(_model.AUTHORITIES, stage)
-    assert all(directory.store().certificates(f"{name}/{_authority.FORMER}") for name in _model.AUTHORITIES)
+    assert all(directory.store().read_certificates(f"{name}/{_authority.FORMER}") for name in _model.AUTHORITIES)
     assert [directory.rotation().find_next_stage(name) for name in _model.AUTHORITIES] == [ADD] * 3
 
 
@@ -152,7 +152,7 @@ def test_interrupted_stage_is_resumed(name: str, stage: str, finished: int, dire
     if stage == USE and name in _model.ALL_AUTHORITIES:
         former = directory.store().read_key(f"{name}/{_authority.FORMER_KEY}")
         assert former
-        assert former.public_key() == directory.store().certificates(f"{name}/{_authority.FORMER}")[0].public_key()
+        assert former.public_key() == directory.store().read_certificates(f"{name}/{_authority.FORMER}")[0].public_key()
 
 
 def test_prepared_authority_is_used(directory: Directory, tmp_path: Path) -> None:
@@ -161,7 +161,7 @@ def test_prepared_authority_is_used(directory: Directory, tmp_path: Path) -> Non
         (directory.path / f"etcd/next.{name}").write_bytes((own.path / f"etcd/ca.{name}").read_bytes())
     for stage in STAGES:
         directory.rotation().carry_out(["etcd"], stage)
-    assert directory.store().signer("etcd")[0] == own.store().signer("etcd")[0]
+    assert directory.store().load_signer("etcd")[0] == own.store().load_signer("etcd")[0]
 
 
 # --- authorities that cannot sign --------------------------------------------------------------------------------------
@@ -170,7 +170,7 @@ def test_prepared_authority_is_used(directory: Directory, tmp_path: Path) -> Non
 def expire(directory: Directory, authority: str) -> None:
     """Replace the certificate of an authority with one that has expired."""
     now = datetime.datetime.now(tz=datetime.timezone.utc)
-    _certificate, key = directory.store().signer(authority)
+    _certificate, key = directory.store().load_signer(authority)
     expired = _x509.make_authority(f"{authority}-expired", key, days=10, now=now - datetime.timedelta(days=11))
     for name in ("ca.crt", "trusted.crt"):
         (directory.path / authority / name).write_text(_x509.dump_bundle([expired]), encoding="ascii")
@@ -234,7 +234,7 @@ def test_authority_without_a_key_is_replaced(directory: Directory, tmp_path: Pat
 def test_authority_with_its_key_elsewhere_is_replaced(directory: Directory, tmp_path: Path, linked: bool) -> None:
     kubernetes, keys = directory.path / "kubernetes", tmp_path / "keys"
     keys.mkdir()
-    old, old_key = directory.store().signer("kubernetes")
+    old, old_key = directory.store().load_signer("kubernetes")
     (kubernetes / "ca.key").rename(keys / "old.key")
     write_program(kubernetes / "sign", keys=keys)
     with pytest.raises(_authority.AuthorityError, match=r"put its certificate here as .*/kubernetes/next\.crt"):
@@ -253,8 +253,8 @@ def test_authority_with_its_key_elsewhere_is_replaced(directory: Directory, tmp_
         now = directory.client()
         assert before.accepts(now, tmp_path) is (stage == ADD or (stage == USE and linked))
         assert now.accepts(before, tmp_path) is (stage != DROP)
-        assert link not in _x509.read_bundle(directory.store().chain("kubernetes"))
-    assert directory.store().certificates("kubernetes/ca.crt") == [new]
+        assert link not in _x509.read_bundle(directory.store().read_chain("kubernetes"))
+    assert directory.store().read_certificates("kubernetes/ca.crt") == [new]
 
 
 @pytest.mark.parametrize(

@@ -75,7 +75,7 @@ def test_api_server_may_have_missed_two_cas(hosts: Hosts) -> None:
 
 def test_further_ca_in_the_bundle_does_not_hide_the_state(hosts: Hosts) -> None:
     (hosts.directory / "etcd/trusted.crt").write_text(
-        hosts.store().trusted("front_proxy") + hosts.store().trusted("etcd"), encoding="ascii"
+        hosts.store().read_trusted("front_proxy") + hosts.store().read_trusted("etcd"), encoding="ascii"
     )
     hosts.apply()
     rotate(hosts, "add use drop")

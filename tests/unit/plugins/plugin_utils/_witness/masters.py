@@ -32,7 +32,7 @@ def keys(folder):
 def answer(folder, **changes):
     """The result of the module on a healthy master."""
     store = _authority.AuthorityStore(str(folder))
-    bundles = {name: store.trusted(name) for name in _host_report.CERTIFICATES} | {
+    bundles = {name: store.read_trusted(name) for name in _host_report.CERTIFICATES} | {
         "service_account": store.read_service_account_public_keys()
     }
     contents = {_host_report.BUNDLES[name]: bundle for name, bundle in bundles.items()}
