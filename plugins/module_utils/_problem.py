@@ -9,7 +9,7 @@ import dataclasses
 import json
 import re
 from collections.abc import Collection, Iterable
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 MAX_SHOWN_HOSTS = 4
 MAX_VALUE_LENGTH = 120
@@ -22,7 +22,9 @@ NOT_CONTACTED = "No host has been contacted, nothing has been changed."
 HOST_SPECIFIC_TEXT = re.compile(r'"(?:[^"\\]|\\.)*("|$)|[\w.-]*\d[\w.-]*')
 PLAIN_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 
-_ProblemKey = tuple[str, str, str]  # place, what and remedy
+# host_facts must load with Python 3.8, to report that it is too old.
+if TYPE_CHECKING:
+    _ProblemKey = tuple[str, str, str]  # place, what and remedy
 
 
 @dataclasses.dataclass(frozen=True)
