@@ -41,12 +41,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _
 
 
 def list_files(directory: str) -> list[dict[str, Any]]:
-    """List the sources, and a file with their digest. Only that restarts the approver, so a new comment does not."""
+    """List the sources. Each of them restarts the approver, so that it never keeps running code that somebody has altered."""
     approver = _program.load("approver")
-    sources = [
-        {"path": f"{directory}/{path}", "content": text, "restart": False} for path, text in approver.files.items()
-    ]
-    return [*sources, {"path": f"{directory}/digest.txt", "content": f"{approver.digest}\n"}]
+    return [{"path": f"{directory}/{path}", "content": text} for path, text in approver.files.items()]
 
 
 class LookupModule(LookupBase):

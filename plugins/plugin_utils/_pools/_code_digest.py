@@ -4,7 +4,7 @@
 """Private to quorate.kubernetes: computes a digest of what a Python program does, and not of how it is written.
 
 Comments, docstrings, formatting, the types of functions, and definitions that the program never names do not count.
-The digest only decides when hosts restart the program. They always run the real source.
+The digest only decides when a pool gets a new revision. Hosts always run the real source.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ class SourceModule:
     def __init__(self, source: str) -> None:
         tree = _DocumentationRemover().visit(ast.parse(source))
         self.source = source
-        self.imports = dict(_list_imports(tree))
+        self.imports = _map_imports(tree)
         self.statements: list[ast.stmt] = [
             statement for statement in tree.body if not isinstance(statement, (ast.Import, ast.ImportFrom))
         ]
@@ -51,6 +51,15 @@ def _is_documentation(statement: ast.stmt) -> bool:
     if isinstance(statement, ast.If):
         return _get_dotted_name(statement.test) == "TYPE_CHECKING" and not statement.orelse
     return isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Constant)
+
+
+def _map_imports(tree: ast.AST) -> dict[str, str]:
+    """Map each imported name to its origin. Scopes are ignored, so a name must mean the same in the whole file."""
+    imports: dict[str, str] = {}
+    for name, origin in _list_imports(tree):
+        if imports.setdefault(name, origin) != origin:
+            raise ValueError(f"{imports[name]} and {origin} are both imported as {name}. Give one of them an alias.")
+    return imports
 
 
 def _list_imports(tree: ast.AST) -> Iterator[tuple[str, str]]:

@@ -85,7 +85,7 @@ def test_versions_do_not_change_the_agent_and_components_do(agent, sources):
     assert _program.load("agent").digest != agent.digest
 
 
-def test_comments_do_not_restart_the_approver_and_code_does(sources):
+def test_any_change_of_its_sources_restarts_the_approver(sources):
     def compute_inputs():
         component = _model.parse({"name": "pool-approver", "files": pool_approver_files.list_files("/opt/approver")})
         return _model.compute_inputs_digest(component, {})
@@ -93,9 +93,13 @@ def test_comments_do_not_restart_the_approver_and_code_does(sources):
     path = "module_utils/_pools/_approver.py"
     before = compute_inputs()
     checkout.append(sources, path, "# A comment.\n")
-    assert compute_inputs() == before
-    checkout.append(sources, path, "SWEEP_SECONDS = 1\n")
     assert compute_inputs() != before
+
+
+def test_two_imports_with_one_name_are_refused(sources):
+    checkout.append(sources, "module_utils/_pools/_agent.py", "def late():\n    from other import _model\n")
+    with pytest.raises(ValueError, match="_model"):
+        _program.load("agent")
 
 
 def test_python_3_9_imports_the_approver(tmp_path):
