@@ -1,7 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module component_plan. It compares components with the facts of a host. No host is contacted."""
+"""Action plugin of the module component_plan. No host is contacted.
+
+It compares the components that a role defines (systemd units with their files) with what host_facts has observed,
+and says for each whether it has to be started, restarted or left alone. The module run_plan collects these results.
+"""
 
 from __future__ import annotations
 
@@ -28,17 +32,22 @@ def _note_plans(
     """Add each component that would change to the journal of the run."""
     for component, steps in plans.items():
         if steps:
-            content = [dataclasses.asdict(component), [[step.verb, step.target] for step in steps]]
+            digest_input = [dataclasses.asdict(component), [[step.verb, step.target] for step in steps]]
+            # The step "inputs" only stores the hash of the other changes, so users need not see it.
             details = [str(step) for step in steps if step.verb != "inputs"]
             notes.add(
-                kind="component", name=component.name, action=actions[component.name], content=content, details=details
+                kind="component",
+                name=component.name,
+                action=actions[component.name],
+                content=digest_input,
+                details=details,
             )
 
 
 def _refuse_overrides(
     plans: Mapping[_model.Component, list[_plan.ComponentStep]], overrides: Mapping[str, Overrides]
 ) -> None:
-    """Fail if a foreign file on the host would override a planned change."""
+    """Fail if a file that the collection does not manage, such as a systemd drop-in, would override a planned change."""
     refusals = []
     for component, steps in plans.items():
         if component.name in overrides and _override_plan.has_write_step(steps):
@@ -76,20 +85,23 @@ class ActionModule(_base.LocalAction):
         plans = _plan.plan_all(components, observation)
         steps_by_component = dict(zip(components, plans))
         _refuse_overrides(steps_by_component, observation.get("overrides", {}))
-        actions = _plan.summarize_actions(components, plans)
-        action = str(arguments["action"] or _plan.choose_host_action(actions))
-        group = f"{arguments['group']}_{action}" if arguments["group"] and action != _plan.UNCHANGED else ""
+        component_actions = _plan.summarize_actions(components, plans)
+        host_action = str(arguments["action"] or _plan.choose_host_action(component_actions))
+        action_group = ""
+        if arguments["group"] and host_action != _plan.UNCHANGED:
+            action_group = f"{arguments['group']}_{host_action}"
         differing = _component_definitions.find_differing_files(arguments["files"], observation["files"], templates)
-        # In the real stages, the tasks that make these changes note them.
+        # Write to the journal only in the phases preview and verify. Otherwise the task that makes a change does it.
         if self.notes.only_compares:
-            _note_plans(self.notes, steps_by_component, actions)
+            _note_plans(self.notes, steps_by_component, component_actions)
             for path, digest in differing.items():
                 self.notes.add(kind="file", name=path, action="write" if digest else "remove", content=digest)
         return {
-            "action": action,
-            "actions": actions,
+            "action": host_action,
+            "actions": component_actions,
+            # Further differences that the role has found. They are passed on to run_plan.
             "also": {name: boolean(value) for name, value in arguments["also"].items()},
             "differing_files": list(differing),
             "plan": [str(step) for step in itertools.chain.from_iterable(plans)],
-            **_groups.add_to_groups(self, task_vars, [group, *arguments["groups"]]),
+            **_groups.add_to_groups(self, task_vars, [action_group, *arguments["groups"]]),
         }

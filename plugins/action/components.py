@@ -90,7 +90,7 @@ class ActionModule(_host_action.HostAction):
         deprecated = _options.ComponentsOptions.read(self._task.args)
         if deprecated.refusals:
             return {"failed": True, "msg": "\n".join(deprecated.refusals)}
-        result = deprecated.result(self._run(task_vars, apply=deprecated.apply))
+        result = deprecated.add_former_results(self._run(task_vars, apply=deprecated.apply))
         if result.get("failed"):
             return result
         return {**result, **_groups.add_to_groups(self, task_vars, deprecated.group_names(result))}
@@ -167,7 +167,7 @@ class ActionModule(_host_action.HostAction):
         self.notes.save()
 
     def _execute_with_advice(self, host: str, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = _options.ComponentsOptions.for_module(self._task.args)
+        arguments = _options.ComponentsOptions.build_module_arguments(self._task.args)
         result: dict[str, Any] = self._execute_module(
             "quorate.kubernetes.components", module_args=arguments, task_vars=task_vars
         )

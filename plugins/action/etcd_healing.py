@@ -93,7 +93,7 @@ class ActionModule(_base.LocalAction):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         deprecated = _options.HealingOptions.read(self._task.args)
         result = super().perform(task_vars)
-        return result if result.get("failed") else deprecated.result(result)
+        return result if result.get("failed") else deprecated.add_former_results(result)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
         store = HealingStore(arguments["directory"], now=time.time())

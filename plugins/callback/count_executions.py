@@ -126,6 +126,7 @@ class CallbackModule(CallbackBase):
     def _count(self, result: Any) -> None:
         task = _ansible.get_result_task(result)
         name = str(task.resolved_action or task.action)
+        # The actions of the collection count their executions themselves.
         if name.startswith("quorate.kubernetes.") or name.rpartition(".")[2] in ON_CONTROL_NODE:
             return
         host = str(task.delegate_to or _ansible.get_result_host(result))

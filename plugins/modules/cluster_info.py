@@ -11,9 +11,9 @@ short_description: Read the state of a Kubernetes cluster and the risks of chang
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Asks each API server for its version and readiness, in parallel. Everything else is read from one API server that is ready.
+  - Asks each API server for its version and readiness, in parallel. Objects are read from one API server that is ready.
   - It needs one remote execution, on any host that reaches the API servers. With O(etcd_endpoints) the same execution reads etcd too.
-  - Data that cannot be read is listed in RV(unread) and is no error. The reason can be that no API server is ready, or a missing permission.
+  - Data that cannot be read is listed in RV(unread) and does not fail the task. Possible reasons are a missing permission, or that no API server is ready.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action

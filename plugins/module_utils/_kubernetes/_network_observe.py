@@ -1,8 +1,8 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: observes what NetworkPolicies, the mode of kube-proxy, dual stack and the virtual
-address need of a host.
+"""Private to quorate.kubernetes: gathers the network facts of a host for NetworkPolicies, the mode of kube-proxy,
+dual stack and the virtual address.
 """
 
 from __future__ import annotations
@@ -21,31 +21,32 @@ if TYPE_CHECKING:
 
 PROXY_SETTINGS = "/etc/kubernetes/kube-proxy/config.yaml"
 GUARD_SETTINGS = "/etc/kubernetes/virtual-address/guard.json"
-ETHERNET = b"1\n"
+ARPHRD_ETHER = b"1\n"
 
 
-def observe(asked: Mapping[str, Any], *, components: Collection[str]) -> Network:
+def observe(options: Mapping[str, Any], *, components: Collection[str]) -> Network:
     """Return the section C(network) of an observation. It has only the parts that are asked for."""
-    # What a host uses already is not checked again, so that no finding can prevent a repair.
+    # What a host uses already is not checked again, so that a failed preflight check cannot block a repair.
     in_use = set(list_needed_abilities(components, read=_files.read_file))
     if _component_table.POLICY_ENGINE in components:
         in_use.add(_abilities.POLICIES)
-    abilities = {name: "" if name in in_use else _abilities.observe(name) for name in asked["abilities"]}
+    # For each kernel feature, the reason why the host lacks it. An empty text means that it is supported.
+    abilities = {name: "" if name in in_use else _abilities.observe(name) for name in options["abilities"]}
     section: Network = {"abilities": abilities}
-    if asked["ipv6"]:
+    if options["ipv6"]:
         section["ipv6"] = {
             "addresses": _network.list_ipv6_addresses(),
             "advertised": _network.find_advertised_interfaces(),
         }
-    if asked["virtual_address"]:
-        section["virtual_address"] = observe_virtual_address(asked["virtual_address"])
-    if asked["policies_server"]:
-        section["policies"] = _observe.list_network_policies(asked["policies_server"])
+    if options["virtual_address"]:
+        section["virtual_address"] = observe_virtual_address(options["virtual_address"])
+    if options["policies_server"]:
+        section["policies"] = _observe.list_network_policies(options["policies_server"])
     return section
 
 
 def list_needed_abilities(components: Collection[str], *, read: Callable[[str], bytes | None]) -> Iterator[str]:
-    """Yield the abilities that kube-proxy and flannel need with the files that C(read) returns."""
+    """Yield the kernel features that the configuration files of kube-proxy and flannel require."""
     proxy_config = read(PROXY_SETTINGS) or b""
     for mode in _abilities.PROXY_MODES:
         if f"\nmode: {mode}\n".encode() in proxy_config:
@@ -57,7 +58,7 @@ def list_needed_abilities(components: Collection[str], *, read: Callable[[str], 
 
 def observe_virtual_address(text: str) -> VirtualAddress:
     """Return the Ethernet interfaces whose network has the address, whether this host is set up for it, and otherwise
-    who answers for it.
+    the MAC address that answers ARP requests for it.
     """
     address = ipaddress.IPv4Address(text)
     in_same_network = {
@@ -73,7 +74,7 @@ def observe_virtual_address(text: str) -> VirtualAddress:
 
 
 def _is_active_ethernet(name: str) -> bool:
-    if _files.read_file(f"/sys/class/net/{name}/type") != ETHERNET:
+    if _files.read_file(f"/sys/class/net/{name}/type") != ARPHRD_ETHER:
         return False
     return _files.read_file(f"/sys/class/net/{name}/operstate") != b"down\n"
 

@@ -3,10 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: reads and writes files of bbolt, the database of etcd.
 
+A restore writes such a file to replace or drop values of a snapshot.
 Nested buckets are not supported, because etcd has none.
 
 A file consists of pages. The first two name the root of a B+ tree whose values are buckets, and each bucket is such a
-tree too. Only pages that these trees reach count. Free pages still have the data of former transactions.
+tree too. Pages outside these trees are ignored, because they still have the data of former transactions.
 """
 
 from __future__ import annotations
@@ -231,12 +232,13 @@ class _Writer:
         freelist = self._append_page(_FREELIST, 0, b"")
         self._file.seek(0)
         for number in (0, 1):
+            # The number of a meta page is also its transaction ID.
             fields = _META_FIELDS.pack(_MAGIC, _VERSION, self.PAGE_SIZE, 0, root, 0, freelist, self._page_count, number)
             page = _PAGE_HEADER.pack(number, _META, 0, 0) + fields + _compute_checksum(fields)
             self._file.write(page.ljust(self.PAGE_SIZE, b"\0"))
 
     def _group_into_leaves(self, items: Iterable[Item]) -> Iterator[list[Item]]:
-        """Yield the items of each leaf. A leaf ends when the next item does not fit, and little of it is left empty.
+        """Yield the items of each leaf. A leaf ends when the next item does not fit, and its padding is at most 1/8.
 
         Large items share their pages too, because a page for each would waste up to half of the quota of etcd.
         """

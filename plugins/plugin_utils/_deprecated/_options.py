@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: deprecated options of modules.
 
-The arguments stay in the task, because Ansible reuses it for retries.
+The arguments of the task are never modified, because Ansible reuses them for retries.
 """
 
 from __future__ import annotations
@@ -19,9 +19,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results, _warning
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
 
-ASSERT = "Use a task with ansible.builtin.assert"
-REFUSALS = {"type": "list", "elements": "str", "default": []}
-STEPS = {_plan.UNCHANGED: "keep", _plan.START: "build", _plan.RESTART: "change"}
+USE_ASSERT_HINT = "Use a task with ansible.builtin.assert"
+REFUSALS_SPEC = {"type": "list", "elements": "str", "default": []}
+FORMER_ACTION_NAMES = {_plan.UNCHANGED: "keep", _plan.START: "build", _plan.RESTART: "change"}
 
 
 def _read_options(
@@ -44,7 +44,9 @@ def _read_options(
 def read_refusals(arguments: Mapping[str, Any], *, module: str) -> list[str]:
     """Return the reasons why the play wants the task to fail."""
     return list(
-        _read_options(arguments, module=module, specification={"refusals": REFUSALS}, instead=ASSERT)["refusals"]
+        _read_options(arguments, module=module, specification={"refusals": REFUSALS_SPEC}, instead=USE_ASSERT_HINT)[
+            "refusals"
+        ]
     )
 
 
@@ -76,7 +78,7 @@ class ComponentsOptions:
         return cls(refusals=read_refusals(arguments, module="components"), **planning)
 
     @classmethod
-    def for_module(cls, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    def build_module_arguments(cls, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Return the arguments that the host gets."""
         deprecated_names = {field.name for field in dataclasses.fields(cls)}
         current = {name: value for name, value in arguments.items() if name not in deprecated_names}
@@ -84,19 +86,19 @@ class ComponentsOptions:
             current["allow_restart"] = current.pop("disturb")
         return current
 
-    def result(self, result: Mapping[str, Any]) -> dict[str, Any]:
+    def add_former_results(self, result: Mapping[str, Any]) -> dict[str, Any]:
         """Return the result with its deprecated values. A task that only plans has changed nothing."""
         complete = _results.add_deprecated_names("components", result)
         if "actions" in result:
-            complete["step"] = STEPS[_plan.choose_host_action(result["actions"])]
+            complete["step"] = FORMER_ACTION_NAMES[_plan.choose_host_action(result["actions"])]
         if not self.apply:
             complete["changed"] = False
         return complete
 
     def group_names(self, result: Mapping[str, Any]) -> list[str]:
         """Return the groups that the host joins after this result."""
-        step = self.step or result.get("step", STEPS[_plan.UNCHANGED])
-        if self.group and step != STEPS[_plan.UNCHANGED]:
+        step = self.step or result.get("step", FORMER_ACTION_NAMES[_plan.UNCHANGED])
+        if self.group and step != FORMER_ACTION_NAMES[_plan.UNCHANGED]:
             return [f"{self.group}_{step}", *self.groups]
         return list(self.groups)
 
@@ -123,7 +125,7 @@ class HealingOptions:
             )
         return cls(former=forgotten or "pause" in arguments)
 
-    def result(self, result: Mapping[str, Any]) -> dict[str, Any]:
+    def add_former_results(self, result: Mapping[str, Any]) -> dict[str, Any]:
         """Return the result with its deprecated values."""
         complete = _results.add_deprecated_names("etcd_healing", result)
         if self.former and complete.get("decision", {}).get("action") == _healing_plan.CANCEL:

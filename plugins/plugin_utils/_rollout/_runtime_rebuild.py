@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollo
 VARIABLE = "container_runtime_rebuild"
 
 AFFECTED_COMPONENTS = (*_component_table.list_role_components("container_runtime"), "container-images", "kubelet")
-"""The components that fail with damaged data."""
+"""The components that fail if the runtime's data is corrupt."""
 
 
 def format_options(hosts: Collection[str]) -> str:
@@ -39,7 +39,7 @@ def advise(component: str, *, host: str, journal: str, inventory: str) -> str:
 
 
 def read_names(variables: Mapping[str, Any]) -> list[str]:
-    """Return the hosts to rebuild. A value that is no list is ignored, because the variable check reports it."""
+    """Return the hosts to rebuild. A value that is not a list is ignored, because the variable check reports it."""
     names = _text_values.as_list(variables.get(VARIABLE))
     return [str(name) for name in names] if isinstance(names, list) else []
 
@@ -70,6 +70,6 @@ def check(
 def add_to_plan(plan: HostPlan) -> HostPlan:
     """Return the plan of a host with the rebuild added.
 
-    Only the play that restarts nodes ends pods, so kubelet counts as restarted even if it is down.
+    kubelet is marked for a restart even if it is down, because only the play that restarts nodes terminates pods.
     """
     return dataclasses.replace(plan, node={**plan.node, "kubelet": RESTART}, rebuilds_runtime=True)
