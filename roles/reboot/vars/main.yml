@@ -1,5 +1,5 @@
 ---
-# It changes with each boot, also if the host is a container, which shares the boot ID of the kernel. See boot_id in plugins/module_utils/_host/_processes.py.
+# It changes with each boot, also if the host is a container, which shares the boot ID of the kernel. See plugins/module_utils/_host/_processes.py.
 __reboot_boot_command: cat /proc/sys/kernel/random/boot_id && cut -d' ' -f22 /proc/1/stat
 
 __reboot_record: /var/lib/quorate/reboot

@@ -48,12 +48,12 @@ import dataclasses, json, os
 from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
-        _entries, parsed = _component_definitions.parse(plain(self._task.args["components"]), _templates.Templates(self, task_vars))
+        _entries, parsed = _component_definitions.parse(to_plain(self._task.args["components"]), _templates.Templates(self, task_vars))
         with open(os.environ["RECORD"], "a") as file:
             file.write(json.dumps([dataclasses.asdict(one) for one in parsed], default=str) + "\\n")
         return {"actions": {}, "also": {}}

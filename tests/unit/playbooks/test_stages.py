@@ -51,13 +51,13 @@ class ActionModule(_host_action.HostAction, Connection):
 """
 KEEPS_THE_PLAN = """
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
-        _run_plan.save(_model.parse(plain(task_vars["plan"])))
+        _run_plan.save(_model.parse(to_plain(task_vars["plan"])))
         return {}
 """
 REPLACED = ("components", "host_module", "manifests", "node")

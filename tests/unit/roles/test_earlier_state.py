@@ -22,13 +22,13 @@ UNREACHABLE = "/etc/kubernetes/kube-apiserver/unreachable.kubeconfig"
 CHANGE_PLAN = """
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import merge_hash
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
-        _run_plan.save(_model.parse(merge_hash(_run_plan.load_data(), plain(self._task.args))))
+        _run_plan.save(_model.parse(merge_hash(_run_plan.load_data(), to_plain(self._task.args))))
         return {}
 """
 
