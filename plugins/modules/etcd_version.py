@@ -102,12 +102,12 @@ class EtcdVersion:
         unhealthy = [member for member in self.cluster.members if not self.cluster.is_healthy(member)]
         if unhealthy:
             causes = [f"{member.label} ({self.cluster.get_health(member).cause})" for member in unhealthy]
-            reasons.append(f"not healthy: {', '.join(causes)}")
+            reasons.append(f"Not healthy: {', '.join(causes)}")
         alarms = self.cluster.describe_alarms()
         if alarms:
-            reasons.append(f"alarms: {', '.join(alarms)}")
+            reasons.append(f"Alarms: {', '.join(alarms)}")
         if reasons:
-            details = "; ".join(reasons).capitalize()
+            details = ". ".join(reasons)
             raise _version.VersionError(f"Versions are changed only while all members are healthy. {details}.")
 
     @property
