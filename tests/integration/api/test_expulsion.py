@@ -56,7 +56,7 @@ def expelled(cluster: harness.Cluster) -> Iterator[None]:
 
 
 def reloads(cluster: harness.Cluster) -> dict[str, int]:
-    text = cluster.client().text("/metrics")
+    text = cluster.client().get_text("/metrics")
     found = re.findall(
         r'^apiserver_authorization_config_controller_automatic_reloads_total\{.*status="(\w+)"\} (\d+)', text, re.M
     )
@@ -74,7 +74,7 @@ def test_only_the_expelled_host_is_refused(cluster: harness.Cluster) -> None:
     for user, group in _authorization.get_node_users("x1").items():
         assert status(client(cluster, user, group)) == 200, user
     assert status(client(cluster, "x2")) == 200, "a user with the same name as the host was refused"
-    metrics = cluster.client().text("/metrics")
+    metrics = cluster.client().get_text("/metrics")
     assert "apiserver_authorization_match_condition_evaluation_errors_total{" in metrics
     assert "apiserver_authorization_webhook_evaluations_total{" not in metrics, (
         "a request waited for the webhook, which is unreachable"

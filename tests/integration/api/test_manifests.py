@@ -178,7 +178,7 @@ def test_record_shows_whether_objects_are_up_to_date(
         "record": "test",
         "wait_part": None,
     }
-    parameters |= {"shared": [], "lost_nodes": False}
+    parameters |= {"shared": [], "lost_nodes": False, "replace": False}
 
     def apply(*, wait: bool = False) -> bool:
         return bool(

@@ -46,7 +46,7 @@ def test_flannel_is_limited_to_its_prefix(cluster: Cluster, version: str) -> Non
     files = {"etcd-cafile": "ca.crt", "etcd-certfile": "flannel.crt", "etcd-keyfile": "flannel.key"}
     flags = {name: str(cluster.authority.folder / file) for name, file in files.items()}
     flags["etcd-endpoints"] = f"{cluster.host('m1').peer_url},{cluster.host('m1').client_url}"
-    assert _store.EtcdStore(flags).config() == _model.FlannelConfig("vxlan", {"type": "vxlan"})
+    assert _store.EtcdStore(flags).read_config() == _model.FlannelConfig("vxlan", {"type": "vxlan"})
     with pytest.raises(_host.HostError, match="refused"):
         _store.EtcdGrpcClient(
             [cluster.host("m1").client_url],
