@@ -34,7 +34,7 @@ def client(cluster: harness.Cluster, user: str, group: str = "") -> _client.Clie
 
 def status(user: _client.Client, path: str = "/api") -> int:
     try:
-        user.text(path)
+        user.get_text(path)
     except _client.KubernetesError as error:
         return error.status
     return 200
