@@ -854,7 +854,9 @@ def test_manifests_are_read_before_any_connection(playbook: Playbook, tmp_path: 
     variables = {
         "addons_files": ["app", "gone"],
         "addons_text": "../manifests",
+        # A single object counts as a list of one.
         "addons_objects": yaml.safe_load(secret),
+        "addons_cloud_objects": 918273645,
     }
     inventory = {**GOOD, "all": {"vars": variables}}
     run = playbook.run(
@@ -870,7 +872,8 @@ def test_manifests_are_read_before_any_connection(playbook: Playbook, tmp_path: 
         'addons_files: app/secret.yaml, line 5: Secret "login": a value of its stringData is not text',
         f"addons_files: gone: the control node has no {tmp_path}/gone",
         "inventory: addons_text: this looks like a path",
-        r"all hosts: addons_objects is \(secret\), but a list is needed",
+        r'inventory: addons_objects\[0\]: Secret "login": a value of its stringData is not text',
+        r"all hosts: addons_cloud_objects is \(secret\), but a list is needed",
     )
     assert "918273645" not in run.output
 
