@@ -61,7 +61,7 @@ WHOLE_RANGE = $(shell python3 -c 'from lab import versions; print(*versions.whol
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all and test-next.
-LONG := adopt adopt_one_master air_gap applications arm64 cloud default distributions dual_stack events external heal journey kernel large manual members members_moved official one_master ordinary outage own_network policies pools pressure reboot red_hat restore rotate runtimes server takeover team troubles upgrade_failure versions virtual_address
+LONG := adopt adopt_one_master air_gap applications arm64 cloud default distributions dual_stack events external heal journey kernel large manual members members_moved official one_master ordinary outage own_network policies pools pressure reboot red_hat restore rotate runtimes server takeover team troubles upgrade upgrade_failure versions virtual_address
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 # Of the programs that only tests need, `make test` builds these.

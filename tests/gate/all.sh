@@ -70,17 +70,12 @@ step "binaries for integration" make integrated-binaries
 background checks make --jobs=2 --output-sync=target --keep-going "${CHECKS[@]}"
 if [ $# -gt 0 ]; then background binaries make tested-binaries host-image; fi
 step integration make timed-integration
-if [ $# -gt 0 ]; then
-    step binaries follow binaries
-    background upgrade-binaries make upgrade-binaries
-fi
+if [ $# -gt 0 ]; then step binaries follow binaries; fi
 for name in "${UNTIMED[@]}"; do
     if [[ " $* " == *" $name "* ]]; then scenario "$name"; fi
 done
 step checks finish checks
-if [ $# -gt 0 ]; then
-    step upgrade-binaries follow upgrade-binaries
-else
+if [ $# -eq 0 ]; then
     # For make test-next.
     python -m tests.gate.passes checks "$SECONDS"
 fi
