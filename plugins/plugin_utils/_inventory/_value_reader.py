@@ -43,7 +43,7 @@ TYPE_NAMES = {
     "list": "a list",
     "dict": "a mapping of names to values",
 }
-EXAMPLES = {
+EXAMPLE_VALUES = {
     "path": "/path/to/it",
     "bool": "true",
     "int": "3",
@@ -91,13 +91,13 @@ def suggest_example(spec: Spec) -> str:
     if "example" in spec:
         example = spec["example"]
     elif "unit" in spec:
-        example = EXAMPLES[spec["unit"]]
+        example = EXAMPLE_VALUES[spec["unit"]]
     elif spec.get("default") and "{{" not in str(spec["default"]):
         example = json.dumps(spec["default"])
     elif spec.get("choices"):
         example = spec["choices"][0]
     else:
-        example = EXAMPLES.get(spec.get("type", "str"), '"text in quotes"')
+        example = EXAMPLE_VALUES.get(spec.get("type", "str"), '"text in quotes"')
     return f"Write it like {example}"
 
 
