@@ -48,6 +48,8 @@ WITH_OLDER_RUNC = ("679dc41d",)
 WITH_FORMER_DNS_PORT = ("94307ed6", "679dc41d", "04619ce2")
 # Their units differ from those of today only in what needs no restart.
 WITHOUT_RESTART = ("4416c80f",)
+# Their rotations end with a backup, so their latest snapshot has the Secret `after`.
+WITH_BACKUP_AFTER_ROTATION = ("4416c80f",)
 
 
 @dataclass(frozen=True)
@@ -116,7 +118,9 @@ def assert_restored(built: Built, snapshot: Path | str, *, inventory: Path, etcd
     )
     assert member_roles(etcdctl, "m1") == all_voters(MEMBERS)
     assert built.api.get(f"{SECRETS}/before")["data"] == {"key": "dmFsdWU="}
-    assert [built.api.request(f"{SECRETS}/{name}").status for name in ("after", "last")] == [404, 404]
+    has_later_secret = snapshot == "latest" and built.commit in WITH_BACKUP_AFTER_ROTATION
+    assert built.api.request(f"{SECRETS}/after").status == (200 if has_later_secret else 404)
+    assert built.api.request(f"{SECRETS}/last").status == 404
     assert dns_ports(built.api) == {built.dns_port}
 
 
