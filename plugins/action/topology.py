@@ -53,7 +53,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
     _scale_record,
     _version_record,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _remote_state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
@@ -170,6 +169,19 @@ class _CheckState:
         return _model.Playbook(**self.arguments["playbook"])
 
 
+def _fetch_from_backup_storage(
+    parsed: _reader.ParsedInventory, *, directory: str
+) -> tuple[Remote, list[str], list[Problem]]:
+    """Update the directory of the cluster, and return the field C(remote) of the topology, warnings and problems."""
+    inventory = parsed.inventory
+    if not inventory.get_setting("cluster_remote") and not inventory.get_setting("cluster_remote_settings"):
+        return {}, [], []
+    # A run without a backup storage should not pay for loading this code.
+    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _remote_state
+
+    return _remote_state.fetch(parsed, directory=directory)
+
+
 class ActionModule(_base.LocalAction):
     """Check the inventory and all variables, return the topology of the cluster, and begin the plan of the run."""
 
@@ -201,7 +213,7 @@ class ActionModule(_base.LocalAction):
         )
         if problems:
             return refuse(problems)
-        remote, remote_warnings, problems = _remote_state.fetch(parsed, directory=state_directory)
+        remote, remote_warnings, problems = _fetch_from_backup_storage(parsed, directory=state_directory)
         if problems:
             return refuse(problems)
 

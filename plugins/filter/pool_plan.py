@@ -52,7 +52,6 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _update_plan
 
 
 def pool_plan(
@@ -62,6 +61,9 @@ def pool_plan(
     revisions: Optional[Mapping[str, str]] = None,
     batch: str = "1",
 ) -> dict[str, Any]:
+    # Ansible loads all filters of a collection at once, also in a run without pools.
+    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _update_plan
+
     return _update_plan.plan(to_plain(_input), pools=to_plain(pools), revisions=revisions or {}, batch=batch)
 
 

@@ -17,7 +17,6 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results, _warning
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
 
 USE_ASSERT_HINT = "Use a task with ansible.builtin.assert"
 REFUSALS_SPEC = {"type": "list", "elements": "str", "default": []}
@@ -127,6 +126,9 @@ class HealingOptions:
 
     def add_former_results(self, result: Mapping[str, Any]) -> dict[str, Any]:
         """Return the result with its deprecated values."""
+        # Each host of each run loads this file, but only the playbook heal needs this code.
+        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
+
         complete = _results.add_deprecated_names("etcd_healing", result)
         if self.former and complete.get("decision", {}).get("action") == _healing_plan.CANCEL:
             complete["decision"] = {**complete["decision"], "action": "forget"}

@@ -1,4 +1,4 @@
-"""A run without add-ons of the user does not load the code for them."""
+"""A run without add-ons of the user or a backup storage does not load the code for them."""
 
 from __future__ import annotations
 
@@ -25,11 +25,11 @@ print(*sys.modules)
 """
 
 
-def test_code_for_charts_and_extra_addons_is_not_loaded_without_them():
+def test_code_for_charts_extra_addons_and_backups_is_not_loaded_without_them():
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
     output = subprocess.check_output([sys.executable, "-c", PROGRAM], env=environment, text=True)
     after_checks, after_action = output.splitlines()
     assert "._manifests._reader" not in after_checks
     assert "._addons._plan" in after_action
-    for name in ("._charts", "._extra_checks", "._crd_files"):
+    for name in ("._charts", "._extra_checks", "._crd_files", "._remote.", "._backup.", "plugin_utils._adoption"):
         assert name not in after_action
