@@ -25,10 +25,28 @@ from tests.gate.pages import document
 ROOT = Path(__file__).resolve().parents[2]
 
 
-def paths(*patterns: str) -> list[Any]:
-    """Files of the repository as parameters, with their path as id."""
-    found = sorted({path for pattern in patterns for path in ROOT.glob(pattern) if "__pycache__" not in path.parts})
-    return [pytest.param(path, id=str(path.relative_to(ROOT))) for path in found]
+def paths(*patterns: str) -> list[Path]:
+    return sorted({path for pattern in patterns for path in ROOT.glob(pattern) if "__pycache__" not in path.parts})
+
+
+def for_each(files: list[Path]):
+    """Make one test of a rule for a file. Its failure lists all files that break the rule."""
+
+    def decorate(check):
+        def test() -> None:
+            assert files
+            failures = []
+            for path in files:
+                try:
+                    check(path)
+                except AssertionError as error:
+                    failures.append(f"{path.relative_to(ROOT)}: {error}")
+            if failures:
+                pytest.fail("\n".join([check.__doc__ or "", *failures]), pytrace=False)
+
+        return test
+
+    return decorate
 
 
 @functools.cache
@@ -44,7 +62,7 @@ PLAYBOOKS = paths("playbooks/*.yml")
 MODULES = paths("plugins/modules/*.py")
 ON_HOSTS = paths("plugins/modules/*.py", "plugins/module_utils/**/*.py")
 # _module.py derives from Ansible's own class, so it may import it.
-UTILS = [param for param in paths("plugins/module_utils/**/_[a-z]*.py") if param.values[0].name != "_module.py"]
+UTILS = [path for path in paths("plugins/module_utils/**/_[a-z]*.py") if path.name != "_module.py"]
 ACTIONS = paths("plugins/action/*.py")
 
 
@@ -57,14 +75,14 @@ def options_of(role: Path) -> dict[str, dict[str, Any]]:
     return {name: option for entry in entries.values() for name, option in (entry.get("options") or {}).items()}
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_role_has_metadata_argument_specs_and_a_page(role: Path) -> None:
     wanted = ["meta/main.yml", "meta/argument_specs.yml", "README.md"]
     assert [name for name in wanted if not (role / name).is_file()] == []
     assert load(role / "meta/main.yml")["dependencies"] == []
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_role_documents_exactly_its_defaults(role: Path) -> None:
     defaults = {
         name: value for name, value in (load(role / "defaults/main.yml") or {}).items() if not name.startswith("__")
@@ -83,14 +101,14 @@ def test_role_documents_exactly_its_defaults(role: Path) -> None:
     ] == []
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_descriptions_contain_no_expressions(role: Path) -> None:
     """Ansible renders the whole argument specification as a template, including the descriptions."""
     descriptions = [option["description"] for option in options_of(role).values()]
     assert [text for text in descriptions if "{{" in str(text)] == []
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_argument_specs_add_no_task_to_the_playbooks(role: Path) -> None:
     """The first task of each playbook validates all variables. Ansible would add a task on each host for a tasks file with a specification."""
     specs = load(role / "meta/argument_specs.yml")["argument_specs"]
@@ -99,7 +117,7 @@ def test_argument_specs_add_no_task_to_the_playbooks(role: Path) -> None:
     assert specs["main"]["description"]
 
 
-@pytest.mark.parametrize("path", TASKS)
+@for_each(TASKS)
 def test_each_use_of_a_role_names_an_entry_point(path: Path) -> None:
     uses = [entry[kind] for entry in dictionaries(load(path)) for kind in ROLE_USES if kind in entry]
     networks = _network.PLUGINS.keys() - {"none"}
@@ -119,7 +137,7 @@ def test_each_use_of_a_role_names_an_entry_point(path: Path) -> None:
     assert [entry for entry in dictionaries(load(path)) if "roles" in entry and "hosts" in entry] == []
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_variables_start_with_the_name_of_their_role(role: Path) -> None:
     public = load(role / "defaults/main.yml") or {}
     internal = {name for path in (role / "vars").rglob("*.yml") for name in load(path) or {}}
@@ -151,7 +169,7 @@ CONTROL_NODE_PATHS = {
 }
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_each_path_is_on_hosts_or_on_the_control_node(role: Path) -> None:
     """Paths on hosts are in HOST_PATHS and are validated before any host is contacted."""
     options = options_of(role)
@@ -165,7 +183,7 @@ def test_each_path_is_on_hosts_or_on_the_control_node(role: Path) -> None:
 CHECKED_IN_TOPOLOGY = ("cluster_api_local_port", "cluster_api_port", "etcd_quota_bytes")
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_each_number_has_a_rule_and_a_valid_default(role: Path) -> None:
     """Without a rule, an invalid number would fail only on a host."""
     options = options_of(role)
@@ -190,7 +208,7 @@ FIXED_TEMPLATES = {
 }
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_each_template_can_be_replaced_with_a_variable(role: Path) -> None:
     defaults = (load(role / "defaults/main.yml") or {}).items()
     replaceable = sorted(value for name, value in defaults if name.endswith("_template"))
@@ -209,7 +227,7 @@ def test_each_template_can_be_replaced_with_a_variable(role: Path) -> None:
     )
 
 
-@pytest.mark.parametrize("path", paths("roles/*/vars/**/*.yml", "roles/*/tasks/*.yml"))
+@for_each(paths("roles/*/vars/**/*.yml", "roles/*/tasks/*.yml"))
 def test_tasks_refer_to_templates_by_their_variables(path: Path) -> None:
     named = set(re.findall(r"[\w.-]+\.j2\b", path.read_text(encoding="utf-8")))
     role = path.relative_to(ROOT / "roles").parts[0]
@@ -226,9 +244,7 @@ FORBIDDEN = {
 }
 
 
-@pytest.mark.parametrize(
-    "path", [*TASKS, *paths("roles/*/vars/**/*.yml", "roles/*/defaults/*.yml", "roles/*/templates/*")]
-)
+@for_each([*TASKS, *paths("roles/*/vars/**/*.yml", "roles/*/defaults/*.yml", "roles/*/templates/*")])
 def test_no_forbidden_pattern(path: Path) -> None:
     code = [line for line in path.read_text(encoding="utf-8").splitlines() if not line.lstrip().startswith("#")]
     assert [(what, line) for line in code for what, pattern in FORBIDDEN.items() if re.search(pattern, line)] == []
@@ -281,14 +297,14 @@ API_MODULES = [
 ]
 
 
-@pytest.mark.parametrize("path", paths("roles/*/tasks/*.yml"))
+@for_each(paths("roles/*/tasks/*.yml"))
 def test_tasks_pass_the_pki_directory_to_api_modules(path: Path) -> None:
     """The defaults of the role pki are not available in playbooks that do not use this role."""
     arguments = [task[name] for task in dictionaries(load(path)) for name in API_MODULES if name in task]
     assert [given for given in arguments if not {"pki_directory", "pki_passphrase"} <= set(given)] == []
 
 
-@pytest.mark.parametrize("path", TASKS)
+@for_each(TASKS)
 def test_tasks_on_the_control_node_do_not_become_root(path: Path) -> None:
     """Inventories often set ansible_become for all hosts. This variable overrides the keyword become, also for localhost."""
     delegated = [task for task in dictionaries(load(path)) if task.get("delegate_to") == "localhost"]
@@ -298,14 +314,14 @@ def test_tasks_on_the_control_node_do_not_become_root(path: Path) -> None:
     assert settings == dict.fromkeys(settings, (False, False))
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_passphrases_have_no_log(role: Path) -> None:
     assert [
         name for name, option in options_of(role).items() if "passphrase" in name and not option.get("no_log")
     ] == []
 
 
-@pytest.mark.parametrize("path", PLAYBOOKS)
+@for_each(PLAYBOOKS)
 def test_playbook_has_a_valid_name(path: Path) -> None:
     assert re.fullmatch(r"[a-z]+(_[a-z]+)*", path.stem), "Ansible finds playbooks of a collection by Python names only"
 
@@ -341,7 +357,7 @@ def releases_its_lock(plays: Any) -> bool:
     return not events or (set(events[:-1]), events[-1]) == ({"lock"}, "unlock")
 
 
-@pytest.mark.parametrize("path", PLAYBOOKS)
+@for_each(PLAYBOOKS)
 def test_playbook_that_takes_the_lock_releases_it(path: Path) -> None:
     """Otherwise it exits with 0, but the history records a failure, and the remote gets nothing."""
     assert releases_its_lock(load(path)), "import stages/unlock.yml at the end, or begin with __cluster_lock: false"
@@ -368,7 +384,7 @@ def test_action_group_contains_all_modules() -> None:
 WITHOUT_MODULE = "host_module.py"
 
 
-@pytest.mark.parametrize("path", [param for param in ACTIONS if param.values[0].name != WITHOUT_MODULE])
+@for_each([path for path in ACTIONS if path.name != WITHOUT_MODULE])
 def test_action_has_a_module_that_documents_it(path: Path) -> None:
     module = ROOT / "plugins/modules" / path.name
     assert f"{FRAGMENT}.action" in document(module, "DOCUMENTATION")["extends_documentation_fragment"]
@@ -384,7 +400,7 @@ def shared_attributes(documentation: dict[str, Any]) -> dict[str, Any]:
     return found
 
 
-@pytest.mark.parametrize("path", MODULES)
+@for_each(MODULES)
 def test_module_documents_its_attributes(path: Path) -> None:
     documentation = document(path, "DOCUMENTATION")
     attributes = shared_attributes(documentation) | documentation.get("attributes", {})
@@ -396,7 +412,7 @@ def test_module_documents_its_attributes(path: Path) -> None:
     assert document(path, "RETURN"), "RETURN"
 
 
-@pytest.mark.parametrize("path", ON_HOSTS)
+@for_each(ON_HOSTS)
 def test_code_on_hosts_needs_only_python_3_9_and_its_standard_library(path: Path) -> None:
     tree = ast.parse(path.read_text(encoding="utf-8"), feature_version=(3, 9))
     imported = {alias.name for node in ast.walk(tree) if isinstance(node, ast.Import) for alias in node.names}
@@ -432,13 +448,13 @@ def test_module_utils_has_only_what_runs_on_hosts() -> None:
     assert set(ROOT.glob("plugins/module_utils/**/_[a-z]*.py")) - reached == set()
 
 
-@pytest.mark.parametrize("path", MODULES)
+@for_each(MODULES)
 def test_modules_do_not_use_ansible_module(path: Path) -> None:
     """Modules must use HostModule, which leaves no copy of the arguments on the host."""
     assert "AnsibleModule" not in path.read_text(encoding="utf-8")
 
 
-@pytest.mark.parametrize("path", [*ACTIONS, *paths("plugins/plugin_utils/**/*.py")])
+@for_each([*ACTIONS, *paths("plugins/plugin_utils/**/*.py")])
 def test_actions_run_modules_through_one_class(path: Path) -> None:
     """HostAction writes no secret to a disk, and drops facts that a host may not set."""
     text = path.read_text(encoding="utf-8")
@@ -475,7 +491,7 @@ def test_no_module_of_ansible_brings_facts_from_a_host() -> None:
     ]
 
 
-@pytest.mark.parametrize("path", UTILS)
+@for_each(UTILS)
 def test_utilities_do_not_import_ansible(path: Path) -> None:
     assert not re.search(r"^\s*(from|import) ansible\.", path.read_text(encoding="utf-8"), re.MULTILINE)
 
@@ -484,7 +500,7 @@ def test_utilities_do_not_import_ansible(path: Path) -> None:
 HOST_ACCESS = r"^(from|import) (os|shutil|socket|ssl|subprocess|tempfile|http\.client)\b|\._host import\b"
 
 
-@pytest.mark.parametrize("path", paths("plugins/*_utils/_*/*_model.py", "plugins/*_utils/_*/*_plan.py"))
+@for_each(paths("plugins/*_utils/_*/*_model.py", "plugins/*_utils/_*/*_plan.py"))
 def test_models_and_plans_are_pure(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     assert not re.search(HOST_ACCESS, text, re.MULTILINE)
@@ -494,7 +510,7 @@ def test_models_and_plans_are_pure(path: Path) -> None:
 def test_packages_have_no_circular_imports() -> None:
     """A package is a directory of utilities. All packages may import the files next to them."""
     dependencies: dict[Path, set[Path]] = {}
-    for [path] in (param.values for param in paths("plugins/module_utils/_*/*.py", "plugins/plugin_utils/_*/*.py")):
+    for path in paths("plugins/module_utils/_*/*.py", "plugins/plugin_utils/_*/*.py"):
         imports = re.findall(
             r"plugins\.(module_utils|plugin_utils)\.(_\w+)(?: import|\._)", path.read_text(encoding="utf-8")
         )
@@ -513,7 +529,7 @@ def test_packages_have_no_circular_imports() -> None:
         order += free
 
 
-@pytest.mark.parametrize("path", paths("plugins/**/[!_]*.py", "plugins/**/_[!_]*.py"))
+@for_each(paths("plugins/**/[!_]*.py", "plugins/**/_[!_]*.py"))
 def test_plugin_states_its_licence(path: Path) -> None:
     lines = path.read_text(encoding="utf-8").splitlines()
     lines = lines[1:] if lines[0] == "#!/usr/bin/python" else lines
