@@ -89,7 +89,7 @@ class ActionModule(_host_action.HostAction):
             if name not in task_vars:
                 return None
             expression = name
-            if name == "node_packages":
+            if name in ("node_packages", "node_extra_packages"):
                 # Nothing can replace an extra variable, so it may be the text of a mapping.
                 expression += " | quorate.kubernetes.as_mapping"
             return self._templar.template(_ansible.trust_as_template("{{ " + expression + " }}"))

@@ -67,7 +67,9 @@ class PoolRenderer:
             components = machine.render_components()
             pki = machine.evaluate_certificate_arguments()
             artifacts = machine.evaluate_artifact_arguments()
-            node_packages = machine.evaluate("node_packages | quorate.kubernetes.as_mapping")
+            node_packages = machine.evaluate(
+                "{} | quorate.kubernetes.merge_settings(node_packages, node_extra_packages)"
+            )
             system = machine.evaluate(SYSTEM)
         except _stand_in.UnknownValueError as error:
             raise _component_definitions.DefinitionError(

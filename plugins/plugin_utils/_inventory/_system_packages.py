@@ -22,6 +22,8 @@ RED_HAT_NAMES = {
     "iproute2": "iproute",
     "iptables": "iptables-nft",
     "mount": "util-linux",
+    "nfs-common": "nfs-utils",
+    "open-iscsi": "iscsi-initiator-utils",
 }
 """Packages that have another name than in Debian."""
 
@@ -29,7 +31,7 @@ RED_HAT_NAMES = {
 def list_needed(topology: Topology, *, kinds: Collection[str], of_node: Mapping[str, str]) -> dict[str, str]:
     """Return the Debian package of each command that a host of these kinds runs.
 
-    C(of_node) is its variable node_packages.
+    C(of_node) has its variables node_packages and node_extra_packages.
     """
     # A host that is only a member of etcd needs openssl for its keys.
     packages = dict(of_node) if "node" in kinds else {"openssl": "openssl"}

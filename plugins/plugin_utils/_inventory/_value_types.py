@@ -250,6 +250,7 @@ STRUCTURES: Mapping[str, Spec] = {
         "example": "{https: http://proxy.example.com:3128}",
     },
     "container_runtime_registries": {"entries": REGISTRY, "example": f"{{docker.io: {REGISTRY['example']}}}"},
+    "node_extra_packages": {"entries": {"type": "str"}, "example": "{iscsiadm: open-iscsi}"},
     "node_labels": LABELS,
     "node_taints": TAINTS,
     "node_unit_templates": {"entries": {"type": "path"}, "example": "{node-exporter: /path/to/unit.j2}"},

@@ -92,6 +92,11 @@ def _is_batch_size(value: Any) -> bool:
     return not isinstance(value, bool) and _BATCH_SIZE.fullmatch(str(value).strip()) is not None
 
 
+def _is_package(item: Mapping[str, Any]) -> bool:
+    [names] = item.items()
+    return all(isinstance(name, str) and re.fullmatch(r"[\w/][\w./+:=~-]*", name) for name in names)
+
+
 def _is_sysctl(item: Mapping[str, Any]) -> bool:
     """Return whether a name and its value are a valid line of sysctl.d. Without a value no line is written."""
     [(name, value)] = item.items()
@@ -219,6 +224,7 @@ RULES: Mapping[str, ValueRule] = {
     "node_journald_config": ValueRule(
         "a name of a setting of journald and its value on one line", _is_journald_setting
     ),
+    "node_extra_packages": ValueRule("a name of a binary and the name of its package", _is_package),
     "node_modules": _require_pattern("a name of a kernel module, such as br_netfilter,", _KERNEL_MODULE),
     "node_sysctls": ValueRule("a name of a kernel setting and a text or a number on one line", _is_sysctl),
     "pki_admin_groups": _require_pattern("a text of 1 to 64 characters", _SUBJECT),

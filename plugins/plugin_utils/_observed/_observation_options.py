@@ -66,6 +66,7 @@ def build_change_options(topology: Topology, name: str, read_setting: SettingRea
     if "virtual_address" in host["kinds"]:
         commands.extend(VIRTUAL_ADDRESS)
     commands.extend(read_setting("node_packages") or ())
+    commands.extend(read_setting("node_extra_packages") or ())
     return {
         **options,
         "commands": list(dict.fromkeys(commands)),

@@ -8,6 +8,9 @@ node_packages:
   nft: nftables
   openssl: openssl
 
+# Further binaries for masters and workers, and the package of each, such as {iscsiadm: open-iscsi}.
+node_extra_packages: {}
+
 # Whether missing packages come from the bundle, if artifacts_bundle names one that has packages. Otherwise the host uses its own sources.
 node_packages_from_bundle: true
 

@@ -27,6 +27,12 @@ argument_specs:
           mount: mount
           nft: nftables
           openssl: openssl
+      node_extra_packages:
+        description:
+          - Further binaries for masters and workers, and the package of each, such as C(open-iscsi) for C(iscsiadm).
+          - They are added to O(node_packages). A package is installed only if its binary is missing, and is never removed.
+        type: dict
+        default: {}
       node_packages_from_bundle:
         description:
           - Whether missing packages come from the bundle, if C(artifacts_bundle) names one that has packages. Otherwise the host uses its own sources.

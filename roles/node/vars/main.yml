@@ -17,7 +17,7 @@ __node_kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds }}"
 __node_lacks: >-
   {{ cluster_topology | quorate.kubernetes.host_preparation(host=inventory_hostname, observation=ansible_facts.host_observation, **__node_needs) }}
 __node_needs:
-  packages: "{{ node_packages | quorate.kubernetes.as_mapping }}"
+  packages: "{{ {} | quorate.kubernetes.merge_settings(node_packages, node_extra_packages) }}"
   networks: "{{ node_firewall_networks and node_firewall_networks | quorate.kubernetes.as_list }}"
 __node_bundle: "{{ artifacts_bundle | default('', true) if node_packages_from_bundle | bool else '' }}"
 

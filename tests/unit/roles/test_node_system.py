@@ -37,7 +37,11 @@ def test_check_mode_lists_missing_packages(tmp_path: Path) -> None:
         "api": {"balanced": False},
         "network": observations.NETWORK,
     }
-    settings = {"node_packages": {"one": "absent-one", "two": "absent-two"}, "node_firewall_networks": ["192.0.2.0/24"]}
+    settings = {
+        "node_packages": {"one": "absent-one"},
+        "node_extra_packages": {"two": "absent-two"},
+        "node_firewall_networks": ["192.0.2.0/24"],
+    }
     variables = json.dumps(
         {"ansible_facts": {"host_observation": observation}, "cluster_topology": topology, **settings}
     )

@@ -110,6 +110,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
         [{}, {"SystemMaxUse": "1G", "Compress": False}],
         [{"SystemMaxUse": None}, {"system max": 1}, {"SystemMaxUse": "1G\nStorage=none"}, {"Storage": ["none"]}],
     ),
+    "node_extra_packages": ([{}, {"mount.nfs": "nfs-common"}], [{"a": "b c"}, {"a": "--purge"}]),
     "node_modules": ([["overlay", "br_netfilter"], []], [["a b"], ["a\nb"], [""]]),
     "node_sysctls": (
         [
