@@ -85,6 +85,9 @@ breaking_changes:
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
   - all playbooks - ``artifacts_accept_unpinned=true``, which accepted nothing, and a pool whose node names would be too long are refused.
+  - >-
+    containerd - it imports ``/etc/containerd/conf.d`` from the next change of its configuration. That run stops at a file there that has had no effect so
+    far. Move such files away before it.
 deprecated_features:
   - light_forks, light_start - the callback, its option ``send_bytecode`` and the vars plugin do nothing. Remove them from ``ansible.cfg``.
   - rollout, group_host - these modules will be removed in version 2.0.0. Run ``site``, ``upgrade`` or ``reboot``, and use ``ansible.builtin.add_host``.

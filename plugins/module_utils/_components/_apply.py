@@ -19,8 +19,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _override_plan,
     _overrides,
     _plan,
+    _shared_files,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import CNI_FILE
 
 LOGIND_DROP_INS = "/etc/systemd/logind.conf.d/"
 
@@ -63,7 +65,7 @@ class ComponentOnHost:
         self.started_at = 0.0
         self.restarted: dict[str, float] = {}
         self.facts = _observe.gather_facts(component, digests)
-        self._component = _former_units.keep_installed_unit(component, self.facts.files)
+        self._component = _former_units.keep_installed_files(component, self.facts.files)
         self.steps = _plan.plan(component, self.facts)
         self._refuse_overrides()
 
@@ -81,6 +83,7 @@ class ComponentOnHost:
             component.name, installed_texts, _override_plan.get_file_contents(component)
         )
         refusals = _override_plan.find_refusals(component, overrides)
+        refusals += _overrides.describe_dormant_drop_ins(component, self.facts.recorded)
         if refusals:
             raise _host.HostError(" ".join([f"{component.name} was not changed.", *refusals]))
 
@@ -159,6 +162,8 @@ class ComponentOnHost:
         record = _observe.build_record(component)
         record["files"] = list(dict.fromkeys([*record["files"], *self.facts.recorded]))
         record["ready"] = self._record.get("ready", record["ready"])
+        # Otherwise a plugin that this run takes out of the CNI configuration would pass for a chained one.
+        record["shared"] = self._record.get("shared", {})
         record["reloaded"] = self._record.get("reloaded", "")
         if any(step.target == component.service and step.verb in ("start", "restart") for step in self.steps):
             record["replaced"] = self.facts.unit.invocation
@@ -186,7 +191,7 @@ class ComponentOnHost:
         diffs: list[dict[str, str]] = []
         other_steps = []
         for step in self.steps:
-            diff = _build_file_diff(written[step.target]) if step.verb == "write" else {}
+            diff = _build_file_diff(self._extend(written[step.target])) if step.verb == "write" else {}
             # A new file may be empty, or its content unknown in check mode. It has no diff, so its step is listed.
             if diff and diff["before"] != diff["after"]:
                 diffs.append(diff)
@@ -207,7 +212,7 @@ class ComponentOnHost:
                 directory = next(entry for entry in component.directories if entry.path == step.target)
                 _files.make_directory(directory.path, mode=directory.mode, owner=directory.owner, group=directory.group)
             elif step.verb == "write":
-                self._write(written[step.target])
+                self._write(self._extend(written[step.target]))
             elif step.verb == "attributes":
                 file = written[step.target]
                 self._save_content(file.path)
@@ -223,6 +228,14 @@ class ComponentOnHost:
             elif step.verb == "remove":
                 self._remove(step.target)
         self._digests.save()
+
+    def _extend(self, file: _model.File) -> _model.File:
+        """Return a file with what other software has added to it on this host."""
+        if file.path != CNI_FILE:
+            return file
+        installed = (_files.read_file(file.path) or b"").decode("utf-8", "replace")
+        record = self._record.get("shared", {}).get(file.path)
+        return _shared_files.keep_chained_plugins(file, installed=installed, record=record)
 
     def _remove(self, path: str) -> None:
         # Before the unit is gone, so that the next run repeats it after an interruption.

@@ -13,7 +13,7 @@ import dataclasses
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _containerd_imports, _model
 
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation
@@ -32,7 +32,14 @@ START_LIMITS = (
 """The last lines of the section [Unit] in released units."""
 
 
-def keep_installed_unit(
+def keep_installed_files(
+    component: _model.Component, files: Mapping[str, _host_observation.File | None]
+) -> _model.Component:
+    """Return the component with those files of an earlier release whose update is not worth a restart."""
+    return _keep_installed_unit(_containerd_imports.keep_installed_config(component, files), files)
+
+
+def _keep_installed_unit(
     component: _model.Component, files: Mapping[str, _host_observation.File | None]
 ) -> _model.Component:
     """Return the component with the unit that its host has, if that only adds a start limit.

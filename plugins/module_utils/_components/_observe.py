@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _drift,
     _model,
     _overrides,
+    _shared_files,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
     _files,
@@ -72,6 +73,7 @@ def build_record(component: _model.Component) -> dict[str, Any]:
         "files": [file.path for file in files] + [component.inputs_path],
         # Other tasks may write the files that are no inputs.
         "digests": {file.path: file.digest for file in files if file.restart or file.reload},
+        "shared": _shared_files.build_records(files),
         "watch": list(component.watch),
         "directories": [directory.path for directory in component.directories],
         "users": [component.user] if component.user else [],
@@ -100,6 +102,10 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
         inputs_path = _model.Component(name=name).inputs_path
         for path in (*record.get("files", []), inputs_path):
             files[path] = _observe_file(path, digests)
+        for path, shared in record.get("shared", {}).items():
+            if files.get(path):
+                text = _read_text(path)
+                files[path] = _shared_files.ignore_extensions(files[path], path=path, text=text, record=shared)
         for path in record.get("watch", []):
             # For a symbolic link the content of its target matters.
             files.setdefault(path, _observe_file(os.path.realpath(path), digests))

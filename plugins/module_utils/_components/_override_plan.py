@@ -13,14 +13,19 @@ import hashlib
 from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _settings_file, _unit_file
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+    _containerd_imports,
+    _model,
+    _settings_file,
+    _unit_file,
+)
 
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Overrides
 
 CONFIGURATIONS: Mapping[str, tuple[str, Callable[[str], dict[str, str]]]] = {
-    "containerd": ("/etc/containerd/config.toml", _settings_file.parse_toml),
+    "containerd": (_containerd_imports.CONFIG, _settings_file.parse_toml),
     "crio": ("/etc/crio/crio.conf", _settings_file.parse_toml),
     "kubelet": ("/etc/kubernetes/kubelet/config.yaml", _settings_file.parse_yaml),
 }
@@ -72,7 +77,14 @@ def collect_settings(name: str, own_files: Mapping[str, str]) -> dict[str, str]:
     config_path = get_config_path(name)
     if config_path in own_files:
         values.update(parse_config(name, own_files[config_path]))
+    if _containerd_imports.BINARIES in own_files and _imports_binaries_last(own_files.get(config_path, "")):
+        for key in _settings_file.parse_toml(own_files[_containerd_imports.BINARIES]):
+            values.pop(key, None)
     return values
+
+
+def _imports_binaries_last(config: str) -> bool:
+    return _settings_file.parse_toml(config).get("imports", "").endswith(_containerd_imports.BINARIES)
 
 
 def has_write_step(steps: Iterable[ComponentStep]) -> bool:

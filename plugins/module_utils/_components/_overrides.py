@@ -23,7 +23,12 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _override_plan, _unit_file
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+    _containerd_imports,
+    _model,
+    _override_plan,
+    _unit_file,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
 
 if TYPE_CHECKING:
@@ -65,8 +70,8 @@ def _read(path: str) -> str:
 
 def read_own_files(name: str, paths: Iterable[str]) -> dict[str, str]:
     """Read those files of a component that others can override: its unit, drop-ins and configuration."""
-    config_path = _override_plan.get_config_path(name)
-    texts = {path: _read(path) for path in paths if path == config_path or path.startswith(_model.UNIT_DIRECTORY)}
+    configs = (_override_plan.get_config_path(name), _containerd_imports.BINARIES)
+    texts = {path: _read(path) for path in paths if path in configs or path.startswith(_model.UNIT_DIRECTORY)}
     return {path: text for path, text in texts.items() if text}
 
 
@@ -225,7 +230,9 @@ class EffectiveUnit:
         paths = []
         for pattern in self._list_include_patterns():
             paths += sorted(glob.glob(pattern, recursive=True))
-        return [path for path in paths if os.path.isfile(path) and path != config_path]
+        return [
+            path for path in paths if os.path.isfile(path) and path not in (config_path, _containerd_imports.BINARIES)
+        ]
 
     def list_include_directories(self) -> list[str]:
         """List the existing directories in which it looks for such files, except that of its configuration."""
@@ -277,6 +284,21 @@ def find_overrides(name: str, written: Mapping[str, str], wanted: Mapping[str, s
             "written": _override_plan.compute_digest(own_settings[key]) if key in own_settings else "",
         }
     return {"blocking": unit.find_blocking_overrides(), "settings": settings}
+
+
+def describe_dormant_drop_ins(component: _model.Component, recorded: Sequence[str]) -> list[str]:
+    """Describe the files that containerd has ignored on a node of an earlier release, and would now import."""
+    config = _containerd_imports.CONFIG
+    binaries = _containerd_imports.BINARIES
+    if config not in recorded or binaries in recorded or binaries not in component.paths():
+        return []
+    imported = EffectiveUnit(component.name, {config: _read(config)}).list_included_files()
+    return [
+        f"{path} has had no effect so far, and containerd would now import it. Move it away, and run again. "
+        "If you want its settings, put it back after that run."
+        for path in sorted(glob.glob(_containerd_imports.DROP_INS))
+        if path not in imported
+    ]
 
 
 def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]]) -> dict[str, Overrides]:

@@ -16,6 +16,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _containerd_imports
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _toml
 
@@ -65,9 +66,8 @@ def _build_config(runtime: str, *, registries: Mapping[str, Any], classes: Mappi
     handlers = {name: _build_handler(runtime, settings) for name, settings in classes.items()}
     logins = _collect_logins(registries)
     if runtime == CONTAINERD:
-        config: dict[str, Any] = {}
-        if logins:
-            config["imports"] = [CONTAINERD_LOGINS]
+        imports = [CONTAINERD_LOGINS] if logins else []
+        config: dict[str, Any] = {"imports": [*imports, _containerd_imports.DROP_INS, _containerd_imports.BINARIES]}
         if handlers:
             config["plugins"] = {"io.containerd.cri.v1.runtime": {"containerd": {"runtimes": handlers}}}
         return config

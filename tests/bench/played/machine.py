@@ -283,7 +283,7 @@ class Machine:
     def _install(self, component: _model.Component) -> None:
         """Write the files of a component, and start its unit."""
         files = self.state["files"]
-        component = _former_units.keep_installed_unit(component, files)
+        component = _former_units.keep_installed_files(component, files)
         self._remove(component.name, keep=() if component.state == _model.ABSENT else component.paths())
         if component.state == _model.ABSENT:
             return

@@ -6,6 +6,7 @@ import dataclasses
 import hashlib
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -15,7 +16,13 @@ import pytest
 import tomllib
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+    _containerd_imports,
+    _model,
+    _override_plan,
+    _overrides,
+)
+from lab import paths
 
 ROOT = Path(__file__).resolve().parents[3]
 PACKAGES = _component_table.versions("1.37")
@@ -38,6 +45,15 @@ COMMON = {
 CASES: dict[str, dict[str, Any]] = {
     **{name: {"container_runtime_name": name} for name in _component_table.RUNTIMES},
     "defaults": {},
+    "upgraded": {
+        "cluster_topology": {
+            **TOPOLOGY,
+            "binaries": {name: f"/opt/quorate/{name}/2" for name in PACKAGES},
+            "network": {**NETWORK, "cni_directories": ["/opt/quorate/cni_plugins/2", "/opt/cni/bin"]},
+        },
+        **COMMON,
+    },
+    "own imports": {"container_runtime_config": {"imports": ["/etc/own/*.toml"]}},
     "archives": {"artifacts_images": "archives"},
     "docker with dual stack": {
         "container_runtime_name": "docker",
@@ -75,6 +91,14 @@ def contents(component: _model.Component) -> dict[str, str]:
     return {file.path: file.content for file in component.files}
 
 
+def keep_config(component: _model.Component, *, imports: str) -> _model.Component:
+    """The component for a host whose configuration has this line of imports."""
+    path = _containerd_imports.CONFIG
+    installed = _model.File(path, re.sub(r"imports = .*\n", imports, contents(component)[path]))
+    files: Any = {path: {"digest": installed.digest}}
+    return _containerd_imports.keep_installed_config(component, files)
+
+
 def test_default_settings_do_not_restart_containerd(components: dict[str, Components]) -> None:
     """If you change this digest, the next run restarts containerd on all nodes of all clusters. Then say so in the changelog."""
     found = components["defaults"]
@@ -82,7 +106,8 @@ def test_default_settings_do_not_restart_containerd(components: dict[str, Compon
     unit = found["containerd"].unit.replace(
         "\n\n[Service]", "\nStartLimitIntervalSec=60\nStartLimitBurst=20\n\n[Service]"
     )
-    inputs = _model.compute_inputs_digest(dataclasses.replace(found["containerd"], unit=unit), {})
+    former = keep_config(found["containerd"], imports="")
+    inputs = _model.compute_inputs_digest(dataclasses.replace(former, unit=unit), {})
     assert inputs == "0ae9cbcea95fb27ea10cdf5c381ea46ba1a30efcd69c32223b3ae26946c87db0"
     assert found["container-images"].state == "absent"
 
@@ -154,3 +179,50 @@ def test_common_settings_are_in_the_configuration(components: dict[str, Componen
     assert "/usr/bin/kata" in config
     assert "logins." in config
     assert [file.path for file in found.files if "secret word" in file.content and not file.secret] == []
+
+
+def test_only_an_intact_former_configuration_is_kept(components: dict[str, Components]) -> None:
+    wanted = components["containerd with common settings"]["containerd"]
+    kept = contents(keep_config(wanted, imports='imports = ["/etc/containerd/logins.toml"]\n'))
+    assert tomllib.loads(kept[_containerd_imports.CONFIG])["imports"] == ["/etc/containerd/logins.toml"]
+    assert _containerd_imports.BINARIES not in kept
+    assert keep_config(wanted, imports="") == wanted
+
+
+def test_own_imports_stay_as_they_are(components: dict[str, Components]) -> None:
+    [config] = contents(components["own imports"]["containerd"]).values()
+    assert tomllib.loads(config)["imports"] == ["/etc/own/*.toml"]
+
+
+def test_drop_in_with_a_copy_of_the_settings_does_not_hold_back_an_upgrade(
+    components: dict[str, Components], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """NVIDIA's toolkit writes such a drop-in. The real containerd merges the files."""
+    old = contents(components["defaults"]["containerd"])
+    new = components["upgraded"]["containerd"]
+    plugin = "io.containerd.cri.v1.runtime"
+    copied = old[_containerd_imports.CONFIG].partition(f'[plugins."{plugin}"')[1:]
+    added = f'[plugins."{plugin}".containerd.runtimes.nvidia]\nruntime_type = "io.containerd.runc.v2"\n'
+    drop_in = tmp_path / "conf.d/99-nvidia.toml"
+    drop_in.parent.mkdir()
+    drop_in.write_text("".join(["version = 3\n", *copied, added]))
+    monkeypatch.setattr(_overrides.EffectiveUnit, "list_included_files", lambda _self: [str(drop_in)])
+    overrides = _overrides.find_overrides("containerd", old)
+    assert overrides["settings"]
+    assert _override_plan.find_refusals(new, {**overrides, "blocking": []}) == []
+    afterwards = _overrides.find_overrides("containerd", contents(new))["settings"].values()
+    assert [setting for setting in afterwards if setting["written"] not in ("", setting["value"])] == []
+
+    binary = paths.cache().artifact(package="containerd", version=PACKAGES["containerd"], architecture="amd64")
+    if not (binary / "containerd").exists() or os.uname().machine != "x86_64":
+        pytest.skip("the lab has not built containerd")
+    for path, text in contents(new).items():
+        (tmp_path / Path(path).name).write_text(text.replace("/etc/containerd", str(tmp_path)))
+    command = [f"{binary}/containerd", f"--config={tmp_path}/config.toml", "config", "dump"]
+    merged = tomllib.loads(subprocess.check_output(command, text=True))["plugins"]
+    runtimes = merged[plugin]["containerd"]["runtimes"]
+    assert sorted(runtimes) == ["kata", "nvidia", "runc"]
+    assert runtimes["runc"]["options"]["BinaryName"] == "/opt/quorate/runc/2/runc"
+    assert runtimes["runc"]["options"]["SystemdCgroup"] is True
+    assert merged[plugin]["cni"]["bin_dirs"] == ["/opt/quorate/cni_plugins/2", "/opt/cni/bin"]
+    assert merged["io.containerd.cri.v1.images"]["registry"]["configs"]["quay.io"]["auth"]["username"] == "me"

@@ -28,7 +28,8 @@ __container_runtime_containerd:
     data_directories: ["{{ __container_runtime_containerd_settings.get('root', '') }}"]
     directories:
       - path: /etc/cni/net.d
-    files: "{{ __container_runtime_containerd_files + __container_runtime_common.files }}"
+    # containerd does not start without a file that it imports, so that is written first.
+    files: "{{ __container_runtime_binaries_files + __container_runtime_containerd_files + __container_runtime_common.files }}"
     ready:
       paths:
         - "{{ container_runtime_socket }}"
@@ -41,3 +42,20 @@ __container_runtime_containerd_files:
   - path: /etc/containerd/config.toml
     content: "{{ __container_runtime_containerd_settings | quorate.kubernetes.to_toml }}"
     mode: "0600"
+
+# containerd imports this after conf.d, where NVIDIA's toolkit keeps a copy of these paths that an upgrade outdates.
+__container_runtime_binaries_files: >-
+  {{ [__container_runtime_binaries_file] if '/etc/containerd/binaries.toml' in __container_runtime_containerd_settings.get('imports', []) else [] }}
+__container_runtime_binaries_file:
+  path: /etc/containerd/binaries.toml
+  content: "{{ __container_runtime_binaries | quorate.kubernetes.to_toml }}"
+  mode: "0600"
+__container_runtime_cri: "{{ __container_runtime_containerd_settings.plugins['io.containerd.cri.v1.runtime'] | default({}) }}"
+__container_runtime_binaries:
+  version: 3
+  plugins:
+    io.containerd.cri.v1.runtime:
+      cni: "{{ {'bin_dirs': __container_runtime_cri.cni.bin_dirs | default(none)} }}"
+      containerd:
+        runtimes: "{{ {'runc': {'options': {'BinaryName': __container_runtime_runc}}} if __container_runtime_runc else {} }}"
+__container_runtime_runc: "{{ __container_runtime_cri.containerd.runtimes.runc.options.BinaryName | default('') }}"

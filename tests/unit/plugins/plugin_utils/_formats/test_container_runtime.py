@@ -32,15 +32,15 @@ def common(runtime: str, **settings: Any) -> tuple[dict[str, Any], dict[str, Any
     return result["config"], {file["path"]: file.get("content") or file["secret"] for file in result["files"]}
 
 
-def test_containerd_is_not_configured_by_default() -> None:
+def test_containerd_gets_only_imports_by_default() -> None:
     """Otherwise all clusters would restart it."""
-    assert common("containerd") == ({}, {})
+    assert common("containerd") == ({"imports": ["/etc/containerd/conf.d/*.toml", "/etc/containerd/binaries.toml"]}, {})
 
 
 def test_registries_of_containerd() -> None:
     config, files = common("containerd", registries=REGISTRIES)
     folder, ca = "/etc/containerd/certs.d", "/etc/containerd/certs.d/hub.example.com:5000/ca.crt"
-    assert config == {"imports": ["/etc/containerd/logins.toml"]}
+    assert config == {"imports": [f"/etc/containerd/{name}.toml" for name in ("logins", "conf.d/*", "binaries")]}
     assert files.pop(ca) == CERTIFICATE
     assert {path: tomllib.loads(text) for path, text in files.items()} == {
         f"{folder}/docker.io/hosts.toml": {
