@@ -22,6 +22,7 @@ NETWORK = {
     "store": "kubernetes",
     "plugin": "flannel",
     "is_own": False,
+    "addons": [],
     "pki_kinds": ["kube_proxy", "flannel_kubernetes"],
     "node_kinds": [],
     "policy": "auto",

@@ -147,10 +147,32 @@ finish:
   - {name: Start the CNI of the inventory, run: addons/network, once: cluster.own_network_masters, compares: true}
   # After the labels, by which its pods choose the masters. Before the objects of the inventory, whose pods need initialized nodes.
   - {name: Start the cloud controller manager, run: addons/cloud_controller, once: cluster.cloud_masters, compares: true}
-  - {name: Hand the nodes over to the cloud controller manager, run: addons/cloud_nodes, once: survey.nodes, needs: cluster.cloud_nodes, compares: true}
-  - {name: Wait for the CNI of the inventory, run: addons/await_network, once: survey.nodes, needs: cluster.own_network_nodes}
+  # Nothing may wait for the CNI before the step that can repair it. If it is an add-on, these waits come after the add-ons.
+  - name: Hand the nodes over to the cloud controller manager
+    run: addons/cloud_nodes
+    once: survey.nodes
+    needs: cluster.cloud_nodes
+    unless: cluster.has_network_addon
+    compares: true
+  - name: Wait for the manifests of the CNI
+    run: addons/await_network_manifests
+    once: survey.nodes
+    needs: cluster.own_network_nodes
+    unless: cluster.has_network_addon
   # After the nodes, because pods need a node that is ready.
   - {name: Apply the add-ons, run: addons/apply, once: cluster.masters, compares: true}
+  - name: Wait for the cloud controller manager
+    run: addons/await_cloud_controller
+    once: cluster.cloud_masters
+    needs: cluster.has_network_addon
+    unless: run.is_check
+  - name: Hand the nodes with their CNI over to the cloud controller manager
+    run: addons/cloud_nodes
+    once: cluster.cloud_nodes
+    needs: cluster.has_network_addon
+    compares: true
+  # Any add-on may be the CNI, even if the inventory does not say so.
+  - {name: Wait for the CNI of the inventory, run: addons/await_network, once: survey.nodes, needs: cluster.own_network_nodes}
 
 after_changes:
   - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}

@@ -88,6 +88,7 @@ class Network(TypedDict):
 
     plugin: str  # cluster_network
     is_own: bool  # whether the user brings the CNI
+    addons: list[str]  # the entries of addons_extra that are this CNI
     store: str  # who assigns the subnets of nodes, kubernetes or etcd; empty for a CNI of the user
     components: list[str]  # the units of the pod network and of its policies
     # The rows that nodes get from the tables of certificates and CA bundles, besides those of their kinds.

@@ -6,12 +6,17 @@
 from __future__ import annotations
 
 import ipaddress
+import re
 from collections.abc import Mapping
+from typing import Any
+
+from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import EXTRA, is_enabled
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flannel_plugin import Flannel
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import NetworkPlugin
@@ -28,6 +33,9 @@ IMPLICIT_FIXED_SETTINGS = {"cluster_network": "flannel", PODS_IPV6: "", SERVICES
 
 PLUGINS = {"flannel": Flannel(), NONE: NetworkPlugin()}
 """The values of cluster_network. Each but C(none) has a role of its name."""
+
+CNI_CHART = r"(.*/)?(antrea|calico|cilium|flannel|kube-ovn|kube-router|tigera-operator)(-v?\d[^/]*|\.tgz)?/?"
+"""The names, addresses and paths of the charts whose add-ons need no C(network: true)."""
 
 
 def get_plugin(inventory: Inventory) -> NetworkPlugin:
@@ -63,6 +71,7 @@ def build_network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Netwo
     return Network(
         plugin=plugin_name,
         is_own=is_own,
+        addons=list_network_addons(inventory) if is_own else [],
         store=store,
         components=components,
         pki_kinds=pki_kinds,
@@ -77,6 +86,20 @@ def build_network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Netwo
         policy_fails_open=inventory.get_setting("cluster_network_policy_failure") == "open",
         node_kinds=node_kinds,
     )
+
+
+def list_network_addons(inventory: Inventory, *, by_chart: bool = True) -> list[str]:
+    """Return the enabled entries of addons_extra that are the CNI. They may not have been checked yet."""
+    extra = inventory.get_variable(inventory.masters[0], EXTRA, {}) if inventory.masters else {}
+    if not isinstance(extra, Mapping):
+        return []
+    return [str(name) for name, entry in extra.items() if is_enabled(entry) and _is_network(entry, by_chart=by_chart)]
+
+
+def _is_network(entry: Mapping[str, Any], *, by_chart: bool) -> bool:
+    if entry.get("network") not in (None, ""):
+        return bool(boolean(str(entry["network"]), strict=False))
+    return by_chart and bool(re.fullmatch(CNI_CHART, str(entry.get("chart"))))
 
 
 def _parse_networks(inventory: Inventory, *variables: str) -> list[ipaddress.IPv4Network | ipaddress.IPv6Network]:

@@ -16,13 +16,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     parse_ipv6_address,
     parse_ipv6_network,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import (
     PODS_IPV6,
     SERVICES_IPV6,
     get_plugin,
+    list_network_addons,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Findings
 
@@ -124,6 +125,9 @@ def _check_plugin_choice(inventory: Inventory) -> Findings:
     for name in ("addons_network_files", "addons_network_objects", "addons_network_text"):
         if any(inventory.get_variable(master, name, None) for master in inventory.masters):
             yield f"{name} would have no effect, because cluster_network is {plugin}", f"{remedy} {name}"
+    # A known chart alone is no mistake, because Cilium and Calico can be chained to flannel.
+    for name in list_network_addons(inventory, by_chart=False):
+        yield f"addons_extra.{show_name(name)}.network is true, but cluster_network is {plugin}", f"{remedy} this key"
 
 
 def _check_virtual_address(inventory: Inventory) -> Findings:

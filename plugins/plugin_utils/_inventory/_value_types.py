@@ -121,6 +121,7 @@ ADDON: Spec = {
     "example": "{files: [shop.yaml]} or {enabled: false}",
     "options": {
         "enabled": GUARD,
+        "network": {"type": "bool", "no_log": False},
         "prune": GUARD,
         "wait": {"type": "bool", "no_log": False},
         "timeout": {"type": "int", "no_log": False, "unit": "seconds"},

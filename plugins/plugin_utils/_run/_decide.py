@@ -80,6 +80,7 @@ def group_hosts(
         cloud_nodes=list(topology["nodes"]) if topology["has_cloud_provider"] else [],
         own_network_masters=list(topology["masters"]) if topology["network"]["is_own"] else [],
         own_network_nodes=list(topology["nodes"]) if topology["network"]["is_own"] else [],
+        has_network_addon=bool(topology["network"]["addons"]),
         has_network_in_etcd=topology["network"]["store"] == "etcd",
     )
 

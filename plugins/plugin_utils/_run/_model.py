@@ -60,6 +60,7 @@ class ClusterHosts:
     cloud_nodes: Hosts = ()  # all nodes, if it has one
     own_network_masters: Hosts = ()  # all masters, if the cluster has a CNI of the user
     own_network_nodes: Hosts = ()  # all nodes, if it has one
+    has_network_addon: bool = False  # whether that CNI is in addons_extra
     has_network_in_etcd: bool = False
 
 

@@ -6,5 +6,7 @@
 
 - name: Say what the nodes wait for
   ansible.builtin.debug:
-    msg: Nodes are NotReady, and DNS does not run, until they have a CNI. Install one, or name its manifests in addons_network_files.
+    msg: >-
+      Nodes are NotReady, and DNS does not run, until they have a CNI. Install one, or name its manifests in addons_network_files.
+      If it is an entry of addons_extra, set network: true there, so that runs wait for it.
   when: not __addons_expects_network

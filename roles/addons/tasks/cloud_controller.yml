@@ -8,6 +8,6 @@
     text: "{{ addons_cloud_text }}"
     files: "{{ addons_cloud_files | quorate.kubernetes.as_list }}"
     relative_to: "{{ inventory_dir | default(none) }}"
-    wait: "{{ not cluster_topology.network.is_own or __addons_expects_network }}"
+    wait: "{{ __addons_waits_for_cloud }}"
     wait_timeout: "{{ addons_ready_timeout }}"
     record: cloud

@@ -23,5 +23,10 @@ __addons_goes_on: >-
 
 # Whether pods can run by the end of this run. They cannot if the user installs a CNI afterwards.
 __addons_expects_network: >-
-  {{ lookup('quorate.kubernetes.plan', 'survey.has_network') or addons_network_files | quorate.kubernetes.as_list | length > 0
+  {{ lookup('quorate.kubernetes.plan', 'survey.has_network') or cluster_topology.network.addons | length > 0 or __addons_has_network_manifests }}
+__addons_has_network_manifests: >-
+  {{ addons_network_files | quorate.kubernetes.as_list | length > 0
   or addons_network_text | length > 0 or addons_network_objects | quorate.kubernetes.as_list | length > 0 }}
+
+# If the CNI is an add-on, await_cloud_controller.yml waits.
+__addons_waits_for_cloud: "{{ not cluster_topology.network.is_own or (__addons_expects_network and not cluster_topology.network.addons) }}"

@@ -57,3 +57,26 @@ def test_virtual_address_is_in_the_certificates(endpoint, url):
     api = fact(cluster_api_virtual_address="192.0.2.5", cluster_api_endpoint=endpoint)["api"]
     assert (api["endpoint"], api["virtual_router_id"]) == (url, 5)
     assert "192.0.2.5" in api["addresses"]
+
+
+@pytest.mark.parametrize(
+    ("entry", "is_cni"),
+    [
+        ({"chart": "cilium"}, True),
+        ({"chart": "charts/cilium/"}, True),
+        ({"chart": "oci://quay.io/cilium/charts/cilium"}, True),
+        ({"chart": "tigera-operator-v3.30.1.tgz"}, True),
+        ({"files": ["a.yml"], "network": "yes"}, True),
+        ({"files": ["cilium"]}, False),
+        ({"chart": "oci://quay.io/cilium/charts/tetragon"}, False),
+        ({"chart": "cilium-policies"}, False),
+        ({"chart": "cilium", "network": "no"}, False),
+        ({"chart": "cilium", "enabled": False}, False),
+    ],
+)
+def test_add_on_that_is_the_cni(entry, is_cni):
+    assert fact(**OWN, addons_extra={"x": entry})["network"]["addons"] == (["x"] if is_cni else [])
+
+
+def test_chart_beside_flannel_is_an_ordinary_add_on():
+    assert fact(addons_extra={"x": {"chart": "cilium"}})["network"]["addons"] == []

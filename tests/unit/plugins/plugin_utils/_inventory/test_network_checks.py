@@ -61,6 +61,7 @@ def test_dual_stack_adds_a_family_and_changes_no_other_value():
         ({"cluster_pools": {"web": {"network": "198.51.100.0/24", "maximum": 2}}}, "pools get no IPv6"),
         ({"cluster_kube_proxy": False}, "no Service would work"),
         ({"addons_network_text": "kind: DaemonSet"}, "would have no effect"),
+        ({"addons_extra": {"cni": {"text": "kind: DaemonSet", "network": True}}}, "addons_extra.cni.network"),
         ({"cluster_api_virtual_address": "192.0.2.5/24"}, "without a prefix"),
         ({"cluster_api_virtual_address": "192.0.2.12"}, "address of w1"),
         ({"cluster_api_virtual_address": "10.96.0.5"}, "lies in cluster_service_network"),
