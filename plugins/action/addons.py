@@ -154,7 +154,19 @@ class ActionModule(_base.Action):
         withheld = _plan.plan_addons(wanted_records, recorded, applied=applied, allowed=allowed).withheld
         allowed |= self._confirm_removals(withheld, has_approved_plan=bool(topology["pipeline"]["approved"]))
         plan = _plan.plan_addons(wanted_records, recorded, applied=applied, allowed=allowed)
-        return _Decision(plan, wanted.addons, applied)
+        return _Decision(plan, self._order_addons(wanted.addons, network=topology["network"]["addons"]), applied)
+
+    def _order_addons(self, addons: Sequence[Addon], *, network: Sequence[str]) -> Sequence[Addon]:
+        if not network:
+            return addons
+
+        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _network_order
+
+        survey = _run_plan.load().survey
+        has_network = survey.has_network and not survey.without_network
+        return _network_order.put_network_first(
+            addons, network=network, has_network=has_network, check_mode=bool(self._task.check_mode)
+        )
 
     def _confirm_removals(self, withheld: Sequence[_plan.AddonRemoval], *, has_approved_plan: bool) -> set[str]:
         """Return the add-ons whose withheld removals may go ahead.

@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: orders the add-ons of a cluster whose CNI is one of them."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Collection, Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import Addon
+
+DNS = "coredns"
+
+
+def put_network_first(
+    addons: Sequence[Addon], *, network: Collection[str], has_network: bool, check_mode: bool
+) -> list[Addon]:
+    """Move the CNI and what it needs before the other add-ons, so that no wait for their pods prevents its repair.
+
+    Args:
+        addons: all add-ons, each after those that it needs.
+        network: the names of those that make up the CNI.
+        has_network: whether pods can run already.
+        check_mode: whether the run only compares. Then each add-on has one turn.
+    """
+    first = set(network)
+    for addon in reversed(addons):
+        if addon.name in first:
+            first.update(addon.needs)
+
+    early, late = [], []
+    for addon in addons:
+        if addon.name in network:
+            early.append(addon)
+        elif addon.name == DNS:
+            # DNS needs the CNI, but parts of a CNI need DNS, such as Hubble Relay. So its second turn only waits.
+            early.append(dataclasses.replace(addon, wait=False))
+            if not check_mode:
+                late.append(addon)
+        elif addon.name in first:
+            early.append(dataclasses.replace(addon, wait=addon.wait and has_network))
+        else:
+            late.append(addon)
+    return early + [dataclasses.replace(addon, needs=(*addon.needs, *network)) for addon in late]

@@ -1,0 +1,35 @@
+"""The order of the add-ons if one of them is the CNI."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons._network_order import put_network_first
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import Addon
+
+ADDONS = [
+    Addon("coredns"),
+    Addon("storage"),
+    Addon("kinds"),
+    Addon("secret", needs=("kinds",)),
+    Addon("shop", wait=False),
+    Addon("cni", needs=("secret", "coredns")),
+]
+
+
+@pytest.mark.parametrize(
+    ("has_network", "check_mode", "expected"),
+    [
+        (False, False, "(coredns) (kinds) (secret) cni coredns storage (shop)"),
+        (True, False, "(coredns) kinds secret cni coredns storage (shop)"),
+        (True, True, "(coredns) kinds secret cni storage (shop)"),
+    ],
+)
+def test_order_with_parentheses_for_no_wait(has_network, check_mode, expected):
+    ordered = put_network_first(ADDONS, network=["cni"], has_network=has_network, check_mode=check_mode)
+    assert " ".join(addon.name if addon.wait else f"({addon.name})" for addon in ordered) == expected
+
+
+def test_later_add_ons_need_the_cni():
+    ordered = put_network_first(ADDONS, network=["cni"], has_network=True, check_mode=False)
+    assert [addon.name for addon in ordered if "cni" in addon.needs] == ["coredns", "storage", "shop"]
