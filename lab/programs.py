@@ -287,7 +287,12 @@ _RECIPES: Mapping[str, Callable[[str], Recipe]] = {
     "metallb_controller": partial(_metallb, "controller"),
     "metallb_speaker": partial(_metallb, "speaker"),
     "metallb_definitions": partial(_definitions, "metallb_definitions", METALLB, ("api/v1beta1", "api/v1beta2")),
-    "gateway_api": partial(_definitions, "gateway_api", "sigs.k8s.io/gateway-api", ("apis/v1", "apis/v1beta1")),
+    "gateway_api": partial(
+        _definitions,
+        "gateway_api",
+        "sigs.k8s.io/gateway-api",
+        ("apis/v1", "apis/v1alpha2", "apis/v1alpha3", "apis/v1beta1"),
+    ),
 }
 GO_PACKAGES = tuple(name for name in PACKAGES if name not in ("busybox", "pause", "traefik"))
 
