@@ -96,3 +96,4 @@ security_fixes:
   - >-
     all modules - development versions wrote private keys into the journals of the hosts. Delete the journals, also where you send logs to. Then run
     ``rotate_ca`` and ``rotate_keys``.
+  - addons - MetalLB 0.16.2 has security fixes. A cluster with 0.16.1 gets it with ``upgrade``.

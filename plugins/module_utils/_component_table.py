@@ -408,7 +408,7 @@ def _define_image(name: str, version: str, *, kind: str) -> Package:
     return Package(name=name, version=version, source={"image": True}, files={f"{name}.tar": {"kinds": [kind]}})
 
 
-_METALLB = "0.16.1"
+_METALLB = "0.16.2"
 _CRICTL_ARCHIVE = "https://github.com/kubernetes-sigs/cri-tools/releases/download/v{version}/crictl-v{version}-linux-{architecture}.tar.gz"
 _STATIC_ARCHIVE = "https://github.com/containerd/containerd/releases/download/v{version}/containerd-static-{version}-linux-{architecture}.tar.gz"
 

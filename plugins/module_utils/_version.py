@@ -151,11 +151,17 @@ IMAGES: Mapping[str, Image] = {
     ),
     "metallb_controller": Image(
         tagged="quay.io/metallb/controller:v{version}",
-        digests={"0.16.1": "sha256:f51ab515de9ccd20dc3dccb093e48df8adddac019326c456f449e55ba91b6420"},
+        digests={
+            "0.16.1": "sha256:f51ab515de9ccd20dc3dccb093e48df8adddac019326c456f449e55ba91b6420",
+            "0.16.2": "sha256:34a6f107f29c4fc6e9d084a7f3bdb781aae7b5ee2b534195a2775ab68c09c503",
+        },
     ),
     "metallb_speaker": Image(
         tagged="quay.io/metallb/speaker:v{version}",
-        digests={"0.16.1": "sha256:16561e96531e1852d5c229ad7fae6e994dcfa983ff7f4de6b6208b34a4e2ddbc"},
+        digests={
+            "0.16.1": "sha256:16561e96531e1852d5c229ad7fae6e994dcfa983ff7f4de6b6208b34a4e2ddbc",
+            "0.16.2": "sha256:01666518b091a6651d68891c802db84b2219495d7e0e41c2e61c46f9976be231",
+        },
     ),
     "traefik": Image(
         tagged="docker.io/library/traefik:v{version}",
