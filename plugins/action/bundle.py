@@ -75,7 +75,7 @@ class ActionModule(_base.LocalAction):
             replaced=replaced,
         )
         if any(need.archives or need.images for need in needs):
-            _skopeo.require_installed()
+            _skopeo.require_installed(for_registry=any(need.images for need in needs))
         return needs
 
     def _write_archive(self, path: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:

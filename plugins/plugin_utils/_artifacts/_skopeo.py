@@ -27,11 +27,27 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import ArtifactCache, ChecksumFile
 
+OLDEST_FOR_REGISTRY = (1, 9)
+"""Older versions fail at the attestations that many images have beside their architectures."""
 
-def require_installed() -> None:
+
+def require_installed(*, for_registry: bool) -> None:
+    """Refuse if skopeo is missing. With C(for_registry), also if it is too old for L(copy_for_registry)."""
     if not shutil.which("skopeo"):
         raise ArtifactError(
             "Images are downloaded with skopeo, but this machine has none. Install it, as with 'apt install skopeo'."
+        )
+    if not for_registry:
+        return
+    result = subprocess.run(
+        ["skopeo", "--version"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
+    version = re.search(r"(\d+)\.(\d+)\S*", result.stdout)
+    if version and (int(version[1]), int(version[2])) < OLDEST_FOR_REGISTRY:
+        oldest = ".".join(map(str, OLDEST_FOR_REGISTRY))
+        raise ArtifactError(
+            f"This machine has skopeo {version[0]}, which cannot copy images with attestations for a registry. "
+            f"Install skopeo {oldest} or newer, or write the bundle on another machine."
         )
 
 
