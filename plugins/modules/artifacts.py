@@ -14,6 +14,7 @@ description:
   - Installs files from official releases, a mirror or a local directory. Each version has its own directory on the host. Older versions stay.
   - A file is downloaded only if its checksum is known from O(digests) or O(lock_file), or if O(accept_unpinned) names its package. A
     file with another checksum stops the play.
+  - For the official files of the default versions of flannel, the first run takes the checksums from the API of GitHub.
   - The checksum file pins the SHA-256 of each file. When a file is used for the first time, the module adds its SHA-256 to the checksum file.
     This applies to files known from O(digests), accepted by O(accept_unpinned), or taken from a local directory.
   - A download is tried up to five times if it ends early, stalls, or gets a status such as 429 or 503. An incomplete file is never cached or pinned.

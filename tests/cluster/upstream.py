@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import io
+import json
 import posixpath
 import subprocess
 import tarfile
@@ -20,8 +21,9 @@ from . import registry
 
 KUBERNETES, KUBERNETES_FILES = "dl.k8s.io", "cdn.dl.k8s.io"
 GITHUB, GITHUB_FILES = "github.com", "release-assets.githubusercontent.com"
+GITHUB_API = "api.github.com"
 IMAGES = "registry.k8s.io"
-NAMES = (KUBERNETES, KUBERNETES_FILES, GITHUB, GITHUB_FILES, IMAGES)
+NAMES = (KUBERNETES, KUBERNETES_FILES, GITHUB, GITHUB_FILES, GITHUB_API, IMAGES)
 
 Programs = Callable[[str, str], bytes]
 """Returns a file of a package."""
@@ -150,6 +152,17 @@ class Upstream(Web):
             archive(members),
         )
         release("flannel_cni", "flannel-io/cni-plugin", f"flannel-{architecture}", programs("flannel_cni", "flannel"))
+
+    def describe_flannel_releases(self, versions: Mapping[str, str]) -> None:
+        """Let the API of GitHub list the published files of flannel with their digests."""
+        for package, project in (("flannel", "flannel"), ("flannel_cni", "cni-plugin")):
+            assets = [
+                {"name": posixpath.basename(key), "digest": f"sha256:{digest}"}
+                for key, digest in self.digests.items()
+                if key.startswith(f"{package}/{versions[package]}/")
+            ]
+            release = f"{GITHUB_API}/repos/flannel-io/{project}/releases/tags/v{versions[package]}"
+            self.files[release] = json.dumps({"assets": assets}).encode()
 
     def _add(self, key: str, content: bytes, *, at: str) -> None:
         self.redirects[key] = f"https://{at}"

@@ -97,7 +97,7 @@ def compare_images(versions: Sequence[tuple[str, str]], upstream: _upstream.Upst
 def sources(artifact: Artifact, read: Fetch) -> Iterator[tuple[str, str]]:
     """All sources of the checksum of an official file, as (URL, checksum)."""
     yield from _upstream.find_in_checksum_file(artifact, read)
-    yield from _upstream.find_at_github(artifact, read)
+    yield from _pins.find_at_github(artifact, read)
     if artifact.architecture == _plan.ANY_ARCHITECTURE and (content := read(artifact.url)):
         yield artifact.url, hashlib.sha256(content).hexdigest()
     if found := KUBERNETES.fullmatch(artifact.url):

@@ -10,18 +10,31 @@ This file accesses neither files nor the network.
 from __future__ import annotations
 
 import dataclasses
+import json
 import posixpath
 import re
 import shlex
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
 
 _SHA256 = re.compile(r"[0-9a-f]{64}\Z")
+GITHUB_RELEASE_URL = re.compile(
+    r"https://github\.com/(?P<repository>[^/]+/[^/]+)/releases/download/(?P<tag>[^/]+)/(?P<name>[^/]+)"
+)
 _ALGORITHMS = {64: "sha256", 128: "sha512"}
 
 OFFICIAL_LIST = "the list of official files in this collection"
 OWN_BUILD_ADVICE = "For a build of your own, set official: false for its package in artifacts_extra."
+
+PINNED_AT_FIRST_USE = (
+    "https://github.com/flannel-io/flannel/releases/download/v0.28.11",
+    "https://github.com/flannel-io/cni-plugin/releases/download/v1.9.1-flannel1",
+)
+"""Default releases that the list of official files lacks. A run takes their digests from GitHub, as pin does.
+
+Remove a release here once make digests has added it.
+"""
 
 MANIFEST = ("registry", "manifest")
 """Architecture and file in the key of an image's digest.
@@ -162,12 +175,20 @@ class Pins:
                     f"Remove the entry from {self.lock_file} to install the official file. {OWN_BUILD_ADVICE}"
                 )
 
+    def needs_github_digest(self, artifact: Artifact, origin: DownloadOrigin) -> bool:
+        """Whether this is the first use of a default release that nothing pins, and that the user has not accepted."""
+        # Without a lock file, each run would be the first.
+        if not self.lock_file or posixpath.dirname(origin.url) not in PINNED_AT_FIRST_USE:
+            return False
+        return not (self.get_locked_pin(artifact) or self.get_official_pin(artifact) or self._is_accepted(artifact))
+
     def find_download_errors(self, origins: Mapping[Artifact, DownloadOrigin]) -> Iterator[str]:
         """Yield errors for files that may not be downloaded. Files with the same reason share one message."""
         unpinned = [
             artifact
             for artifact, origin in origins.items()
             if not (self.get_locked_pin(artifact) or self.get_download_pin(artifact, origin))
+            and not self.needs_github_digest(artifact, origin)
         ]
         insecure = [artifact for artifact in unpinned if origins[artifact].is_plain_http]
         not_accepted = [
@@ -258,6 +279,21 @@ def parse_lock(text: str, path: str) -> dict[str, str]:
 def format_lock(lock: Mapping[str, str]) -> str:
     """Format a lock file for C(sha256sum --check). It is sorted, so that its diffs are easy to read."""
     return "".join(f"{lock[key]}  {key}\n" for key in sorted(lock))
+
+
+def find_at_github(artifact: Artifact, read: Callable[[str], bytes]) -> Iterator[tuple[str, str]]:
+    """Yield the URL of the release in GitHub's API, and the SHA-256 that GitHub computed at the upload, if any."""
+    match = GITHUB_RELEASE_URL.fullmatch(artifact.url)
+    if not match:
+        return
+    url = f"https://api.github.com/repos/{match['repository']}/releases/tags/{match['tag']}"
+    try:
+        assets = json.loads(read(url) or "{}").get("assets", [])
+        digests = [asset.get("digest") or "" for asset in assets if asset["name"] == match["name"]]
+    except (AttributeError, LookupError, TypeError, ValueError) as error:
+        raise ArtifactError(f"{url} describes no release.") from error
+    for digest in re.findall(r"\bsha256:([0-9a-f]{64})\b", str(digests)):
+        yield url, digest
 
 
 def parse_published_digest(text: str, name: str) -> str | None:

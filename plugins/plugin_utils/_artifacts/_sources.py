@@ -283,7 +283,16 @@ class ArtifactResolver:
                 return [PinnedArtifact(artifacts[0], digest, source="", size=0)]
         paths = {artifact: self._get_cache_path(artifact) for artifact in artifacts}
         with self.cache.locked(origin.url):
-            if not all(map(self._is_cached, artifacts)):
+            if self._pins.needs_github_digest(artifacts[0], origin):
+                pin = self._fetch_github_pin(artifacts[0])
+                if self._check_mode:
+                    return self._resolve_in_check_mode(artifacts, origin)
+                # A file in the cache may be from another URL, so it does not count.
+                self._requests.fetch_once(
+                    f"first use of {origin.url} for {paths[artifacts[0]]}",
+                    lambda: self._download(origin, archive_members or artifacts, pin=pin),
+                )
+            elif not all(map(self._is_cached, artifacts)):
                 # A preview needs the content of the files that the control node reads itself.
                 if self._check_mode and artifacts[0].architecture != _plan.ANY_ARCHITECTURE:
                     return self._resolve_in_check_mode(artifacts, origin)
@@ -349,13 +358,30 @@ class ArtifactResolver:
         remedy = "Nothing was kept. Run again. If the problem persists, do not use this source."
         return Pin(digest, redact_url(origin.checksum), remedy) if digest else None
 
-    def _download(self, origin: DownloadOrigin, artifacts: Sequence[Artifact]) -> None:
+    def _fetch_github_pin(self, artifact: Artifact) -> Pin:
+        """Return the SHA-256 that GitHub has recorded for a download. Without one, the user has to decide."""
+
+        def fetch_digest() -> str:
+            for url, digest in _pins.find_at_github(artifact, self._web.read):
+                self._progress(f"artifacts: take the checksum of {artifact.key} from {url}")
+                return digest
+            raise ArtifactError("api.github.com has none for it.")
+
+        try:
+            digest = self._requests.fetch_once(f"digest of {artifact.url} at GitHub", fetch_digest)
+        except ArtifactError as error:
+            raise ArtifactError(
+                f"{artifact.key} was not downloaded, because its checksum is not known: {error} "
+                "GitHub limits the requests of an address in each hour. Run again later, or rely on HTTPS alone: "
+                f"add {artifact.package}={artifact.version} to artifacts_accept_unpinned."
+            ) from error
+        return Pin(digest, "api.github.com", "Nothing was kept. If the problem persists, do not use this file.")
+
+    def _download(self, origin: DownloadOrigin, artifacts: Sequence[Artifact], *, pin: Pin | None = None) -> None:
         """Download one URL into the cache: a single artifact, or an archive or image that contains several."""
         first = artifacts[0]
         path = self._get_cache_path(first)
-        pin = self._pins.get_download_pin(first, origin)
-        if not pin:
-            pin = self._fetch_published_pin(origin)
+        pin = pin or self._pins.get_download_pin(first, origin) or self._fetch_published_pin(origin)
         if not origin.member:
             self._web.store(origin.url, DownloadTarget(first.key, path, pins=[pin, self._pins.get_locked_pin(first)]))
             self.cache.record_complete(self.cache.hash_file(path))

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import dataclasses
 import hashlib
-import json
 import posixpath
 import re
 import tempfile
@@ -23,9 +22,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Pin
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._web import DownloadTarget
 
-GITHUB_RELEASE_URL = re.compile(
-    r"https://github\.com/(?P<repository>[^/]+/[^/]+)/releases/download/(?P<tag>[^/]+)/(?P<name>[^/]+)"
-)
 MISMATCH_REMEDY = "Run again. If the problem persists, do not use this file."
 
 
@@ -59,21 +55,6 @@ def find_in_checksum_file(artifact: Artifact, read: Callable[[str], bytes]) -> I
     digest = _pins.parse_published_digest(text, posixpath.basename(artifact.url))
     if digest:
         yield artifact.checksum, digest
-
-
-def find_at_github(artifact: Artifact, read: Callable[[str], bytes]) -> Iterator[tuple[str, str]]:
-    """Yield the URL of the release in GitHub's API, and the SHA-256 that GitHub computed at the upload, if any."""
-    match = GITHUB_RELEASE_URL.fullmatch(artifact.url)
-    if not match:
-        return
-    url = f"https://api.github.com/repos/{match['repository']}/releases/tags/{match['tag']}"
-    try:
-        assets = json.loads(read(url) or "{}").get("assets", [])
-        digests = [asset.get("digest") or "" for asset in assets if asset["name"] == match["name"]]
-    except (AttributeError, LookupError, TypeError, ValueError) as error:
-        raise ArtifactError(f"{url} describes no release.") from error
-    for digest in re.findall(r"\bsha256:([0-9a-f]{64})\b", str(digests)):
-        yield url, digest
 
 
 class UpstreamClient:
@@ -177,7 +158,7 @@ class UpstreamClient:
                 return "upstream", Pin(digest, redact_url(url), MISMATCH_REMEDY)
             raise _build_missing_error(artifact, artifact.checksum)
         try:
-            for url, digest in find_at_github(artifact, self.read):
+            for url, digest in _pins.find_at_github(artifact, self.read):
                 return "github", Pin(digest, url, MISMATCH_REMEDY)
         except ArtifactError as error:
             # GitHub limits anonymous requests to its API.

@@ -36,7 +36,6 @@ VARIABLES = """
 artifacts_source: directory
 artifacts_directory: "{{ inventory_dir }}/../artifacts"
 artifacts_cache: "{{ inventory_dir }}/../cache"
-artifacts_accept_unpinned: [flannel, flannel_cni]
 """
 FILES = {
     "kubernetes": "kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl",
@@ -109,6 +108,7 @@ def publish(servers, architectures):
             lambda package, name: f"{package} {name}".encode(), versions=VERSIONS, architecture=architecture
         )
         servers.digests[f"kube_network_policies/{version}/{architecture}/v{version}"] = digest
+    servers.describe_flannel_releases(VERSIONS)
 
 
 def with_digests_of(servers, folder):

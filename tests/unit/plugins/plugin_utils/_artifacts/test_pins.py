@@ -181,8 +181,8 @@ def test_official_digests_are_valid_sorted_and_unique() -> None:
     assert len(set(OFFICIAL.values())) == len(files), "two files with one digest"
 
 
-# Upstream publishes no checksum file for flannel, and no other source has its digests. make digests has not added node_exporter and CRI-O yet.
-NOT_LISTED = {"crio", "flannel", "flannel_cni", "node_exporter"}
+# Upstream publishes no checksum file for flannel, and no other source has its digests. make digests has not added CRI-O yet.
+NOT_LISTED = {"crio", "flannel", "flannel_cni"}
 
 
 @pytest.mark.parametrize("release", _version.RELEASES.values(), ids=_version.RELEASES)
@@ -198,6 +198,20 @@ def test_official_digests_include_the_default_versions(release: _version.Release
         if not known.get_official_pin(artifact)
     }
     assert missing <= NOT_LISTED
+
+
+@pytest.mark.parametrize("release", _version.RELEASES.values(), ids=_version.RELEASES)
+@pytest.mark.parametrize("architecture", _plan.ARCHITECTURES)
+def test_defaults_need_no_consent(release: _version.Release, architecture: str) -> None:
+    target = ArtifactTarget(
+        kinds=None, versions=release.packages, architecture=architecture, destination="/opt", images=False
+    )
+    origins = {
+        artifact: _pins.DownloadOrigin(artifact.url, artifact.member, artifact.checksum, checksum_needed=True)
+        for artifact in _plan.expand_catalogue(CATALOGUE, target)
+        if artifact.package != "crio"
+    }
+    assert list(pins(official=OFFICIAL).find_download_errors(origins)) == []
 
 
 # --- file formats ------------------------------------------------------------------------------------------------------

@@ -1,0 +1,95 @@
+"""The default flannel needs no setting: its official URLs, through a proxy that stands in for GitHub."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import tempfile
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RequestCache
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import ArtifactResolver
+from tests import web_server
+from tests.cluster import registry
+from tests.cluster.upstream import GITHUB, GITHUB_API, Upstream, archive, sha256
+
+VERSIONS = _component_table.versions(_component_table.KUBERNETES[-1])
+PACKAGES = {name: _component_table.build_artifact_table()[name] for name in ("flannel", "flannel_cni")}
+DIGESTS = [sha256(b"flanneld"), sha256(b"flannel")]
+
+
+@pytest.fixture
+def github(tmp_path, monkeypatch):
+    monkeypatch.setattr(registry, "ADDRESS", "127.0.0.1")
+    server = Upstream(tmp_path)
+    server.publish(lambda _package, name: name.encode(), versions=VERSIONS, architecture="amd64")
+    server.describe_flannel_releases(VERSIONS)
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("HTTPS_PROXY", server.url)
+    monkeypatch.setenv("SSL_CERT_FILE", str(server.certificate))
+    yield server
+    server.stop()
+
+
+def fetch(folder, *, versions=VERSIONS, check=False, **changes):
+    """Return the digests of the files that a run would install."""
+    target = _plan.ArtifactTarget(kinds=None, versions=versions, architecture="amd64", destination="/opt", images=False)
+    wanted = _plan.expand_catalogue(PACKAGES, target)
+    settings = dict.fromkeys(("directory", "mirror", "digests", "accept_unpinned"), "")
+    settings.update(source="official", delivery="push", cache=f"{folder}/cache", lock_file=f"{folder}/lock")
+    memory = RequestCache(tempfile.mkdtemp(dir=folder), host="m1")
+    resolver = ArtifactResolver({**settings, **changes}, check=check, progress=print, memory=memory)
+    return [entry.digest for entry in resolver.resolve(wanted, everything=wanted, observed={})]
+
+
+def test_first_run_pins_and_later_runs_do_not_trust_github_again(github, tmp_path):
+    fetch(tmp_path, check=True)
+    assert not (tmp_path / "lock").exists()
+    assert all(request.startswith(("HEAD", f"GET {GITHUB_API}")) for request in github.requests)
+    assert fetch(tmp_path) == DIGESTS
+    github.requests.clear()
+    assert fetch(tmp_path) == DIGESTS
+    assert github.requests == []
+
+    shutil.rmtree(tmp_path / "cache")
+    github.publish(lambda *_file: b"replaced", versions=VERSIONS, architecture="amd64")
+    github.describe_flannel_releases(VERSIONS)
+    with pytest.raises(_plan.ArtifactError, match=DIGESTS[0]):
+        fetch(tmp_path)
+
+
+@pytest.mark.parametrize("name", ["flannel-amd64", f"flannel-v{VERSIONS['flannel']}-linux-amd64.tar.gz"])
+def test_other_content_is_refused_even_if_it_is_cached(github, tmp_path, name):
+    github.files[github.stored_at(name)] = archive({"flanneld": b"other"})
+    fetch(tmp_path, accept_unpinned=list(PACKAGES), lock_file=f"{tmp_path}/other")
+    with pytest.raises(_plan.ArtifactError, match=f"{GITHUB_API} expects"):
+        fetch(tmp_path)
+    assert not (tmp_path / "lock").exists()
+
+
+@pytest.mark.parametrize("status", [403, 404])
+def test_without_an_answer_of_the_api_the_user_decides(github, tmp_path, status):
+    github.faults = {key: [web_server.status(status)] * 9 for key in github.files if key.startswith(GITHUB_API)}
+    for check in (True, False):
+        with pytest.raises(_plan.ArtifactError, match="artifacts_accept_unpinned"):
+            fetch(tmp_path, check=check)
+    assert all(GITHUB_API in request for request in github.requests)
+    assert fetch(tmp_path, accept_unpinned=list(PACKAGES)) == DIGESTS
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        pytest.param({"versions": {**VERSIONS, "flannel": VERSIONS["flannel"] + "0"}}, id="other version"),
+        pytest.param({"source": "mirror", "mirror": f"https://{GITHUB}/mirror"}, id="mirror"),
+        pytest.param({"lock_file": ""}, id="no checksum file"),
+    ],
+)
+def test_nothing_else_is_trusted(github, tmp_path, changes):
+    with pytest.raises(_plan.ArtifactError, match="artifacts_accept_unpinned"):
+        fetch(tmp_path, **changes)
+    assert github.requests == []
