@@ -65,6 +65,7 @@ def upstream(tmp_path_factory: pytest.TempPathFactory, find_program: Callable[..
     server.publish(
         lambda package, name: read_program(find_program, package, name), versions=DEFAULTS, architecture=ARCHITECTURE
     )
+    server.describe_flannel_releases(DEFAULTS)
     yield server
     server.stop()
 
@@ -98,7 +99,6 @@ def site(
         }
         variables = {
             "artifacts_source": "official",
-            "artifacts_accept_unpinned": ["flannel", "flannel_cni"],
             "artifacts_cache": str(folder / "cache"),
             "cluster_versions": {},
             "container_runtime_proxy": {"https": upstream.url, "no_proxy": [registry.ADDRESS]},
@@ -112,8 +112,9 @@ def site(
 def test_preview_asks_for_each_file_once_and_downloads_none(site: Site, upstream: Upstream, inventory: Path) -> None:
     assert_ok(site.run("--check", "--diff"))
     assert set(Counter(upstream.requests).values()) == {1}
-    assert {request.split()[0] for request in upstream.requests} == {"HEAD"}
-    assert len(upstream.requests) == 2 * len(upstream.digests), "one request for each file, and one for its redirect"
+    for_files = [request for request in upstream.requests if not request.startswith("GET api.github.com/")]
+    assert {request.split()[0] for request in for_files} == {"HEAD"}
+    assert len(for_files) == 2 * len(upstream.digests), "one request for each file, and one for its redirect"
     assert not (inventory / "artifacts.lock.txt").exists()
 
 
@@ -196,7 +197,7 @@ def test_files_without_known_digests_are_verified_with_published_checksums(
     upstream.faults = {upstream.stored_at("SHA256SUMS"): [web_server.cut, web_server.status(503)]}
     run = site.run(
         __artifacts_digests=str(tmp_path / "digests.txt"),
-        artifacts_accept_unpinned=list(DEFAULTS),
+        artifacts_accept_unpinned=[name for name in DEFAULTS if not name.startswith("flannel")],
         artifacts_cache=str(tmp_path / "cache"),
         artifacts_lock_file=str(tmp_path / "lock.txt"),
     )
