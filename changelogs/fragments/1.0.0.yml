@@ -55,7 +55,9 @@ breaking_changes:
   - smoke_test - it fails if the master that runs it has no route to the Service network.
   - remove, reset - they ask before they abandon the local volumes of a host. Unattended runs need ``remove_abandon_volumes`` or ``reset_abandon_volumes``.
   - pki - ``pki_passphrase`` needs at least 16 characters.
-  - artifacts - a download needs a checksum in the collection or in your checksum file, unless ``artifacts_accept_unpinned`` names its package.
+  - >-
+    artifacts - a download needs a checksum in the collection or in your checksum file, unless ``artifacts_accept_unpinned`` names its package.
+    The first run takes those of the default flannel from GitHub.
   - pki - a ``pki`` directory of another cluster, or from before a rotation, is refused. To lift the ban of an expelled host, set its end date to now.
   - >-
     all playbooks - a run refuses inventory files that Ansible has read only in part or not at all, settings of other installers, and flags that contradict

@@ -20,16 +20,13 @@ MARKED = re.compile(
 )
 
 CLUSTER_VERSION = r'^ *cluster_version: "?'
-ACCEPTED = {package: rf"^ *artifacts_accept_unpinned: .*\b{package}=" for package in ("flannel", "flannel_cni")}
 # Users read and copy these files, so they have no such comments. For each package: the text before the version, at its first place.
 FOR_USERS: Mapping[str, Mapping[str, str]] = {
     "roles/cluster/defaults/main.yml": {"kubernetes": CLUSTER_VERSION},
     "roles/cluster/meta/argument_specs.yml": {"kubernetes": r"^ +cluster_version:\n(?:.*\n)*? +default: "},
     "inventories/*/group_vars/all.yml": {"kubernetes": CLUSTER_VERSION},
-    "README.md": ACCEPTED,
-    "docs/downloads.md": ACCEPTED,
     "docs/examples/guestbook/values.yaml": {"busybox": r"^image: .*busybox:"},
-    "docs/get-started.md": {"kubernetes": CLUSTER_VERSION, **ACCEPTED},
+    "docs/get-started.md": {"kubernetes": CLUSTER_VERSION},
     "docs/upgrades.md": {"kubernetes": CLUSTER_VERSION, "etcd": r'^ +etcd: "', "runc": r'^ +runc: "'},
 }
 

@@ -31,7 +31,8 @@ def test_file_that_has_lost_its_version_is_an_error(tmp_path):
 def test_suffix_of_a_version_is_replaced_with_it(tmp_path):
     line = "artifacts_accept_unpinned: [flannel={flannel}, flannel_cni={flannel_cni}]\n"
     (path := tmp_path / "all.yml").write_text(line.format(flannel="0.1.0", flannel_cni="1.0.0-flannel7"))
-    assert default_versions.with_newest_versions(path, default_versions.ACCEPTED) == line.format(**NEWEST)
+    places = {"flannel": "flannel=", "flannel_cni": "flannel_cni="}
+    assert default_versions.with_newest_versions(path, places) == line.format(**NEWEST)
 
 
 def test_files_have_the_versions_of_the_table():
