@@ -51,11 +51,10 @@ def _refuse_overrides(
     refusals = []
     for component, steps in plans.items():
         if component.name in overrides and _override_plan.has_write_step(steps):
-            refusals += [
-                strip_unprintable(line) for line in _override_plan.find_refusals(component, overrides[component.name])
-            ]
+            refusals += _override_plan.find_refusals(component, overrides[component.name])
+            refusals += _override_plan.describe_dormant_drop_ins(overrides[component.name].get("dormant", []), steps)
     if refusals:
-        raise _base.Refused("\n".join(["No component of this host was changed.", *refusals]))
+        raise _base.Refused("\n".join(["No component of this host was changed.", *map(strip_unprintable, refusals)]))
 
 
 class ActionModule(_base.LocalAction):

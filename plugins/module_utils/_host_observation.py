@@ -128,7 +128,11 @@ class OverriddenSetting(TypedDict):
     written: str  # what the collection has written; empty if nothing
 
 
-class Overrides(TypedDict):
+class _Dormant(TypedDict, total=False):
+    dormant: list[str]  # drop-ins that containerd does not import yet
+
+
+class Overrides(_Dormant):
     """What others have put over the definition of a component."""
 
     blocking: list[str]  # a sentence each, with the remedy

@@ -83,7 +83,8 @@ class ComponentOnHost:
             component.name, installed_texts, _override_plan.get_file_contents(component)
         )
         refusals = _override_plan.find_refusals(component, overrides)
-        refusals += _overrides.describe_dormant_drop_ins(component, self.facts.recorded)
+        dormant = _overrides.list_dormant_drop_ins(self.facts.recorded)
+        refusals += _override_plan.describe_dormant_drop_ins(dormant, self.steps)
         if refusals:
             raise _host.HostError(" ".join([f"{component.name} was not changed.", *refusals]))
 

@@ -92,6 +92,17 @@ def has_write_step(steps: Iterable[ComponentStep]) -> bool:
     return any(step.verb == "write" for step in steps)
 
 
+def describe_dormant_drop_ins(paths: Iterable[str], steps: Iterable[ComponentStep]) -> list[str]:
+    """Explain that these steps would bring files into effect that containerd has ignored, if they do."""
+    if not any(step.target == _containerd_imports.BINARIES for step in steps):
+        return []
+    return [
+        f"{path} has had no effect so far, and containerd would now import it. Move it away, and run again. "
+        "If you want its settings, put it back after that run."
+        for path in paths
+    ]
+
+
 def find_refusals(component: _model.Component, overrides: Overrides) -> list[str]:
     """Explain why the new files of a component would not have their effect, with the remedy.
 

@@ -286,19 +286,13 @@ def find_overrides(name: str, written: Mapping[str, str], wanted: Mapping[str, s
     return {"blocking": unit.find_blocking_overrides(), "settings": settings}
 
 
-def describe_dormant_drop_ins(component: _model.Component, recorded: Sequence[str]) -> list[str]:
-    """Describe the files that containerd has ignored on a node of an earlier release, and would now import."""
+def list_dormant_drop_ins(recorded: Sequence[str]) -> list[str]:
+    """List the files that containerd ignores on a node of an earlier release. Other components have none."""
     config = _containerd_imports.CONFIG
-    binaries = _containerd_imports.BINARIES
-    if config not in recorded or binaries in recorded or binaries not in component.paths():
+    if config not in recorded or _containerd_imports.BINARIES in recorded:
         return []
-    imported = EffectiveUnit(component.name, {config: _read(config)}).list_included_files()
-    return [
-        f"{path} has had no effect so far, and containerd would now import it. Move it away, and run again. "
-        "If you want its settings, put it back after that run."
-        for path in sorted(glob.glob(_containerd_imports.DROP_INS))
-        if path not in imported
-    ]
+    imported = EffectiveUnit("containerd", {config: _read(config)}).list_included_files()
+    return [path for path in sorted(glob.glob(_containerd_imports.DROP_INS)) if path not in imported]
 
 
 def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]]) -> dict[str, Overrides]:
@@ -314,6 +308,8 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]]) -> d
             continue
         own_files = read_own_files(name, paths)
         overrides[name] = find_overrides(name, own_files)
+        if dormant := list_dormant_drop_ins(paths):
+            overrides[name]["dormant"] = dormant
         if not overrides[name]["blocking"]:
             commands[name] = EffectiveUnit(name, own_files).command
     for name in names:
@@ -321,7 +317,7 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]]) -> d
             overrides[name] = find_overrides(name, {})
     for name, pid in _find_stray_processes(commands):
         overrides[name]["blocking"].append(f"The process {pid} runs {name} outside of its unit. End it, and run again.")
-    return {name: entry for name, entry in overrides.items() if entry["blocking"] or entry["settings"]}
+    return {name: entry for name, entry in overrides.items() if any(entry.values())}
 
 
 def _find_stray_processes(commands: Mapping[str, Sequence[str]]) -> Iterator[tuple[str, int]]:

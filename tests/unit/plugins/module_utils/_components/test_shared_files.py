@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _observe,
     _override_plan,
     _overrides,
+    _plan,
     _settings_file,
     _shared_files,
 )
@@ -115,10 +116,14 @@ def test_ignored_drop_in_does_not_come_into_effect_unasked(tmp_path: Path, monke
     monkeypatch.setattr(_containerd_imports, "DROP_INS", f"{tmp_path}/*.toml")
     monkeypatch.setattr(_override_plan, "CONFIGURATIONS", {"containerd": (config, _settings_file.parse_toml)})
     (tmp_path / "old.toml").touch()
-    component = _model.Component("containerd", files=(_model.File(_containerd_imports.BINARIES, ""),))
-    [refusal] = _overrides.describe_dormant_drop_ins(component, [config])
+    monkeypatch.setattr(_model, "UNIT_DIRECTORY", str(tmp_path / "units"))
+    record = {"files": [config, _model.Component("containerd").unit_path]}
+    dormant = _overrides.observe([], {"containerd": record})["containerd"]["dormant"]
+    steps = [_plan.ComponentStep("write", path) for path in ("/hosts.toml", _containerd_imports.BINARIES)]
+    [refusal] = _override_plan.describe_dormant_drop_ins(dormant, steps)
     assert "old.toml" in refusal
-    assert not _overrides.describe_dormant_drop_ins(component, []), "a new node"
-    assert not _overrides.describe_dormant_drop_ins(component, [config, _containerd_imports.BINARIES]), "a repair"
+    assert not _override_plan.describe_dormant_drop_ins(dormant, steps[:1]), "the imports stay"
+    assert not _overrides.list_dormant_drop_ins([]), "a new node"
+    assert not _overrides.list_dormant_drop_ins([config, _containerd_imports.BINARIES]), "a repair"
     Path(config).write_text('imports = ["*.toml"]\n', encoding="utf-8")
-    assert not _overrides.describe_dormant_drop_ins(component, [config]), "a tool has added the import"
+    assert not _overrides.list_dormant_drop_ins([config]), "a tool has added the import"
