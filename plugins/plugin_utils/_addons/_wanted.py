@@ -121,7 +121,7 @@ class AddonVariables:
         built_in = [addon for addon in BUILT_IN.values() if self._is_on(addon.switch)]
         extra = _rows.parse_extra_addons(self._read_structure(EXTRA))
         addons = _rows.sort_addons(built_in + extra)
-        objects = {addon.name: self._fetch_definitions(addon) + self.read_objects(addon) for addon in addons}
+        objects = {addon.name: self._add_definitions(addon, self.read_objects(addon)) for addon in addons}
         wanted = arrange_objects(addons, objects, self._read_variables(_inventory_check.GENERAL_VARIABLES))
         lines = list(find_conflicts(wanted))
         if lines:
@@ -153,11 +153,12 @@ class AddonVariables:
             return bool(_text_values.as_list(self[switch]))
         return bool(boolean(self[switch], strict=False))
 
-    def _fetch_definitions(self, addon: Addon) -> list[Manifest]:
+    def _add_definitions(self, addon: Addon, objects: list[Manifest]) -> list[Manifest]:
         if not addon.definitions:
-            return []
+            return objects
 
         # This loads the code for downloads, which most add-ons do not need.
+        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _metallb
         from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _crd_files
 
         sources = []
@@ -165,7 +166,9 @@ class AddonVariables:
             path = _crd_files.fetch(self._action, self._task_vars, package)
             sources.append(ManifestSource(package, path.read_bytes()))
         manifests = self._read(_reader.ManifestInput(rendered=sources))
-        return [manifest for manifest in manifests if manifest["kind"] == CRD_KIND]
+        definitions = [manifest for manifest in manifests if manifest["kind"] == CRD_KIND]
+        _metallb.drop_conversion_webhook(definitions, objects)
+        return definitions + objects
 
     def _read_variables(self, names: InputNames) -> list[Manifest]:
         objects = self._read_structure(names.objects)
