@@ -17,6 +17,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._read
 WORKLOADS = {"DaemonSet": _reader.DAEMON_SETS, "Deployment": _reader.DEPLOYMENTS, "StatefulSet": _reader.STATEFUL_SETS}
 MAX_ADDONS = 200
 
+SPEAKER = _manifests_plan.ObjectIdentity("apps/v1", "DaemonSet", "metallb-system", "metallb-speaker")
+EXCLUDED_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers"
+
 
 def probe_addons(context: ProbeContext) -> Iterator[Symptom]:
     """Check the workloads, health conditions and Helm releases of each add-on. The subject is the add-on."""
@@ -37,6 +40,8 @@ def probe_addons(context: ProbeContext) -> Iterator[Symptom]:
             for health in dict.fromkeys([*workloads, *record.health]):
                 live = _observe.find_object(client, health.identity)
                 yield from _check_object(name, health, live)
+                if live and health.identity == SPEAKER:
+                    yield from _check_announcing_nodes(context, name, live)
             for release in record.releases:
                 yield from _check_release_status(context, name, release)
                 yield from _check_release_workloads(context, name, release)
@@ -60,6 +65,16 @@ def _check_object(addon: str, health: _model.HealthCondition, live: Optional[dic
         namespace=live["metadata"].get("namespace", ""),
         name=health.identity.name,
     )
+
+
+def _check_announcing_nodes(context: ProbeContext, addon: str, speaker: dict[str, Any]) -> Iterator[Symptom]:
+    """Check that MetalLB may use a node. kubeadm excludes its masters, and an adopted cluster may have no others."""
+    arguments = speaker["spec"]["template"]["spec"]["containers"][0].get("args") or []
+    if not context.nodes or {"--ignore-exclude-lb", "--ignore-exclude-lb=true"}.intersection(arguments):
+        return
+    if all(EXCLUDED_LABEL in (node["metadata"].get("labels") or {}) for node in context.nodes):
+        cause = f"no node announces its addresses, because all have the label {EXCLUDED_LABEL}. Remove that label"
+        yield Symptom(addon, cause, is_serious=True, kind="node", name=context.nodes[0]["metadata"]["name"])
 
 
 def _check_release_status(context: ProbeContext, addon: str, release: str) -> Iterator[Symptom]:
