@@ -37,6 +37,7 @@ class Recipe:
     libraries: tuple[str, ...] = ()  # Debian packages with the static C libraries that it links
     tags: tuple[str, ...] = ()  # build tags
     types: tuple[str, ...] = ()  # Go packages from which its tool generates CustomResourceDefinitions
+    main_module: str = ""  # the name in go.mod, if it cannot be below OWN_MODULE
 
     @property
     def linker(self) -> str:
@@ -209,6 +210,19 @@ def _cloud_controller(version: str) -> Recipe:
     )
 
 
+def _cert_manager(version: str) -> Recipe:
+    module = "github.com/cert-manager/cert-manager"
+    # Only a name below that of upstream may import its webhook, which is an internal package.
+    main_module = f"{module}/lab"
+    return Recipe(
+        package="cert_manager",
+        version=version,
+        tools={"cert-manager": main_module},
+        modules={module: f"v{version}"},
+        main_module=main_module,
+    )
+
+
 def _kwok(version: str) -> Recipe:
     module = "sigs.k8s.io/kwok"
     return Recipe(
@@ -280,6 +294,7 @@ _RECIPES: Mapping[str, Callable[[str], Recipe]] = {
     "metrics_server": _metrics_server,
     "otelcol_contrib": _otelcol_contrib,
     "agnhost": _agnhost,
+    "cert_manager": _cert_manager,
     "cloud_controller": _cloud_controller,
     "kwok": _kwok,
     "kube_network_policies": _kube_network_policies,
@@ -316,7 +331,8 @@ def go_mod(build: Recipe, *, staging: tuple[str, ...] = ()) -> str:
     tools = {tool for tool in build.tools.values() if not tool.startswith(OWN_MODULE)}
     if build.package == "kubernetes":
         tools |= set(_agnhost("0.0.0").tools.values())
-    lines = [f"module {OWN_MODULE}/{build.package}", "", f"go {GO}", ""]
+    main_module = build.main_module or f"{OWN_MODULE}/{build.package}"
+    lines = [f"module {main_module}", "", f"go {GO}", ""]
     lines += [f"tool {tool}" for tool in sorted(tools)]
     lines += [f"require {module} {version}" for module, version in sorted(build.modules.items())]
     lines += [f"replace {module} => {module} {version}" for module, version in sorted(build.replaced.items())]

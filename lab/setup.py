@@ -33,6 +33,7 @@ EMULATION_PACKAGES = ("qemu-user-static", "binfmt-support", "arch-test")
 # Services of these packages that the lab does not use. They are masked before their package starts them.
 UNUSED = {
     "prometheus": "prometheus.service",
+    "prometheus-alertmanager": "prometheus-alertmanager.service",
     "docker-registry": "docker-registry.service",
     "glewlwyd": "glewlwyd.service",
 }

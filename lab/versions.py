@@ -45,6 +45,7 @@ DEFAULT: Mapping[str, str] = {
     **{name: version for name, version in NEWEST.items() if name not in PER_MINOR_VERSION},
     **OVERRIDES,
     "agnhost": "2.66.1",
+    "cert_manager": "1.21.3",
     "cloud_controller": "0.37.1",  # that of k8s.io/cloud-provider
     "kwok": "0.8.0",
 }
@@ -55,7 +56,7 @@ ONLY_FOR_TESTS = ("agnhost", "cloud_controller", "metrics_server", "otelcol_cont
 # The images and definitions of the add-ons for volumes, addresses and ingress.
 ADDONS = tuple(_component_table.get_addon_packages())
 # The scenarios that need them build them.
-ON_REQUEST = ("kwok", *ADDONS)
+ON_REQUEST = ("cert_manager", "kwok", *ADDONS)
 
 # The release of Kubernetes whose sources agnhost is built from.
 IMAGES_FROM_KUBERNETES = NEWEST["kubernetes"]

@@ -23,6 +23,7 @@ SOURCES = ("hosts.yml", "group_vars")
 # Only tests use them, and the cluster of the scenario does not.
 NOT_INSTALLED = (
     "agnhost",
+    "cert_manager",
     "cloud_controller",
     "kwok",
     "metrics_server",

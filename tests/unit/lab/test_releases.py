@@ -208,6 +208,7 @@ def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatc
         "pause",
         "metrics_server",
         "agnhost",
+        "cert_manager",
         "cloud_controller",
         "kwok",
     }
