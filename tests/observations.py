@@ -14,6 +14,7 @@ EXPECTS = {
     "modules": [],
     "programs_directory": "/opt/quorate",
     "moved_ports": [],
+    "moved_metrics": {},
     "own_resolver": False,
     "own_programs": False,
     "abilities": {},

@@ -36,6 +36,7 @@ class Expectations(TypedDict):
     modules: list[str]  # that the kernel has to load
     programs_directory: str  # cluster_binaries_directory
     moved_ports: list[int]  # default ports that the host does not use
+    moved_metrics: dict[str, str]  # URL of the metrics of each component whose port or address the inventory sets
     own_resolver: bool  # whether the inventory names the file with the name servers of pods
     own_programs: bool  # whether containerd may be another build than the official one
     abilities: dict[str, bool]  # what its kernel is asked for, and whether it needs that

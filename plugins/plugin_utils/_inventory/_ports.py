@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Listener
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Api, Host
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _metrics_urls
 
 ALL_ADDRESSES = "0.0.0.0"  # noqa: S104 - nothing is bound
 LOOPBACK = "127.0.0.1"
@@ -23,11 +24,11 @@ EVENTS_PEER = 2383
 VXLAN = 8472
 
 MOVABLE = {
-    2381: ("etcd_flags", "listen-metrics-urls"),
-    10249: ("workers_kube_proxy_config", "metricsBindAddress"),
-    10250: ("workers_kubelet_config", "port"),
+    2381: ("etcd", "etcd_flags", "listen-metrics-urls"),
+    10249: ("kube-proxy", "workers_kube_proxy_config", "metricsBindAddress"),
+    10250: ("kubelet", "workers_kubelet_config", "port"),
 }
-"""Ports that an inventory can move, each with the variable and its key."""
+"""Ports with metrics that an inventory can move, each with the component, the variable and its key."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -64,8 +65,8 @@ def list_host_ports(host: Host, api: Api | None = None) -> list[Port]:
     ports.append(Port("flanneld", VXLAN, ALL_ADDRESSES, "udp"))
     if api and balanced:
         ports.append(Port("api-load-balancer", urlsplit(api["local"]).port or 0))
-    metrics_urls = _component_table.get_local_metrics_urls(host["kinds"], balanced=balanced).values()
-    ports += [Port("metrics-proxy", urlsplit(url).port or 0, host["address"]) for url in metrics_urls]
+    metrics_urls = _metrics_urls.get_local(host["kinds"], balanced=balanced, moved=host["expects"]["moved_metrics"])
+    ports += [Port("metrics-proxy", urlsplit(url).port or 0, host["address"]) for url in metrics_urls.values()]
     wanted = _component_table.list_host_components(host["kinds"])
     return [port for port in ports if port.component in wanted and port.number not in host["expects"]["moved_ports"]]
 

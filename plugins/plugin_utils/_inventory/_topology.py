@@ -29,6 +29,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
     Requirements,
     Topology,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _metrics_urls
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _addon_table,
     _cluster_checks,
@@ -369,13 +370,25 @@ def _build_expectations(inventory: Inventory, host: str, *, binaries_directory: 
         programs_directory=binaries_directory,
         abilities=_network.list_kernel_requirements(inventory, host, network) if is_node else {},
         moved_ports=_list_moved_ports(inventory, host, network),
+        moved_metrics=_find_moved_metrics(inventory, host),
         own_resolver="resolvConf" in inventory.get_variable(host, "workers_kubelet_config", {}),
         own_programs=installs_from_directory or replaces_containerd,
     )
 
 
+def _find_moved_metrics(inventory: Inventory, host: str) -> dict[str, str]:
+    urls = {}
+    for port, (component, variable, key) in _ports.MOVABLE.items():
+        value = inventory.get_variable(host, variable, {}).get(key)
+        if url := _metrics_urls.parse_setting(component, value, default_port=port):
+            urls[component] = url
+    return urls
+
+
 def _list_moved_ports(inventory: Inventory, host: str, network: Network) -> list[int]:
     moved = {
-        port for port, (variable, key) in _ports.MOVABLE.items() if key in inventory.get_variable(host, variable, {})
+        port
+        for port, (_component, variable, key) in _ports.MOVABLE.items()
+        if key in inventory.get_variable(host, variable, {})
     }
     return sorted(moved | _network.PLUGINS[network["plugin"]].list_moved_ports(inventory, host))

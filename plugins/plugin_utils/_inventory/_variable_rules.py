@@ -55,6 +55,7 @@ _UNIT = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.@-]*")
 _USER = re.compile(r"|[A-Za-z0-9][A-Za-z0-9.@_-]{0,63}")
 _LINE = re.compile(r".*\S.*")
 _LOG_ENDPOINT = re.compile(r"|https?://[^\s/]+(/\S*)?|syslog\+(tls|tcp)://[^\s/:]+:\d+")
+_ALERTMANAGER = re.compile(r"https?://([\w.-]+|\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(/[^\s?#]*)?")
 _ADMISSION_PLUGIN = re.compile(r"[A-Z][A-Za-z]*")
 _MINOR_VERSION = re.compile(r"(kubernetes|etcd)=[0-9]+\.[0-9]+")
 _TRAEFIK_FLAG = re.compile(r"[a-z][^\sA-Z=]*")
@@ -213,6 +214,10 @@ RULES: Mapping[str, ValueRule] = {
     "masters_pod_security_exempt_namespaces": _require_pattern("a name of a namespace", _NAMESPACE),
     "masters_ready_timeout": _TIMEOUT,
     "masters_shutdown_delay": _require_pattern("a duration, such as 3s or 1m30s,", _duration.PATTERN),
+    "monitoring_alertmanager_urls": _require_pattern(
+        "a URL without a login, such as http://localhost:9093,", _ALERTMANAGER
+    ),
+    "monitoring_certificate_days": _DAYS,
     "node_answer_timeout": _require_range("a number of seconds", 1),
     "node_package_lock_timeout": _require_range("a number of seconds", 1),
     "node_clock_skew": _require_range("a number of seconds", 0.1),

@@ -38,7 +38,8 @@ class Scope:
 # The first match counts. Each host reads its own value of any other variable. Those of the role cluster must not differ
 # at all.
 SCOPES = (
-    Scope(r"heal_(every|watcher.*)|pki_(renewal|backup)_.*|monitoring_(directory|runbook_url)", CONTROL_NODE),
+    Scope(r"heal_(every|watcher.*)|pki_(renewal|backup)_.*", CONTROL_NODE),
+    Scope(r"monitoring_(alertmanager_urls|certificate_days|directory|label_scheme|runbook_url)", CONTROL_NODE),
     Scope(r"drill_(timer|schedule|unit|user|arguments|failure_unit)", CONTROL_NODE),
     Scope(r"(addons|bundle|pools)_.*|pki_user.*", MASTERS, once=True),
     Scope(r"masters_.*", MASTERS),

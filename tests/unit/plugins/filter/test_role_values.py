@@ -186,7 +186,7 @@ def full_topology() -> dict[str, Any]:
     for component in _component_table.iter_components():
         kinds.update(component.kinds)
     result = topology(*sorted(kinds))
-    result["hosts"]["h"]["expects"] = {"moved_ports": []}
+    result["hosts"]["h"]["expects"] = {"moved_ports": [], "moved_metrics": {}}
     return result
 
 

@@ -112,7 +112,7 @@ def test_its_files_are_in_its_directory_or_known_to_the_adoption(component, role
 
 @each_component
 def test_the_preflight_checks_its_tls_ports(component):
-    host = {"kinds": component.kinds, "address": "192.0.2.1", "expects": {"moved_ports": []}}
+    host = {"kinds": component.kinds, "address": "192.0.2.1", "expects": {"moved_ports": [], "moved_metrics": {}}}
     ports = _ports.list_host_ports(host, {"balanced": False, "port": 6443})
     checked = {port.number for port in ports if port.component == component.name}
     assert {port.number for port in component.tls_ports} <= checked

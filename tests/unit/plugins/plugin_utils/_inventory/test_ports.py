@@ -31,12 +31,14 @@ API = {"port": 8443, "balanced": True, "local": "https://127.0.0.1:7443"}
             id="two exporters",
         ),
         pytest.param("worker node", _ports.ALL_ADDRESSES, 10249, [], id="moved"),
+        pytest.param("worker node node_metrics", "192.0.2.1", 11249, ["metrics-proxy"], id="the proxy moves with it"),
         pytest.param("worker node", _ports.ALL_ADDRESSES, 10250, [], id="by its component"),
         pytest.param("worker node", _ports.ALL_ADDRESSES, 8472, [], id="with another protocol"),
     ],
 )
 def test_taken(kinds, address, port, expected):
-    host = {"kinds": kinds.split(), "address": "192.0.2.1", "expects": {"moved_ports": [10249]}}
+    expects = {"moved_ports": [10249], "moved_metrics": {"kube-proxy": "http://127.0.0.1:11249/metrics"}}
+    host = {"kinds": kinds.split(), "address": "192.0.2.1", "expects": expects}
     taken = _ports.find_taken(
         _ports.list_host_ports(host, API), [{"protocol": "tcp", "address": address, "port": port}], started={"kubelet"}
     )

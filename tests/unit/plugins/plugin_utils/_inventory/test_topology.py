@@ -145,6 +145,7 @@ def test_stacked_cluster() -> None:
             "modules": [],
             "programs_directory": "/opt/quorate",
             "moved_ports": [],
+            "moved_metrics": {},
             "own_resolver": False,
             "own_programs": False,
             "abilities": {"flannel_iptables": True, "iptables": True},
@@ -517,6 +518,7 @@ def test_moved_ports_are_not_checked() -> None:
         "hosts"
     ]["w1"]
     assert host["expects"]["moved_ports"] == [8472, 10249]
+    assert host["expects"]["moved_metrics"] == {"kube-proxy": "http://127.0.0.1:1/metrics"}
 
 
 def test_domain_as_the_name_of_the_cluster_leads_to_its_variable():

@@ -132,6 +132,11 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
             {"a b": None},
         ],
     ),
+    "monitoring_alertmanager_urls": (
+        [[], ["http://localhost:9093", "https://example.com/alerts/", "http://[::1]:9093"]],
+        [["localhost:9093"], ["http://"], ["http://a:b@example.com"], ["http://example.com:port"]],
+    ),
+    "monitoring_certificate_days": ([1, 3650], [0, 36501]),
     "pki_admin_groups": ([["quorate:admins", "Jürgen"], []], [[""], ["a" * 65]]),
     "pki_admin_name": (["admin", "Jane Doe", "a" * 64], ["", "a" * 65, "a\nb"]),
     "pki_archive_passphrase": (["", "correct horse battery"], ["correct horse"]),
