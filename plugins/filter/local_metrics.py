@@ -24,6 +24,10 @@ options:
       - Whether nodes run a load balancer, C(api.balanced) of the topology.
     type: bool
     required: true
+  moved:
+    description:
+      - Internal. The URLs that differ from the defaults, C(expects.moved_metrics) of a host of the topology.
+    type: dict
 """
 
 EXAMPLES = r"""
@@ -39,14 +43,14 @@ _value:
     node-exporter: http://127.0.0.1:9100/metrics
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _metrics_urls
 
 
-def local_metrics(_input: Sequence[str], *, balanced: bool) -> dict[str, str]:
-    return _component_table.get_local_metrics_urls(_input, balanced=balanced)
+def local_metrics(_input: Sequence[str], *, balanced: bool, moved: Mapping[str, str] | None = None) -> dict[str, str]:
+    return _metrics_urls.get_local(_input, balanced=balanced, moved=moved or {})
 
 
 class FilterModule:

@@ -18,6 +18,18 @@ options:
       - The fact C(cluster_topology).
     type: dict
     required: true
+  labels:
+    description:
+      - Which labels the series get, as in the variable C(monitoring_label_scheme).
+    type: str
+    choices: [quorate, kube-prometheus]
+    default: quorate
+  alertmanagers:
+    description:
+      - URLs of the Alertmanagers that get the alerts.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -33,12 +45,11 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _scraping
 
 
 class FilterModule:
     """The filter prometheus_config."""
 
-    def filters(self) -> dict[str, Callable[[Topology], Any]]:
+    def filters(self) -> dict[str, Callable[..., dict[str, Any]]]:
         return {"prometheus_config": _scraping.build_prometheus_config}

@@ -24,6 +24,12 @@ options:
       - Content of a file with rules of Prometheus.
     type: dict
     required: true
+  labels:
+    description:
+      - Which labels the series get, as in the variable C(monitoring_label_scheme).
+    type: str
+    choices: [quorate, kube-prometheus]
+    default: quorate
 """
 
 EXAMPLES = r"""

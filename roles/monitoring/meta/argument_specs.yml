@@ -32,6 +32,24 @@ argument_specs:
         description:
           - Directory on the control node for the files of the playbook monitoring. By default C(monitoring) in the cluster directory.
         type: path
+      monitoring_alertmanager_urls:
+        description:
+          - URLs of the Alertmanagers to which C(prometheus.yml) sends alerts, such as C(http://localhost:9093).
+        type: list
+        elements: str
+        default: []
+      monitoring_label_scheme:
+        description:
+          - Which labels the series get. The rules and dashboards of kube-prometheus-stack need V(kube-prometheus).
+          - It renames the job C(cadvisor) to C(kubelet) and C(kube-apiserver) to C(apiserver), and adds the labels C(metrics_path) and C(node).
+        type: str
+        choices: [quorate, kube-prometheus]
+        default: quorate
+      monitoring_certificate_days:
+        description:
+          - Days that the client certificate of Prometheus is valid, but never longer than its CA. Only C(rotate_ca) revokes it.
+        type: int
+        default: 3650
       monitoring_runbook_url:
         description:
           - Where the readers of an alert find the page C(docs/alerts.md), such as its URL in your copy of the repository.

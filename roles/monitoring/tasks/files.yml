@@ -18,8 +18,10 @@
     organizations: [system:monitoring]
     server: "{{ cluster_topology.api.endpoint }}"
     cluster_name: "{{ cluster_topology.name }}"
+    days: "{{ monitoring_certificate_days }}"
     pki_directory: "{{ monitoring_pki_directory }}"
     passphrase: "{{ monitoring_pki_passphrase }}"
+  register: __monitoring_certificate
 
 - name: Write its parts, which Prometheus reads
   ansible.builtin.copy:
@@ -40,4 +42,6 @@
 
 - name: Summarize the run
   quorate.kubernetes.summary:
-    done: ["The files for Prometheus and Grafana {{ 'would be' if ansible_check_mode else 'are' }} in {{ monitoring_directory }}."]
+    done:
+      - The files for Prometheus and Grafana {{ 'would be' if ansible_check_mode else 'are' }} in {{ monitoring_directory }}.
+      - The client certificate {{ 'is valid until ' ~ __monitoring_certificate.not_after if __monitoring_certificate.not_after else 'would be new' }}.

@@ -2,7 +2,8 @@
 __monitoring_self: "{{ cluster_topology.hosts[inventory_hostname] }}"
 
 # Metrics that the components of this host serve on the loopback address, as URL by component.
-__monitoring_local_metrics: "{{ __monitoring_self.kinds | quorate.kubernetes.local_metrics(balanced=cluster_topology.api.balanced) }}"
+__monitoring_local_metrics: >-
+  {{ __monitoring_self.kinds | quorate.kubernetes.local_metrics(balanced=cluster_topology.api.balanced, moved=__monitoring_self.expects.moved_metrics) }}
 
 monitoring_components: "{{ __monitoring_components if 'node_metrics' in __monitoring_self.kinds else __monitoring_former_components }}"
 
@@ -56,12 +57,14 @@ __monitoring_credentials:
   ca.crt: "{{ __monitoring_user.clusters[0].cluster['certificate-authority-data'] | b64decode }}"
   client.crt: "{{ __monitoring_user.users[0].user['client-certificate-data'] | b64decode }}"
   client.key: "{{ __monitoring_user.users[0].user['client-key-data'] | b64decode }}"
+__monitoring_alertmanagers: "{{ monitoring_alertmanager_urls | quorate.kubernetes.as_declared('monitoring_alertmanager_urls') }}"
+__monitoring_config: "{{ cluster_topology | quorate.kubernetes.prometheus_config(labels=monitoring_label_scheme, alertmanagers=__monitoring_alertmanagers) }}"
 __monitoring_files:
-  prometheus.yml: "{{ cluster_topology | quorate.kubernetes.prometheus_config | to_nice_yaml(indent=2, sort_keys=false) }}"
+  prometheus.yml: "{{ __monitoring_config | to_nice_yaml(indent=2, sort_keys=false) }}"
   rules.yml: "{{ __monitoring_rules_text }}\n"
   dashboard.json: "{{ lookup('ansible.builtin.file', 'dashboard.json') }}\n"
   operator.yml: "{{ __monitoring_operator_objects | to_nice_yaml(indent=2, sort_keys=false) }}"
 __monitoring_operator_objects:
   apiVersion: v1
   kind: List
-  items: "{{ cluster_topology | quorate.kubernetes.prometheus_objects(__monitoring_rules) }}"
+  items: "{{ cluster_topology | quorate.kubernetes.prometheus_objects(__monitoring_rules, labels=monitoring_label_scheme) }}"

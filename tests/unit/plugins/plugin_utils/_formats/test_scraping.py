@@ -6,13 +6,18 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _scraping
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _metrics_urls, _scraping
 
 
 def topology(*, metrics: bool = True, balanced: bool = True) -> dict[str, Any]:
     kinds = {"e1": ["etcd"], "m1": ["master", "node"], "w1": ["node", "worker"]}
     hosts = {
-        name: {"address": f"192.0.2.{number}", "kinds": [*kinds[name], *(["node_metrics"] if metrics else [])]}
+        name: {
+            "name": f"node-{name}",
+            "expects": {"moved_metrics": {}},
+            "address": f"192.0.2.{number}",
+            "kinds": [*kinds[name], *(["node_metrics"] if metrics else [])],
+        }
         for number, name in enumerate(kinds, 1)
     }
     return {
@@ -23,7 +28,9 @@ def topology(*, metrics: bool = True, balanced: bool = True) -> dict[str, Any]:
 
 
 def targets(**settings: bool) -> dict[str, list[str]]:
-    return {job.name: [*job.targets.values()] for job in _scraping.list_jobs(topology(**settings))}
+    return {
+        job.name: [one.endpoint for one in job.targets.values()] for job in _scraping.list_jobs(topology(**settings))
+    }
 
 
 def test_targets_of_each_component() -> None:
@@ -69,3 +76,68 @@ def test_objects_of_the_operator_have_the_same_targets() -> None:
         entry["static_configs"] for entry in configuration
     ]
     assert rule["spec"] == {"groups": []}
+
+
+def find_static_config(cluster: dict[str, Any], job: str, **options: Any) -> dict[str, Any]:
+    configs = _scraping.build_prometheus_config(cluster, **options)["scrape_configs"]
+    return next(config["static_configs"][0] for config in configs if config["job_name"] == job)
+
+
+@pytest.mark.parametrize(
+    ("component", "setting", "target", "backend"),
+    [
+        ("kubelet", 11250, "https://192.0.2.2:11250", None),
+        ("kube-proxy", "127.0.0.1:11249", "https://192.0.2.2:11249", "127.0.0.1:11249"),
+        ("kube-proxy", "[::1]:11249", "https://192.0.2.2:11249", "[::1]:11249"),
+        ("kube-proxy", "0.0.0.0:11249", "http://192.0.2.2:11249", None),
+        ("kube-proxy", "::", "http://192.0.2.2:10249", None),
+        ("kube-proxy", "198.51.100.1", "http://198.51.100.1:10249", None),
+        ("etcd", "http://localhost:12381", "https://192.0.2.1:12381", "127.0.0.1:12381"),
+        ("etcd", "http://0.0.0.0:2381", "http://192.0.2.1:2381", None),
+        ("etcd", "http://127.0.0.1:2381,http://192.0.2.1:2381", "http://192.0.2.1:2381", None),
+        ("etcd", ["http://192.0.2.1:1", "http://127.0.0.1:2"], "https://192.0.2.1:2", "127.0.0.1:2"),
+        ("etcd", "https://127.0.0.1:1, http://127.0.0.1:2", "https://192.0.2.1:2", "127.0.0.1:2"),
+    ],
+)
+def test_target_and_proxy_follow_a_moved_port(component: str, setting: Any, target: str, backend: str | None) -> None:
+    cluster = topology()
+    host = cluster["hosts"]["e1" if component == "etcd" else "m1"]
+    moved = {component: _metrics_urls.parse_setting(component, setting, default_port=10249)}
+    host["expects"]["moved_metrics"] = moved
+    config = find_static_config(cluster, component)
+    assert f"{config['labels'].get('__scheme__', 'https')}://{config['targets'][0]}" == target
+    proxied = _metrics_urls.get_local(host["kinds"], balanced=True, moved=moved)
+    assert proxied.get(component) == (backend and f"http://{backend}/metrics")
+
+
+@pytest.mark.parametrize("setting", [None, "", "https://127.0.0.1:2381", "unix://metrics", "http://[", "http://a:b", 1])
+def test_setting_without_a_readable_address_moves_nothing(setting: Any) -> None:
+    assert _metrics_urls.parse_setting("etcd", setting, default_port=2381) == ""
+
+
+@pytest.mark.parametrize(
+    ("job", "added"),
+    [
+        ("cadvisor", {"job": "kubelet", "metrics_path": "/metrics/cadvisor", "node": "node-m1"}),
+        ("kubelet", {"job": "kubelet", "metrics_path": "/metrics", "node": "node-m1"}),
+        ("kube-apiserver", {"job": "apiserver"}),
+    ],
+)
+def test_labels_of_kube_prometheus_are_only_set_on_request(job: str, added: dict[str, str]) -> None:
+    assert find_static_config(topology(), job)["labels"] == {"instance": "m1"}
+    assert find_static_config(topology(), job, labels="kube-prometheus")["labels"] == {"instance": "m1", **added}
+    # An object keeps its name, so that kubectl apply leaves no second one. Its jobName replaces the label.
+    objects = _scraping.build_operator_objects(topology(), {}, labels="kube-prometheus")
+    assert [one["spec"]["jobName"] for one in objects if one["metadata"]["name"] == f"quorate-{job}"] == [added["job"]]
+
+
+def test_unknown_labels_are_refused() -> None:
+    with pytest.raises(ValueError, match="kube-prometheus"):
+        _scraping.list_jobs(topology(), labels="stack")
+
+
+def test_alertmanager_keeps_its_scheme_and_path() -> None:
+    config = _scraping.build_prometheus_config(topology(), alertmanagers=["https://example.com/alerts"])
+    assert config["alerting"]["alertmanagers"] == [
+        {"scheme": "https", "path_prefix": "/alerts", "static_configs": [{"targets": ["example.com"]}]}
+    ]
