@@ -61,7 +61,7 @@ WHOLE_RANGE = $(shell python3 -c 'from lab import versions; print(*versions.whol
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all and test-next.
-LONG := adopt adopt_one_master air_gap applications arm64 cloud default distributions dual_stack events external heal journey kernel large manual members members_moved official one_master ordinary outage own_network policies pools pressure reboot red_hat restore rotate runtimes server takeover team troubles upgrade upgrade_failure versions virtual_address
+LONG := adopt adopt_one_master air_gap applications arm64 cloud default distributions dual_stack ecosystem events external heal journey kernel large manual members members_moved official one_master ordinary outage own_network policies pools pressure reboot red_hat restore rotate runtimes server takeover team troubles upgrade upgrade_failure versions virtual_address
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 # Of the programs that only tests need, `make test` builds these.
@@ -209,6 +209,7 @@ molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (d
 	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))
 	@$(if $(filter applications,$(SCENARIO)),$(LAB) binaries --addons; $(LAB) binaries --only runc --runc $(OLD_RUNC))
 	@$(if $(filter air_gap,$(SCENARIO)),$(LAB) binaries --addons)
+	@$(if $(filter ecosystem,$(SCENARIO)),$(LAB) binaries --only busybox cert_manager gateway_api traefik)
 	@$(if $(filter large,$(SCENARIO)),$(LAB) binaries --only kwok)
 	@$(if $(filter manual,$(SCENARIO)),python -m tests.manual.tools)
 	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $(or $(SCENARIO),$(CORE))

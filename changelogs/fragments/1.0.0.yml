@@ -84,6 +84,9 @@ breaking_changes:
     all playbooks - an empty value disables no check. A run refuses it for ``cluster_plan_approved``, ``artifacts_lock_file``, passphrases, ``--limit``, flags
     of the collection and others. Write ``none`` or ``null`` as the error says, or leave the variable out.
   - backup storage - it needs rclone 1.57. A misspelt option in ``cluster_remote_settings``, or a password in ``cluster_remote``, is refused.
+  - >-
+    monitoring - a new client certificate lasts as long as the CA, unless you set ``monitoring_certificate_days``. To replace an older one now, delete
+    ``monitoring/monitoring.kubeconfig``. The targets and the metrics proxy follow moved ports of etcd, kubelet and kube-proxy, so check your firewall.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
   - all playbooks - ``artifacts_accept_unpinned=true``, which accepted nothing, and a pool whose node names would be too long are refused.

@@ -31,8 +31,15 @@ KINDS = {
     "manifest": ("inventory/manifests/*",),
     "playbook": ("*hooks/*.yml", "playbooks/*.yml"),
     "pools": ("*.pools.yml",),
-    # Files of Helm, kube-bench and ansible-rulebook, and the hosts of a kubeadm cluster. Only their syntax is checked.
-    "foreign": ("*values.yml", "*values.yaml", "cfg/cis-*/config.yaml", "vars.yml", "old/hosts.yml"),
+    # Files of other programs, such as Helm, and the hosts of a kubeadm cluster. Only their syntax is checked.
+    "foreign": (
+        "*values.yml",
+        "*values.yaml",
+        "cfg/cis-*/config.yaml",
+        "vars.yml",
+        "old/hosts.yml",
+        "alertmanager.yml",
+    ),
 }
 ANSIBLE = ("ansible", "ansible-galaxy", "ansible-inventory", "ansible-playbook", "ansible-vault")
 # The reader's secrets: variables of a vault, and the content of files and environment variables.
