@@ -89,9 +89,12 @@ class Action(ActionBase):
         other.notes = self.notes
         return other.perform(task_vars)
 
+    def is_task_of_collection(self, task_vars: Mapping[str, Any]) -> bool:
+        return task_vars.get("ansible_collection_name") == "quorate.kubernetes" and not self.notes.task.is_hook
+
     def _should_shorten_diff(self, task_vars: Mapping[str, Any]) -> bool:
         """Diffs stay complete with -v, and in the tasks of users, who may read them from the result."""
-        if task_vars.get("ansible_collection_name") != "quorate.kubernetes" or self.notes.task.is_hook:
+        if not self.is_task_of_collection(task_vars):
             return False
         if not _cluster_topology.find_topology(task_vars) or not _new_hosts.are_known():
             return False

@@ -146,6 +146,9 @@ ADDON: Spec = {
         "version": {"type": "str", "no_log": False, "exact": True, "example": "1.2.3"},
         "release": RELEASE_NAME,
         "namespace": RELEASE_NAME,
+        "pod_security": {"type": "str", "no_log": False, "choices": ["privileged", "baseline", "restricted"]},
+        "rollback": GUARD,
+        "skip_crds": GUARD,
         "values": {"type": "dict", "example": "{replicas: 2}"},
         "values_files": PATHS,
         "username": TEXT,
@@ -155,7 +158,7 @@ ADDON: Spec = {
     },
     # The keys of Helm, kubernetes.core, Helmfile, Flux, Argo CD and k3s.
     "hints": {
-        "Remove it. The namespace of a chart is always created": "create_namespace",
+        "Remove it. The namespace of an entry is always created": "create_namespace",
         "Remove it. The key of the entry names the add-on, and release names its release": "name",
         "Use enabled: true or enabled: false": "state release_state installed disabled disable",
         "Use chart": "chart_ref chart_name",
@@ -165,6 +168,7 @@ ADDON: Spec = {
         "Use release": "release_name",
         "Use namespace": "release_namespace target_namespace",
         "Use values, such as {image: {tag: v2}}": "set set_values release_values values_content values_object parameters",
+        "Use rollback": "atomic rollback_on_failure",
         "Use timeout": "wait_timeout",
         "Use needs": "depends_on depends dependencies requires after",
         "Use files": "src path paths directory manifest manifests",

@@ -240,7 +240,7 @@ class Server(Member):
         server, objects = self._server(given), json.loads(given["documents"])
         if not (record := given.get("record")):
             return result
-        digest = _object_record.compute_wanted_digest(objects, manager="quorate")
+        digest = _object_record.compute_wanted_digest(objects, manager=given.get("field_manager", "quorate"))
         result["changed"] = _applied(server._storage(), record) != digest
         if not given.get(CHECK):
             values = {path: plain for one in objects for path, plain in _stored(one).items()}
