@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _object_diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 
@@ -30,4 +31,6 @@ class ActionModule(_api.ApiAction):
             if {**entry, "action": "deleted"} in reported:
                 name = str(_model.parse_identity(entry))
                 self.notes.add(kind="object", name=name, action="delete", host=_journal.CLUSTER)
+        if self._task.diff and isinstance(result.get("diff"), list):
+            result["diff"] = _object_diff.shorten_module_diff(result["diff"], is_verbose=bool(self._display.verbosity))
         return result

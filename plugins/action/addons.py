@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import itertools
 import os
 import socket
@@ -22,8 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._ma
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _journal, _new_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _apply, _plan, _wanted
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _apply, _plan, _sequence, _wanted
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
@@ -33,15 +31,6 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "state": {"type": "str", "choices": ["fetched", "present"], "default": "present"},
     "wait": {"type": "bool", "default": True},
 }
-
-
-@dataclasses.dataclass(frozen=True)
-class _Decision:
-    """What a run does. C(addons) are those that this playbook applies, and C(applied) all objects of the inventory."""
-
-    plan: _plan.AddonPlan
-    addons: Sequence[Addon]
-    applied: Sequence[ObjectIdentity]
 
 
 def _read_changed_addons(phase: str) -> set[str]:
@@ -93,7 +82,7 @@ class ActionModule(_base.Action):
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
         variables = _wanted.AddonVariables(self, task_vars)
         wanted = variables.read_addons()
-        installer = _apply.AddonInstaller(self, task_vars, variables)
+        installer = _apply.AddonInstaller(self, task_vars, variables, wanted)
         reported = _find_observed_addons(task_vars)
         if arguments["state"] == "present" and self._needs_observation(reported, task_vars):
             reported = installer.observe()
@@ -105,6 +94,8 @@ class ActionModule(_base.Action):
             # A cluster that is down must be repairable without its charts. It may serve them itself.
             elif reported or _new_hosts.is_new_cluster(_cluster_topology.get_topology(task_vars)["masters"]):
                 installer.fetch(decision.addons, decision.plan.removals)
+                if not reported:
+                    installer.warn_of_refused_pods(decision.addons)
         except _base.Refused as error:
             return {**installer.result, "failed": True, "msg": str(error)}
         return {**installer.result, "addons": [addon.name for addon in wanted.addons]}
@@ -125,7 +116,7 @@ class ActionModule(_base.Action):
         *,
         variables: _wanted.AddonVariables,
         task_vars: Mapping[str, Any],
-    ) -> _Decision:
+    ) -> _sequence.Decision:
         origin = f"{socket.gethostname()}:{os.path.realpath(variables.directory)}"
         wanted_records = {
             addon.name: _plan.build_record(addon, map(identify, wanted.objects[addon.name]), origin=origin)
@@ -147,14 +138,16 @@ class ActionModule(_base.Action):
         if not _run_plan.load_data()["cluster"]["playbook"]["manages_addons"]:
             plan = _plan.plan_built_in_addons(wanted_records, recorded, applied=applied)
             built_in = [addon for addon in wanted.addons if addon.template]
-            return _Decision(plan, built_in, applied)
+            return _sequence.Decision(plan, built_in, applied)
 
         allowed = _plan.find_own_addons(recorded, origin=origin)
-        allowed.update(_text_values.as_list(variables["addons_remove"]))
+        allowed.update(variables.read_confirmed())
         withheld = _plan.plan_addons(wanted_records, recorded, applied=applied, allowed=allowed).withheld
         allowed |= self._confirm_removals(withheld, has_approved_plan=bool(topology["pipeline"]["approved"]))
         plan = _plan.plan_addons(wanted_records, recorded, applied=applied, allowed=allowed)
-        return _Decision(plan, self._order_addons(wanted.addons, network=topology["network"]["addons"]), applied)
+        return _sequence.Decision(
+            plan, self._order_addons(wanted.addons, network=topology["network"]["addons"]), applied
+        )
 
     def _order_addons(self, addons: Sequence[Addon], *, network: Sequence[str]) -> Sequence[Addon]:
         if not network:
@@ -190,7 +183,7 @@ class ActionModule(_base.Action):
         self,
         installer: _apply.AddonInstaller,
         wanted: _wanted.WantedAddons,
-        decision: _Decision,
+        decision: _sequence.Decision,
         *,
         observed: Addons,
         wait: bool,
@@ -202,16 +195,4 @@ class ActionModule(_base.Action):
                 f"{show_hosts(plan.left_alone)}. "
                 "Update this checkout, and preview them with site --check --diff."
             )
-        installer.write_records(plan.records)
-        for removal in plan.removals:
-            if removal.is_early:
-                installer.remove(removal, applied=decision.applied)
-        installer.apply_definitions(wanted.definitions, shared=wanted.upstream_definitions)
-        for addon in decision.addons:
-            is_healthy = addon.name not in observed["unhealthy"] and addon.name not in plan.records
-            effective_addon = dataclasses.replace(addon, wait=wait and addon.wait)
-            installer.install(effective_addon, wanted.objects[addon.name], is_healthy=is_healthy)
-        installer.apply(wanted.others, record="objects")
-        for removal in plan.removals:
-            if not removal.is_early:
-                installer.remove(removal, applied=decision.applied)
+        _sequence.AddonSequence(installer, wanted, decision).run(unhealthy=observed["unhealthy"], wait=wait)

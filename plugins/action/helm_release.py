@@ -13,13 +13,15 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes, _pod_security
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import (
     _access,
     _apply,
+    _crds,
     _helm,
     _history,
     _objects,
@@ -31,6 +33,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import SecretMask
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _object_diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
@@ -39,15 +42,20 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "after_changes": {"type": "bool", "default": False},
     "after_removals": {"type": "bool", "default": False},
     "chart": {"type": "dict", "required": True},
+    "defined": {"type": "list", "elements": "str", "default": []},
+    "extend_timeout": {"type": "bool", "default": False},
     "helm": {"type": "str", "default": "helm"},
     "name": {"type": "str", "required": True},
     "pki_directory": {"type": "path", "required": True},
     "pki_passphrase": {"type": "str", "default": "", "no_log": True},
+    "pod_security": {"type": "dict", "default": {}},
+    "reducible": {"type": "list", "elements": "str", "default": []},
     "relative_to": {"type": "path"},
     "state": {"type": "str", "choices": ["absent", "fetched", "present", "removable"], "default": "present"},
     "wait": {"type": "bool", "default": True},
     "wait_timeout": {"type": "float", "default": 300},
 }
+MAX_SHOWN_WARNINGS = 5
 ERRORS_WITHOUT_SECRETS = (
     ChartError,
     ArtifactError,
@@ -105,6 +113,7 @@ class _Release:
         self._history = _history.ReleaseHistory()
         self._values: Mapping[str, Any] = {}
         self._chart_text = ""
+        self._timeout: float = arguments["wait_timeout"]
         self.chart = _row.Chart.from_settings(arguments["name"], arguments["chart"])
         self.result: dict[str, Any] = {"changed": False, "plan": [], "diff": []}
 
@@ -131,13 +140,47 @@ class _Release:
         content = source.content
         clear_text_label = _values.encode_clear_text_label(self._values, self._clear_text)
         wanted = _render.WantedRelease(self.chart, content, self._values, clear_text_label)
-        rendering = self._render_chart(wanted, cluster)
-        if self._arguments["state"] == "fetched":
+        if self._arguments["state"] != "fetched":
+            existing = [manifest for manifest in before if manifest not in missing]
+            self._deploy(wanted, cluster, before=existing, reason=reason)
             return
-        existing = [manifest for manifest in before if manifest not in missing]
-        self._report_deployment(wanted, rendering, before=existing, reason=reason)
-        if cluster and self._changes_cluster:
-            self._build_operator().deploy(wanted, rendering, cluster=cluster, history=self._history)
+        rendering = self._render_chart(wanted, cluster)
+        if not cluster:
+            self._check_pod_security(rendering, None, before=())
+
+    def _deploy(
+        self,
+        wanted: _render.WantedRelease,
+        cluster: ReleaseClient | None,
+        *,
+        before: Sequence[_objects.KubernetesObject],
+        reason: str,
+    ) -> None:
+        kubernetes = self._topology["versions"]["kubernetes"]
+        directory = _render.read_crd_directories(wanted, helm=self._helm, cluster=cluster, kubernetes=kubernetes)
+        rendering = self._render_chart(wanted, cluster, definitions=directory)
+        self._check_pod_security(rendering, cluster, before=before)
+        definitions = _crds.plan_definitions(
+            directory,
+            [*rendering.hooks, *rendering.objects],
+            cluster=cluster,
+            defined=self._arguments["defined"],
+            reducible=self._arguments["reducible"],
+        )
+        if definitions.refused:
+            raise ChartError(strip_unprintable(_crd_changes.explain_refusal(definitions.refused)))
+        self._warn(definitions.warnings)
+        self._report_deployment(wanted, rendering, definitions, before=before, reason=reason)
+        if not cluster or not self._changes_cluster:
+            return
+        cluster = self._extend_timeout(rendering.hooks, cluster)
+        try:
+            self._build_operator().deploy(
+                wanted, rendering, definitions=definitions, cluster=cluster, history=self._history
+            )
+        finally:
+            self._warn(self._helm.warnings)
+        self._warn(cluster.explain_refused_pods(rendering.objects))
 
     def ensure_absent(self) -> None:
         """Uninstall the release if it exists. With the state C(removable), only check that this is possible."""
@@ -146,8 +189,7 @@ class _Release:
         if not cluster or not last:
             return
         self._helm.require()
-        delete_hooks = [hook for hook in last.hooks if "delete" in _objects.list_hook_events(hook)]
-        self._refuse_data_loss(delete_hooks, cluster)
+        self._refuse_data_loss(last.delete_hooks, cluster)
         if self._arguments["state"] == "removable":
             return
 
@@ -157,6 +199,7 @@ class _Release:
         self._report_change("uninstall", f"chart {last.chart}", changes, content=None)
         if self._changes_cluster:
             to_delete = [manifest for manifest, live in owned if not _objects.is_kept(live)]
+            cluster = self._extend_timeout(last.delete_hooks, cluster)
             self._build_operator().uninstall(last, to_delete, cluster=cluster)
 
     def explain_failure(self, error: Exception) -> str:
@@ -218,12 +261,54 @@ class _Release:
         """Connect with a new certificate that outlasts the longest command of Helm."""
         minutes = _api.IDENTITY_MINUTES
         if self._changes_cluster:
-            minutes += math.ceil(_apply.compute_command_timeout(self._arguments["wait_timeout"]) / 60)
+            minutes += math.ceil(_apply.compute_command_timeout(self._timeout) / 60)
         servers = _access.list_server_urls(self._topology)
         client = _access.connect(servers, store=self._store, helm=self._helm, minutes=minutes)
         return ReleaseClient(client, self.chart)
 
-    def _render_chart(self, wanted: _render.WantedRelease, cluster: ReleaseClient | None) -> _render.RenderedRelease:
+    def _extend_timeout(self, hooks: Sequence[_objects.KubernetesObject], cluster: ReleaseClient) -> ReleaseClient:
+        """Give the hooks the time that they ask for. Return a connection whose certificate lasts that long."""
+        deadline = _apply.find_longest_deadline(hooks)
+        if not self._arguments["extend_timeout"] or deadline <= self._timeout:
+            return cluster
+        self._timeout = deadline
+        return self._connect()
+
+    def _check_pod_security(
+        self,
+        rendering: _render.RenderedRelease,
+        cluster: ReleaseClient | None,
+        *,
+        before: Sequence[_objects.KubernetesObject],
+    ) -> None:
+        """Refuse new or changed workloads whose pods the API server refuses. Without a server, only warn."""
+        objects = [*rendering.objects, *rendering.hooks]
+        levels = _pod_security.read_levels(objects) | self._arguments["pod_security"]
+        client = cluster.client if cluster else None
+        check = _pod_security.PodSecurityCheck(client, levels=levels, namespace=self.chart.namespace)
+        refusals = check.explain_refusals(manifest for manifest in objects if manifest not in before)
+        if refusals and cluster:
+            raise ChartError(f"{self._build_mask().redact_error(refusals)}.")
+        if not before:
+            self._warn([refusals or check.explain_operator(objects)])
+
+    def _warn(self, texts: Sequence[str]) -> None:
+        warnings = [text for text in dict.fromkeys(texts) if text]
+        if not warnings:
+            return
+        if len(warnings) > MAX_SHOWN_WARNINGS and not self._action._display.verbosity:
+            warnings[MAX_SHOWN_WARNINGS:] = [f"Add -v to see {len(warnings) - MAX_SHOWN_WARNINGS} more warnings"]
+        mask = self._build_mask()
+        for text in warnings:
+            self._action._display.warning(f"Release {self.chart.title}: {mask.redact_error(text)}.")
+
+    def _render_chart(
+        self,
+        wanted: _render.WantedRelease,
+        cluster: ReleaseClient | None,
+        *,
+        definitions: Sequence[_objects.KubernetesObject] = (),
+    ) -> _render.RenderedRelease:
         self._chart_text = wanted.content.text
         is_early = self._arguments["state"] == "fetched" or (
             self._arguments["after_changes"] and not self._changes_cluster
@@ -237,6 +322,7 @@ class _Release:
                 history=self._history,
                 kubernetes=kubernetes,
                 is_early=is_early,
+                definitions=definitions,
                 replaces=self._arguments["after_removals"] and not self._changes_cluster,
             )
         except _helm.HelmError as error:
@@ -267,6 +353,7 @@ class _Release:
         self,
         wanted: _render.WantedRelease,
         rendering: _render.RenderedRelease,
+        definitions: _crds.DefinitionPlan,
         *,
         before: Sequence[_objects.KubernetesObject],
         reason: str,
@@ -286,6 +373,7 @@ class _Release:
             changes.append((f"run the hook {hook_name}", []))
         if rendering.postponed:
             changes = [("its objects are not known yet", [])]
+        changes += [(f"{verb} {to_one_line(_objects.describe(item))}", []) for verb, item in definitions.to_apply]
         # The inputs, because templates may generate random values. A plan file has only a keyed digest of them.
         content = [wanted.content.digest, wanted.values]
         self._report_change(self._history.action, headline, changes, content=content)
@@ -306,10 +394,7 @@ class _Release:
             details=details,
             host=_journal.CLUSTER,
         )
-        lines = []
-        for what, diff_lines in changes:
-            lines.append(what)
-            lines.extend(diff_lines)
+        lines = _object_diff.format_changes(changes, is_verbose=bool(self._action._display.verbosity))
         self.result = {
             "changed": True,
             "plan": details,
@@ -322,14 +407,13 @@ class _Release:
 
     def _build_operator(self) -> _apply.ReleaseOperator:
         wait = self._arguments["wait"]
-        timeout = self._arguments["wait_timeout"]
         return _apply.ReleaseOperator(
             self.chart,
             self._helm,
             self._connect,
             self._build_mask(),
             wait=wait,
-            timeout=timeout,
+            timeout=self._timeout,
             progress=self._show_progress,
         )
 

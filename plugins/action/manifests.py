@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import MAX_SHOWN_PROBLEMS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _object_diff, _reader
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Manifest, ManifestSource
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
@@ -127,6 +127,9 @@ class ActionModule(_api.ApiAction):
             _add_to_journal(
                 self.notes, objects, reported=result.get("objects") or (), action="apply" if present else "delete"
             )
+        # Users may read the diff of their own tasks from the result.
+        if self._task.diff and isinstance(result.get("diff"), list) and self.is_task_of_collection(task_vars):
+            result["diff"] = _object_diff.shorten_module_diff(result["diff"], is_verbose=bool(self._display.verbosity))
         return result
 
     def _apply(self, objects: list[Manifest], task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -73,7 +73,13 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model, _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _client,
+    _expiring_jobs,
+    _manifests_plan,
+    _readiness,
+    _refused_pods,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
     ObjectIdentity,
     ObjectStep,
@@ -136,6 +142,12 @@ class AddonRecords:
                 live = self._client.get(path)
         return []
 
+    def forget_jobs(self, names: Iterable[ObjectIdentity]) -> None:
+        """Delete the markers of the Jobs among these objects, so that a new installation runs them."""
+        for name in names:
+            if name.kind == "Job":
+                self._client.delete(_expiring_jobs.build_marker_path(name))
+
     def write(self, changed_texts: Mapping[str, str]) -> None:
         for name, text in changed_texts.items():
             path = _client.CONFIG_MAPS.path(name=_model.PREFIX + name, namespace=_model.NAMESPACE)
@@ -149,8 +161,10 @@ class AddonRecords:
         record = _model.parse_record(text) or _model.AddonRecord()
         while True:
             problems = _observe.find_health_problems(self._client, record.health)
-            if not problems or not self._pause():
-                return problems
+            if not problems:
+                return []
+            if not self._pause():
+                return problems + _refused_pods.explain(self._client, record.namespaces)
 
     def _find_resource(self, name: ObjectIdentity) -> _client.Resource | None:
         """Find the resource of an object in any version of its API. The recorded one may no longer be served."""
@@ -180,13 +194,14 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     seconds, is_last_call = _client.read_wait_part(parameters)
     records = AddonRecords(client, deadline=time.monotonic() + seconds)
     before = _observe.read_records(client)
-    to_delete = map(_model.parse_identity, parameters["delete"])
+    to_delete = list(map(_model.parse_identity, parameters["delete"]))
     to_spare = map(_model.parse_identity, parameters["spare"])
     deletions = list(records.plan(to_delete, spare=to_spare))
     changed_texts = {name: text for name, text in parameters["records"].items() if (text or None) != before.get(name)}
     undeleted = [] if check_mode else records.delete(deletions)
     waiting = undeleted
     if not check_mode and not undeleted:
+        records.forget_jobs(to_delete)
         records.write(changed_texts)
         after = {**before, **changed_texts}
         waiting = records.await_health(after.get(parameters["healthy"], ""))

@@ -40,6 +40,15 @@ options:
     description: The keys of the row that describe the chart. With O(state=absent), only C(release) and C(namespace).
     type: dict
     required: true
+  defined:
+    description: The CustomResourceDefinitions that manifests of the inventory have. Their copies in the directory C(crds) are skipped.
+    type: list
+    elements: str
+    default: []
+  extend_timeout:
+    description: Whether O(wait_timeout) rises to the C(activeDeadlineSeconds) of a hook.
+    type: bool
+    default: false
   helm:
     description: Name or path of the binary.
     type: str
@@ -56,6 +65,15 @@ options:
     description: The passphrase of their keys.
     type: str
     default: ""
+  pod_security:
+    description: The Pod Security levels of the inventory, by namespace.
+    type: dict
+    default: {}
+  reducible:
+    description: The CustomResourceDefinitions that may lose a version or a field.
+    type: list
+    elements: str
+    default: []
   relative_to:
     description: The directory of the inventory, where relative paths begin. The default is that of the playbook.
     type: path

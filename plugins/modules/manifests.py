@@ -86,6 +86,29 @@ options:
       - If that module found in this run that they match and are available, the host is not contacted.
       - With O(wait), the record is written once all objects are ready.
     type: str
+  reducible:
+    description:
+      - Names of CustomResourceDefinitions that may lose a version or a field. For all others, the module refuses such a change.
+      - The playbooks of the collection pass C(addons_remove).
+    type: list
+    elements: str
+    default: []
+  jobs_once:
+    description:
+      - Internal. Whether a Job with C(ttlSecondsAfterFinished) is created again only if it has changed or, with O(wait), failed.
+    type: bool
+    default: false
+  refused_pods:
+    description:
+      - Internal. What to do if Pod Security would refuse the pods of a new or changed workload.
+    type: str
+    choices: [ignore, warn, fail]
+    default: ignore
+  pod_security:
+    description:
+      - Internal. The Pod Security levels of the inventory, by namespace.
+    type: dict
+    default: {}
   after_changes:
     description:
       - Internal. In check mode, whether earlier steps would create kinds or namespaces. An object that needs a missing one is then new, and no error.
@@ -191,10 +214,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
+    _crd_changes,
+    _expiring_jobs,
     _manifests_plan,
     _object_record,
     _object_text,
+    _pod_security,
     _readiness,
+    _refused_pods,
     _replacement,
 )
 
@@ -211,6 +238,10 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "wait_timeout": {"type": "int", "default": 300},
     "field_manager": {"type": "str", "default": "quorate"},
     "record": {"type": "str"},
+    "reducible": {"type": "list", "elements": "str", "default": []},
+    "jobs_once": {"type": "bool", "default": False},
+    "refused_pods": {"type": "str", "choices": ["ignore", "warn", "fail"], "default": "ignore"},
+    "pod_security": {"type": "dict", "default": {}},
     "after_changes": {"type": "bool", "default": False},
     "shared": {"type": "list", "elements": "str", "default": []},
     "lost_nodes": {"type": "bool", "default": False},
@@ -221,9 +252,6 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 
 START_SECONDS = 60.0
 """How long to wait for the API server, which may have been started a moment ago."""
-
-DEFINED_SECONDS = 30.0
-"""How long to wait until the API server serves a new custom resource definition."""
 
 WAIT_POLL_SECONDS = 0.25
 
@@ -240,6 +268,7 @@ class Manifests:
         shared: Collection[str] = (),
         lost_nodes: bool = False,
         replace: bool = False,
+        jobs_once: bool = False,
     ) -> None:
         self._client = client
         self._shared = shared
@@ -247,6 +276,7 @@ class Manifests:
         self.warnings: dict[_manifests_plan.ObjectIdentity, str] = {}
         self._manager = manager
         self._replace = replace
+        self._jobs_once = jobs_once
         portable_objects = [
             _manifests_plan.strip_export_metadata(manifest) for manifest in _manifests_plan.require_identities(objects)
         ]
@@ -261,7 +291,7 @@ class Manifests:
         for wanted in self._objects:
             try:
                 steps.append(
-                    self._plan_object(self._add_default_namespace(wanted), _manifests_plan.find_new_namespaces(steps))
+                    self._plan_object(self._resolve_namespace(wanted), _manifests_plan.find_new_namespaces(steps))
                 )
             except _client.KubernetesError as error:
                 if after_changes and error.status == 404:
@@ -281,7 +311,7 @@ class Manifests:
         steps = []
         for manifest in reversed(self._objects):
             if self._client.find_resource(manifest["apiVersion"], manifest["kind"]):
-                name = _manifests_plan.identify(self._add_default_namespace(manifest))
+                name = _manifests_plan.identify(self._resolve_namespace(manifest))
                 live = self._client.get(self._build_path(name))
             else:
                 name = _manifests_plan.identify(manifest)
@@ -304,6 +334,26 @@ class Manifests:
                     f"{step.identity} was not {step.action}: {cause}{before} Remove the cause and run again."
                 ) from None
             done.append(f"{step.identity} {step.action}")
+
+    def settle_jobs(self, steps: list[_manifests_plan.ObjectStep], *, has_waited: bool) -> None:
+        """Give the finished Jobs their TTL, and mark those that must not run again.
+
+        The TTL comes this late because a Job that is gone does not tell whether it has failed.
+        """
+        for step in steps:
+            if not step.wanted or not self._runs_once(step.wanted):
+                continue
+            state = _readiness.check_readiness(self._live.pop(step.identity))
+            if has_waited and not state.ready and not state.terminal:
+                continue
+            if not state.terminal:
+                marker = _expiring_jobs.build_marker(step.wanted)
+                path = _expiring_jobs.build_marker_path(step.identity)
+                self._live[_manifests_plan.identify(marker)] = self._client.apply(path, marker, manager=self._manager)
+            path = self._build_path(step.identity)
+            live = self._client.get(path)
+            if live and not _expiring_jobs.has_ttl(live):
+                self._client.apply(path, step.wanted, manager=self._manager)
 
     def remember(self, record: str, objects: list[dict[str, Any]]) -> None:
         """Write a record of the wanted objects and their current state."""
@@ -349,12 +399,24 @@ class Manifests:
                     count += 1
         return count
 
+    def _runs_once(self, wanted: Mapping[str, Any]) -> bool:
+        return self._jobs_once and _expiring_jobs.has_ttl(wanted)
+
+    def _find_marker(self, job: Mapping[str, Any]) -> Optional[Mapping[str, Any]]:
+        """Return the marker which says that this Job has run."""
+        marker = self._client.get(_expiring_jobs.build_marker_path(_manifests_plan.identify(job)))
+        return marker if marker and marker.get("data") == _expiring_jobs.build_marker(job)["data"] else None
+
     def _plan_object(self, wanted: Mapping[str, Any], new_namespaces: set[str]) -> _manifests_plan.ObjectStep:
         name = _manifests_plan.identify(wanted)
         live = None
         result = None
         if self._client.find_resource(name.api_version, name.kind) and name.namespace not in new_namespaces:
             live = self._client.get(self._build_path(name))
+            marker = self._find_marker(wanted) if live is None and self._runs_once(wanted) else None
+            if marker:
+                self._live[_manifests_plan.identify(marker)] = marker
+                return _manifests_plan.ObjectStep(name, _manifests_plan.UNCHANGED)
             if live is not None:
                 self._live[name] = live
                 if name.name in self._shared and not _manifests_plan.list_owned_fields(live, self._manager):
@@ -390,7 +452,7 @@ class Manifests:
         """Whether the field manager has any of the objects. If not, somebody else has installed the same software."""
         for wanted in self._objects:
             if self._client.find_resource(wanted["apiVersion"], wanted["kind"]):
-                live = self._client.get(self._build_path(_manifests_plan.identify(self._add_default_namespace(wanted))))
+                live = self._client.get(self._build_path(_manifests_plan.identify(self._resolve_namespace(wanted))))
                 if live and _manifests_plan.list_owned_fields(live, self._manager):
                     return True
         return False
@@ -411,31 +473,19 @@ class Manifests:
         if step.action == _manifests_plan.REPLACE:
             copy = _replacement.delete_with_copy(self._client, path, self._live[step.identity])
             self.warnings[step.identity] += f" The former one is in {copy} on {socket.gethostname()}."
-        self._live[step.identity] = self._client.apply(path, step.wanted, manager=self._manager)
+        wanted = _expiring_jobs.remove_ttl(step.wanted) if self._runs_once(step.wanted) else step.wanted
+        self._live[step.identity] = self._client.apply(path, wanted, manager=self._manager)
         if step.identity.kind == "CustomResourceDefinition":
-            self._wait_served(path, step.wanted)
+            _crd_changes.wait_until_served(self._client, path, self._live[step.identity])
 
-    def _wait_served(self, path: _client.ApiPath, definition: Mapping[str, Any]) -> None:
-        kinds = _manifests_plan.find_defined_kinds([definition])
-
-        def is_served() -> bool:
-            for version, _kind in kinds:
-                self._client.forget(version)
-            state = _readiness.check_readiness(self._client.get(path) or {})
-            return state.ready and all(self._client.find_resource(version, kind) for version, kind in kinds)
-
-        if not _host.wait_until(is_served, timeout=DEFINED_SECONDS):
-            state = _readiness.check_readiness(self._client.get(path) or {})
-            raise _client.KubernetesError(f"its kinds are not served after {DEFINED_SECONDS:g} s. {state.reason}")
-
-    def _add_default_namespace(self, wanted: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Return the object with its namespace. The default namespace is added if it names none."""
-        if (
-            wanted["metadata"].get("namespace")
-            or not self._find_resource(wanted["apiVersion"], wanted["kind"]).namespaced
-        ):
-            return wanted
-        return {**wanted, "metadata": {**wanted["metadata"], "namespace": "default"}}
+    def _resolve_namespace(self, wanted: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the object with the default namespace if it names none, or without any if its kind has none."""
+        metadata = dict(wanted["metadata"])
+        if not self._find_resource(wanted["apiVersion"], wanted["kind"]).namespaced:
+            metadata.pop("namespace", None)
+        elif not metadata.get("namespace"):
+            metadata["namespace"] = "default"
+        return {**wanted, "metadata": metadata}
 
     def _find_resource(self, version: str, kind: str) -> _client.Resource:
         served = self._client.find_resource(version, kind)
@@ -473,6 +523,32 @@ def wait(
         time.sleep(WAIT_POLL_SECONDS)
 
 
+def _refuse_losses(steps: list[_manifests_plan.ObjectStep], *, reducible: Collection[str]) -> None:
+    losses = {}
+    for step in steps:
+        is_guarded = step.identity.kind == _crd_changes.KIND and step.identity.name not in reducible
+        if is_guarded and step.before and step.after and (lost := _crd_changes.find_losses(step.before, step.after)):
+            losses[step.identity.name] = lost
+    if losses:
+        raise _manifests_plan.ManifestError(f"Nothing was changed: {_crd_changes.explain_refusal(losses)}")
+
+
+def _check_pod_security(
+    client: _client.Client, steps: list[_manifests_plan.ObjectStep], parameters: Mapping[str, Any]
+) -> list[str]:
+    """Refuse workloads whose pods would not be created, or return warnings."""
+    if parameters["refused_pods"] == "ignore":
+        return []
+    changed = [step.wanted for step in steps if step.wanted and step.action != _manifests_plan.UNCHANGED]
+    created = [step.wanted for step in steps if step.wanted and step.action == _manifests_plan.CREATE]
+    check = _pod_security.PodSecurityCheck(client, levels=parameters["pod_security"], namespace="default")
+    refusals = check.explain_refusals(changed)
+    if refusals and parameters["refused_pods"] == "fail":
+        raise _manifests_plan.ManifestError(f"{refusals}.")
+    warning = refusals or check.explain_operator(created)
+    return [f"{warning}."] if warning else []
+
+
 def _hide_secrets(message: str, objects: list[dict[str, Any]]) -> str:
     for manifest in objects:
         message = _object_text.redact_secret_values(message, manifest)
@@ -491,6 +567,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
         shared=parameters["shared"],
         lost_nodes=parameters["lost_nodes"],
         replace=parameters["replace"],
+        jobs_once=parameters["jobs_once"],
     )
     if check_mode and not client.is_reachable():
         steps = _manifests_plan.plan_without_server(objects, present=present)
@@ -501,16 +578,22 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     client.wait_ready(0 if check_mode else START_SECONDS)
     after_changes = check_mode and parameters["after_changes"]
     steps = manifests.plan_present(after_changes=after_changes) if present else manifests.plan_absent()
+    _refuse_losses(steps, reducible=parameters["reducible"])
+    warnings = _check_pod_security(client, steps, parameters)
     pending = _manifests_plan.PendingObjects()
     seconds, is_last_call = _client.read_wait_part(parameters)
     if not check_mode:
         manifests.apply(steps)
         if parameters["wait"]:
             pending = wait(manifests, steps, timeout=seconds)
+        manifests.settle_jobs(steps, has_waited=parameters["wait"])
+        if present and pending.causes:
+            refusals = _refused_pods.explain(client, (step.identity.namespace for step in steps))
+            pending = _manifests_plan.PendingObjects((*pending.causes, *refusals), pending.terminal)
         # Without a record, the next run checks the objects and waits for them again.
         if present and parameters["record"] and not pending.causes:
             manifests.remember(parameters["record"], objects)
-    warnings = [_hide_secrets(warning, objects) for warning in client.warnings]
+    warnings += [_hide_secrets(warning, objects) for warning in client.warnings]
     warnings += [f"{name}: {text}" for name, text in manifests.warnings.items()]
     result = {**_manifests_plan.build_result(steps), "waiting": list(pending.causes), "warnings": warnings}
     if pending.causes and (is_last_call or pending.terminal):

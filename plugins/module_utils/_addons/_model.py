@@ -58,6 +58,13 @@ class AddonRecord:
     origin: str = dataclasses.field(default="", compare=False)
     version: str = ""
 
+    @property
+    def namespaces(self) -> set[str]:
+        """The namespaces that its objects, releases and health conditions name."""
+        identities = [*self.objects, *(health.identity for health in self.health)]
+        of_releases = {release.partition("/")[0] for release in self.releases}
+        return of_releases | {identity.namespace for identity in identities if identity.namespace}
+
 
 def serialize_record(record: AddonRecord) -> str:
     return json.dumps(dataclasses.asdict(record), sort_keys=True)

@@ -8,12 +8,17 @@ addon_records.
 from __future__ import annotations
 
 import dataclasses
+import functools
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Addons
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_security
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
+    ObjectIdentity,
+    identify,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
@@ -24,6 +29,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 
 JOURNAL_KIND = "add-on"
 """The kind of the journal entries for changed records."""
+NAMESPACE_MANAGER = "quorate-namespaces"
+"""With the usual field manager, the namespace of an entry would lose the labels that other manifests have given it."""
 
 
 class AddonInstaller:
@@ -32,12 +39,20 @@ class AddonInstaller:
     Each method raises L(_base.Refused) if its step fails. C(result) has what all steps so far have changed.
     """
 
-    def __init__(self, action: _base.Action, task_vars: dict[str, Any], variables: _wanted.AddonVariables) -> None:
+    def __init__(
+        self,
+        action: _base.Action,
+        task_vars: dict[str, Any],
+        variables: _wanted.AddonVariables,
+        wanted: _wanted.WantedAddons,
+    ) -> None:
+        self._wanted = wanted
         self._action = action
         self._task_vars = task_vars
         self._variables = variables
         self._check_mode = bool(action._task.check_mode)
         self._may_have_new_kinds = False
+        self._may_have_new_namespaces = False
         self._has_removed = False
         self._changed_objects: dict[str, list[Manifest]] = {}
         self.result: dict[str, Any] = {"changed": False, "diff": []}
@@ -55,6 +70,15 @@ class AddonInstaller:
         for addon in addons:
             if addon.chart:
                 self._run_helm_release(addon, state="fetched")
+
+    def warn_of_refused_pods(self, addons: Iterable[Addon]) -> None:
+        """Check the manifests of the user against Pod Security, for a cluster that has no API server yet."""
+        groups = [self._wanted.objects[addon.name] for addon in addons if addon.manifests]
+        for objects in filter(None, [*groups, self._wanted.others]):
+            check = _pod_security.PodSecurityCheck(None, levels=self._pod_security, namespace="default")
+            warning = check.explain_refusals(objects) or check.explain_operator(objects)
+            if warning:
+                self._action._display.warning(f"{warning}.")
 
     def write_records(self, records: Mapping[str, _model.AddonRecord]) -> None:
         if records and not self._check_mode:
@@ -79,13 +103,30 @@ class AddonInstaller:
         self._run_on_master("addon_records", arguments, addon=Addon(removal.name))
         self._add_to_journal(removal.name, removal.record)
 
-    def apply_definitions(self, objects: list[Manifest], *, shared: Sequence[str]) -> None:
-        """Apply CustomResourceDefinitions and namespaces.
+    def apply_definitions(self, owner: str | None = None) -> None:
+        """Apply the CustomResourceDefinitions and Namespaces of all manifests, or of one add-on."""
+        shared = self._wanted.upstream_definitions
+        if owner is None:
+            changed = self.apply(self._wanted.definitions, record="definitions", shared=shared)
+        else:
+            addon = Addon(owner, wait=False) if owner != _wanted.OTHERS else None
+            changed = self.apply(self._wanted.definitions_by_addon[owner], addon=addon, shared=shared)
+        self._may_have_new_kinds |= changed
 
-        Those in C(shared) stay as they are if others installed them.
-        """
-        if self.apply(objects, record="definitions", shared=shared):
-            self._may_have_new_kinds = True
+    def apply_namespaces(self, addon: Addon | None = None) -> None:
+        """Create and label the namespaces that the entries name, or that of one entry."""
+        namespaces = self._wanted.namespaces
+        if addon is None:
+            changed = self.apply(namespaces, record="namespaces", field_manager=NAMESPACE_MANAGER)
+        else:
+            own = [manifest for manifest in namespaces if identify(manifest).name == addon.namespace]
+            changed = self.apply(own, addon=addon, field_manager=NAMESPACE_MANAGER)
+        self._may_have_new_namespaces |= changed
+
+    def apply_others(self) -> None:
+        """Apply the manifests that belong to no add-on. A run does not promise that their pods start."""
+        if self._wanted.others:
+            self.apply(self._wanted.others, record="objects", refused_pods="warn", pod_security=self._pod_security)
 
     def install(self, addon: Addon, objects: list[Manifest], *, is_healthy: bool) -> None:
         """Apply an add-on, and wait for its health conditions.
@@ -108,17 +149,24 @@ class AddonInstaller:
         arguments = {
             "objects": objects,
             "wait": bool(addon and addon.wait),
-            "after_changes": self._may_lack_kinds(),
+            "after_changes": self._may_lack_kinds() or (self._check_mode and self._may_have_new_namespaces),
+            "reducible": self._variables.read_confirmed(),
+            "jobs_once": True,
             **options,
         }
         result = self._run_on_master("manifests", arguments, addon=addon)
         return bool(result.get("changed"))
 
+    @functools.cached_property
+    def _pod_security(self) -> dict[str, str]:
+        return self._variables.read_pod_security(self._wanted)
+
     def _install_objects(self, addon: Addon, objects: list[Manifest]) -> bool:
         # Masters have always known the objects of CoreDNS under the second name.
         record = f"addon {addon.name}" if addon.is_recorded else "addons"
+        checks = {"refused_pods": "fail", "pod_security": self._pod_security} if addon.manifests else {}
         changed = self.apply(
-            objects, addon=addon, record=record, lost_nodes=addon.is_recorded, replace=bool(addon.template)
+            objects, addon=addon, record=record, lost_nodes=addon.is_recorded, replace=bool(addon.template), **checks
         )
         if changed and addon.manifests:
             self._changed_objects[record] = objects
@@ -149,6 +197,10 @@ class AddonInstaller:
             "helm": self._variables["addons_helm"],
             "after_changes": self._may_lack_kinds(),
             "after_removals": self._has_removed,
+            "extend_timeout": not addon.timeout,
+            "pod_security": self._pod_security,
+            "reducible": self._variables.read_confirmed(),
+            "defined": [identify(item).name for item in self._wanted.definitions if item["kind"] == _wanted.CRD_KIND],
         }
         result = self._run_action("helm_release", arguments, addon=addon)
         return bool(result.get("changed"))

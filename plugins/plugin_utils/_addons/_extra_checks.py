@@ -45,7 +45,8 @@ def check_addons(extra: Mapping[Any, Any], *, built_in: Collection[str], directo
         errors.extend(_check_addon(str(name), settings, directory=directory))
     if errors:
         return errors
-    return list(_check_relations(_rows.parse_extra_addons(extra), built_in=built_in))
+    addons = _rows.parse_extra_addons(extra)
+    return [*_check_relations(addons, built_in=built_in), *_check_levels(addons)]
 
 
 def _check_addon(name: str, settings: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
@@ -63,15 +64,44 @@ def _check_addon(name: str, settings: Mapping[str, Any], *, directory: str) -> I
         yield Problem(f"{place}.timeout must be above 0", "Write it like 300 or 5m. To go on at once, set wait: false")
     if _addon_table.is_enabled(settings):
         yield from _check_source(name, settings, directory=directory)
+        yield from _check_namespace(place, settings)
+
+
+def _check_namespace(place: str, settings: Mapping[str, Any]) -> Iterator[Problem]:
+    if "namespace" not in settings:
+        if settings.get("pod_security"):
+            yield Problem(
+                f"{place} has pod_security, but no namespace",
+                "Set namespace too. The level applies to all pods in it, so prefer one that only this add-on uses",
+            )
+    elif "chart" not in settings and not _names.is_label(settings["namespace"]):
+        yield Problem(
+            f"{place}.namespace is {show_name(settings['namespace'])}, which Kubernetes does not accept",
+            "Use at most 63 lower-case letters, digits and hyphens",
+        )
+
+
+def _check_levels(addons: Sequence[Addon]) -> Iterator[Problem]:
+    by_namespace: dict[str, Addon] = {}
+    for addon in addons:
+        if not addon.pod_security:
+            continue
+        first = by_namespace.setdefault(addon.namespace, addon)
+        if first.pod_security != addon.pod_security:
+            yield Problem(
+                f"{EXTRA}.{addon.name}.pod_security is {addon.pod_security}, "
+                f"but {first.name} sets {first.pod_security} for the namespace {addon.namespace}",
+                "Give them the same level, or different namespaces",
+            )
 
 
 def _check_source(name: str, settings: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
     """Check that an add-on has either manifests or a valid chart."""
     place = f"{EXTRA}.{show_name(name)}"
-    chart_keys = [key for key in _charts.KEYS if key in settings]
+    chart_keys = [key for key in _charts.KEYS if key in settings and key != "namespace"]
     manifest_keys = [key for key in _rows.MANIFEST_KEYS if key in settings]
     if chart_keys and manifest_keys:
-        remedy = f"Remove {chart_keys[0]}. Objects name their namespace themselves"
+        remedy = f"Remove {chart_keys[0]}"
         if "chart" in settings:
             remedy = "Make two add-ons of it"
         yield Problem(f"{place} has {manifest_keys[0]}, and {chart_keys[0]}, which is only for a chart", remedy)

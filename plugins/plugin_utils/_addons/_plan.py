@@ -34,6 +34,7 @@ class AddonRemoval:
         origin: the checkout that has written its record.
         version: the installed version of its chart, if the inventory has a lower one.
         is_early: whether it comes before all that the run applies. Otherwise it comes last.
+        needs: the add-ons that it has needed so far.
     """
 
     name: str
@@ -43,6 +44,7 @@ class AddonRemoval:
     origin: str = ""
     version: str = ""
     is_early: bool = False
+    needs: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         parts = []
@@ -161,6 +163,7 @@ def _find_removals(
             origin=old.origin,
             version=old.version if new and _is_downgrade(old, new) else "",
             is_early=is_early,
+            needs=old.needs,
         )
 
 

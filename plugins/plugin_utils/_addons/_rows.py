@@ -8,6 +8,7 @@ Each run sorts the built-in add-ons. So the code for charts is imported only in 
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
@@ -32,7 +33,9 @@ def _parse_addon(name: str, settings: Mapping[str, Any]) -> Addon:
     return Addon(
         name,
         manifests={key: settings[key] for key in MANIFEST_KEYS if key in settings},
-        chart={key: settings[key] for key in _charts.KEYS if key in settings},
+        chart={key: settings[key] for key in _charts.KEYS if key in settings and "chart" in settings},
+        namespace=settings.get("namespace", ""),
+        pod_security=settings.get("pod_security", ""),
         needs=tuple(settings.get("needs", ())),
         health=tuple(_parse_health_condition(entry) for entry in settings.get("health", ())),
         wait=settings.get("wait", True),
@@ -51,9 +54,10 @@ def build_manifest_input(addon: Addon, *, directory: str) -> _reader.ManifestInp
     prefix = f"{EXTRA}.{addon.name}"
     names = InputNames(objects=f"{prefix}.objects", text=f"{prefix}.text", files=f"{prefix}.files")
     manifests = addon.manifests
-    return _reader.ManifestInput.from_variables(
+    manifest_input = _reader.ManifestInput.from_variables(
         manifests.get("objects"), manifests.get("text"), manifests.get("files"), directory=directory, names=names
     )
+    return dataclasses.replace(manifest_input, namespace=addon.namespace)
 
 
 def list_releases(addon: Addon) -> tuple[str, ...]:

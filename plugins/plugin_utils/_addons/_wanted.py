@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_security
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
     ObjectIdentity,
     identify,
@@ -32,19 +33,24 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 CRD_KIND = "CustomResourceDefinition"
 SHARED_KINDS = (CRD_KIND, "Namespace")
 """Objects of any add-on may need these kinds."""
+OTHERS = ""
+"""Stands for the manifests that belong to no add-on."""
 
 
 @dataclasses.dataclass(frozen=True)
 class WantedAddons:
     """What the inventory has, in the order in which it is applied.
 
-    C(others) are the objects of addons_files, addons_objects and addons_text.
+    C(others) are the objects of addons_files, addons_objects and addons_text. C(namespaces) are those that entries
+    name and no manifest defines. C(definitions_by_addon) has the definitions again, with L(OTHERS) for C(others).
     """
 
     definitions: list[Manifest]
     addons: Sequence[Addon]
     objects: Mapping[str, list[Manifest]]
     others: list[Manifest]
+    namespaces: list[Manifest] = dataclasses.field(default_factory=list)
+    definitions_by_addon: Mapping[str, list[Manifest]] = dataclasses.field(default_factory=dict)
 
     @property
     def upstream_definitions(self) -> list[str]:
@@ -72,7 +78,8 @@ def arrange_objects(
         # Nothing needs them earlier, so the API server checks them together with the other objects.
         return WantedAddons([], addons, objects, others)
     shared: dict[tuple[str, ...], Manifest] = {}
-    for manifest in itertools.chain(*objects.values(), others):
+    sources = {**objects, OTHERS: others}
+    for manifest in itertools.chain(*sources.values()):
         if manifest["kind"] not in SHARED_KINDS:
             continue
         key = identify(manifest).key
@@ -82,7 +89,28 @@ def arrange_objects(
             manifest["metadata"]["labels"] = {**earlier_labels, **own_labels}
         shared[key] = manifest
     remaining = {name: _drop_shared_kinds(manifests) for name, manifests in objects.items()}
-    return WantedAddons(list(shared.values()), addons, remaining, _drop_shared_kinds(others))
+    by_addon = {
+        name: [shared[identify(manifest).key] for manifest in manifests if manifest["kind"] in SHARED_KINDS]
+        for name, manifests in sources.items()
+    }
+    definitions = list(shared.values())
+    namespaces = _complete_namespaces(addons, definitions)
+    return WantedAddons(definitions, addons, remaining, _drop_shared_kinds(others), namespaces, by_addon)
+
+
+def _complete_namespaces(addons: Sequence[Addon], definitions: Sequence[Manifest]) -> list[Manifest]:
+    """Label the Namespace of each entry with its level. Return those that are not among the definitions."""
+    defined = {identify(manifest).name: manifest for manifest in definitions if manifest["kind"] == "Namespace"}
+    implied: dict[str, Manifest] = {}
+    for addon in addons:
+        if not addon.namespace:
+            continue
+        blank = Manifest(apiVersion="v1", kind="Namespace", metadata={"name": addon.namespace})
+        namespace = defined.get(addon.namespace) or implied.setdefault(addon.namespace, blank)
+        if addon.pod_security:
+            labels = namespace["metadata"].get("labels") or {}
+            namespace["metadata"]["labels"] = labels | _pod_security.build_labels(addon.pod_security)
+    return list(implied.values())
 
 
 def _drop_shared_kinds(manifests: Iterable[Manifest]) -> list[Manifest]:
@@ -141,6 +169,22 @@ class AddonVariables:
         network_objects = self._read_variables(_inventory_check.NETWORK_VARIABLES)
         cloud_objects = self._read_variables(_inventory_check.CLOUD_VARIABLES)
         return [identify(manifest) for manifest in network_objects + cloud_objects]
+
+    def read_pod_security(self, wanted: WantedAddons) -> dict[str, str]:
+        """Return the Pod Security levels that the inventory sets, by namespace."""
+        setting = _expressions.Evaluator(self._action._templar, self._task_vars).evaluate_for_roles
+        config = setting("masters_admission_config").get("PodSecurity") or {}
+        default = (config.get("defaults") or {}).get("enforce") or setting("masters_pod_security_level")
+        exempt = (config.get("exemptions") or {}).get("namespaces") or setting("masters_pod_security_exempt_namespaces")
+        return {
+            _pod_security.OTHER_NAMESPACES: default,
+            **_pod_security.read_levels([*wanted.definitions, *wanted.namespaces, *wanted.others]),
+            **dict.fromkeys(exempt, _pod_security.PRIVILEGED),
+        }
+
+    def read_confirmed(self) -> list[str]:
+        """Return the add-ons and CustomResourceDefinitions that this run may delete or reduce."""
+        return [str(name) for name in _text_values.as_list(self["addons_remove"])]
 
     def _read_structure(self, name: str) -> Any:
         try:

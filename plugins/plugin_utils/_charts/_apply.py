@@ -8,11 +8,12 @@ The next run can go on after each step.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 from collections.abc import Callable, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _helm, _history, _objects
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _crds, _helm, _history, _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import ReleaseHistory, Revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import SecretMask
@@ -20,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._render
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError
 
 MAX_SHOWN_CAUSES = 5
+MAX_HOOK_SECONDS = 3600
 MAX_WAITS = 6
 """Helm's timeout is for each hook, and for the objects. One command gets this many of them."""
 
@@ -27,6 +29,13 @@ MAX_WAITS = 6
 def compute_command_timeout(timeout: float) -> float:
     """Return the seconds after which a command of Helm is ended."""
     return _helm.COMMAND_SECONDS + MAX_WAITS * timeout
+
+
+def find_longest_deadline(hooks: Sequence[_objects.KubernetesObject]) -> int:
+    """Return the seconds that the slowest hook allows itself; 0 if none says so."""
+    deadlines = [hook["spec"].get("activeDeadlineSeconds") for hook in hooks if isinstance(hook.get("spec"), dict)]
+    longest = max((seconds for seconds in deadlines if isinstance(seconds, int)), default=0)
+    return min(longest, MAX_HOOK_SECONDS)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -52,23 +61,33 @@ class ReleaseOperator:
     progress: Callable[[str], None]
 
     def deploy(
-        self, wanted: WantedRelease, rendering: RenderedRelease, *, cluster: ReleaseClient, history: ReleaseHistory
+        self,
+        wanted: WantedRelease,
+        rendering: RenderedRelease,
+        *,
+        definitions: _crds.DefinitionPlan,
+        cluster: ReleaseClient,
+        history: ReleaseHistory,
     ) -> None:
-        """Install or upgrade the release. A failed upgrade is rolled back."""
-        cluster.create_namespace(rendering.objects)
+        """Install or upgrade the release. A failed upgrade is rolled back, unless its entry forbids that."""
+        cluster.prepare_namespaces(rendering.objects)
         _prepare_revision(cluster, history)
+        cluster.apply_definitions(manifest for _verb, manifest in definitions.to_apply)
         if not rendering.postponed:
             self._delete_leftovers(rendering, cluster, history)
         labels = history.format_labels(wanted.content.digest, wanted.clear_text_label)
         arguments = [*wanted.build_command(history.action), f"--labels={labels}"]
         if history.action == "install":
-            arguments += ["--replace", *self._build_apply_flags(None)]
+            arguments += ["--replace", "--skip-crds", *self._build_apply_flags(None)]
         else:
             arguments += self._build_apply_flags(history.last)
         failure = self._run_helm(arguments, cluster, [*rendering.hooks, *rendering.objects], stdin=wanted.stdin)
         if failure:
             outcome = self._roll_back(history)
-            raise ChartError(f"The {history.action} failed: {failure}. {outcome} Remove the cause, and run again.")
+            remedy = "Remove the cause, and run again."
+            if "deadline exceeded" in failure:
+                remedy += f" If it only needs more than {self.timeout:g} s, raise timeout in its entry."
+            raise ChartError(f"The {history.action} failed: {failure}. {outcome} {remedy}")
 
     def uninstall(
         self, last: Revision, to_delete: Sequence[_objects.KubernetesObject], *, cluster: ReleaseClient
@@ -83,9 +102,31 @@ class ReleaseOperator:
         )
         cluster.patch_revision(last, patch)
         arguments = ["uninstall", self.chart.release, f"--namespace={self.chart.namespace}"]
-        failure = self._run_helm(arguments, cluster, to_delete)
-        if failure:
+        failure = self._run_helm(arguments, cluster, [*last.delete_hooks, *to_delete])
+        if not failure:
+            return
+        if not self._cancel_uninstall(last, to_delete):
             raise ChartError(f"The uninstall failed: {failure}. Remove the cause, and run again.")
+        raise ChartError(
+            f"The uninstall failed before Helm deleted anything: {failure}. The release stays installed. "
+            "If a hook has refused, do what the log of its pod asks for, and run again. "
+            "Or put the entry back, to keep the release or to change its values. "
+            "To leave it to your own Helm, run once with prune: false in the entry."
+        )
+
+    def _cancel_uninstall(self, before: Revision, to_delete: Sequence[_objects.KubernetesObject]) -> bool:
+        """Restore the last revision if Helm has deleted nothing, and return whether that was done."""
+        if before.status == _history.UNINSTALLING:
+            return False
+        with contextlib.suppress(ChartError, KubernetesError):
+            cluster = self.connect()
+            last = cluster.read_history().last
+            live_objects = map(cluster.read, to_delete)
+            is_whole = all(live and not live["metadata"].get("deletionTimestamp") for live in live_objects)
+            if last and last.number == before.number and is_whole:
+                cluster.patch_revision(last, last.build_patch(before.status, before.description, **before.record))
+                return True
+        return False
 
     def _delete_leftovers(self, rendering: RenderedRelease, cluster: ReleaseClient, history: ReleaseHistory) -> None:
         """Delete the objects that only a failed revision had, because Helm forgets them."""
@@ -109,7 +150,10 @@ class ReleaseOperator:
             target = before.deployed
             if not target:
                 return "There is no revision to roll back to, so its objects stay."
+            if not self.chart.rollback:
+                return "It was not rolled back, because its entry has rollback: false."
             _prepare_revision(cluster, history)
+            _keep_definitions(cluster, history, target=target.number)
         except (ChartError, KubernetesError) as error:
             return f"It was not rolled back: {self.mask.redact_error(str(error))}."
         self.progress(f"the upgrade failed, roll back to revision {target.number}")
@@ -123,7 +167,7 @@ class ReleaseOperator:
         failure = self._run_helm(arguments, cluster, target.objects)
         if failure:
             return f"The rollback to revision {target.number} failed too: {failure}."
-        return f"It was rolled back to revision {target.number}."
+        return f"It was rolled back to revision {target.number}, which rollback: false in its entry would prevent."
 
     def _build_apply_flags(self, revision: Revision | None) -> list[str]:
         """Return the flags for a revision that is applied in the same way as C(revision).
@@ -167,6 +211,19 @@ class ReleaseOperator:
             reasons = [str(error), *cluster.explain_pending(objects)[:MAX_SHOWN_CAUSES]]
             return ". ".join(self.mask.redact_error(reason) for reason in reasons)
         return ""
+
+
+def _keep_definitions(cluster: ReleaseClient, history: ReleaseHistory, *, target: int) -> None:
+    """Write the newer CustomResourceDefinitions into the revision that Helm is going to roll back to."""
+    for revision in history.revisions:
+        if revision.number != target:
+            continue
+        objects = _crds.keep_newer(revision.objects, history.revisions[-1].objects, cluster=cluster)
+        if objects != revision.objects:
+            patch = revision.build_patch(
+                revision.status, revision.description, manifest=_objects.format_manifest(objects)
+            )
+            cluster.patch_revision(revision, patch)
 
 
 def _prepare_revision(cluster: ReleaseClient, history: ReleaseHistory) -> None:

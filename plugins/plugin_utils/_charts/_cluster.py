@@ -8,16 +8,23 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _client,
+    _crd_changes,
+    _manifests_plan,
+    _readiness,
+    _refused_pods,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import ReleaseHistory, Revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart
 
 MANAGER = "quorate-charts"
+HELM_MANAGER = "helm"
 SHORT_LIVED_KINDS = ("Job", "Pod")
 
 
@@ -25,12 +32,12 @@ class ReleaseClient:
     """Reads and changes the objects and the Helm Secrets of one release."""
 
     def __init__(self, client: _client.Client, chart: Chart) -> None:
-        self._client = client
+        self.client = client
         self._chart = chart
 
     def read_history(self) -> ReleaseHistory:
         query = {"labelSelector": f"owner=helm,name={self._chart.release}"}
-        secrets = self._client.list_objects(_client.SECRETS.path(namespace=self._chart.namespace), query=query)
+        secrets = self.client.list_objects(_client.SECRETS.path(namespace=self._chart.namespace), query=query)
         revisions = [Revision(secret) for secret in secrets]
         return ReleaseHistory(sorted(revisions, key=lambda revision: revision.number))
 
@@ -40,7 +47,7 @@ class ReleaseClient:
 
     def list_api_versions(self) -> list[str]:
         """Return each group with its version, and with each of its kinds, as templates ask for them."""
-        groups = self._client.request("GET", _client.ApiPath("apis"))["groups"]
+        groups = self.client.request("GET", _client.ApiPath("apis"))["groups"]
         versions = ["v1"]
         for group in groups:
             versions += [version["groupVersion"] for version in group["versions"]]
@@ -49,14 +56,14 @@ class ReleaseClient:
             # An aggregated API may be down.
             with contextlib.suppress(_client.KubernetesError):
                 path = _client.ApiPath.parse(_client.build_group_prefix(version))
-                resources = json.loads(self._client.get_text(path)).get("resources") or ()
+                resources = json.loads(self.client.get_text(path)).get("resources") or ()
                 kinds += sorted({f"{version}/{resource['kind']}" for resource in resources})
         return versions + kinds
 
     def read(self, manifest: KubernetesObject) -> KubernetesObject | None:
         """Return the object of a manifest as the cluster has it, or None."""
         path = self._find_path(manifest)
-        return self._client.get(path) if path else None
+        return self.client.get(path) if path else None
 
     def find_missing(self, manifests: Iterable[KubernetesObject]) -> list[KubernetesObject]:
         """Return the objects that should exist, but do not."""
@@ -81,40 +88,69 @@ class ReleaseClient:
         for path in dict.fromkeys(paths):
             if not path:
                 continue
-            live = self._client.get(path)
+            live = self.client.get(path)
             if live and not _objects.has_annotations(live, _objects.KEEP_ANNOTATION):
-                self._client.merge(path, {"metadata": {"annotations": _objects.KEEP_ANNOTATION}}, manager=MANAGER)
+                self.client.merge(path, {"metadata": {"annotations": _objects.KEEP_ANNOTATION}}, manager=MANAGER)
+
+    def belongs_to_other_release(self, live: KubernetesObject) -> bool:
+        is_own = _objects.has_annotations(live, _objects.build_owner_annotations(self._chart))
+        return _objects.has_release(live) and not is_own
+
+    def would_change(self, manifest: KubernetesObject, live: KubernetesObject) -> bool:
+        """Return whether L(apply_definitions) would change an object."""
+        result = self.client.apply(self._require_path(manifest), manifest, manager=HELM_MANAGER, dry_run=True)
+        return _manifests_plan.strip_server_fields(result) != _manifests_plan.strip_server_fields(live)
+
+    def apply_definitions(self, manifests: Iterable[KubernetesObject]) -> None:
+        """Apply objects of the directory crds as Helm does, and wait until their kinds are served."""
+        applied = []
+        for manifest in manifests:
+            path = self._require_path(manifest)
+            applied.append((path, self.client.apply(path, manifest, manager=HELM_MANAGER)))
+        for path, live in applied:
+            if live["kind"] == _crd_changes.KIND:
+                _crd_changes.wait_until_served(self.client, path, live)
 
     def delete(self, live: KubernetesObject) -> None:
         path = self._find_path(live)
         if path:
-            self._client.delete(path, uid=live["metadata"]["uid"])
+            self.client.delete(path, uid=live["metadata"]["uid"])
 
     def patch_revision(self, revision: Revision, patch: Mapping[str, Any]) -> None:
         path = _client.SECRETS.path(name=revision.secret["metadata"]["name"], namespace=self._chart.namespace)
-        self._client.merge(path, patch, manager=MANAGER)
+        self.client.merge(path, patch, manager=MANAGER)
 
-    def create_namespace(self, manifests: Iterable[KubernetesObject]) -> None:
-        """Create the namespace of the release.
+    def is_namespace_free(self, name: str) -> bool:
+        """Return whether a namespace exists, and no release has it among its objects."""
+        live = self.client.get(_client.NAMESPACES.path(name=name))
+        return bool(live and not _objects.has_release(live))
 
-        Helm needs it before it applies anything. If the chart has this Namespace too, Helm must find it to be its own.
+    def prepare_namespaces(self, manifests: Iterable[KubernetesObject]) -> None:
+        """Create the namespace of the release, and let Helm take over the Namespaces among its objects.
+
+        A run creates the namespaces of all entries first. Helm refuses an object that exists and is not its own.
         """
-        metadata: dict[str, Any] = {"name": self._chart.namespace}
-        if any(
-            manifest["kind"] == "Namespace" and manifest["metadata"]["name"] == self._chart.namespace
-            for manifest in manifests
-        ):
-            metadata |= {
-                "labels": {"app.kubernetes.io/managed-by": "Helm"},
-                "annotations": _objects.build_owner_annotations(self._chart),
-            }
         path = _client.NAMESPACES.path(name=self._chart.namespace)
-        if not self._client.get(path):
-            self._client.apply(path, {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}, manager=MANAGER)
+        if not self.client.get(path):
+            namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self._chart.namespace}}
+            self.client.apply(path, namespace, manager=MANAGER)
+        ownership = {
+            "labels": {"app.kubernetes.io/managed-by": "Helm"},
+            "annotations": _objects.build_owner_annotations(self._chart) | _objects.KEEP_ANNOTATION,
+        }
+        for manifest in manifests:
+            name = manifest["metadata"]["name"]
+            if manifest["kind"] == "Namespace" and self.is_namespace_free(name):
+                self.client.merge(_client.NAMESPACES.path(name=name), {"metadata": ownership}, manager=MANAGER)
 
-    def explain_pending(self, manifests: Iterable[KubernetesObject]) -> list[str]:
+    def explain_refused_pods(self, manifests: Iterable[KubernetesObject]) -> list[str]:
+        """Return which workloads in the namespaces of the release cannot create pods, and why."""
+        namespaces = [_manifests_plan.identify(manifest).namespace for manifest in manifests]
+        return _refused_pods.explain(self.client, [self._chart.namespace, *namespaces])
+
+    def explain_pending(self, manifests: Sequence[KubernetesObject]) -> list[str]:
         """Return why objects are not ready, or not gone, as far as the API tells."""
-        causes = []
+        causes = self.explain_refused_pods(manifests)
         with contextlib.suppress(_client.KubernetesError):
             for manifest in manifests:
                 live = self.read(manifest)
@@ -132,14 +168,22 @@ class ReleaseClient:
         if not selector:
             return []
         path = _client.PODS.path(namespace=owner["metadata"].get("namespace", ""))
-        return self._client.list_objects(path, query={"labelSelector": selector})
+        return self.client.list_objects(path, query={"labelSelector": selector})
+
+    def _require_path(self, manifest: KubernetesObject) -> _client.ApiPath:
+        path = self._find_path(manifest)
+        if not path:
+            raise _client.KubernetesError(
+                f"this cluster cannot take {_objects.describe(manifest)} of {manifest['apiVersion']}"
+            )
+        return path
 
     def _find_path(self, manifest: KubernetesObject) -> _client.ApiPath | None:
         name = _manifests_plan.identify(manifest)
         # A failed revision may have a name that no object can have.
         if re.search(r"[/%]", name.namespace + name.name):
             return None
-        resource = self._client.find_resource(name.api_version, name.kind)
+        resource = self.client.find_resource(name.api_version, name.kind)
         if not resource:
             return None
         return resource.path(name=name.name, namespace=name.namespace or self._chart.namespace)

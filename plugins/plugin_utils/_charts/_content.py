@@ -11,6 +11,7 @@ import functools
 import hashlib
 import io
 import os
+import re
 import tarfile
 import zlib
 from collections.abc import Iterator, Mapping, Sequence
@@ -65,6 +66,18 @@ class ChartContent:
     def reads_cluster(self) -> bool:
         """Whether a template may depend on objects or APIs of the cluster."""
         return "lookup " in self.text or ".APIVersions" in self.text
+
+    def list_crd_files(self) -> dict[str, str]:
+        """Return the text of the manifests in the directory crds, and in those of all dependencies, by path."""
+        texts = {}
+        waiting = list(self.files.items())
+        while waiting:
+            name, content = waiting.pop(0)
+            if re.fullmatch(r"(charts/[^/]+/)*charts/[^/]+\.tgz", name):
+                waiting += [(f"{name}/{inner}", file) for inner, file in self._unpack(content).items()]
+            elif re.fullmatch(r"(charts/[^/]+/)*crds/.*\.(?i:ya?ml|json)", name):
+                texts[name] = content.decode("utf-8-sig", "replace")
+        return texts
 
     def read_metadata(self, key: str) -> str:
         """Return a field of Chart.yaml."""

@@ -73,6 +73,8 @@ class Helm:
         self.directory = directory
         self.environment = build_environment(os.environ, directory)
         self._parent_pid = os.getppid()
+        self.warnings: list[str] = []
+        """What the API server has warned Helm of. It may quote values."""
 
     def require(self) -> str:
         """Return the path of the binary, if it has a supported version."""
@@ -129,8 +131,10 @@ class Helm:
                     progress(now - began)
             stdout, stderr = future.result()
         output = stdout.decode("utf-8", "replace")
+        errors = stderr.decode("utf-8", "replace")
+        self.warnings += _extract_warnings(errors)
         if process.returncode:
-            reason = _extract_error(arguments[0], output=output, errors=stderr.decode("utf-8", "replace"))
+            reason = _extract_error(arguments[0], output=output, errors=errors)
             raise HelmError(reason or f"helm {arguments[0]} ended with the code {process.returncode}")
         return output
 
@@ -164,6 +168,11 @@ class Helm:
                     with contextlib.suppress(ProcessLookupError):
                         os.killpg(process.pid, signal.SIGKILL)
                 watchdog.kill()
+
+
+def _extract_warnings(errors: str) -> list[str]:
+    quoted = re.findall(r'"Warning: ((?:[^"\\\n]|\\.)*)"', errors)
+    return [re.sub(r'\\(["\\])', r"\1", text) for text in quoted]
 
 
 def _extract_error(command: str, *, output: str, errors: str) -> str:

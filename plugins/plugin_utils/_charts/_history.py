@@ -69,16 +69,20 @@ class Revision:
         except (AttributeError, KeyError, TypeError, ValueError, zlib.error):
             raise self._build_damage_error() from None
 
+    @property
+    def description(self) -> str:
+        return str(self.record["info"].get("description", ""))
+
     @functools.cached_property
     def objects(self) -> list[_objects.KubernetesObject]:
         return _objects.parse_manifest(self.record["manifest"])
 
     @property
-    def hooks(self) -> list[_objects.KubernetesObject]:
+    def delete_hooks(self) -> list[_objects.KubernetesObject]:
         objects = []
         for hook in self.record.get("hooks") or ():
             objects += _objects.parse_manifest(hook.get("manifest", ""))
-        return objects
+        return [hook for hook in objects if "delete" in _objects.list_hook_events(hook)]
 
     @property
     def chart(self) -> str:
@@ -98,11 +102,8 @@ class Revision:
 
     def build_patch(self, status: str, description: str, **fields: Any) -> dict[str, Any]:
         """Return the patch of the Secret for another status. It fails if a Helm has changed the Secret meanwhile."""
-        record = {
-            **self.record,
-            **fields,
-            "info": {**self.record["info"], "status": status, "description": description},
-        }
+        record = {**self.record, **fields}
+        record["info"] = {**record["info"], "status": status, "description": description}
         packed = gzip.compress(json.dumps(record).encode())
         encoded = base64.b64encode(base64.b64encode(packed)).decode()
         return {

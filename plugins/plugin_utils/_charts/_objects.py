@@ -7,8 +7,6 @@ differ.
 
 from __future__ import annotations
 
-import difflib
-import itertools
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
@@ -20,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import SecretMask
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _documents
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _documents, _object_diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import ManifestReadError
 
 CRD_KIND = "CustomResourceDefinition"
@@ -87,6 +85,11 @@ def has_annotations(api_object: KubernetesObject, wanted: Mapping[str, str]) -> 
     return wanted.items() <= _get_annotations(api_object).items()
 
 
+def has_release(live: KubernetesObject) -> bool:
+    """Return whether an object comes from the templates of any release."""
+    return "meta.helm.sh/release-name" in _get_annotations(live)
+
+
 def is_kept(api_object: KubernetesObject) -> bool:
     """Return whether an object stays in the cluster when it leaves the release."""
     return api_object["kind"] in KEPT_KINDS or has_annotations(api_object, KEEP_ANNOTATION)
@@ -139,12 +142,5 @@ def _build_diff(before: KubernetesObject | None, after: KubernetesObject, mask: 
     if after["kind"] in (CRD_KIND, "Secret"):
         return []
     old_lines = _object_text.format_yaml_lines(before) if before else []
-    diff = difflib.unified_diff(old_lines, _object_text.format_yaml_lines(after), lineterm="")
-    lines = []
-    # The first three lines are the two file names and the header of the first hunk.
-    for line in itertools.islice(diff, 3, None):
-        if line.startswith("@"):
-            lines.append(" ...")
-        else:
-            lines.append(line[0] + mask.redact_manifest_line(line[1:]))
-    return lines
+    lines = _object_diff.compare(old_lines, _object_text.format_yaml_lines(after))
+    return [line[0] + mask.redact_manifest_line(line[1:]) for line in lines]

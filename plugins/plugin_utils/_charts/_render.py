@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
+import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -19,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._histor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart
 
 _NOT_OWNED = "exists and cannot be imported"
+_FOREIGN_NAMESPACE = re.compile(rf'Namespace "([a-z0-9-]+)" in namespace "[^"]*" {_NOT_OWNED}')
 _UNKNOWN_KIND = "no matches for kind"
 _OTHER_VERSION = "chart requires kubeVersion"
 _TEMPLATE_ERRORS = ("execution error at", "nil pointer", "error calling")
@@ -72,13 +75,15 @@ def render(
     kubernetes: str,
     is_early: bool,
     replaces: bool = False,
+    definitions: Sequence[_objects.KubernetesObject] = (),
 ) -> RenderedRelease:
     """Render a release against the cluster, or without it if the cluster cannot take the chart yet.
 
     C(is_early) says that the run may change the cluster before it comes to this release. C(kubernetes) is its version
     then.
 
-    With C(replaces), the run first deletes objects of others that may have the same names.
+    With C(replaces), the run first deletes objects of others that may have the same names. C(definitions) are
+    applied before the release.
     """
     refusal = None
     try:
@@ -86,10 +91,12 @@ def render(
             try:
                 return _separate_hooks(_render_on_server(wanted, helm, history), history)
             except HelmError as error:
-                if not _may_be_resolved_by_run(error, replaces=replaces):
+                namespace = _FOREIGN_NAMESPACE.search(str(error))
+                takes_namespace = bool(namespace and cluster.is_namespace_free(namespace[1]))
+                if not _may_be_resolved_by_run(error, replaces=replaces or takes_namespace):
                     raise
                 refusal = error
-        manifest = _render_on_client(wanted, helm, history, cluster=cluster, kubernetes=kubernetes)
+        manifest = _render_on_client(wanted, helm, cluster=cluster, kubernetes=kubernetes)
         rendering = _separate_hooks(manifest, history)
     except HelmError as error:
         cluster_is_incomplete = is_early or refusal or not cluster
@@ -97,9 +104,37 @@ def render(
         if cluster_is_incomplete and wanted.content.reads_cluster and is_template_error:
             return RenderedRelease(postponed=str(error))
         raise
-    if cluster and refusal and not is_early and not _has_all_kinds(cluster, rendering.objects):
+    if cluster and refusal and not is_early and not _has_all_kinds(cluster, [*definitions, *rendering.objects]):
         raise refusal
     return rendering
+
+
+def read_crd_directories(
+    wanted: WantedRelease, *, helm: Helm, cluster: ReleaseClient | None, kubernetes: str
+) -> list[_objects.KubernetesObject]:
+    """Return the objects in the directories crds of the chart, and of the dependencies that its values enable."""
+    files = {} if wanted.chart.skip_crds else wanted.content.list_crd_files()
+    if any(name.startswith("charts/") for name in files):
+        # Only this command knows which dependencies are enabled. It prints their files as they are.
+        output = _render_with_crds(wanted, helm, cluster=cluster, kubernetes=kubernetes)
+        files = {name: text for name, text in files.items() if output is None or text.strip() in output}
+    # Of two copies, that of the chart itself counts.
+    names = sorted(files, key=lambda name: name.startswith("crds/"))
+    objects = [item for name in names for item in _objects.parse_manifest(files[name])]
+    return list(_objects.index_by_key(objects, wanted.chart.namespace).values())
+
+
+def _render_with_crds(
+    wanted: WantedRelease, helm: Helm, *, cluster: ReleaseClient | None, kubernetes: str
+) -> str | None:
+    """Return None if the templates fail. L(render) reports why."""
+    with contextlib.suppress(HelmError):
+        return _render_on_client(wanted, helm, "--include-crds", cluster=cluster, kubernetes=kubernetes)
+    if cluster:
+        flags = ["--include-crds", "--dry-run=server", "--take-ownership"]
+        with contextlib.suppress(HelmError):
+            return helm.run([*wanted.build_command("template"), *flags], stdin=wanted.stdin)
+    return None
 
 
 def _may_be_resolved_by_run(error: HelmError, *, replaces: bool) -> bool:
@@ -117,11 +152,9 @@ def _has_all_kinds(cluster: ReleaseClient, objects: Sequence[_objects.Kubernetes
 
 
 def _render_on_client(
-    wanted: WantedRelease, helm: Helm, history: ReleaseHistory, *, cluster: ReleaseClient | None, kubernetes: str
+    wanted: WantedRelease, helm: Helm, *flags: str, cluster: ReleaseClient | None, kubernetes: str
 ) -> str:
-    arguments = [*wanted.build_command("template"), f"--kube-version={kubernetes}"]
-    if history.action == "install":
-        arguments.append("--include-crds")
+    arguments = [*wanted.build_command("template"), f"--kube-version={kubernetes}", *flags]
     if cluster:
         arguments += [f"--api-versions={version}" for version in cluster.list_api_versions()]
     return helm.run(arguments, stdin=wanted.stdin)
@@ -136,10 +169,8 @@ def _render_on_server(wanted: WantedRelease, helm: Helm, history: ReleaseHistory
         return "\n---\n".join(manifests)
     arguments = [*wanted.build_command("template"), "--dry-run=server"]
     if history.action == "upgrade":
-        return helm.run([*arguments, "--is-upgrade"], stdin=wanted.stdin)
-    # With --include-crds, Helm would refuse the definitions that exist already.
-    definitions = helm.run(["show", "crds", wanted.content.path])
-    return definitions + "\n---\n" + helm.run(arguments, stdin=wanted.stdin)
+        arguments.append("--is-upgrade")
+    return helm.run(arguments, stdin=wanted.stdin)
 
 
 def _separate_hooks(manifest: str, history: ReleaseHistory) -> RenderedRelease:

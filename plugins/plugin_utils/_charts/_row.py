@@ -48,6 +48,8 @@ class Chart:
     plain_http: bool = False
     values: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
     values_files: Sequence[str] = ()
+    rollback: bool = True
+    skip_crds: bool = False
 
     @classmethod
     def from_settings(cls, name: str, settings: Mapping[str, Any]) -> Chart:

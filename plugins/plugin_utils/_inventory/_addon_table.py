@@ -41,6 +41,8 @@ class Addon:
         directories: the variables that name its data directories on nodes.
         manifests: the keys C(files), C(objects) and C(text) of an add-on in addons_extra.
         chart: likewise the keys of a chart.
+        namespace: its key C(namespace), which a run creates.
+        pod_security: the Pod Security level of that namespace.
         needs: the add-ons that are ready before it is applied.
         health: what has to be healthy besides its workloads.
         wait: whether a run waits until it is healthy.
@@ -62,6 +64,8 @@ class Addon:
     directories: tuple[str, ...] = ()
     manifests: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
     chart: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
+    namespace: str = ""
+    pod_security: str = ""
     needs: tuple[str, ...] = ()
     health: tuple[HealthCondition, ...] = ()
     wait: bool = True

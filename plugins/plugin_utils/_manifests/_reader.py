@@ -17,7 +17,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _checks, _documents, _files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _checks, _documents, _files, _scope
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
     Document,
     InputNames,
@@ -45,6 +45,7 @@ class ManifestInput:
         files: files, directories and patterns.
         directory: where relative ones begin.
         names: for messages.
+        namespace: that of the objects that name none.
     """
 
     objects: Sequence[Any] = ()
@@ -53,6 +54,7 @@ class ManifestInput:
     files: Sequence[str] = ()
     directory: str = "."
     names: InputNames = dataclasses.field(default_factory=InputNames)
+    namespace: str = ""
 
     @classmethod
     def from_variables(cls, objects: Any, text: Any, files: Any, *, directory: str, names: InputNames) -> ManifestInput:
@@ -94,6 +96,8 @@ def read(manifest_input: ManifestInput, *, loader: Any = None) -> ReadResult:
             "Name each subdirectory too"
         )
         result.add_problem(names.files, "its files have no object", remedy)
+    if manifest_input.namespace:
+        _scope.set_namespace(result.objects, manifest_input.namespace)
     _drop_repeated(result)
     return result
 

@@ -244,6 +244,7 @@ argument_specs:
       addons_remove:
         description:
           - Names of add-ons that a run may delete, reduce or downgrade, although another checkout has applied them. Set it for one run, with C(-e).
+          - It also takes the names of CustomResourceDefinitions that may lose a version or a field.
         type: list
         elements: str
         default: []

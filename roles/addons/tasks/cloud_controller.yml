@@ -10,4 +10,6 @@
     relative_to: "{{ inventory_dir | default(none) }}"
     wait: "{{ __addons_waits_for_cloud }}"
     wait_timeout: "{{ addons_ready_timeout }}"
+    reducible: "{{ addons_remove | quorate.kubernetes.as_list }}"
+    jobs_once: true
     record: cloud

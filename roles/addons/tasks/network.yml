@@ -9,4 +9,6 @@
     text: "{{ addons_network_text }}"
     files: "{{ addons_network_files | quorate.kubernetes.as_list }}"
     relative_to: "{{ inventory_dir | default(none) }}"
+    reducible: "{{ addons_remove | quorate.kubernetes.as_list }}"
+    jobs_once: true
     record: network

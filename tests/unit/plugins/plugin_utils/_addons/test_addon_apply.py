@@ -25,7 +25,9 @@ def cluster_with(*, check=False, **results):
         return results[calls[-1].module]
 
     action = mock.Mock(perform_other=perform, _task=mock.Mock(check_mode=check))
-    return _apply.AddonInstaller(action, {"cluster_topology": {"api": {"port": 6443}}}, mock.MagicMock()), calls
+    return _apply.AddonInstaller(
+        action, {"cluster_topology": {"api": {"port": 6443}}}, mock.MagicMock(), mock.MagicMock()
+    ), calls
 
 
 @pytest.mark.parametrize(

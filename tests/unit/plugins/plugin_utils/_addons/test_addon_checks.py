@@ -10,6 +10,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
 
 FILES, CHART = {"files": ["a"]}, {"chart": "oci://registry.example.com/a", "version": "1.0.0"}
+AGENT = {**FILES, "namespace": "a", "pod_security": "privileged"}
 SIGN = {"apiVersion": "v1", "kind": "Pod", "name": "a"}
 
 
@@ -24,6 +25,7 @@ def problems(extra):
     [
         FILES,
         CHART,
+        AGENT,
         {"enabled": False},
         {"files": "a", "needs": "coredns", "timeout": "60", "wait": "no", "health": [SIGN]},
     ],
@@ -41,7 +43,12 @@ def test_accepted(row):
         ({"x": {"text": ""}}, "neither objects nor a chart"),
         ({"x": {"file": ["a"]}}, "Did you mean files?"),
         ({"x": {**FILES, **CHART}}, "two add-ons"),
-        ({"x": {**FILES, "namespace": "a"}}, "Remove namespace"),
+        ({"x": {**FILES, "rollback": False}}, "Remove rollback"),
+        ({"x": {**FILES, "namespace": "A_b"}}, "x.namespace"),
+        ({"x": {**CHART, "namespace": "A_b"}}, "x.namespace"),
+        ({"x": {**CHART, "pod_security": "privileged"}}, "no namespace"),
+        ({"x": {**AGENT, "pod_security": "root"}}, "x.pod_security"),
+        ({"x": AGENT, "y": {**AGENT, "pod_security": "baseline"}}, "same level"),
         ({"x": {**FILES, "enabled": "ture"}}, "x.enabled"),
         ({"x": {**FILES, "enabled": None}}, "x.enabled"),
         ({"x": {**FILES, "timeout": "soon"}}, "x.timeout"),

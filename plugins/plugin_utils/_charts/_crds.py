@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: decides what happens to the CustomResourceDefinitions of a chart.
+
+Helm would overwrite those of the directory crds in an installation, and ignore them in an upgrade. So a run applies
+them itself.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Collection, Iterable, Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes, _manifests_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import KubernetesObject
+
+
+@dataclasses.dataclass
+class DefinitionPlan:
+    """What a deployment does to definitions.
+
+    Attributes:
+        to_apply: the objects of the directory crds that differ, each with its verb.
+        warnings: what stays as it is, or is reduced with a confirmation.
+        refused: the losses that nobody has confirmed, by definition.
+    """
+
+    to_apply: list[tuple[str, KubernetesObject]] = dataclasses.field(default_factory=list)
+    warnings: list[str] = dataclasses.field(default_factory=list)
+    refused: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+
+
+def plan_definitions(
+    directory: Iterable[KubernetesObject],
+    templates: Iterable[KubernetesObject],
+    *,
+    cluster: ReleaseClient | None,
+    defined: Collection[str],
+    reducible: Collection[str],
+) -> DefinitionPlan:
+    """Compare the objects of the directory crds and of the templates with the cluster.
+
+    C(defined) are the definitions that manifests of the inventory have. Those in C(reducible) may lose something.
+    """
+    plan = DefinitionPlan()
+    for manifest in directory:
+        if manifest["metadata"]["name"] in defined:
+            plan.warnings.append(f"Its {_objects.describe(manifest)} is skipped, because another add-on has it")
+        elif cluster and (live := cluster.read(manifest)):
+            _plan_update(plan, manifest, live, cluster=cluster, reducible=reducible)
+        else:
+            plan.to_apply.append(("create", manifest))
+    for manifest in templates:
+        if cluster and manifest["kind"] == _crd_changes.KIND and (live := cluster.read(manifest)):
+            _note_losses(plan, manifest, _crd_changes.find_losses(live, manifest), reducible=reducible)
+    return plan
+
+
+def _plan_update(
+    plan: DefinitionPlan,
+    manifest: KubernetesObject,
+    live: KubernetesObject,
+    *,
+    cluster: ReleaseClient,
+    reducible: Collection[str],
+) -> None:
+    subject = _objects.describe(manifest)
+    losses = _crd_changes.find_losses(live, manifest)
+    is_older = losses and not _crd_changes.find_losses(manifest, live)
+    if cluster.belongs_to_other_release(live):
+        plan.warnings.append(f"Its {subject} is skipped, because another release has it")
+    elif is_older and manifest["metadata"]["name"] not in reducible:
+        plan.warnings.append(f"Its {subject} is skipped, because it lacks {_crd_changes.format_losses(losses)}")
+    else:
+        _note_losses(plan, manifest, losses, reducible=reducible)
+        if not plan.refused and cluster.would_change(manifest, live):
+            plan.to_apply.append(("update", manifest))
+
+
+def _note_losses(
+    plan: DefinitionPlan, manifest: KubernetesObject, losses: list[str], *, reducible: Collection[str]
+) -> None:
+    name = manifest["metadata"]["name"]
+    if losses and name in reducible:
+        plan.warnings.append(f"{_objects.describe(manifest)} loses {_crd_changes.format_losses(losses)}")
+    elif losses:
+        plan.refused[name] = losses
+
+
+def keep_newer(
+    former: Sequence[KubernetesObject], failed: Sequence[KubernetesObject], *, cluster: ReleaseClient
+) -> list[KubernetesObject]:
+    """Return the objects for a rollback in which no definition loses what the failed revision has added."""
+    newer = _objects.index_by_key(failed, "")
+    objects = []
+    for manifest in former:
+        live = cluster.read(manifest) if manifest["kind"] == _crd_changes.KIND else None
+        if live and _crd_changes.find_losses(live, manifest):
+            objects.append(newer.get(_objects.build_key(manifest, "")) or _manifests_plan.strip_server_fields(live))
+        else:
+            objects.append(manifest)
+    return objects
