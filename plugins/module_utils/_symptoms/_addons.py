@@ -5,11 +5,16 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterator
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model, _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _client,
+    _manifests_plan,
+    _refused_pods,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom, get_field
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
@@ -36,15 +41,25 @@ def probe_addons(context: ProbeContext) -> Iterator[Symptom]:
                     name=_model.PREFIX + name,
                 )
                 continue
-            workloads = [_model.HealthCondition(identity) for identity in record.objects if identity.kind in WORKLOADS]
-            for health in dict.fromkeys([*workloads, *record.health]):
-                live = _observe.find_object(client, health.identity)
-                yield from _check_object(name, health, live)
-                if live and health.identity == SPEAKER:
-                    yield from _check_announcing_nodes(context, name, live)
-            for release in record.releases:
-                yield from _check_release_status(context, name, release)
-                yield from _check_release_workloads(context, name, release)
+            symptoms = list(_check_addon(context, client, name, record))
+            refusals = _refused_pods.explain(client, record.namespaces) if symptoms else []
+            if refusals:
+                symptoms[0] = dataclasses.replace(symptoms[0], cause=f"{symptoms[0].cause}; {refusals[0]}")
+            yield from symptoms
+
+
+def _check_addon(
+    context: ProbeContext, client: _client.Client, name: str, record: _model.AddonRecord
+) -> Iterator[Symptom]:
+    workloads = [_model.HealthCondition(identity) for identity in record.objects if identity.kind in WORKLOADS]
+    for health in dict.fromkeys([*workloads, *record.health]):
+        live = _observe.find_object(client, health.identity)
+        yield from _check_object(name, health, live)
+        if live and health.identity == SPEAKER:
+            yield from _check_announcing_nodes(context, name, live)
+    for release in record.releases:
+        yield from _check_release_status(context, name, release)
+        yield from _check_release_workloads(context, name, release)
 
 
 def _check_object(addon: str, health: _model.HealthCondition, live: Optional[dict[str, Any]]) -> Iterator[Symptom]:
