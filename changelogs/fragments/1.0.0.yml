@@ -87,6 +87,10 @@ breaking_changes:
   - >-
     monitoring - a new client certificate lasts as long as the CA, unless you set ``monitoring_certificate_days``. To replace an older one now, delete
     ``monitoring/monitoring.kubeconfig``. The targets and the metrics proxy follow moved ports of etcd, kubelet and kube-proxy, so check your firewall.
+  - addons, manifests - a CustomResourceDefinition loses a version or a field only if ``addons_remove``, or the module's ``reducible``, names it.
+  - addons - the directory ``crds`` of a chart is upgraded with its release, unless the entry has ``skip_crds``.
+  - addons - an entry whose pods Pod Security refuses fails at once, also without ``wait``. Set its ``pod_security``.
+  - addons - a finished Job with ``ttlSecondsAfterFinished`` is not created again until it changes.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
   - all playbooks - ``artifacts_accept_unpinned=true``, which accepted nothing, and a pool whose node names would be too long are refused.
