@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import subprocess
 from collections.abc import Callable, Mapping
 from pathlib import Path
@@ -18,15 +19,17 @@ from tests.cluster.playbook import assert_ok, assert_unchanged, environment, run
 CA_NAMES = ("kubernetes", "etcd", "front_proxy")
 
 
-def rotate_without_restarts(inventory: Path) -> None:
+def rotate_without_restarts(inventory: Path, copy: Path) -> None:
+    shutil.copytree(inventory / "pki", copy)
     settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
-    rotation = _rotation.Rotation(_authority.AuthorityStore(str(inventory / "pki")), settings)
+    rotation = _rotation.Rotation(_authority.AuthorityStore(str(copy)), settings)
     for stage in _rotation.STAGES:
         rotation.carry_out(CA_NAMES, stage)
     rotation.end(CA_NAMES)
     command = [
         "ansible-playbook",
         f"--inventory={inventory}",
+        f"--extra-vars=rotated_pki={copy}",
         str(Path(__file__).with_name("install_certificates.yml")),
     ]
     done = subprocess.run(
@@ -44,11 +47,11 @@ def ca_files(inventory: Path) -> Mapping[str, bytes]:
 
 
 def test_cluster_whose_certificates_are_ahead_of_etcd_is_repaired(
-    inventory: Path, hosts: Mapping[str, Host], kubectl: Callable[..., str], etcdctl: Callable[..., str]
+    inventory: Path, hosts: Mapping[str, Host], kubectl: Callable[..., str], etcdctl: Callable[..., str], tmp_path: Path
 ) -> None:
     kubectl("create", "secret", "generic", "before-repair", "--from-literal=a=kept")
     members = (cluster_id(etcdctl, "m1"), member_ids(etcdctl, "m1"))
-    rotate_without_restarts(inventory)
+    rotate_without_restarts(inventory, tmp_path / "pki")
     new_cas = ca_files(inventory)
     with pytest.raises(AssertionError):
         etcdctl("m1", "endpoint", "health", "--command-timeout=3s")
