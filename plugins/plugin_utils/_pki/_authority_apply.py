@@ -183,6 +183,8 @@ class AuthorityMaker:
         return steps
 
     def _plan_signing_key(self) -> list[AuthorityStep]:
+        if self._exists(_authority.SIGNING_TRUSTED) and not self._exists(_authority.SIGNING_KEY):
+            return [self._build_step("make", _authority.SIGNING_KEY, self._replace_lost_signing_key)]
         steps = self._plan_key(_authority.SIGNING_KEY)
         if not self._exists(_authority.SIGNING_TRUSTED):
             steps.append(self._build_step("make", _authority.SIGNING_TRUSTED, self._make_signing_trusted))
@@ -256,6 +258,13 @@ class AuthorityMaker:
 
     def _make_trusted(self, authority: str) -> None:
         self.write(f"{authority}/{_authority.TRUSTED}", self._store.read_trusted(authority).encode())
+
+    def _replace_lost_signing_key(self) -> None:
+        """Trust the new key before it is written, so that an interrupted run leaves none whose tokens are rejected."""
+        key = _x509.make_key(self._settings.key_type)
+        trusted = self._store.read_service_account_public_keys() + _x509.dump_public_key(key.public_key())
+        self.write(_authority.SIGNING_TRUSTED, trusted.encode())
+        self.write(_authority.SIGNING_KEY, _x509.dump_private_key(key, self._settings.passphrase))
 
     def _make_signing_trusted(self) -> None:
         key = self._store.read_key(_authority.SIGNING_KEY)
