@@ -18,6 +18,10 @@ ROTATED = "masters=1 remote pool; anna: backup; bert: copy anna; anna: rotate_ke
 OLDER_PKI = f"{ROTATED}; carl: copy anna; carl: copy_pki bert"
 LOCAL = "masters=1; anna: backup; bert: copy anna"
 SLICE = "masters=3; anna: backup; bert: copy anna; bert: drop m2,m3"
+GONE_BACK = (
+    "masters=3; anna: backup; bert: copy anna; anna: rotate_ca rotate_only=etcd; m1,m2,m3: empty; "
+    "bert: restore restore_snapshot=latest"
+)
 
 CASES = {
     "inventory_lacks_masters": Case(f"{SLICE}; bert: site", 2),
@@ -25,6 +29,20 @@ CASES = {
     "pki_from_the_middle_of_a_rotation": Case(
         f"{LOCAL}; anna: rotate_ca rotate_until=use; carl: copy anna; anna: rotate_ca; carl: site --limit=w1",
         2,
+        long=True,
+    ),
+    "pki_from_the_middle_of_a_rotation_without_its_progress": Case(
+        f"{LOCAL}; anna: rotate_ca rotate_until=add; carl: copy anna; anna: rotate_ca; carl: delete rotation.json; "
+        "carl: rotate_ca",
+        2,
+        long=True,
+    ),
+    "newer_pki_after_a_restore": Case(f"{GONE_BACK}; anna: site", 2, long=True),
+    "return_to_the_newer_pki": Case(f"{GONE_BACK}; anna: site; anna: restore restore_snapshot=latest", 0, long=True),
+    "disaster_without_the_signing_key": Case(
+        f"{LOCAL}; anna: delete service_account/signing.key; m1,w1: empty; anna: restore restore_snapshot=latest; "
+        "anna: add w2; anna: site",
+        0,
         long=True,
     ),
     "new_master_from_older_pki": Case(f"{OLDER_PKI}; carl: add m2; carl: site --limit=m2", 0, long=True),

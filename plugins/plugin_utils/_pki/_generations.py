@@ -148,10 +148,9 @@ def _read_ca_generation(files: Files, authority: str) -> Generation:
     if next_chain and next_chain[0] in trusted:
         return Generation(next_chain[0], frozenset([next_chain[0], signing, *former]), ADDED)
 
-    # rotation.json alone would mislead: a repair sets it back to the stage use, but trusts no former CA again.
-    is_rotating = authority in json.loads(files.get(_rotation.PROGRESS_FILE) or b"{}")
+    # rotation.json would mislead: it may be lost, and a repair sets it back to the stage use without new trust.
     trusts_former = any(fingerprint in former and fingerprint != signing for fingerprint in trusted)
-    stage = USED if is_rotating and trusts_former else DROPPED
+    stage = USED if trusts_former else DROPPED
     return Generation(signing, frozenset([signing, *former]), stage)
 
 

@@ -4,7 +4,8 @@
 """Private to quorate.kubernetes: detects a pki_directory that is incomplete or outdated.
 
 It may be a copy from before a rotation, or from the middle of one. A run with it would bring back CAs, keys and tokens
-that were dropped, and could make Secrets unreadable.
+that were dropped, and could make Secrets unreadable. After a restore with older keys, it may also be ahead of the
+cluster. A run would then skip stages of a rotation, so that hosts reject each other.
 """
 
 from __future__ import annotations
@@ -91,6 +92,8 @@ def _compare_cas(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
         certificate = _x509.read_content(pem, issuers)
         if certificate and not certificate.issuer:
             yield Difference(Kind.OTHER_AUTHORITIES, ca)
+        elif certificate and _skips_stage(pki, report, ca, in_use=certificate.issuer):
+            yield Difference(Kind.NEWER_KEYS, f"a former CA {ca} signs certificates")
 
 
 def _compare_signing_key(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
@@ -100,6 +103,10 @@ def _compare_signing_key(pki: PkiSummary, report: HostReport) -> Iterator[Differ
         yield Difference(Kind.MISSING_KEYS, _authority.SIGNING_KEY)
     elif report.signing_key not in pki.signing_keys:
         yield Difference(Kind.OLDER_KEYS, "another key signs tokens")
+    elif report.signing_key != pki.signing_keys[0]:
+        ids = pki.generations.get(_rotation.SERVICE_ACCOUNT)
+        if ids and _skips_stage(pki, report, _rotation.SERVICE_ACCOUNT, in_use=ids[-1]):
+            yield Difference(Kind.NEWER_KEYS, "a former key signs tokens")
 
 
 def _compare_encryption_key(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
@@ -117,6 +124,8 @@ def _compare_encryption_key(pki: PkiSummary, report: HostReport) -> Iterator[Dif
         yield Difference(Kind.OLDER_KEYS, "another key encrypts Secrets")
     elif active_key not in local_keys:
         yield Difference(Kind.NEWER_KEYS, "a key that it has dropped encrypts Secrets")
+    elif _skips_stage(pki, report, _rotation.ENCRYPTION, in_use=active_key):
+        yield Difference(Kind.NEWER_KEYS, "a former key encrypts Secrets")
 
 
 def _compare_pool_keys(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
@@ -124,6 +133,27 @@ def _compare_pool_keys(pki: PkiSummary, report: HostReport) -> Iterator[Differen
         return
     if not _has_pool_ca(pki, trusted=report.pools["trusted"]) or pki.token_key != report.pools["token_key"]:
         yield Difference(Kind.OTHER_POOL_KEYS, POOLS)
+    # A rotation keeps the CA that signs at the top of the bundle.
+    elif report.pools["trusted"] and _skips_stage(pki, report, POOLS, in_use=report.pools["trusted"][0]):
+        yield Difference(Kind.NEWER_KEYS, f"a former CA {POOLS} signs certificates")
+
+
+def _skips_stage(pki: PkiSummary, report: HostReport, name: str, *, in_use: str) -> bool:
+    """Return whether pki is more than one stage ahead of a host that signs or encrypts with the ID C(in_use).
+
+    An interrupted rotation never is, because a stage begins only after all hosts have applied the one before.
+    """
+    active = pki.active.get(name)
+    if not active or in_use == active or in_use not in pki.generations[name]:
+        return False
+    host_ids = report.trusted.get(name, ())
+    # Such a bundle proves nothing. It is damaged, or has only a root above the CA.
+    if in_use not in host_ids:
+        return False
+    if in_use not in pki.trusted[name]:
+        return True
+    replaces_expired_ca = pki.stages.get(name) == {"stage": _rotation.ADD, "new": active}
+    return active in pki.trusted[name] and active not in host_ids and not replaces_expired_ca
 
 
 def _has_pool_ca(pki: PkiSummary, *, trusted: Sequence[str]) -> bool:
@@ -138,9 +168,7 @@ def _has_pool_ca(pki: PkiSummary, *, trusted: Sequence[str]) -> bool:
 def _compare_rotations(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
     """Find rotations that are unfinished in pki, although the host has already dropped the old CA or key."""
     for name, rotation in pki.stages.items():
-        if rotation["stage"] == _rotation.DROP:
-            continue
-        old_ids = set(pki.trusted.get(name, ())) & set(pki.generations.get(name, ()))
+        old_ids = set(pki.outgoing.get(name, ()))
         old_ids.discard(rotation["new"])
         host_ids = report.trusted.get(name, ())
         if old_ids and rotation["new"] in host_ids and old_ids.isdisjoint(host_ids):

@@ -9,7 +9,7 @@ It decides which hosts have to be asked, and whether their reports stop the run.
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Literal
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
@@ -210,20 +210,25 @@ class CheckoutValidation:
         return not self._select_witnesses() and not self._list_installed_hosts()
 
     def _check_keys(self) -> list[Finding]:
-        """Compare pki with one source after the other, until one of them disagrees."""
-        findings = list(_key_findings.check_hosts(self.pki, self._select_witnesses()))
-        if not findings:
-            findings = list(_key_findings.check_rotations(self.pki, self.stages))
-        if not findings and not self._has_api_server():
-            findings = self._check_keys_without_api_server()
-        return findings
+        """Compare pki with one source after the other, until one of them shows that it is outdated."""
+        findings: dict[Finding, None] = {}
+        for source_findings in self._compare_key_sources():
+            findings.update(dict.fromkeys(source_findings))
+            # A restore accepts newer keys, so they must not hide that other keys are older.
+            if any(finding.kind != Kind.NEWER_KEYS for finding in findings):
+                break
+        return list(findings)
+
+    def _compare_key_sources(self) -> Iterator[Iterable[Finding]]:
+        yield _key_findings.check_hosts(self.pki, self._select_witnesses())
+        yield _key_findings.check_rotations(self.pki, self.stages)
+        if not self._has_api_server():
+            members = [report for report in self._select_reports("etcd") if report.certificates]
+            yield _key_findings.check_hosts(self.pki, members)
+            yield self._check_keys_without_api_server()
 
     def _check_keys_without_api_server(self) -> list[Finding]:
-        """Use members, records and the backup storage, because no master has the keys for tokens and Secrets."""
-        members = [report for report in self._select_reports("etcd") if report.certificates]
-        findings = list(_key_findings.check_hosts(self.pki, members))
-        if findings:
-            return findings
+        """Use records and the backup storage, because no master has the keys for tokens and Secrets."""
         witness_hosts = [report.host for report in self._select_witnesses()]
         for hosts in (witness_hosts, self.topology["etcd"]):
             unverified = [host for host in hosts if host in self.unverified]

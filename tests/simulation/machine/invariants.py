@@ -4,6 +4,7 @@ After each change of a host or of etcd:
 
 1. No host trusts a CA, key, token or host again that a finished run has dropped.
 2. Each API server can decrypt the Secret, and accepts the keys and certificates of the other masters.
+   Only a restore may install other CAs at once, because its next step stops all API servers.
 3. No load balancer loses a ready API server.
 5. The backup storage has a key before a master uses it.
 
@@ -68,6 +69,7 @@ class Oracle:
         self._step = step
         self._checkout = cluster.checkouts[step.subject]
         self._has_changed_hosts = False
+        self._awaits_outage = step.verb == "restore"
         self._had_ready_master = bool(cluster.ready_masters)
         self._trusted_before = {name: self._list_trusted(host) for name, host in cluster.hosts.items()}
         self._used_before = self._list_used_keys()
@@ -78,6 +80,8 @@ class Oracle:
         if not self._has_changed_hosts and self._step.verb == "restore":
             self._allow_going_back()
         self._has_changed_hosts = True
+        if not self._cluster.ready_masters:
+            self._awaits_outage = False
         self._check_dropped()
         self._check_load_balancers()
         if not self._is_going_back:
@@ -175,6 +179,9 @@ class Oracle:
 
     def _check_masters_agree(self) -> None:
         needed = self._list_used_keys()
+        if self._awaits_outage:
+            for master in self._cluster.masters:
+                needed.difference_update(map(_name_issuer, master.identities.values()))
         if self._cluster.etcd.secret:
             needed.add(self._cluster.etcd.key_name)
         for master in self._cluster.ready_masters:

@@ -40,11 +40,15 @@ def test_seed_and_text_give_the_same_runs():
         "backup_from_incomplete_pki",
         "backup_from_older_pki",
         "disaster_after_a_rotation",
+        "disaster_without_the_signing_key",
         "inventory_lacks_masters",
         "killed_restore_of_a_snapshot_from_before_a_rotation",
+        "newer_pki_after_a_restore",
         "pki_from_the_middle_of_a_rotation",
+        "pki_from_the_middle_of_a_rotation_without_its_progress",
         "restore_with_a_replaced_token",
         "restore_with_older_keys_from_incomplete_pki",
+        "return_to_the_newer_pki",
     ],
 )
 def test_case_ends_as_with_the_real_playbooks(name):
@@ -52,6 +56,25 @@ def test_case_ends_as_with_the_real_playbooks(name):
     machine = replay(case.text)
     assert not machine.violations, search.describe(machine)
     assert machine.log[-1].ending == (invariants.REFUSED if case.code else invariants.FINISHED)
+
+
+@pytest.mark.parametrize("stage", ["use", "drop"])
+@pytest.mark.parametrize(
+    "rotation",
+    [
+        "rotate_ca rotate_only=front_proxy",
+        "rotate_ca rotate_only=pools",
+        "rotate_keys rotate_only=encryption",
+        "rotate_keys rotate_only=service_account rotate_token_seconds=0",
+    ],
+)
+def test_both_ways_out_of_newer_keys_work(rotation, stage):
+    machine = replay(
+        f"masters=3 pool; anna: backup; bert: copy anna; anna: {rotation} rotate_until={stage}; m1,m2,m3: empty; "
+        "bert: restore restore_snapshot=latest; anna: site; bert: site; anna: restore restore_snapshot=latest; anna: site"
+    )
+    assert not machine.violations, search.describe(machine)
+    assert [entry.ending for entry in machine.log[-4:]] == [invariants.REFUSED, *[invariants.FINISHED] * 3]
 
 
 def test_missing_guard_is_found_and_its_sequence_shrunk():

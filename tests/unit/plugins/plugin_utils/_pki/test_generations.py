@@ -28,6 +28,12 @@ def test_each_stage_of_a_rotation_is_newer_than_those_before(name):
         assert bool(behind(ours, theirs)) == (one < other), (one, other)
 
 
+def test_copy_from_the_middle_of_a_rotation_is_older_also_without_its_progress():
+    used = keys.rotated(keys.made(), "etcd", stages=[_rotation.ADD, _rotation.USE])
+    done = keys.rotated(used, "etcd", stages=[_rotation.DROP])
+    assert behind(keys.without(used, _rotation.PROGRESS_FILE), done)
+
+
 def test_signing_key_of_two_rotations_ago_needs_what_the_remote_has_seen():
     last = keys.rotated(keys.rotated(keys.made(), "service_account"), "service_account")
     assert behind(keys.made(), last, seen=_generations.read_generations(keys.made(), "").known) == [

@@ -99,6 +99,54 @@ def test_most_masters_decide(pki, old, refused):
     assert (Kind.NEWER_KEYS in kinds(pki, [*before, *masters(pki)[len(old) :]])) == refused
 
 
+@pytest.mark.parametrize("has_progress", [True, False])
+@pytest.mark.parametrize("name", _rotation.NAMES)
+def test_pki_may_be_only_one_stage_ahead_of_most_masters(pki, name, has_progress):
+    history = [masters(pki)]
+    for stage in _rotation.STAGES:
+        rotation(pki).carry_out([name], stage)
+        if not has_progress:
+            (pki / _rotation.PROGRESS_FILE).unlink()
+        current = masters(pki)
+        assert kinds(pki, current) == kinds(pki, history[-1]) == []
+        for earlier in history[:-1]:
+            assert kinds(pki, earlier) == [Kind.NEWER_KEYS]
+            assert kinds(pki, [earlier[0], *current[1:]]) == []
+        history.append(current)
+
+
+@pytest.mark.parametrize("name", _rotation.NAMES)
+def test_copy_that_trusts_a_dropped_key_is_refused_whatever_its_progress_says(pki, tmp_path, name):
+    copies = []
+    for stage in (_rotation.ADD, _rotation.USE):
+        rotation(pki).carry_out([name], stage)
+        copies.append(shutil.copytree(pki, tmp_path / stage))
+    rotation(pki).carry_out([name], _rotation.DROP)
+    said = masters(pki)
+    for copy in copies:
+        (copy / _rotation.PROGRESS_FILE).unlink()
+        assert Kind.OLDER_KEYS in kinds(copy, said)
+        shutil.copy(pki / _rotation.PROGRESS_FILE, copy)
+        assert Kind.OLDER_KEYS in kinds(copy, said)
+
+
+def test_further_trusted_ca_is_no_rotation(pki):
+    rotate(pki, "etcd")
+    before = masters(pki)
+    bundle = pki / "etcd/trusted.crt"
+    bundle.write_text((pki / "kubernetes/ca.crt").read_text() + bundle.read_text())
+    assert (kinds(pki, before), keys(pki).stages) == ([], {})
+
+
+def test_dropped_encryption_key_may_be_put_back(pki):
+    rotate(pki, "encryption")
+    before = masters(pki)
+    store = _authority.AuthorityStore(str(pki))
+    entries = store.read_encryption_entries() + store.read_encryption_entries(_authority.FORMER_ENCRYPTION_KEYS)
+    _authority_apply.AuthorityMaker(store, SETTINGS).write_encryption_keys(entries)
+    assert (kinds(pki, before), keys(pki).stages) == ([], {})
+
+
 def test_damaged_files_of_the_only_master_are_left_to_the_run(pki):
     said = answer(pki)
     one, _other = said["digests"]

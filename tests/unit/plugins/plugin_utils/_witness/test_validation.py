@@ -308,3 +308,11 @@ def test_older_keys_than_those_of_the_remote_need_a_master_that_runs_with_them(w
     assert refused(with_remote(validate({}, world["old_keys"])), "restore") == [Kind.OLDER_KEYS]
     assert refused(with_remote(validate({}, world["old_keys"])), "restore", older_keys=True) == []
     assert with_remote(validate({"m1": world["old"]}, world["old_keys"])).decide("change").is_current
+
+
+def test_newer_keys_do_not_hide_older_ones_from_a_restore(world):
+    answers = dict.fromkeys(MASTERS, world["old"])
+    assert not validate(answers, world["keys"]).decide("restore").refusals
+    result = validate(answers, world["keys"], stages={"etcd": {"stage": "add", "new": "other"}}).decide("restore")
+    assert [finding.kind for finding in result.accepted] == [Kind.NEWER_KEYS]
+    assert [finding.kind for finding in result.refusals] == [Kind.OLDER_KEYS]
