@@ -146,6 +146,9 @@ def _skips_stage(pki: PkiSummary, report: HostReport, name: str, *, in_use: str)
     active = pki.active.get(name)
     if not active or in_use == active or in_use not in pki.generations[name]:
         return False
+    is_host_ahead = in_use == pki.generations[name][0] and in_use in pki.trusted[name]
+    if is_host_ahead:
+        return False
     host_ids = report.trusted.get(name, ())
     # Such a bundle proves nothing. It is damaged, or has only a root above the CA.
     if in_use not in host_ids:

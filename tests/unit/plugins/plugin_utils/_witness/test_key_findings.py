@@ -125,9 +125,9 @@ def test_copy_that_trusts_a_dropped_key_is_refused_whatever_its_progress_says(pk
     said = masters(pki)
     for copy in copies:
         (copy / _rotation.PROGRESS_FILE).unlink()
-        assert Kind.OLDER_KEYS in kinds(copy, said)
+        assert set(kinds(copy, said)) - {Kind.OTHER_POOL_KEYS} == {Kind.OLDER_KEYS}
         shutil.copy(pki / _rotation.PROGRESS_FILE, copy)
-        assert Kind.OLDER_KEYS in kinds(copy, said)
+        assert set(kinds(copy, said)) - {Kind.OTHER_POOL_KEYS} == {Kind.OLDER_KEYS}
 
 
 def test_further_trusted_ca_is_no_rotation(pki):
