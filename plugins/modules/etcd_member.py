@@ -109,6 +109,7 @@ options:
     description:
       - The etcd systemd unit on this host. Empty if there is none.
       - With O(state=learner), the unit is stopped if it runs without data, or with data that does not belong to a member.
+      - With O(state=present), its journal is shown if the learner does not start.
     type: str
     default: etcd.service
   wait:
@@ -205,6 +206,9 @@ MAX_STEPS = 12
 # etcd itself requires that a quorum has been connected for this time before it accepts a change.
 STABLE_SECONDS = 5.0
 
+# A learner may fail a few times, until all members know it.
+MAX_LEARNER_RESTARTS = 10
+
 
 class EtcdMember:
     """One member of an etcd cluster, or a host that will become one."""
@@ -242,10 +246,38 @@ class EtcdMember:
 
         _host.wait_until(try_to_plan, timeout=self._params["wait"], poll=_client.POLL_SECONDS)
         if isinstance(problem, _member_plan.MemberNotStarted) and steps is None:
-            _host.wait_until(try_to_plan, timeout=self._params["timeout"], poll=_client.POLL_SECONDS)
+            _host.wait_until(
+                lambda: try_to_plan() or self._keeps_crashing(),
+                timeout=self._params["timeout"],
+                poll=_client.POLL_SECONDS,
+            )
+            if steps is None:
+                self._report_crash()
         if steps is None:
             raise problem or _model.EtcdError("The cluster could not be read.")
         return steps
+
+    def _read_unit(self) -> Optional[_units.UnitState]:
+        unit = self._params["unit"]
+        try:
+            return _crash_loops.read_states([unit])[unit] if unit else None
+        except _host.HostError:
+            return None
+
+    def _keeps_crashing(self) -> bool:
+        state = self._read_unit()
+        return state is not None and state.active == CRASH_LOOP and state.restarts >= MAX_LEARNER_RESTARTS
+
+    def _report_crash(self) -> None:
+        """Fail with the cause from the journal, if the learner's unit on this host has failed."""
+        state = self._read_unit()
+        if self._params["state"] != "present" or state is None or not (state.restarts or state.active == "failed"):
+            return
+        unit = self._params["unit"]
+        raise _model.EtcdError(
+            f"{unit} fails on this host. {self._params['name']} stays a learner, so the quorum has not changed. "
+            f"Correct the cause, and run again. Its journal says:\n{_units.explain_failure(unit)}"
+        )
 
     def _plan_once(self) -> list[_member_plan.MemberStep]:
         params = self._params
@@ -346,6 +378,7 @@ class EtcdMember:
         cluster = self._client.wait_for(is_live, timeout=timeout)
         entry = cluster.find_member(identity) if cluster else None
         if cluster is None or entry is None or not is_live(cluster):
+            self._report_crash()
             label = entry.label if entry else f"{identity:x}"
             cause = cluster.get_health(entry).cause if cluster and entry else "the member list could not be read"
             raise _model.EtcdError(
@@ -353,7 +386,12 @@ class EtcdMember:
                 "It stays a learner, so the quorum has not changed. Check etcd on its host and run again."
             )
 
-        self._retry(["member", "promote", f"{identity:x}"], done=lambda: self._is_voter(identity), to_leader=True)
+        try:
+            self._retry(["member", "promote", f"{identity:x}"], done=lambda: self._is_voter(identity), to_leader=True)
+        except _model.EtcdError:
+            if self._keeps_crashing():
+                self._report_crash()
+            raise
         is_last = _member_plan.is_last_promotion(cluster, identity, self._params["members"])
         stable_seconds = 0.0 if is_last else STABLE_SECONDS
         self._wait_until_stable(entry.label, stable_seconds)

@@ -34,6 +34,7 @@
     name: "{{ inventory_hostname }}"
     endpoint: "{{ __etcd_this.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
+    unit: "{{ __etcd_this.unit }}"
     members: "{{ cluster_topology.etcd }}"
     assume_healthy: ["{{ inventory_hostname }}"]
 
