@@ -35,6 +35,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _flag_checks,
     _group_checks,
     _host_checks,
+    _host_values,
     _network_checks,
     _other_tools,
     _pool_checks,
@@ -484,6 +485,9 @@ def _check_inventory(state: _CheckState) -> None:
     state.problems += _topology.find_problems(inventory)
     state.problems += _flag_checks.find_problems(inventory)
     state.problems += _cloud_names.find_problems(inventory)
+    # Only site and upgrade add hosts. A cluster that has such a host already still needs the other playbooks.
+    if state.playbook.name:
+        state.problems += _host_values.find_problems(inventory)
     extra_names = _ansible.get_extra_variable_names(state.task_vars["hostvars"])
     state.problems += _runtime_rebuild.check(state.variables.values(), nodes=inventory.nodes, extra=extra_names)
     state.problems += _other_tools.find_problems(
