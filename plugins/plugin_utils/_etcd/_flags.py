@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _schema
 
 # Experimental flags that became feature gates.
-_FEATURE_GATES = {
+FEATURE_GATES = {
     "experimental-compact-hash-check-enabled": "CompactHashCheck",
     "experimental-enable-lease-checkpoint": "LeaseCheckpoint",
     "experimental-enable-lease-checkpoint-persist": "LeaseCheckpointPersist",
@@ -78,8 +78,8 @@ def find_quota_problem(quota: Any) -> str:
 
 def _explain_unknown_flag(name: str, known: frozenset[str], minor: tuple[int, int]) -> str:
     version = f"etcd {minor[0]}.{minor[1]}"
-    if name in _FEATURE_GATES:
-        return f"--{name} is not known to {version}: set {_FEATURE_GATES[name]} in feature-gates instead."
+    if name in FEATURE_GATES:
+        return f"--{name} is not known to {version}: set {FEATURE_GATES[name]} in feature-gates instead."
     stable_name = name.removeprefix("experimental-")
     if stable_name in known:
         return f"--{name} is not known to {version}: it is called --{stable_name} now."
