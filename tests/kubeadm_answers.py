@@ -14,6 +14,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import PrivateFormat
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_uses
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer, _propose
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 from tests import certificates
@@ -142,4 +143,9 @@ def containerd(old, new):
 
 def other_pod(name, path):
     pod = {"metadata": {"name": name}, "spec": {"volumes": [{"hostPath": {"path": path}}]}}
-    return change("manifests", {"other.yaml": json.dumps(pod)})
+
+    def edit(hosts):
+        hosts["m1"]["manifests"]["other.yaml"] = json.dumps(pod)
+        hosts["m1"]["system"]["file_uses"] = _file_uses.find_in_text("file other.yaml", json.dumps(pod))
+
+    return edit

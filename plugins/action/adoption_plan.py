@@ -6,17 +6,20 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Mapping, Sequence
+import time
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model, _survey_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._file_uses import FileReport
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _fitness, _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _fitness, _kubeadm_files, _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _fixed
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_shape
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
@@ -77,14 +80,45 @@ def _run_preflight(topology: Topology, hostvars: Mapping[str, Any]) -> None:
         raise _base.Refused("\n".join(["No host was changed, because of these errors:", *errors]))
 
 
+def _judge_file_uses(task_vars: Mapping[str, Any], judge: Callable[[FileReport], Iterable[str]]) -> list[str]:
+    """Return what C(judge) says about the report of each searched host. Hosts with the same text share a line."""
+    findings = []
+    for name in task_vars["ansible_play_hosts"]:
+        result = _ansible.get_raw_variables(task_vars["hostvars"], name).get("__adopt_files")
+        if result is not None:
+            texts = dict.fromkeys(judge(_kubeadm_files.parse_report(result)))
+            findings += [PreflightFinding(text, ERROR, (name,)) for text in texts]
+    return _checks.format_findings(findings, ERROR)
+
+
+def _guard_rotation(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:
+    stages = arguments["next_stages"]
+    if stages.keys().isdisjoint(_survey_model.AUTHORITIES):
+        return
+    store = _authority.AuthorityStore(arguments["pki_directory"])
+    obstacles = _judge_file_uses(
+        task_vars,
+        lambda report: _kubeadm_files.find_rotation_obstacles(report, store, next_stages=stages, now=time.time()),
+    )
+    if obstacles:
+        heading = "Nothing was changed, because kubeadm's credentials stop working with the old CAs:"
+        remedy = (
+            f"Run with -e rotate_until=use, replace these files, and run again. See {_kubeadm_files.MANUAL}. "
+            "If nothing needs them, add -e rotate_ignore_kubeadm_files=true"
+        )
+        raise _base.Refused("\n".join([heading, *obstacles, remedy]))
+
+
 class ActionModule(_base.LocalAction):
     """Return the plan for adopt, adopt_rollback or adopt_finish, or refuse the run."""
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "confirmed": {"type": "str", "default": ""},
-        "goal": {"type": "str", "required": True, "choices": ["adopt", "rollback", "finish", "preflight"]},
+        "goal": {"type": "str", "required": True, "choices": ["adopt", "rollback", "finish", "preflight", "rotate"]},
         "lost": {"type": "list", "elements": "str", "default": []},
+        "next_stages": {"type": "dict", "default": {}},
+        "pki_directory": {"type": "path"},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -93,12 +127,17 @@ class ActionModule(_base.LocalAction):
         if goal == "preflight":
             _run_preflight(topology, task_vars["hostvars"])
             return {}
+        if goal == "rotate":
+            _guard_rotation(arguments, task_vars)
+            return {}
 
         try:
             state = _read_state(topology, task_vars, lost=arguments["lost"])
             plan = _make_plan(goal, state)
             if not (plan.is_final or plan.needs_admission):
                 _check_fixed_settings(state, topology, task_vars["hostvars"])
+            if goal == "finish" and plan.recorded:
+                self._guard_finish(task_vars)
             if goal == "finish" and arguments["confirmed"] != topology["name"] and not self._task.check_mode:
                 raise _plan.AdoptionError(
                     "this step is not confirmed. "
@@ -115,6 +154,14 @@ class ActionModule(_base.LocalAction):
         if self._task.check_mode and goal != "finish":
             self._preview_moves(plan, action="adopt" if goal == "adopt" else "give_back")
         return {"adoption": dataclasses.asdict(plan), "changed": bool(self.notes.changes)}
+
+    def _guard_finish(self, task_vars: Mapping[str, Any]) -> None:
+        obstacles = _judge_file_uses(task_vars, _kubeadm_files.find_finish_obstacles)
+        if obstacles:
+            heading = "this step deletes the CA keys and all unused credentials of kubeadm:"
+            raise _plan.AdoptionError("\n".join([heading, *obstacles, "Correct that, and run again."]))
+        for line in _judge_file_uses(task_vars, lambda report: map(_kubeadm_files.describe_use, report["uses"])):
+            self._display.warning(f"{line}. It stays, but nothing renews it. See {_kubeadm_files.MANUAL}")
 
     def _preview_moves(self, plan: _plan.AdoptionPlan, *, action: str) -> None:
         """Note the moves in the journal. Each depends on the one before, so check mode runs none of them."""

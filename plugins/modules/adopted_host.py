@@ -35,6 +35,11 @@ options:
       kubelet: {description: URL of its kubelet., type: str, required: true}
       name: {description: Name of its Node., type: str, required: true}
       timeout: {description: Seconds to wait for a start or a stop., type: int, required: true}
+  keep:
+    description: The credentials that O(state=keyless) does not delete, because something uses them.
+    type: list
+    elements: str
+    default: []
   owner:
     description: Who runs O(part) now.
     type: str
@@ -136,6 +141,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
         "required": True,
         "options": {name: {"type": kind, "required": True} for name, kind in HOST_OPTION_TYPES.items()},
     },
+    "keep": {"type": "list", "elements": "str", "default": []},
     "owner": {"type": "str", "choices": [_model.KUBEADM, _model.COLLECTION]},
     "part": {"type": "str", "choices": list(_model.PARTS)},
     "stage": {"type": "str", "choices": list(_model.STAGES)},

@@ -22,15 +22,24 @@ options:
     type: str
     default: ""
   goal:
-    description: What the playbook does. V(preflight) checks the hosts like M(quorate.kubernetes.preflight), but accepts what an adoption replaces.
+    description:
+      - What the playbook does. V(preflight) checks the hosts like M(quorate.kubernetes.preflight), but accepts what an adoption replaces.
+      - V(finish) and V(rotate) fail if they would break what M(quorate.kubernetes.kubeadm_files_info) has registered as C(__adopt_files).
     type: str
     required: true
-    choices: [adopt, rollback, finish, preflight]
+    choices: [adopt, rollback, finish, preflight, rotate]
   lost:
     description: Hosts that V(finish) goes on without.
     type: list
     elements: str
     default: []
+  next_stages:
+    description: For V(rotate), the next stage of each CA and key that the run replaces.
+    type: dict
+    default: {}
+  pki_directory:
+    description: For V(rotate), the directory of the CAs.
+    type: path
 """
 
 EXAMPLES = r"""

@@ -209,7 +209,7 @@ class AdoptedHost:
     def plan_delete_credentials(self) -> Iterator[AdoptionStep]:
         """Delete the keys and kubeconfigs of kubeadm. No rollback is possible afterwards."""
         self._require_owner(_model.COLLECTION)
-        to_delete, mounted = _credentials.find_obsolete()
+        to_delete, mounted = _credentials.find_obsolete(self._options["keep"])
         for path, container in mounted.items():
             self.warnings.append(f"{path} stays, because the container {container} mounts it. Nothing renews it.")
         for path in to_delete:

@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 
 MANAGER = "quorate-adoption"
 SYSTEM_NAMESPACE = "kube-system"
+EXCLUDE_FROM_LOAD_BALANCERS = "node.kubernetes.io/exclude-from-external-load-balancers"
 COREDNS = _client.DEPLOYMENTS.path(name="coredns", namespace=SYSTEM_NAMESPACE)
 BINDINGS = Resource("/apis/rbac.authorization.k8s.io/v1", "clusterrolebindings", namespaced=False)
 ACCESS_RESOURCES = (
@@ -188,6 +189,7 @@ class AdoptedObjects:
             self._delete(path)
         if self._options["coredns"]:
             self._take_over_coredns()
+        self._admit_load_balancers()
 
         # Without the labels, the pods of a remaining DaemonSet would come back.
         remaining = self._fetch_daemon_sets()
@@ -197,6 +199,15 @@ class AdoptedObjects:
             patch = {"metadata": {"labels": {LABEL: None}}}
             self._merge(NODES.path(name=name), patch, f"remove the label {LABEL} from {name}")
         return []
+
+    def _admit_load_balancers(self) -> None:
+        """Remove kubeadm's label if all nodes have it, because no LoadBalancer Service could get traffic."""
+        label = EXCLUDE_FROM_LOAD_BALANCERS
+        if self._fetch_node_names(f"!{label}"):
+            return
+        for name in self._fetch_node_names(label):
+            patch = {"metadata": {"labels": {label: None}}}
+            self._merge(NODES.path(name=name), patch, f"remove the label {label} from {name}")
 
     def _find_kubeadm_tokens(self) -> list[ApiPath]:
         query = _client.select_by_field("type", "bootstrap.kubernetes.io/token")

@@ -8,11 +8,12 @@ from __future__ import annotations
 import glob
 import os
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import (
     _containers,
     _copies,
+    _file_uses,
     _model,
     _survey_model,
 )
@@ -20,9 +21,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 
 CONFIGURATION = _survey_model.DIRECTORY
 PKI = _survey_model.PKI
-KUBELET = "/var/lib/kubelet/pki"
+KUBELET = _file_uses.KUBELET_PKI
 
-CA_KEYS = tuple(f"{PKI}/{name}.key" for name in _survey_model.AUTHORITIES.values())
+CA_KEYS = _file_uses.CA_KEYS
 PAIRS = (
     f"{PKI}/apiserver",
     f"{PKI}/apiserver-etcd-client",
@@ -144,7 +145,7 @@ def find_expired() -> list[str]:
     Nothing renews them while the collection runs the host.
     """
     paths = [f"{pair}.crt" for pair in PAIRS]
-    paths.append(f"{KUBELET}/kubelet-client-current.pem")
+    paths.append(_file_uses.KUBELET_CLIENT)
     expiring = []
     for path in paths:
         original = _copies.DIRECTORY + path if _copies.exists(path) else path
@@ -156,10 +157,10 @@ def find_expired() -> list[str]:
     return expiring
 
 
-def find_obsolete() -> tuple[list[str], dict[str, str]]:
+def find_obsolete(needed: Collection[str] = ()) -> tuple[list[str], dict[str, str]]:
     """Return the files to delete at the end, and those that stay, each with the container that mounts it.
 
-    CA keys never stay.
+    The C(needed) files are in neither result. CA keys never stay.
     """
     ca_keys = _find_ca_key_files()
     # Backup jobs and monitoring often use the certificates of etcd.
@@ -169,6 +170,7 @@ def find_obsolete() -> tuple[list[str], dict[str, str]]:
     credentials += KUBECONFIGS
     credentials += sorted(glob.glob(f"{KUBELET}/kubelet*"))
     credentials += [_copies.DIRECTORY + path for path in REPLACED_FILES]
+    credentials = [path for path in credentials if path not in needed]
 
     mounted = {}
     for container in _containers.list_running():

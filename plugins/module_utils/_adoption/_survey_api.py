@@ -14,6 +14,7 @@ import socket
 from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_observe, _file_uses
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import DIRECTORY, PKI
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
@@ -45,6 +46,8 @@ def observe(server: str) -> dict[str, Any]:
         "dns_service": _fetch_system_object(client, _client.SERVICES, "kube-dns").get("spec", {}),
         "deployments": _fetch_deployment_names(client),
         "requests": _fetch_signing_requests(client),
+        "file_uses": _find_file_uses(client),
+        "has_webhook_urls": _has_webhook_urls(client),
     }
 
 
@@ -69,6 +72,24 @@ def _fetch_signing_requests(client: _client.Client) -> list[tuple[str, str]]:
     """Return each combination of signer and user among the CertificateSigningRequests."""
     specs = [request["spec"] for request in _fetch_all(client, _client.SIGNING_REQUESTS)]
     return sorted({(spec["signerName"], spec.get("username", "")) for spec in specs})
+
+
+def _find_file_uses(client: _client.Client) -> list[_file_uses.FileUse]:
+    uses = []
+    for kind, resource in (("pod", _client.PODS), ("CronJob", _file_observe.CRON_JOBS)):
+        for page in _client.list_pages(client, resource.path(), size=200):
+            for item in page.get("items") or ():
+                uses += _file_uses.find_in_object(kind, item)
+    return uses
+
+
+def _has_webhook_urls(client: _client.Client) -> bool:
+    webhooks = []
+    for plural in ("mutatingwebhookconfigurations", "validatingwebhookconfigurations"):
+        resource = _client.Resource("/apis/admissionregistration.k8s.io/v1", plural, namespaced=False)
+        for configuration in _fetch_all(client, resource):
+            webhooks += configuration.get("webhooks") or []
+    return any("url" in webhook["clientConfig"] for webhook in webhooks)
 
 
 def _read_admin_identity() -> _client.ClientCredentials:

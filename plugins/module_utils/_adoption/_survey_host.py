@@ -5,15 +5,20 @@
 
 from __future__ import annotations
 
+import fnmatch
+import glob
+import json
 import os
 import platform
 import re
 import shutil
 import socket
+import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import (
+    _file_observe,
     _survey_api,
     _survey_etcd,
     _survey_model,
@@ -25,6 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._surv
     MANIFESTS,
     PKI,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._containerd_imports import DROP_INS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
     _files,
     _host,
@@ -41,6 +47,7 @@ START_TOLERANCE_SECONDS = 5
 INSTALLER_TRACES = {"collection": f"{_files.STATE_DIRECTORY}/components", "kubespray": f"{DIRECTORY}/ssl/ca.crt"}
 LIMITS = ("fs.inotify.max_user_instances", "fs.inotify.max_user_watches")
 _PUBLIC_PEM = re.compile(r"-----BEGIN (?:CERTIFICATE|PUBLIC KEY)-----[^-]+-----END [A-Z ]+-----\n?")
+_IMPORTS = re.compile(r"(?m)^[ \t]*imports\s*=\s*\[[^\]]*\]")
 _ASSIGNED_VARIABLE = re.compile(r"""(?:^|[\s"'=])([A-Za-z_]\w*)(?==)""")
 
 
@@ -118,6 +125,8 @@ def _observe_system(modules: Sequence[str]) -> dict[str, Any]:
         "resolver": _system.find_resolver()["path"],
         "glibc": platform.libc_ver()[1],
         "cni": _system.find_cni_configuration(),
+        "file_uses": list(_file_observe.find_in_host_files()),
+        "has_proxy_drop_in": os.path.isfile(_survey_model.PROXY_DROP_IN),
     }
 
 
@@ -185,15 +194,43 @@ def _observe_containerd(pid: int, flags: Mapping[str, str]) -> dict[str, Any]:
     """Ask the running binary for its configuration. A package may have replaced the file on disk."""
     binary = f"/proc/{pid}/exe"
     path = flags.get("config") or flags.get("c") or "/etc/containerd/config.toml"
+    drop_ins = sorted(glob.glob(DROP_INS))
+    imports = _list_imports(path)
+    answer = {
+        "config": _dump_config(binary, path, name=path),
+        "default": _host.run([binary, "config", "default"]).out,
+        "is_outdated": any(_is_newer_than_process(file, pid) for file in (path, *imports)),
+    }
+    if drop_ins:
+        others = [file for file in imports if not fnmatch.fnmatch(file, DROP_INS)]
+        answer["without_drop_ins"] = _dump_with_imports(binary, path, others)
+        answer["with_drop_ins"] = _dump_with_imports(binary, path, others + drop_ins)
+    return answer
+
+
+def _list_imports(path: str) -> list[str]:
+    """Return the files that a configuration of containerd imports. Hosts have no parser for TOML."""
+    setting = re.sub(r"#.*", "", "".join(_IMPORTS.findall(_read_text(path))))
+    files = []
+    for pattern in re.findall(r"""["']([^"']+)["']""", setting):
+        files += sorted(glob.glob(os.path.normpath(os.path.join(os.path.dirname(path), pattern))))
+    return [file for file in files if file != path]
+
+
+def _dump_with_imports(binary: str, path: str, imports: Sequence[str]) -> str:
+    """Return the settings that containerd would have with these imports. The edited file never reaches a disk."""
+    with tempfile.TemporaryFile("w", encoding="utf-8", dir="/run") as file:
+        file.write(f"imports = {json.dumps(imports)}\n" + _IMPORTS.sub("", _read_text(path)))
+        file.flush()
+        return _dump_config(binary, f"/proc/{os.getpid()}/fd/{file.fileno()}", name=f"{path} with {DROP_INS}")
+
+
+def _dump_config(binary: str, path: str, *, name: str) -> str:
     # An error may quote the file, which may have passwords.
     dump = _host.run([binary, "--config", path, "config", "dump"], check=False)
     if dump.code:
-        raise _host.HostError(f"containerd cannot read {path}. The command containerd config dump shows why")
-    return {
-        "config": dump.out,
-        "default": _host.run([binary, "config", "default"]).out,
-        "is_outdated": _is_newer_than_process(path, pid),
-    }
+        raise _host.HostError(f"containerd cannot read {name}. The command containerd config dump shows why")
+    return dump.out
 
 
 def _observe_static_pods() -> dict[str, dict[str, Any]]:

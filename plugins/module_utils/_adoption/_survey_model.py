@@ -15,6 +15,7 @@ CONTROLLERS = "kube-controller-manager"
 SCHEDULER = "kube-scheduler"
 ETCD = "etcd"
 STATIC_PODS = (API_SERVER, CONTROLLERS, SCHEDULER, ETCD)
+PROXY_DROP_IN = f"/etc/systemd/system/{API_SERVER}.service.d/proxy.conf"
 
 AUTHORITIES = {"kubernetes": "ca", "etcd": "etcd/ca", "front_proxy": "front-proxy-ca"}
 """The files of each CA below L(PKI), without their suffix."""

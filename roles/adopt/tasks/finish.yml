@@ -18,6 +18,7 @@
   quorate.kubernetes.adopted_host:
     host: "{{ __adopt_host }}"
     state: keyless
+    keep: "{{ __adopt_files.report.needed }}"
   when: inventory_hostname in __adopt_plan.recorded
 
 - name: Delete kubeadm's DaemonSets and bootstrap tokens

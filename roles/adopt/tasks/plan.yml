@@ -5,6 +5,10 @@
     state: observed
   register: __adopt_observed
 
+- name: Find what has to stay
+  ansible.builtin.import_tasks: find_file_uses.yml
+  when: __adopt_goal == 'finish'
+
 - name: Decide what is left to do
   quorate.kubernetes.adoption_plan:
     goal: "{{ __adopt_goal }}"

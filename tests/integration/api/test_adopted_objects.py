@@ -48,3 +48,18 @@ def test_labels_come_back_after_a_restore_but_only_on_nodes_of_the_inventory(clu
     cluster.create_node("joined")
     assert "joined are not adopted" in run()["msg"]
     assert cluster.kubectl("get", "nodes", f"--selector={LABEL}", "--output=name").split() == ["node/known"]
+
+
+@pytest.mark.long
+def test_masters_get_traffic_of_load_balancers_if_no_other_node_does(cluster):
+    label = "node.kubernetes.io/exclude-from-external-load-balancers"
+
+    def finish_with_label_on(nodes):
+        cluster.kubectl("label", "nodes", nodes, "--overwrite", f"{label}=")
+        assert not cluster.run_module("adopted_objects", state="finished").get("failed")
+        return cluster.kubectl("get", "nodes", f"--selector={label}", "--output=name").split()
+
+    cluster.create_node("master")
+    cluster.create_node("worker")
+    assert finish_with_label_on("master") == ["node/master"]
+    assert finish_with_label_on("--all") == []

@@ -63,7 +63,7 @@ def find_problems(
             host=host.name, topology=proposed_topology, variables=proposal.variables[host.name]
         )
         fixed_problems += _fixed.find_differences(fixed, host=host.name, topology=topology, variables=variables)
-        for name, *keys in _find_lost_settings(proposal, cluster, host, variables, read_template):
+        for name, *keys in _find_lost_settings(proposal, cluster, host, variables, read_template, topology["versions"]):
             if name not in _user_inventory.read_variable(variables, ACCEPT_VARIABLE):
                 losses.add_note(_explain_loss(name, keys), host.name)
     return fixed_problems or _report.format_notes(losses, Refusal)
@@ -83,11 +83,12 @@ def _find_lost_settings(
     host: KubeadmHost,
     variables: Mapping[str, Any],
     read_template: Callable[[str], str],
+    versions: Mapping[str, str],
 ) -> list[SettingPath]:
     """Return the settings that a host has today, and would lose with these inventory variables."""
     proposed = proposal.variables[host.name]
-    lost: list[SettingPath] = []
-    for name, value in _values.without_keys(proposed, "node_address").items():
+    lost = list(_find_missing_values(proposed["cluster_versions"], versions, "cluster_versions"))
+    for name, value in _values.without_keys(proposed, "cluster_versions", "node_address").items():
         lost += _find_missing_values(value, _user_inventory.read_variable(variables, name), name)
 
     if host.is_master and proposed["addons_coredns"] and _user_inventory.read_variable(variables, "addons_coredns"):

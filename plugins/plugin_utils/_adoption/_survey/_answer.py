@@ -108,9 +108,12 @@ def _parse_unit(unit: Mapping[str, Any], config: Mapping[str, Any]) -> dict[str,
 
 
 def _parse_containerd(unit: Mapping[str, Any]) -> dict[str, Any]:
-    config = tomllib.loads(unit["config"])
     defaults = tomllib.loads(unit["default"])
-    return _parse_unit(unit, _values.without_defaults(config, defaults))
+    dumps = {}
+    for key in ("config", "with_drop_ins", "without_drop_ins"):
+        config = tomllib.loads(unit.get(key, unit["config"]))
+        dumps[key] = _values.without_defaults(config, defaults)
+    return {**_parse_unit(unit, dumps["config"]), **dumps}
 
 
 def _parse_pod_spec(spec: Mapping[str, Any]) -> dict[str, Any]:
@@ -169,9 +172,7 @@ def _replace_keys_with_digests(encryption_config: Mapping[str, Any]) -> None:
 
 def _parse_other_pod(pod: Mapping[str, Any]) -> dict[str, Any]:
     """Summarise a static pod that is not kubeadm's."""
-    volumes = pod.get("spec", {}).get("volumes") or ()
-    paths = [volume["hostPath"]["path"] for volume in volumes if "hostPath" in volume]
-    return {"name": pod.get("metadata", {}).get("name", ""), "paths": paths}
+    return {"name": pod.get("metadata", {}).get("name", "")}
 
 
 def _parse_api(api: Mapping[str, Any]) -> dict[str, Any]:

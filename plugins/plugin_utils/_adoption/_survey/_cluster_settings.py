@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
     API_SERVER,
@@ -22,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     Refusal,
     SurveyFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _versions
 
 DOWNTIME_VARIABLE = "adopt_accept_downtime"
 SHARED_FLAGS = {
@@ -43,6 +43,11 @@ def survey_identity(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
             values = {host.get_flag(pod, flag) for host in cluster.masters}
             if len(values) > 1:
                 yield Refusal(f"The masters differ in --{flag} of {pod}", "Give all of them the same value")
+    if any("v1.kubeone.io/operating-system" in host.node["labels"] for host in cluster.masters):
+        yield Difference(
+            "KubeOne has built the cluster. Do not run it again. Its add-ons stay, but nothing upgrades them, "
+            "and machines of its machine-controller can no longer join."
+        )
     yield ImportedSetting("cluster_name", cluster.masters[0].get_flag(CONTROLLERS, "cluster-name", "kubernetes"))
     yield ImportedSetting("cluster_domain", cluster.domain)
 
@@ -56,15 +61,19 @@ def survey_versions(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
     for package, versions in running.items():
         if not versions:
             continue
-        if len(versions) > 1:
+        newest = max(versions, key=_versions.make_sort_key)
+        is_one_minor = all(_versions.parse_minor(version) == _versions.parse_minor(newest) for version in versions)
+        if len(versions) > 1 and package == "containerd" and is_one_minor:
+            yield Difference(f"The nodes have several patch versions of containerd. All of them get {newest}.")
+        elif len(versions) > 1:
             yield Refusal(
                 f"The cluster has several versions of {package}: {show_hosts(sorted(versions))}",
                 "Finish its upgrade first",
             )
         if package == "kubernetes":
-            yield ImportedSetting("cluster_version", max(versions))
+            yield ImportedSetting("cluster_version", newest)
         else:
-            yield ImportedSetting("cluster_versions", {package: max(versions)})
+            yield ImportedSetting("cluster_versions", {package: newest})
 
 
 def _find_kubernetes_versions(cluster: KubeadmCluster) -> set[str]:
@@ -82,34 +91,12 @@ def _find_kubernetes_versions(cluster: KubeadmCluster) -> set[str]:
     return versions | image_versions
 
 
-def survey_networks(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
-    pod_networks = cluster.pod_networks
-    if not pod_networks:
-        chosen = cluster.user_choices.get("cluster_pod_network")
-        pod_networks = [chosen or _expressions.load_declared_variables().get_default("cluster_pod_network")]
-        yield Difference(
-            "kubeadm knows no pod network, so cluster_pod_network is not from the cluster. "
-            "Set it to the network of your CNI."
-        )
-    service_networks = cluster.service_networks
-    yield from _import_networks("cluster_pod_network", pod_networks)
-    yield from _import_networks("cluster_service_network", service_networks)
-
+def survey_cloud(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
     uses_cloud = [host.answer["kubelet"]["flags"].get("cloud-provider") == ["external"] for host in cluster.hosts]
     if all(uses_cloud):
         yield ImportedSetting("cluster_cloud_provider", "external")
     elif any(uses_cloud):
         yield Refusal("Only some kubelets have --cloud-provider=external", "Give the flag to all of them, or to none")
-
-
-def _import_networks(variable: str, networks: Sequence[str]) -> Iterator[SurveyFinding]:
-    """Import an IPv4 network, and the IPv6 network that follows it in a dual-stack cluster."""
-    if ":" in networks[0]:
-        yield Refusal(
-            "IPv6 is the first family of the cluster", "Only clusters with IPv4 as their first family can be adopted"
-        )
-    for name, network in zip((variable, f"{variable}_ipv6"), networks):
-        yield ImportedSetting(name, str(ipaddress.ip_network(network, strict=False)))
 
 
 def survey_endpoint(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
@@ -130,7 +117,10 @@ def survey_endpoint(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
         # Even at the address of a master, another port belongs to a load balancer.
         is_one_master = False
     else:
-        is_one_master = any(cluster.api["endpoint_addresses"] == [host.address] for host in cluster.masters)
+        # Debian resolves the name of a host to 127.0.1.1 on that host.
+        resolved = cluster.api["endpoint_addresses"]
+        addresses = {cluster.masters[0].address if address.startswith("127.") else address for address in resolved}
+        is_one_master = any(addresses == {host.address} for host in cluster.masters)
     if len(cluster.masters) < 3:
         yield _explain_downtime(cluster, "The cluster has fewer than three masters")
     elif is_one_master:

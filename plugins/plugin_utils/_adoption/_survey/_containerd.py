@@ -14,6 +14,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._containerd_imports import DROP_INS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer, _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
@@ -37,6 +38,7 @@ CGROUPFS_REFUSAL = Refusal(
     "Drain it, and set SystemdCgroup of containerd and cgroupDriver of kubelet for systemd",
 )
 _DEFAULT_SOCKET_OR_EMPTY = re.compile(r"(unix://)?(/var)?/run/containerd/containerd\.sock|")
+_RUNC_OPTIONS = (RUNTIME_PLUGIN, "containerd", "runtimes", "runc", "options")
 _PROXY_KEYS = {"http_proxy": "http", "https_proxy": "https"}
 
 
@@ -57,11 +59,14 @@ def survey_containerd(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[S
     elif tuple(map(int, version.split("."))) < MIN_VERSION:
         yield Refusal(
             f"containerd {version} cannot read the configuration of the collection",
-            f"Upgrade it to {MIN_VERSION[0]}.{MIN_VERSION[1]} or later",
+            f"Upgrade it to {MIN_VERSION[0]}.{MIN_VERSION[1]} or later, with the package containerd.io of Docker's repository "
+            "or a release of github.com/containerd/containerd",
         )
     else:
         yield from _survey_unit(unit)
-        yield from _survey_config(copy.deepcopy(unit["config"]))
+        yield from _check_config(unit["config"])
+        yield from _check_drop_ins(unit)
+        yield from _import_config(unit)
 
 
 def _uses_default_socket(host: KubeadmHost) -> bool:
@@ -92,21 +97,37 @@ def _survey_unit(unit: Mapping[str, Any]) -> Iterator[SurveyFinding]:
         yield ImportedSetting("container_runtime_proxy", proxy)
 
 
-def _survey_config(config: dict[str, Any]) -> Iterator[SurveyFinding]:
-    """Remove from C(config) what the collection sets itself, and import the rest."""
-    runc_options = _get_plugin_table(config, RUNTIME_PLUGIN, "containerd", "runtimes", "runc", "options")
-    if runc_options.pop("SystemdCgroup", None) is not True:
+def _check_config(config: Mapping[str, Any]) -> Iterator[Refusal]:
+    if _get_plugin_table(config, *_RUNC_OPTIONS).get("SystemdCgroup") is not True:
         yield CGROUPFS_REFUSAL
-    if os.path.basename(runc_options.get("BinaryName", "")) == "runc":
-        del runc_options["BinaryName"]
-
     cni = _get_plugin_table(config, RUNTIME_PLUGIN, "cni")
-    binary_directories = {cni.pop("bin_dir", ""), *cni.pop("bin_dirs", ())}
+    binary_directories = {cni.get("bin_dir", ""), *cni.get("bin_dirs", ())}
     if binary_directories - {"", CNI_BINARY_DIRECTORY} or "conf_dir" in cni:
         yield Refusal(
             "containerd has other directories for CNI than the collection",
             f"Use {CNI_BINARY_DIRECTORY} and /etc/cni/net.d",
         )
+
+
+def _check_drop_ins(unit: Mapping[str, Any]) -> Iterator[Refusal]:
+    if _values.without_keys(unit["with_drop_ins"], "imports") != _values.without_keys(unit["config"], "imports"):
+        yield Refusal(
+            f"{DROP_INS} has settings that are not in effect, but would be after the adoption",
+            "Move these files away, or make them the last imports of config.toml and restart containerd",
+        )
+
+
+def _import_config(unit: Mapping[str, Any]) -> Iterator[SurveyFinding]:
+    """Import what neither the collection nor a drop-in sets. The drop-ins stay with the software that wrote them."""
+    config = copy.deepcopy(unit["without_drop_ins"])
+    # The collection has to know where the data is.
+    config.update({key: unit["config"][key] for key in ("root", "state") if key in unit["config"]})
+    runc_options = _get_plugin_table(config, *_RUNC_OPTIONS)
+    runc_options.pop("SystemdCgroup", None)
+    if os.path.basename(runc_options.get("BinaryName", "")) == "runc":
+        del runc_options["BinaryName"]
+    for key in ("bin_dir", "bin_dirs", "conf_dir"):
+        _get_plugin_table(config, RUNTIME_PLUGIN, "cni").pop(key, None)
 
     pinned_images = _get_plugin_table(config, IMAGES_PLUGIN, "pinned_images")
     if pinned_images.get("sandbox", "").startswith("registry.k8s.io/pause"):
@@ -118,8 +139,8 @@ def _survey_config(config: dict[str, Any]) -> Iterator[SurveyFinding]:
             yield ManualSetting("container_runtime_registries", f"containerd has a login for {show(registry)}")
 
     imported_files = set(config.pop("imports", ()))
-    if imported_files - {"/etc/containerd/config.toml"}:
-        yield Difference("The settings of the files that containerd imports move into container_runtime_config.")
+    if imported_files - {"/etc/containerd/config.toml", DROP_INS}:
+        yield Difference("The settings that containerd imports from outside conf.d move into container_runtime_config.")
 
     overrides = _without_empty_tables(_values.without_keys(config, "version", "required_plugins"))
     if overrides:

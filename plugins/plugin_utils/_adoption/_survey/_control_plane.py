@@ -109,6 +109,19 @@ def survey_api_server(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Su
     )
 
 
+def check_proxy(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    """Refuse to take the proxy from an API server that calls servers outside the cluster."""
+    if not _workloads.list_proxy_variables(host.answer["pods"][API_SERVER]):
+        return
+    authentication = host.get_file(API_SERVER, "authentication-config") or {}
+    has_issuer = host.get_flag(API_SERVER, "oidc-issuer-url") or authentication.get("jwt")
+    if (has_issuer or cluster.api["has_webhook_urls"]) and not host.answer["system"]["has_proxy_drop_in"]:
+        yield Refusal(
+            "The API server may need its proxy for an OIDC issuer or a webhook",
+            f"Set its proxy variables with Environment in {_survey_model.PROXY_DROP_IN}, or remove them from the pod",
+        )
+
+
 def survey_controller_manager(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
     flags = host.get_flags(CONTROLLERS)
     enabled = ",".join(flags.get("controllers", ["*"])).split(",")
@@ -123,14 +136,19 @@ def survey_controller_manager(cluster: KubeadmCluster, host: KubeadmHost) -> Ite
     files = {flag: f"{PKI}/{name}" for flag, name in CONTROLLER_MANAGER_PKI_FILES.items()}
     for flag in KUBECONFIG_FLAGS:
         files[flag] = f"{DIRECTORY}/controller-manager.conf"
-    yield from _check_static_pod(host, CONTROLLERS, host_paths=files.values())
+    host_paths = list(files.values())
+    if "flex-volume-plugin-dir" in flags:
+        host_paths.append(host.get_flag(CONTROLLERS, "flex-volume-plugin-dir").rstrip("/"))
+        yield ImportedSetting(_flag_checks.CONTROLLERS, {"flex-volume-plugin-dir": host_paths[-1]})
+    yield from _check_static_pod(host, CONTROLLERS, host_paths=host_paths)
     yield from _flags.import_flags(
         CONTROLLERS,
         flags,
         variable=_flag_checks.CONTROLLERS,
         required=files,
         defaults=CONTROLLER_DEFAULTS,
-        handled=r"cluster-(cidr|name|signing-(cert-file|key-file|duration))|controllers|service-cluster-ip-range",
+        handled=r"cluster-(cidr|name|signing-(cert-file|key-file|duration))|controllers|service-cluster-ip-range"
+        r"|flex-volume-plugin-dir",
     )
 
 

@@ -77,6 +77,9 @@ def survey_coredns(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
         yield ImportedSetting("cluster_versions", {"coredns": _workloads.parse_image_version(image)})
     else:
         yield ImportedSetting("addons_coredns_image", image)
+        yield Difference(
+            "CoreDNS has an image of another registry. upgrade keeps it until you change or remove addons_coredns_image."
+        )
     yield Difference("adopt_finish replaces the pods of CoreDNS, and adds a PodDisruptionBudget. The Corefile stays.")
 
 

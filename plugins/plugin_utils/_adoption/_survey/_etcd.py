@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
     API_SERVER,
     ETCD,
@@ -16,12 +17,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._surv
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _flags, _workloads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
+    Flags,
     ImportedSetting,
     KubeadmCluster,
     KubeadmHost,
     Refusal,
     SurveyFinding,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._flags import FEATURE_GATES
 
 FLAGS_VARIABLE = "etcd_flags"
 LOCAL_URL = "https://127.0.0.1:2379"
@@ -41,10 +44,10 @@ REQUIRED_FLAGS = {
     "client-cert-allowed-hostname": "",
 }
 DEFAULT_FLAGS = {
-    "feature-gates": "InitialCorruptCheck=true",
     "listen-metrics-urls": "http://127.0.0.1:2381",
     "snapshot-count": "10000",
 }
+DEFAULT_GATES = {"InitialCorruptCheck": True, "CompactHashCheck": True}
 COMPACTION_KEY = "compact_rev_key"
 """API servers write this key outside their prefix."""
 
@@ -94,16 +97,39 @@ def survey_member(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Survey
 
     host_paths = [data_directory, *filter(None, REQUIRED_FLAGS.values())]
     yield from _workloads.check_pod(ETCD, pod, host_paths=host_paths)
+    yield from _import_feature_gates(pod["flags"])
     client_url = _get_client_url(host)
     peer_url = _get_peer_url(host)
     yield from _flags.import_flags(
         ETCD,
-        pod["flags"],
+        _rename_experimental_flags(pod["flags"]),
         variable=FLAGS_VARIABLE,
         required={**REQUIRED_FLAGS, "advertise-client-urls": client_url, "initial-advertise-peer-urls": peer_url},
         defaults={**DEFAULT_FLAGS, "listen-client-urls": f"{LOCAL_URL},{client_url}", "listen-peer-urls": peer_url},
-        handled=r"name|data-dir|quota-backend-bytes|initial-cluster(-state|-token)?",
+        handled=r"name|data-dir|feature-gates|quota-backend-bytes|initial-cluster(-state|-token)?",
     )
+
+
+def _import_feature_gates(flags: Flags) -> Iterator[ImportedSetting]:
+    """Import the gates, and the flags that have become gates. etcd does not start with both forms of a setting."""
+    texts = {gate: flags[flag][-1] for flag, gate in FEATURE_GATES.items() if flag in flags}
+    for entry in filter(None, ",".join(flags.get("feature-gates", ())).split(",")):
+        gate, _equals, text = entry.partition("=")
+        texts[gate.strip()] = text.strip()
+    gates = {gate: text in _go_flags.TRUE for gate, text in texts.items()}
+    overrides = {gate: is_on for gate, is_on in gates.items() if is_on != DEFAULT_GATES.get(gate)}
+    if overrides:
+        yield ImportedSetting(FLAGS_VARIABLE, {"feature-gates": overrides})
+
+
+def _rename_experimental_flags(flags: Flags) -> Flags:
+    """Use the stable names, which etcd 3.6 knows too. etcd 3.7 has dropped the others.
+
+    Of a flag that a patch has added again, etcd takes the last value.
+    """
+    return {
+        name.removeprefix("experimental-"): values[-1:] for name, values in flags.items() if name not in FEATURE_GATES
+    }
 
 
 def _check_name_and_urls(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Refusal]:

@@ -129,6 +129,11 @@ def _check_node(name: str, node: Mapping[str, Any], host: KubeadmHost | None) ->
         return Refusal(
             "Cluster API manages the Node, and would replace its machine", "Build a new cluster, and move the workloads"
         )
+    if any("machine-controller" in mark for mark in node["labels"]):
+        return Refusal(
+            "The machine-controller of KubeOne manages the Node, and could not replace its machine after the adoption",
+            "Move its pods to static workers, and delete its MachineDeployment",
+        )
     if node["system"] != "linux":
         return Refusal("The Node does not run Linux", "Remove it from the cluster")
     if host is None:
@@ -145,5 +150,11 @@ def _check_node(name: str, node: Mapping[str, Any], host: KubeadmHost | None) ->
         return Refusal(
             "The first InternalIP of the Node is no IPv4 address of its host",
             "Set --node-ip of kubelet. IPv4 has to be the first family",
+        )
+    advertised = host.get_flag(API_SERVER, "advertise-address") if host.is_master else host.address
+    if advertised != host.address and advertised in host.answer["system"]["addresses"]:
+        return Refusal(
+            f"kubelet has the address {show(host.address)}, but the control plane has {show(advertised)}",
+            "On each node, set --node-ip of kubelet to its address in the network of the control plane, and restart it",
         )
     return None

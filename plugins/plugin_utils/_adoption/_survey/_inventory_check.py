@@ -14,6 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _flag_checks,
     _scale,
+    _schema_checks,
     _topology,
     _variables,
     _version_checks,
@@ -47,10 +48,12 @@ def build_inventory(
         has_template=lambda _name: True,
         tasks_problem=lambda _path: "",
     )
+    schema_problems, _warnings = _schema_checks.check(inventory, pools={})
     problems = [
         *checked.problems,
         *_topology.find_problems(inventory),
         *_flag_checks.find_problems(inventory),
         *value_problems,
+        *schema_problems,
     ]
     return inventory, problems

@@ -5,23 +5,22 @@
 
 from __future__ import annotations
 
-import collections
-import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _dns, _values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _dns, _group_vars, _values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._group_vars import (
+    ADDRESS_VARIABLES,
+    HostVariables,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import KubeadmCluster
-
-HostVariables = Mapping[str, Mapping[str, Any]]
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _versions
 
 HOSTS_FILE = "hosts.yml"
 GROUP_VARS_FILE = "group_vars/all/cluster.yml"
 COREFILE = "templates/Corefile.j2"
-ADDRESS_VARIABLES = ("node_address", "node_address_ipv6")
-PER_NODE_VARIABLES = ("node_labels", "node_taints", "node_zone", "node_region")
 SECTION_TITLES = {
     "cluster": "The cluster. Versions and networks cannot change before adopt_finish.",
     "etcd": "etcd",
@@ -87,12 +86,16 @@ def render_files(cluster: KubeadmCluster, variables: HostVariables, connections:
         variables: the proposed variables of each host, by its proposed name.
         connections: the connection variables of each host, by its original name.
     """
+    # The record keeps these versions until an upgrade. In cluster_versions, they would stay for ever.
+    running = variables[cluster.masters[0].name].get("cluster_versions", {})
     hostvars = {}
-    for host, proposed in variables.items():
-        hostvars[host] = _values.without_keys(add_user_choices(cluster, proposed), *ADDRESS_VARIABLES)
-    common = _find_common_variables(hostvars, masters=cluster.groups["masters"])
+    for host, proposed in _group_vars.generalize(cluster, variables).items():
+        values = _values.without_keys(add_user_choices(cluster, proposed), *ADDRESS_VARIABLES)
+        chosen_versions = _values.without_keys(values.pop("cluster_versions"), *running)
+        hostvars[host] = {**values, "cluster_versions": chosen_versions} if chosen_versions else values
+    common = _group_vars.find_common(cluster, hostvars)
 
-    files = {HOSTS_FILE: _render_hosts_file(cluster, variables, connections)}
+    files = {HOSTS_FILE: _render_hosts_file(cluster, variables, connections), _versions.FILE: _versions.render(running)}
     if common.get("addons_coredns"):
         common[_dns.COREFILE_VARIABLE] = "{{ inventory_dir }}/" + COREFILE
         files[COREFILE] = _dns.get_corefile(cluster)
@@ -100,25 +103,14 @@ def render_files(cluster: KubeadmCluster, variables: HostVariables, connections:
         common, "Written by adopt_survey. These settings keep the behaviour of the kubeadm cluster. See report.md."
     )
     for host, values in hostvars.items():
+        if host not in cluster.groups["masters"]:
+            values = {name: value for name, value in values.items() if not name.startswith("masters_")}
         overrides = {name: value for name, value in values.items() if name not in common or common[name] != value}
         if overrides:
             files[get_host_vars_path(host)] = _render_variables_file(
                 overrides, f"Written by adopt_survey. Each variable replaces that of {GROUP_VARS_FILE} as a whole."
             )
     return files
-
-
-def _find_common_variables(variables: HostVariables, *, masters: Sequence[str]) -> dict[str, Any]:
-    """Return the most frequent value of each variable that is set on all hosts to which it applies."""
-    common = {}
-    for name in _values.without_keys(variables[masters[0]], *PER_NODE_VARIABLES):
-        hosts = masters if name.startswith(("masters_", "etcd_")) else list(variables)
-        if all(name in variables[host] for host in hosts):
-            # Values are counted as JSON, because lists and mappings are not hashable.
-            counts = collections.Counter(json.dumps(variables[host][name]) for host in hosts)
-            most_frequent, _count = counts.most_common(1)[0]
-            common[name] = json.loads(most_frequent)
-    return common
 
 
 def _find_shared_connection(cluster: KubeadmCluster, connections: HostVariables) -> dict[str, Any]:

@@ -8,9 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_uses, _survey_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER, PKI
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _kubeadm_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
     Difference,
@@ -74,6 +75,32 @@ def check_cas(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
             )
         elif name in ca_files and not _is_self_signed(pem):
             yield Refusal(f"{PKI}/{name} is an intermediate CA", "Only root CAs can be imported")
+        elif name in ca_files and _x509.read_bundle(pem)[0].serial_number <= 0:
+            yield Difference(
+                f"{PKI}/{name} has the serial number 0, which a future version of the library cryptography will refuse. "
+                "Run rotate_ca after adopt_finish, before you update that library."
+            )
+
+
+def check_workloads(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+    """Report the pods and CronJobs that use kubeadm's credentials."""
+    yield from map(_judge_use, cluster.api["file_uses"])
+
+
+def check_host_jobs(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    """Report the cron jobs, units and static pods that use kubeadm's credentials."""
+    yield from map(_judge_use, host.answer["system"]["file_uses"])
+
+
+def _judge_use(use: _file_uses.FileUse) -> Difference | Refusal:
+    description = _kubeadm_files.describe_use(use)
+    if use["path"] in _file_uses.CA_KEYS:
+        return Refusal(
+            f"adopt_finish deletes the keys of the CAs, but {description}", "Remove it, or give it a CA of its own"
+        )
+    return Difference(
+        f"Nothing renews kubeadm's credentials, and new hosts lack them, but {description}. See {_kubeadm_files.MANUAL}."
+    )
 
 
 def _is_self_signed(pem: str) -> bool:

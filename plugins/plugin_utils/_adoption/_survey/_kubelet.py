@@ -8,14 +8,12 @@ kubelet keeps its version and still runs as root, so each setting keeps its mean
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    DIRECTORY,
     MANIFESTS,
     PKI,
 )
@@ -28,7 +26,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     _values,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Difference,
     ImportedSetting,
     KubeadmCluster,
     KubeadmHost,
@@ -75,11 +72,6 @@ SECTION_DEFAULTS: Mapping[str, Mapping[str, Any]] = {
 
 UPSTREAM_DEFAULTS = {"podPidsLimit": -1, "seccompDefault": False, "resolvConf": "/etc/resolv.conf"}
 """Defaults of Kubernetes that the collection changes."""
-
-_DELETED_PATH = re.compile(rf"{PKI}(/etcd)?(/|/[\w-]*ca\.key)?")
-"""adopt_finish deletes keys here. It keeps other files of kubeadm that a container mounts by their names."""
-
-_EXPIRING_PATH = re.compile(rf"{DIRECTORY}/([\w-]+\.conf|pki/.+\.key)")
 
 
 def survey_kubelet(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
@@ -172,17 +164,3 @@ def _check_static_pod(file: str, pod: Mapping[str, Any]) -> Iterator[SurveyFindi
             f"{show(file)} is another manifest of {name}, which would start beside the unit",
             f"Move it out of {MANIFESTS}",
         )
-        return
-    for path in pod["paths"]:
-        if _DELETED_PATH.fullmatch(path):
-            yield Refusal(
-                f"The static pod {show(name)} mounts {show(path)}, but adopt_finish deletes the keys there",
-                f"Give it {DIRECTORY}/admin.conf, or credentials of its own",
-            )
-            return
-    for path in pod["paths"]:
-        if _EXPIRING_PATH.fullmatch(path):
-            yield Difference(
-                f"The static pod {show(name)} uses {show(path)}, which nothing renews. Replace it before it expires, and before rotate_ca."
-            )
-            return

@@ -8,10 +8,11 @@ Each step looks at one subject. It has to be a generator: an error in it then en
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
     _access,
     _answer,
@@ -21,10 +22,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     _dns,
     _etcd,
     _flannel,
+    _group_vars,
     _hosts,
     _inventory_check,
     _keys,
     _kubelet,
+    _networks,
     _nodes,
     _proxy,
     _values,
@@ -46,10 +49,12 @@ HostStep = Callable[[KubeadmCluster, KubeadmHost], Iterator[SurveyFinding]]
 CLUSTER_STEPS: tuple[ClusterStep, ...] = (
     _cluster_settings.survey_identity,
     _cluster_settings.survey_versions,
-    _cluster_settings.survey_networks,
+    _networks.survey_networks,
+    _cluster_settings.survey_cloud,
     _cluster_settings.survey_endpoint,
     _cluster_settings.check_signing_requests,
     _keys.check_cas,
+    _keys.check_workloads,
     _keys.survey_encryption,
     _etcd.survey_cluster,
     _proxy.survey_kube_proxy,
@@ -65,6 +70,7 @@ MASTER_STEPS: tuple[HostStep, ...] = (
     _access.check_authorization,
     _access.survey_admission,
     _access.survey_audit,
+    _control_plane.check_proxy,
 )
 NODE_STEPS: tuple[HostStep, ...] = (
     _nodes.survey_node,
@@ -75,6 +81,7 @@ NODE_STEPS: tuple[HostStep, ...] = (
     _kubelet.survey_kubelet,
     _kubelet.check_serving_certificate,
     _kubelet.survey_static_pods,
+    _keys.check_host_jobs,
 )
 _DATA_ERRORS = (*_answer.MALFORMED_DATA_ERRORS, _x509.X509Error)
 
@@ -100,15 +107,25 @@ def propose(answers: Mapping[str, Mapping[str, Any]], user_choices: Mapping[str,
         for step in steps:
             _add_findings(proposal, step(cluster, host), host.name)
 
+    if not proposal.is_refused:
+        for note, name in _group_vars.list_uninherited(cluster, proposal.variables):
+            proposal.add_note(note, name)
+
     _inventory, problems = _inventory_check.build_inventory(cluster, proposal.variables)
     for problem in problems:
         place = f"{problem.place}: " if problem.place else ""
         refusal = Refusal(
             f"The collection would refuse the inventory: {place}{problem.what}",
-            f"Change the cluster to fit. The advice for an inventory is: {problem.remedy}",
+            _choose_remedy(problem),
         )
         proposal.add_note(refusal, *problem.hosts)
     return proposal
+
+
+def _choose_remedy(problem: Problem) -> str:
+    if re.search(r"(lies in|overlaps) cluster_(pod|service)_network", problem.what):
+        return "The networks of a running cluster cannot change. Build a new cluster, and move the workloads"
+    return f"Change the cluster to fit. The advice for an inventory is: {problem.remedy}"
 
 
 def _identify_cluster(

@@ -18,7 +18,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
     strip_unprintable,
     to_one_line,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _inventory_files, _values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
+    _group_vars,
+    _inventory_files,
+    _values,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
     Difference,
     ManualSetting,
@@ -153,7 +157,7 @@ def _describe_imported_settings(proposal: Proposal) -> list[str]:
     """Return a line for each setting. It names the hosts unless all of them have the setting."""
     hosts_by_summary: dict[str, list[str]] = {}
     for host, variables in proposal.variables.items():
-        for name, value in _values.without_keys(variables, *_inventory_files.ADDRESS_VARIABLES).items():
+        for name, value in _values.without_keys(variables, *_group_vars.ADDRESS_VARIABLES).items():
             hosts_by_summary.setdefault(_summarise_setting(name, value), []).append(host)
 
     lines = ["The CAs, the service account signing key, the data of etcd, and the names and addresses of the nodes."]

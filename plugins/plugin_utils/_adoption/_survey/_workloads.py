@@ -22,6 +22,9 @@ _CONTROLLER_MARK = re.compile(
     r"argocd|fluxcd\.io|^(kustomize|helm)-controller$|cattle\.io/(id|hash)|kapp\.k14s\.io"
     r"|configsync|addonmanager|^owner "
 )
+_PROXY_VARIABLE = re.compile(r"(?i)\w+_proxy")
+"""kubeadm copies these from its shell into each pod that it creates."""
+
 _SYSTEM_PATH = re.compile(
     r"/etc/(ssl|pki|ca-certificates|localtime)(/.*)?|/usr(/local)?/share/(ca-certificates|zoneinfo)"
     r"|/lib/modules|/run/(xtables\.lock|flannel)|/usr/libexec/kubernetes/kubelet-plugins/volume/exec"
@@ -47,6 +50,10 @@ def parse_image_version(image: str) -> str:
     return tag.removeprefix("v")
 
 
+def list_proxy_variables(pod: Mapping[str, Any]) -> list[str]:
+    return [name for name in pod["environment"] if _PROXY_VARIABLE.fullmatch(name)]
+
+
 def check_pod(
     component: str,
     pod: Mapping[str, Any],
@@ -70,6 +77,12 @@ def check_pod(
             return path == source
         return _contains_any(path, imported_paths)
 
+    proxy_variables = list_proxy_variables(pod)
+    ignored_names = [*ignored_names, *proxy_variables]
+    if proxy_variables:
+        yield Difference(
+            f"The pod of {component} has proxy variables. Its unit connects directly, unless a drop-in sets them."
+        )
     unsupported = {
         "container": [name for name in (*pod["sidecars"], *pod["init"]) if name not in ignored_names],
         "environment variable": [name for name in pod["environment"] if name not in ignored_names],

@@ -2,16 +2,20 @@
 
 from pathlib import Path
 
+import jinja2
+import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
     _directory,
+    _inventory_check,
     _inventory_files,
     _propose,
     _report,
     _user_inventory,
 )
-from tests.kubeadm_answers import MASTERS, survey, worker
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _host_values, _versions
+from tests.kubeadm_answers import API, ETCD, MASTERS, change, containerd, static_pod, survey, worker
 
 
 def test_only_a_node_that_differs_gets_a_file_and_an_alias_stays_reachable():
@@ -26,6 +30,82 @@ def test_only_a_node_that_differs_gets_a_file_and_an_alias_stays_reachable():
     hosts = yaml.safe_load(files["hosts.yml"])
     assert hosts["all"] == {"vars": {"ansible_user": "me"}}
     assert hosts["workers"]["hosts"] == {"w1": {"ansible_host": "alias", "node_address": "192.168.77.21"}}
+
+
+def render(proposal):
+    """The variables of the group all, and all files."""
+    assert not proposal.is_refused, proposal.notes
+    files = _inventory_files.render_files(
+        proposal.cluster, proposal.variables, {name: {} for name in proposal.variables}
+    )
+    return yaml.safe_load(files[_inventory_files.GROUP_VARS_FILE]), files
+
+
+def set_own_values(hosts):
+    for name, host in hosts.items():
+        address = host["system"]["addresses"][1]
+        host["kubelet"]["arguments"] += [
+            f"--provider-id=cloud://{ord(name[0])}{name[1]}",
+            f"--address={address}",
+            "--v=2",
+        ]
+        if name in MASTERS:
+            static_pod(ETCD, f"--listen-metrics-urls=http://{address}:2381", on=[name])(hosts)
+            static_pod(API, "--service-account-issuer=https://192.168.77.11", on=[name])(hosts)
+
+
+def keep_one_host(hosts):
+    for name in ("m2", "m3", "w1"):
+        del hosts[name], hosts["m1"]["api"]["nodes"][name]
+    del hosts["m1"]["etcd"]["members"][:2]
+    for path, value in {"proxy 0 wanted": 1, "flannel 0 wanted": 1, "nodes m1 taints": []}.items():
+        change(f"api {path}", value)(hosts)
+
+
+@pytest.mark.parametrize("edits", [[], [keep_one_host]], ids=["four hosts", "one host"])
+def test_new_host_inherits_no_value_of_another_host(edits):
+    proposal = survey(set_own_values, *edits, adopt_accept_downtime=True)
+    common, files = render(proposal)
+    assert common["workers_kubelet_flags"] == {"v": "2"}
+    assert common["masters_api_server_flags"]["service-account-issuer"] == "https://192.168.77.11"
+    urls = jinja2.Template(common["etcd_flags"]["listen-metrics-urls"])
+    assert urls.render(node_address="192.0.2.4") == "http://192.0.2.4:2381"
+    for name, variables in proposal.variables.items():
+        own = yaml.safe_load(files[f"host_vars/{name}/cluster.yml"])
+        assert own == {"workers_kubelet_flags": variables["workers_kubelet_flags"]}
+
+
+def test_new_host_gets_neither_the_settings_of_masters_nor_those_of_one_worker():
+    gpu = containerd("", "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.gpu]\nruntime_type = 'gpu'")
+    proposal = survey(gpu, change("kubelet config", {"maxPods": 20}, on=MASTERS))
+    common, _files = render(proposal)
+    assert common["workers_kubelet_config"] == proposal.variables["w1"]["workers_kubelet_config"]
+    assert common["container_runtime_config"] == proposal.variables["m1"]["container_runtime_config"]
+
+
+def test_host_that_inherits_the_values_of_another_is_found():
+    proposal = survey(set_own_values)
+
+    def find_hosts():
+        inventory, _problems = _inventory_check.build_inventory(proposal.cluster, proposal.variables)
+        return [problem.hosts for problem in _host_values.find_problems(inventory)]
+
+    assert find_hosts() == []
+    for name, variable in (("w1", "workers_kubelet_flags"), ("m3", "etcd_flags")):
+        proposal.variables[name][variable] = proposal.variables["m1"][variable]
+    assert find_hosts() == [("m1", "w1"), ("m3",)]
+
+
+def test_versions_stay_until_an_upgrade():
+    older = [change(f"api nodes {name} runtime", "containerd://2.1.4") for name in (*MASTERS, "w1")]
+    common, files = render(survey(*older, cluster_versions={"runc": "1.4.0", "containerd": "2.2.0"}))
+    named = common["cluster_versions"]
+    recorded = _versions.parse(files[_versions.FILE])
+    assert named == {"runc": "1.4.0"}
+    assert _versions.choose(named=named, recorded=recorded)["containerd"] == "2.1.4"
+    assert _versions.choose(named=named, recorded=recorded, renewed=recorded) == _versions.choose(
+        named=named, recorded={}
+    )
 
 
 def test_secrets_and_expressions_of_the_connection_are_left_out():

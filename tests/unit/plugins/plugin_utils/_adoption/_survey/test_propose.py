@@ -1,6 +1,7 @@
 """What the survey carries over and refuses. Each case is one edit of the answers of a real cluster."""
 
 import json
+import subprocess
 
 import pytest
 import yaml
@@ -122,6 +123,26 @@ CARRIED = {
         {"clientConnection": {"burst": 7}},
     ),
     "quota": (static_pod(ETCD, "--quota-backend-bytes=8589934592"), "m1 etcd_quota_bytes", 2**33),
+    "KubeOne": (
+        static_pod(ETCD, "--experimental-compact-hash-check-enabled=true", "--experimental-corrupt-check-time=240m"),
+        "m1 etcd_flags",
+        {"corrupt-check-time": "240m", "watch-progress-notify-interval": "5s"},
+    ),
+    "gates of etcd": (
+        static_pod(ETCD, "--feature-gates=CompactHashCheck=false", "--experimental-stop-grpc-service-on-defrag"),
+        "m1 etcd_flags feature-gates",
+        {"CompactHashCheck": False, "StopGRPCServiceOnDefrag": True},
+    ),
+    "Flatcar": (
+        static_pod(CONTROLLERS, "--flex-volume-plugin-dir=/opt/exec/"),
+        "m1 masters_controller_manager_flags flex-volume-plugin-dir",
+        "/opt/exec",
+    ),
+    "patches of containerd": (
+        change("api nodes w1 runtime", "containerd://2.4.10"),
+        "m1 cluster_versions containerd",
+        "2.4.10",
+    ),
     "names": (
         change("public apiserver.crt", certificate("api", "192.0.2.7", issuer="ca")),
         "m2 cluster_api_names",
@@ -230,7 +251,7 @@ REFUSED = {
     "public address": change("api nodes w1 flannel_address", "192.0.2.1"),
     "would have a secret": change(NET, {"Backend": {"Type": "wireguard", "PSK": "hunter2"}}),
     "another manifest of etcd": other_pod("etcd", "/var/lib/etcd"),
-    "deletes the keys": other_pod("backup", "/etc/kubernetes/pki/etcd"),
+    "deletes the keys": other_pod("backup", "/etc/kubernetes/pki/etcd/ca.key"),
     "directory of kubelet": kubelet_flag("--root-dir=/srv/k"),
     "--config-dir": kubelet_flag("--config-dir=/srv/k"),
     "serving certificate": worker("kubelet config", {"tlsCertFile": "/srv/k.crt"}),
@@ -245,6 +266,11 @@ REFUSED = {
     "(featureGates) would have a text that Ansible evaluates": worker(
         "kubelet config", {"featureGates": {"{% if %}": True}}
     ),
+    "several versions of containerd": change("api nodes w1 runtime", "containerd://2.3.0"),
+    "machine-controller": change("api nodes w1 labels", {"machine-controller/owned-by": "1"}),
+    "adopt_accept_downtime": change("api endpoint_addresses", ["127.0.1.1"]),
+    "running cluster cannot change": static_pod(CONTROLLERS, "--cluster-cidr=192.168.0.0/16", on=MASTERS),
+    "conf.d": worker("containerd", lambda unit: {**unit, "with_drop_ins": "oom_score = 5\n" + unit["config"]}),
     "does not understand": worker("system limits", 7),
 }
 
@@ -295,6 +321,53 @@ def test_cilium_without_kube_proxy_and_pod_subnet():
         "10.0.0.0/16",
     )
     assert found["masters_controller_manager_flags"] == {"allocate-node-cidrs": False, "cluster-cidr": None}
+
+
+def test_default_network_of_cilium_may_contain_the_services():
+    without_subnet = static_pod(CONTROLLERS, without=["--cluster-cidr", "--allocate-node-cidrs"], on=MASTERS)
+    found = accepted(change("api flannel", []), without_subnet, cluster_pod_network="10.0.0.0/8").variables["m1"]
+    assert found["cluster_pod_network"] == "10.0.0.0/10"
+    assert found["masters_controller_manager_flags"]["cluster-cidr"] is None
+
+
+def test_default_network_of_calico_may_contain_the_hosts():
+    whole = "192.168.0.0/16"
+    subnet = static_pod(CONTROLLERS, f"--cluster-cidr={whole}", on=MASTERS)
+    found = accepted(change("api flannel", []), subnet, change(PROXY, {"clusterCIDR": whole})).variables["m1"]
+    assert found["cluster_pod_network"] == "192.168.128.0/17"
+    assert found["masters_controller_manager_flags"]["cluster-cidr"] == whole
+    assert found["workers_kube_proxy_config"]["clusterCIDR"] == whole
+
+
+def test_kubelet_on_the_public_interface_has_to_move_and_not_etcd():
+    second_interface = change("system addresses", lambda known: [*known, "203.0.113.1"])
+    [refusal] = _report.format_notes(
+        survey(second_interface, change("api nodes m1 addresses", ["203.0.113.1"])), Refusal
+    )
+    assert "--node-ip" in refusal
+
+
+@pytest.mark.parametrize(
+    "need", [static_pod(API, *OIDC), change("api", {"has_webhook_urls": True})], ids=["OIDC", "webhook"]
+)
+def test_api_server_loses_its_proxy_only_if_it_needs_none(need):
+    proxy = static_pod(API, container={"env": [{"name": "HTTPS_PROXY", "value": "http://p"}]})
+    assert not survey(proxy).is_refused
+    assert survey(proxy, need).is_refused
+    assert not survey(proxy, need, change("system", {"has_proxy_drop_in": True})).is_refused
+
+
+def test_drop_in_of_containerd_is_not_copied():
+    edit = worker("containerd", lambda unit: {**unit, "without_drop_ins": unit["default"]})
+    assert "container_runtime_config" not in accepted(edit).variables["w1"]
+
+
+@pytest.mark.filterwarnings("ignore:Parsed a")
+def test_ca_with_the_serial_number_zero_is_to_be_rotated(tmp_path):
+    command = "openssl req -x509 -newkey ed25519 -nodes -keyout key -subj /CN=old -set_serial 0"
+    pem = subprocess.run(command.split(), cwd=tmp_path, capture_output=True, text=True, check=True).stdout
+    [note] = _report.format_notes(accepted(change("public etcd/ca.crt", pem, on=MASTERS)), Difference)[:1]
+    assert "rotate_ca" in note
 
 
 def test_serving_certificate_of_the_cluster_is_accepted():
