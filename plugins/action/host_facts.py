@@ -77,6 +77,11 @@ class ActionModule(_host_action.HostAction):
             result["warnings"] = [
                 f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.find_warnings(observation)
             ]
+            # A task of its own would cost time on each host of all other clusters.
+            if purpose == "status" and _observation_options.is_adopted(observation):
+                result["kubeadm_files"] = self._execute_module(
+                    "quorate.kubernetes.kubeadm_files_info", module_args=arguments["node"], task_vars=task_vars
+                )
             if join_groups:
                 group_names = select_groups(observation, versions=versions, kinds=kinds)
                 result.update(_groups.add_to_groups(self, task_vars, group_names))

@@ -138,8 +138,22 @@ def collect_facts(
         outdated=tuple(memory.findings),
         pinned=_read_pinned_versions(arguments["checksum_file"]),
         machines=_MachineSettingsReader(templar, task_vars).read(variables),
+        kubeadm_files=_judge_kubeadm_files(variables, store, now=now),
         settings=_build_settings(arguments, task_vars, topology),
     )
+
+
+def _judge_kubeadm_files(
+    variables: Mapping[str, Mapping[str, Any]], store: _authority.AuthorityStore, *, now: float
+) -> dict[str, list[str]]:
+    results = {name: get_field(values, "status_host", "kubeadm_files") for name, values in variables.items()}
+    if not any(results.values()):
+        return {}
+    # Only adopted clusters load it.
+    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _kubeadm_files
+
+    reports = {name: _kubeadm_files.parse_report(result) for name, result in results.items() if result}
+    return {name: sorted(set(_kubeadm_files.find_warnings(report, store, now=now))) for name, report in reports.items()}
 
 
 def _parse_host(topology: Topology, name: str, variables: Mapping[str, Any]) -> _status_model.HostState:

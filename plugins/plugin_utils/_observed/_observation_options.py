@@ -18,6 +18,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _firewall, _selinux
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PLUGINS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._system_packages import VIRTUAL_ADDRESS
@@ -39,6 +40,8 @@ CONTENTS = (
 """The files whose content a host returns."""
 
 EVENTS_BOOTSTRAP_FILE = "/etc/etcd/events-bootstrap.env"
+KUBEADM_TRACE = "/var/lib/kubelet/kubeadm-flags.env"
+"""It stays on a host that was adopted from kubeadm."""
 
 SettingReader = Callable[[str], Any]
 """Returns the value of a variable of the host; None if the inventory does not set it."""
@@ -49,6 +52,7 @@ def build_status_options(topology: Topology, name: str, read_setting: SettingRea
     snapshot_directory = read_setting("etcd_snapshot_directory") or "/var/lib/quorate/snapshots"
     coredns = read_setting("addons_coredns")
     options = _build_common_options(topology, name, read_setting)
+    options["probes"] = [KUBEADM_TRACE]
     if coredns is None or boolean(coredns, strict=False):
         options["probe_dns"] = topology["services"]["api"]
     return {**options, "etcd_snapshot_directory": snapshot_directory, "probe_network": True, "reboot": True}
@@ -74,7 +78,7 @@ def build_change_options(topology: Topology, name: str, read_setting: SettingRea
         "features": host["requirements"]["features"],
         "modules": host["expects"]["modules"],
         # A member without a write-ahead log has no data, even if etcd has created other files there.
-        "probes": [f"{log_directory}/wal", "/etc/NetworkManager", "/etc/redhat-release"],
+        "probes": [f"{log_directory}/wal", "/etc/NetworkManager", "/etc/redhat-release", KUBEADM_TRACE],
         "programs_directory": os.path.dirname(os.path.dirname(topology["binaries"]["kubernetes"])),
         "services": [*topology["components"], _firewall.FIREWALLD],
     }
@@ -106,6 +110,12 @@ def _build_network_options(topology: Topology, host: Host) -> dict[str, Any]:
         options["policies_server"] = f"https://127.0.0.1:{topology['api']['port']}"
         options["virtual_address"] = topology["api"]["virtual_address"]
     return {name: value for name, value in options.items() if value}
+
+
+def is_adopted(observation: Observation) -> bool:
+    """Tell whether the collection runs a node that kubeadm has built."""
+    has_trace = observation.get("probes", {}).get(KUBEADM_TRACE, "absent") != "absent"
+    return has_trace and "kubelet" in observation.get("components", {})
 
 
 def _get_data_directory(read_setting: SettingReader) -> str:

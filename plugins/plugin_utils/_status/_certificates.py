@@ -22,6 +22,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     format_count,
     format_days,
     format_playbook,
+    format_ssh,
+    group_hosts,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._validation import KEY_KINDS
 
@@ -71,6 +73,18 @@ def _describe_expiry(not_after: float, now: float) -> str:
     if not_after <= now:
         return f"expired {format_days(now - not_after)} ago"
     return f"expires in {format_days(not_after - now)}"
+
+
+def check_kubeadm_files(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report credentials of kubeadm that something uses, and that do not work or expire soon."""
+    if facts.is_outdated(KEY_KINDS):
+        return
+    warnings = []
+    for name, texts in facts.kubeadm_files.items():
+        warnings += [(text, name) for text in texts]
+    for text, hosts in group_hosts(warnings).items():
+        what = f"{show_hosts(hosts)}: {text}. See docs/adopt.md#replace-the-credentials-of-kubeadm"
+        yield StatusFinding(WARNING, CERTIFICATES, what, format_ssh(facts, hosts, "ls -lR /etc/kubernetes"), hosts)
 
 
 def check_cas(facts: ClusterFacts) -> Iterator[StatusFinding]:

@@ -222,6 +222,12 @@ CHECKS = (
         "Run `renew_certificates`, or `site` if one has expired.",
     ),
     Check(
+        "kubeadm_files",
+        "In an adopted cluster, are the credentials of kubeadm that pods or jobs use valid for 30 more days?",
+        _certificates.check_kubeadm_files,
+        "Replace the file, or what uses it.",
+    ),
+    Check(
         "authorities",
         "Are the CAs valid for 90 more days, and has their rotation ended?",
         _certificates.check_cas,

@@ -296,6 +296,7 @@ class ClusterFacts:
         pinned: package and version of each entry in the checksum file.
         settings: settings of the inventory.
         machines: the hosts of this run and the pools, by name.
+        kubeadm_files: for each adopted host, what is wrong with the credentials of kubeadm that are still in use.
         broken: the categories that earlier checks of the table have found broken, each with the affected hosts.
     """
 
@@ -315,6 +316,7 @@ class ClusterFacts:
     pinned: Collection[tuple[str, str]] = ()
     settings: StatusSettings = dataclasses.field(default_factory=StatusSettings)
     machines: Mapping[str, MachineSettings] = dataclasses.field(default_factory=dict)
+    kubeadm_files: Mapping[str, Collection[str]] = dataclasses.field(default_factory=dict)
     broken: Mapping[str, Collection[str]] = dataclasses.field(default_factory=dict)
 
     def get_broken_hosts(self, *categories: str) -> set[str]:
