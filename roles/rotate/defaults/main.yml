@@ -11,6 +11,9 @@ rotate_token_seconds: 3700
 # Whether to go on although pods or users may know only the old CA. They lose access to the API then.
 rotate_ignore_outdated_clients: false
 
+# Whether to drop the old CAs of an adopted cluster although pods or jobs still use kubeadm's credentials. They lose access then.
+rotate_ignore_kubeadm_files: false
+
 # Whether etcd and all API servers may stop together, if nothing else repairs a rotation that did not restart them.
 rotate_accept_downtime: false
 

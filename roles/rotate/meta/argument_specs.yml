@@ -42,6 +42,11 @@ argument_specs:
           - Whether to go on although pods or users may know only the old CA. They lose access to the API then.
         type: bool
         default: false
+      rotate_ignore_kubeadm_files:
+        description:
+          - Whether to drop the old CAs of an adopted cluster although pods or jobs still use kubeadm's credentials. They lose access then.
+        type: bool
+        default: false
       rotate_accept_downtime:
         description:
           - Whether etcd and all API servers may stop together, if nothing else repairs a rotation that did not restart them.

@@ -16,6 +16,16 @@
   # The other stages replace no expired CA.
   when: __rotate_stage == 'add'
 
+- name: Check what uses kubeadm's files on an adopted host
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.adopt
+    tasks_from: guard_rotation
+  when:
+    - __rotate_stage == 'add' and rotate_until == 'drop' and not rotate_ignore_kubeadm_files | bool
+    - ansible_facts.host_observation.probes['/var/lib/kubelet/kubeadm-flags.env'] | default('absent') != 'absent'
+    # Nothing may hold up the repair of a cluster that is down.
+    - __rotate_expired == [] and not __rotate_stops_etcd
+
 # API servers and members of etcd read the CAs only when they start. After these have expired, they accept each other again only when all of them have
 # restarted. So they could not be restarted one at a time. They are removed, so that none starts with the old CA if this run is interrupted.
 # The same holds if they run with a dropped CA of etcd whose key is lost.
