@@ -32,6 +32,7 @@ major_changes:
   - Components return by themselves after a late network or disk, and come before pods. New clusters reserve memory and CPU. See docs/resources.md.
   - One command rebuilds a damaged container runtime and keeps its volumes. Nodes get crictl. See docs/runtime.md.
 breaking_changes:
+  - Adoption - ``site`` and ``upgrade`` refuse hosts that share a provider ID. See docs/update.md#a-cluster-that-an-earlier-version-has-adopted.
   - >-
     site - it keeps the versions that the cluster runs, also if a pin is removed or the collection has newer defaults. ``upgrade`` installs these defaults,
     or with ``upgrade_only`` some of them. Put the new record ``cluster_versions.txt`` into version control.

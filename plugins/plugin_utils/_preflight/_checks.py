@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import (
     _addon_ports,
+    _adopted,
     _fitness,
     _immutable,
     _network_findings,
@@ -39,6 +40,8 @@ CHECKS: tuple[Check, ...] = (
     _network_findings.check_virtual_address,
     _network_findings.check_policies,
     _addon_ports.check,
+    _adopted.check_announcing_nodes,
+    _adopted.check_pinned_versions,
     _new_versions.check,
     _upgrade.check,
 )
