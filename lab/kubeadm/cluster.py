@@ -121,6 +121,9 @@ class Cluster:
     def _prepare(self, host: Host, release: Release) -> None:
         self._run(host, "cat >/etc/sysctl.d/k8s.conf; sysctl --load=/etc/sysctl.d/k8s.conf", stdin=settings.SYSCTLS)
         self._install(host, release.packages.values())
+        self._run(host, f"mkdir -p {settings.PATCHES} /etc/containerd/conf.d")
+        self._run(host, f"cat >{settings.PATCHES}/etcd+json.json", stdin=settings.etcd_patch(host))
+        self._run(host, "cat >/etc/containerd/conf.d/99-vendor.toml", stdin=settings.CONTAINERD_DROP_IN)
         config = settings.containerd(self._run(host, "containerd config default"), release.versions)
         self._run(host, "cat >/etc/containerd/config.toml; systemctl restart containerd", stdin=config)
         self._import_images(host, release)

@@ -1,10 +1,14 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Computes the configuration of kubeadm, containerd, flannel and the load balancer. It keeps their defaults wherever the lab can."""
+"""Computes the configuration of kubeadm, containerd, flannel and the load balancer.
+
+The cluster has a few traits of public recipes: provider IDs, flags of etcd, and a drop-in of containerd.
+"""
 
 from __future__ import annotations
 
+import json
 import re
 import string
 from collections.abc import Mapping
@@ -24,6 +28,12 @@ POD_NETWORK = "10.244.0.0/16"
 # The hosts share the kernel, the swap and the processors of the machine.
 IGNORED_CHECKS = ("SystemVerification", "Swap", "NumCPU")
 SYSCTLS = "net.ipv4.ip_forward = 1\nnet.bridge.bridge-nf-call-iptables = 1\n"
+PATCHES = "/etc/kubeadm/patches"
+CONTAINERD_DROP_IN = """version = 3
+[plugins."io.containerd.cri.v1.runtime".containerd.runtimes.vendor]
+runtime_type = "io.containerd.runc.v2"
+options = {SystemdCgroup = true}
+"""
 
 HAPROXY = f"""global
     maxconn 2000
@@ -61,8 +71,9 @@ class Layout:
 
 
 def layout(listing: Mapping[str, Any]) -> Layout:
-    """Parse the output of ansible-inventory --list."""
-    hosts = inventory.parse(listing)
+    """Parse the output of ansible-inventory --list. The hosts of the group later stay empty."""
+    later = listing.get("later", {}).get("hosts", ())
+    hosts = [host for host in inventory.parse(listing) if host.name not in later]
     masters, workers, balancers = (
         tuple(host for host in hosts if host.name in listing.get(group, {}).get("hosts", ()))
         for group in ("masters", "workers", "balancer")
@@ -127,10 +138,24 @@ def _offline(*ignored: str) -> dict[str, Any]:
     return {"imagePullPolicy": "Never", "ignorePreflightErrors": [*IGNORED_CHECKS, *ignored]}
 
 
+def etcd_patch(host: Host) -> str:
+    """Metrics on the address of the host, as for Prometheus, and a flag that KubeOne sets."""
+    flags = (
+        f"--listen-metrics-urls=http://127.0.0.1:2381,http://{host.address}:2381",
+        "--experimental-compact-hash-check-enabled=true",
+    )
+    return json.dumps([{"op": "add", "path": "/spec/containers/0/command/-", "value": flag} for flag in flags])
+
+
+def _node_settings(host: Host) -> dict[str, Any]:
+    flags = [{"name": "provider-id", "value": f"lab://{host.name}"}]
+    return {"nodeRegistration": {**_offline(), "kubeletExtraArgs": flags}, "patches": {"directory": PATCHES}}
+
+
 def init(hosts: Layout, versions: Mapping[str, str]) -> str:
     """Without an exact version, kubeadm would ask dl.k8s.io for one."""
     of_lab = yaml.safe_load(inventory.SETTINGS.read_text(encoding="utf-8"))
-    first = {"localAPIEndpoint": {"advertiseAddress": hosts.masters[0].address}, "nodeRegistration": _offline()}
+    first = {"localAPIEndpoint": {"advertiseAddress": hosts.masters[0].address}, **_node_settings(hosts.masters[0])}
     cluster = {
         "kubernetesVersion": f"v{versions['kubernetes']}",
         "controlPlaneEndpoint": hosts.endpoint,
@@ -171,7 +196,7 @@ def join(hosts: Layout, host: Host, *, init_output: str) -> str:
         "apiVersion": API,
         "kind": "JoinConfiguration",
         "discovery": {"bootstrapToken": token},
-        "nodeRegistration": _offline(),
+        **_node_settings(host),
     }
     if host in hosts.masters:
         config["controlPlane"] = {

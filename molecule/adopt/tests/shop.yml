@@ -61,3 +61,31 @@ items:
     roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: edit}
     subjects:
       - {kind: ServiceAccount, name: pipeline, namespace: default}
+
+  # Only a drop-in of containerd has this handler.
+  - apiVersion: node.k8s.io/v1
+    kind: RuntimeClass
+    metadata: {name: vendor}
+    handler: vendor
+
+  # It has no pod while the playbooks look for users of kubeadm's files.
+  - apiVersion: batch/v1
+    kind: CronJob
+    metadata: {name: etcd-backup, namespace: default}
+    spec:
+      schedule: "@yearly"
+      suspend: true
+      jobTemplate:
+        spec:
+          template:
+            spec:
+              restartPolicy: Never
+              containers:
+                - name: backup
+                  image: IMAGE
+                  args: [--cert=/pki/apiserver-etcd-client.crt, --key=/pki/apiserver-etcd-client.key]
+                  volumeMounts:
+                    - {name: pki, mountPath: /pki}
+              volumes:
+                - name: pki
+                  hostPath: {path: /etc/kubernetes/pki}

@@ -56,6 +56,14 @@ KEY_PLACES = (
     *(f"/var/{name}" for name in ("backups", "cache", "log", "tmp", "lib/etcd", "lib/kubelet", "lib/quorate")),
 )
 
+CNI_FILE = "/etc/cni/net.d/10-flannel.conflist"
+CHAINED_PLUGIN = """#!/usr/bin/python3
+import json, os, sys
+if os.environ["CNI_COMMAND"] == "ADD":
+    print(os.environ["CNI_ARGS"] + ";", file=open("/run/mesh.log", "a"), flush=True)
+    json.dump(json.load(sys.stdin)["prevResult"], sys.stdout)
+"""
+
 # Each run is killed when this task has changed its first host.
 KILLS = {
     "record": "Keep copies of kubeadm's files",
@@ -85,8 +93,8 @@ def kill(playbook, *arguments, task):
 
 
 @contextlib.contextmanager
-def edit_settings():
-    path = SURVEYED / "group_vars/all/cluster.yml"
+def edit_settings(name="group_vars/all/cluster.yml"):
+    path = SURVEYED / name
     settings = yaml.safe_load(path.read_text(encoding="utf-8"))
     yield settings
     path.write_text(yaml.safe_dump(settings), encoding="utf-8")
@@ -128,13 +136,18 @@ def secret_of(api):
     return base64.b64decode(api.get("/api/v1/namespaces/default/secrets/shop")["data"]["word"]).decode()
 
 
-def start_pod(api, name):
-    """Run a pod on the worker, and let it reach the Service by its name."""
+def write_file(host, path, text):
+    run_command(host, "echo %s >/etc/new && mv /etc/new %s", text, path)
+
+
+def start_pod(api, name, node=WORKER, **settings):
+    """Run a pod on a worker, and let it reach the Service by its name."""
     spec = api.get("/apis/apps/v1/namespaces/default/deployments/shop")["spec"]["template"]["spec"]
     spec |= {
-        "nodeSelector": {"kubernetes.io/hostname": WORKER},
+        "nodeSelector": {"kubernetes.io/hostname": node},
         "topologySpreadConstraints": [],
         "terminationGracePeriodSeconds": 1,
+        **settings,
     }
     del spec["containers"][0]["lifecycle"]
     response = api.request(
@@ -190,7 +203,9 @@ def ca_keys_on_hosts(addresses):
 @pytest.fixture(scope="session")
 def inventory_data():
     """The tests need the hosts before the survey has written its inventory."""
-    return listing_of(PLAIN / "hosts.yml")
+    listing = listing_of(PLAIN / "hosts.yml")
+    listing["_meta"]["hostvars"].update(listing_of(PLAIN / "later.yml")["_meta"]["hostvars"])
+    return listing
 
 
 @pytest.fixture
@@ -328,6 +343,8 @@ def test_application_runs_on_kubeadm(hosts, addresses, find_program, old_kubectl
     manifest = Path(__file__).with_name("shop.yml").read_text(encoding="utf-8")
     manifest = manifest.replace("IMAGE", image_name(archive)).replace("TEST_SECRET", TEST_SECRET)
     old_kubectl("apply", "--server-side", "--validate=false", "--filename=-", stdin=manifest)
+    static_pod = Path(__file__).with_name("vip.yml").read_text(encoding="utf-8").replace("IMAGE", image_name(archive))
+    write_file(hosts["m1"], "/etc/kubernetes/manifests/vip.yaml", static_pod)
     start_pod(old_api(), "before")
     wait_until("a pod on each node", lambda: nodes_with_ready("app=shop") == NODES, within=120)
     keep("token", old_kubectl("create", "token", "pipeline", "--duration=24h").strip())
@@ -355,10 +372,13 @@ def test_checks_of_later_tests_work_on_kubeadm(hosts, addresses, probed, assert_
 def test_survey_writes_an_inventory_and_changes_no_host(untouched):
     with untouched():
         assert_ok(run_playbook("adopt_survey", "-e", f"adopt_survey_directory={SURVEYED}", inventory=PLAIN))
-    assert (SURVEYED / "report.md").read_text(encoding="utf-8")
+    report = (SURVEYED / "report.md").read_text(encoding="utf-8")
+    assert "default/etcd-backup" in report
+    assert "default/vip-m1" in report
     of_lab = yaml.safe_load(LAB_SETTINGS.read_text(encoding="utf-8"))
     with edit_settings() as settings:
         assert settings["cluster_version"] == PREVIOUS["kubernetes"]
+        assert "vendor" not in str(settings)
         assert old_api().host in settings["cluster_api_endpoint"]
         # The survey has to find the lab's settings for kubelet, kube-proxy and containerd itself. No container can load kernel modules.
         for name, value in of_lab.items():
@@ -467,15 +487,29 @@ def test_pods_of_both_times_run_and_can_be_deleted(hosts, old_kubectl, assert_sa
     assert deleted.isdisjoint(running_containers(hosts[WORKER]))
 
 
-def test_adoption_in_one_piece(probed, assert_adopted):
+def test_adoption_in_one_piece(hosts, probed, assert_adopted):
+    # Only now, because the pod of flannel writes this file anew in a rollback.
+    write_file(hosts[WORKER], "/opt/cni/bin/mesh", CHAINED_PLUGIN)
+    run_command(hosts[WORKER], "chmod 755 /opt/cni/bin/mesh")
+    config = json.loads(hosts[WORKER].file(CNI_FILE).content_string)
+    config["plugins"].append({"type": "mesh"})
+    write_file(hosts[WORKER], CNI_FILE, json.dumps(config))
     with probed("adopt"):
         run("adopt")
     assert_adopted()
 
 
+def test_drop_in_of_containerd_and_chained_plugin_still_work(hosts, old_kubectl):
+    start_pod(old_api(), "extended", runtimeClassName="vendor")
+    assert "K8S_POD_NAME=extended;" in hosts[WORKER].file("/run/mesh.log").content_string
+    old_kubectl("delete", "pod", "extended", "--timeout=90s")
+
+
 def test_adopted_cluster_is_healthy_and_keeps_its_way_back(assert_refused):
     assert_unchanged(run("adopt"))
-    assert "adopt_finish" in run("status").flat_output
+    status = run("status").flat_output
+    assert "adopt_finish" in status
+    assert "credentials-of-kubeadm" not in status
     assert_refused("adopt", "-e", "masters_encryption=true", reason="masters_encryption")
 
 
@@ -520,13 +554,17 @@ def test_ca_keys_and_objects_of_kubeadm_are_gone(addresses, assert_same_containe
     assert_same_containers("app=shop")
 
 
+def test_credentials_of_the_cron_job_stay_and_open_etcd(hosts):
+    options = "--cacert=etcd/ca.crt --cert=apiserver-etcd-client.crt --key=apiserver-etcd-client.key"
+    for name in MASTERS:
+        run_command(
+            hosts[name], f"cd /etc/kubernetes/pki && etcdctl --endpoints=https://127.0.0.1:2379 {options} member list"
+        )
+        assert not hosts[name].file("/etc/kubernetes/pki/apiserver-kubelet-client.key").exists
+
+
 def test_site_changes_nothing():
     assert_unchanged(run("site"))
-
-
-def test_status_lists_the_hardening_that_is_off():
-    status = run("status")
-    assert re.search(r"Note: hardening .*masters_encryption", status.output), status.last_lines
 
 
 def test_old_credentials_read_the_old_secret():
@@ -539,12 +577,14 @@ def test_old_credentials_read_the_old_secret():
 def test_upgrade(probed, etcdctl):
     with edit_settings() as settings:
         settings["cluster_version"] = NEWEST["kubernetes"]
-        settings["cluster_versions"] |= {name: NEWEST[name] for name in ("etcd", "coredns")}
+        assert settings["cluster_versions"].keys().isdisjoint({"containerd", "coredns", "etcd"})
     with probed("upgrade"):
         run("upgrade")
     kubelets = {node["status"]["nodeInfo"]["kubeletVersion"] for node in old_api().get("/api/v1/nodes")["items"]}
     assert {*kubelets, old_api().get("/version")["gitVersion"]} == {f"v{NEWEST['kubernetes']}"}
     assert {endpoint_status(etcdctl, name)["version"] for name in MASTERS} == {NEWEST["etcd"]}
+    coredns = old_api().get("/apis/apps/v1/namespaces/kube-system/deployments/coredns")
+    assert f":v{NEWEST['coredns']}" in coredns["spec"]["template"]["spec"]["containers"][0]["image"]
 
 
 def test_site_repairs_the_worker_after_its_packages_are_removed(hosts, probed, old_kubectl):
@@ -557,24 +597,67 @@ def test_site_repairs_the_worker_after_its_packages_are_removed(hosts, probed, o
     start_pod(old_api(), "without-packages")
 
 
-def test_rotation_ends_the_old_kubeconfig(probed):
+def test_rotation_refuses_while_the_files_of_kubeadm_are_used(assert_refused):
+    trusted = {path: path.read_bytes() for path in SURVEYED.glob("pki/*/*.crt")}
+    assert_refused("rotate_ca", reason="default/vip-m1.*default/etcd-backup")
+    assert {path: path.read_bytes() for path in SURVEYED.glob("pki/*/*.crt")} == trusted
+
+
+def test_rotation_ends_the_old_kubeconfig(probed, addresses, old_kubectl):
+    old_kubectl("delete", "cronjob", "etcd-backup", "--ignore-not-found")
     with probed("rotate_ca", clients={"kubeconfig": KubeconfigApi(NEW_KUBECONFIG)}):
+        run("rotate_ca", "-e", "rotate_until=use")
+        assert secret_of(old_api()) == TEST_SECRET
+        run("kubeconfig", "-e", "pki_user=vip pki_user_groups=kubeadm:cluster-admins pki_user_days=3")
+        pipe_file(addresses["m1"], file=SURVEYED / "vip.kubeconfig", command="cat >/etc/kubernetes/admin.conf")
         run("rotate_ca")
+    assert secret_of(connect(SURVEYED / "vip.kubeconfig")) == TEST_SECRET
     with pytest.raises(ssl.SSLCertVerificationError):
         old_api().get("/version")
     assert secret_of(TokenApi(NEW_KUBECONFIG, kept("token"))) == TEST_SECRET
 
 
+def test_status_lists_the_hardening_that_is_off_and_the_file_that_expires():
+    status = run("status")
+    assert re.search(r"Note: hardening .*masters_encryption", status.output), status.last_lines
+    assert re.search(r"default/vip-m1 .{,20}/admin.conf.{,20} expires", status.flat_output), status.last_lines
+
+
 def test_restore(etcdctl):
-    """It has no probes, because it stops the API and discards writes."""
+    """It has no probes, because it stops the API and discards writes. The rotation has ended with a backup."""
     api, name = connect(NEW_KUBECONFIG), f"after-the-backup-{time.time_ns()}"
-    run("backup")
     create_config_map(api, name)
     run("restore", "-e", "restore_snapshot=latest", "-e", "restore_confirmed=kubernetes")
     assert wait_until("the load balancer", lambda: secret_of(api), within=30) == TEST_SECRET
     assert api.request(f"{CONFIG_MAPS}/{name}").status == 404
     assert member_roles(etcdctl, "m1") == all_voters(MASTERS)
     start_pod(api, "restored")
+
+
+def test_learner_that_crashes_shows_its_cause(addresses):
+    with edit_settings("hosts.yml") as groups:
+        groups["masters"]["hosts"]["m4"] = {"ansible_host": addresses["m4"]}
+        groups["workers"]["hosts"]["w2"] = {"ansible_host": addresses["w2"]}
+    with edit_settings() as settings:
+        settings["cluster_allow_even_etcd"] = True
+    wrong = SURVEYED / "host_vars/m4.yml"
+    wrong.write_text(f"etcd_flags: {{listen-metrics-urls: 'http://{old_api().host}:2381'}}", encoding="utf-8")
+    failed = run_playbook("site", inventory=SURVEYED)
+    wrong.unlink()
+    assert failed.code != 0
+    assert "cannot assign requested address" in failed.flat_output, failed.last_lines
+
+
+def test_new_master_and_worker_get_no_value_of_another_host(hosts, addresses, etcdctl, find_program):
+    run("site")
+    api = connect(NEW_KUBECONFIG)
+    assert member_roles(etcdctl, "m4") == all_voters([*MASTERS, "m4"])
+    assert hosts["m4"].socket(f"tcp://{addresses['m4']}:2381").is_listening
+    nodes = [node for node in api.get("/api/v1/nodes")["items"] if is_ready(node)]
+    provider_ids = {node["metadata"]["name"]: node["spec"].get("providerID") for node in nodes}
+    assert provider_ids == {"m4": None, "w2": None, **{name: f"lab://{name}" for name in NODES}}
+    pipe_file(addresses["w2"], file=find_program("agnhost", "agnhost.tar"), command=IMAGE_COMMANDS["containerd"][1])
+    start_pod(api, "on-the-new-worker", "w2")
 
 
 def test_only_root_reads_the_snapshots_with_unencrypted_secrets(hosts):
