@@ -10,12 +10,17 @@ INVENTORY ?= inventories/lab
 KUBERNETES ?=
 ETCD ?=
 SCENARIO ?=
+# For the target molecule: only these test files; KEPT=yes runs them on the hosts that a failure has left;
+# RELEASE=no leaves out the tests that are marked as release.
+FILE :=
+KEPT :=
+RELEASE := yes
 # More arguments for the program that the target runs, such as ansible-playbook or pytest.
 ARGS ?=
 # For the target conformance: conformance, network-policy, dual-stack or a regular expression; and how many tests run at once.
 FOCUS ?= conformance
 PROCESSES ?=
-# How long test-next, simulate and soak run; the scenarios that test-next leaves out; and the seed of simulate and soak.
+# How long test-next, simulate and soak run; the scenarios to leave out; and the seed of simulate and soak.
 MINUTES ?= 60
 SKIP ?=
 SEED ?=
@@ -41,6 +46,7 @@ unexport PYTHONUNBUFFERED
 # The clusters of the tests may have their keys in the workspace of a CI job.
 unexport CI_PROJECT_DIR GITHUB_WORKSPACE JENKINS_URL
 LAB := $(VENV)/bin/python -m lab
+SCENARIOS := $(VENV)/bin/python -m tests.gate.scenarios
 
 # A default version of the component table: $(call version,NEWEST or PREVIOUS,PACKAGE).
 version = $(shell python3 -c 'from lab import versions; print(versions.$(1)["$(2)"])')
@@ -50,22 +56,6 @@ TESTED_ETCD = $(call version,NEWEST,etcd) $(call version,PREVIOUS,etcd)
 
 # The version of Kubernetes that the upgrade scenarios start from. Some other scenarios use it, too.
 UPGRADE_FROM = $(call version,PREVIOUS,kubernetes)
-
-# The version of runc that the scenario applications upgrades.
-OLD_RUNC = $(shell $(VENV)/bin/python -c 'from tests.manual.tools import OLD_RUNC; print(OLD_RUNC)')
-
-# The versions of Kubernetes in the scenario versions.
-WHOLE_RANGE = $(shell python3 -c 'from lab import versions; print(*versions.whole_range())')
-
-# What a worker and its tests need in the scenario arm64.
-ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
-
-# The scenarios in LONG run only with test-all and test-next.
-LONG := adopt adopt_one_master air_gap applications arm64 cloud default distributions dual_stack ecosystem events external heal journey kernel large manual members members_moved official one_master ordinary outage own_network policies pools pressure reboot red_hat restore rotate runtimes server takeover team troubles upgrade upgrade_failure versions virtual_address
-SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
-CORE := $(filter-out $(LONG),$(SCENARIOS))
-# Of the programs that only tests need, `make test` builds these.
-SHORT_PACKAGES := agnhost otelcol_contrib $(if $(filter default,$(CORE)),metrics_server)
 
 ##@ A cluster on this machine
 
@@ -120,15 +110,24 @@ fast: venv ## ruff and the quick unit tests, without root
 
 .PHONY: test
 test: newest-ansible venv ## all checks and tests, except those that are marked as long
-	@QUORATE_TEST_SHORT=yes tests/gate/all.sh $(CORE)
+	@QUORATE_TEST_SHORT=yes tests/gate/all.sh gate
+
+.PHONY: test-long
+test-long: ## the scenarios of the tier long, without the tests that are marked as release
+	@$(MAKE) molecule SCENARIO=long RELEASE=no
+
+.PHONY: test-release
+test-release: ## the scenarios of the tier release
+	@$(MAKE) molecule SCENARIO=release
 
 .PHONY: test-all
 test-all: newest-ansible venv ## all checks and tests
-	@tests/gate/all.sh $(SCENARIOS)
+	@tests/gate/all.sh gate long release
 
 .PHONY: test-next
 test-next: venv ## the parts of test-all whose last pass is the oldest: MINUTES=60 SKIP="policies arm64"
-	@python -m tests.gate.next_scenarios --minutes="$(MINUTES)" $(filter-out $(SKIP),$(filter $(LONG),$(SCENARIOS)) checks $(CORE))
+	@names=$$($(SCENARIOS) list long release gate --skip="$(filter-out checks,$(SKIP))")
+	python -m tests.gate.next_scenarios --minutes="$(MINUTES)" $$names $(filter-out $(SKIP),checks)
 
 .PHONY: checks
 checks: newest-ansible venv ## all of test-all except the scenarios
@@ -172,10 +171,14 @@ importer: collection ## check the built collection with the importer of Galaxy a
 test-packages: venv ## install the Debian packages that the lab and the tests need
 	@$(LAB) setup --tests
 
+.PHONY: common-binaries
+common-binaries: test-packages ## download or build the binaries that all scenarios may use
+	@$(LAB) binaries --etcd $(TESTED_ETCD)
+	$(LAB) binaries --only agnhost otelcol_contrib
+
 .PHONY: tested-binaries
-tested-binaries: test-packages ## download or build the binaries for all tests
-	@$(LAB) binaries $(if $(QUORATE_TEST_SHORT),,--tests) --etcd $(TESTED_ETCD)
-	$(if $(QUORATE_TEST_SHORT),$(LAB) binaries --only $(SHORT_PACKAGES))
+tested-binaries: common-binaries ## download or build the binaries for all tests
+	@$(if $(QUORATE_TEST_SHORT),,$(LAB) binaries --tests)
 
 .PHONY: upgrade-binaries
 upgrade-binaries: setup ## download or build the binaries that the upgrade scenarios start from
@@ -202,17 +205,12 @@ untimed-integration: venv
 	@tests/gate/integration.sh -m untimed --numprocesses 1
 
 .PHONY: molecule
-molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (default: all except the long ones)
-	@$(if $(filter upgrade% adopt% air_gap journey manual own_network pools runtimes virtual_address,$(or $(SCENARIO),$(CORE))),$(LAB) binaries --kubernetes $(UPGRADE_FROM))
-	@$(if $(filter versions,$(SCENARIO)),$(LAB) binaries --kubernetes $(WHOLE_RANGE))
-	@$(if $(filter runtimes,$(SCENARIO)),$(LAB) runtimes)
-	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))
-	@$(if $(filter applications,$(SCENARIO)),$(LAB) binaries --addons; $(LAB) binaries --only runc --runc $(OLD_RUNC))
-	@$(if $(filter air_gap,$(SCENARIO)),$(LAB) binaries --addons)
-	@$(if $(filter ecosystem,$(SCENARIO)),$(LAB) binaries --only busybox cert_manager gateway_api traefik)
-	@$(if $(filter large,$(SCENARIO)),$(LAB) binaries --only kwok)
-	@$(if $(filter manual,$(SCENARIO)),python -m tests.manual.tools)
-	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $(or $(SCENARIO),$(CORE))
+molecule: venv ## test whole clusters: SCENARIO=name or tier (default: gate) FILE=test_name.py KEPT=yes
+	@names=$$($(SCENARIOS) list $(or $(SCENARIO),gate) --skip="$(filter-out checks,$(SKIP))" --files="$(FILE)")
+	$(MAKE) common-binaries
+	$(SCENARIOS) build $$names
+	export QUORATE_TEST_FILES="$(FILE)" QUORATE_TEST_KEPT="$(KEPT)" QUORATE_TEST_RELEASE="$(RELEASE)"
+	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $$names
 
 .PHONY: manual-output
 manual-output: ## run the scenario manual, and write the real output into the pages

@@ -18,14 +18,18 @@ from testinfra.host import Host
 
 from lab import paths, platform, versions
 from tests.cluster.api import Api, connect
-from tests.cluster.etcd import EVENTS_CLIENT, OPERATOR, operator_context
+from tests.cluster.etcd import EVENTS_CLIENT, OPERATOR, all_voters, member_roles, operator_context
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import inventory_source
 from tests.cluster.ssh import SSH_OPTIONS
-from tests.cluster.workload import Workload
+from tests.cluster.wait import wait_until_empty
+from tests.cluster.workload import Workload, is_ready
+from tests.gate.scenarios import find_scenario
 
 ETCDCTL = f"etcdctl --endpoints=https://127.0.0.1:2379 --command-timeout=30s --dial-timeout=10s --cacert=/etc/etcd/pki/ca.crt {OPERATOR}"
 MEASUREMENTS = pytest.StashKey[list[str]]()
+CHOSEN_FILES = pytest.StashKey[list[Path]]()
+ALL_LEFT_OUT = pytest.StashKey[bool]()
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
@@ -40,9 +44,39 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         )
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Run the upgrade first, so that all other tests check the upgraded cluster."""
+def pytest_configure(config: pytest.Config) -> None:
+    """Choose the files for `make molecule FILE=...`. Molecule itself can only run directories."""
+    names = os.environ.get("QUORATE_TEST_FILES", "").split()
+    if not names:
+        return
+    scenario = find_scenario(Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"]).name)
+    files = scenario.find_test_files(names)
+    if os.environ.get("QUORATE_TEST_KEPT") == "yes":
+        config.args = [str(path) for path in files]
+    else:
+        always = ("fresh", *scenario.setup, "secrets")
+        config.stash[CHOSEN_FILES] = files + [path for path in scenario.list_test_files() if path.parent.name in always]
+
+
+def is_left_out(item: pytest.Item) -> bool:
+    if os.environ.get("QUORATE_TEST_RELEASE") == "no" and item.get_closest_marker("release"):
+        return True
+    return CHOSEN_FILES in item.config.stash and item.path.resolve() not in item.config.stash[CHOSEN_FILES]
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Apply FILE and RELEASE. Run the upgrade first, so that all other tests check the upgraded cluster."""
+    left_out = [item for item in items if is_left_out(item)]
+    config.hook.pytest_deselected(items=left_out)
+    items[:] = [item for item in items if item not in left_out]
+    config.stash[ALL_LEFT_OUT] = bool(left_out) and not items
     items.sort(key=lambda item: not item.path.name.startswith("test_upgrade"))
+
+
+def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
+    """A step of the sequence does not fail because FILE or RELEASE has left out all its tests."""
+    if exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and session.config.stash.get(ALL_LEFT_OUT, False):
+        session.exitstatus = pytest.ExitCode.OK
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
@@ -234,3 +268,32 @@ def playbook_runs() -> list[dict[str, Any]]:
     """The modules that each playbook run of this scenario executed, in order. See the callback count_executions."""
     lines = Path(os.environ["QUORATE_EXECUTIONS_PATH"]).read_text(encoding="utf-8").splitlines()
     return [json.loads(line) for line in lines]
+
+
+@pytest.fixture(scope="module")
+def healthy_cluster(
+    request: pytest.FixtureRequest,
+    inventory: Path,
+    addresses: Mapping[str, str],
+    node_names: list[str],
+    group_hosts: Callable[[str], list[str]],
+    etcdctl: Callable[..., str],
+) -> Iterator[None]:
+    """Before and after the tests of a file, the cluster has the nodes and members of the inventory, and all work."""
+
+    def check() -> None:
+        for name in group_hosts("etcd"):
+            assert member_roles(etcdctl, name) == all_voters(group_hosts("etcd"))
+        # The file may have rotated the CAs.
+        client = connect(inventory / "admin.kubeconfig")
+        for name in group_hosts("masters"):
+            assert client.at_server(f"https://{addresses[name]}:{client.port}").request("/readyz").status == 200, name
+        ready = [node for node in client.get("/api/v1/nodes")["items"] if is_ready(node)]
+        assert sorted(node["metadata"]["name"] for node in ready if not node["spec"].get("unschedulable")) == node_names
+        assert client.get("/api/v1/namespaces", query={"fieldSelector": "status.phase=Terminating"})["items"] == []
+
+    wait_until_empty("a healthy cluster before the file", check, within=180, every=2)
+    failures = request.session.testsfailed
+    yield
+    if request.session.testsfailed == failures:
+        wait_until_empty("a healthy cluster after the file", check, within=180, every=2)

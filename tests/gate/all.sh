@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
 # Run all checks and tests. Stop at the first failure. At the end, print the number of passed, failed and skipped tests.
 # Integration tests and scenarios wait for much of their time. Builds, static checks and tests that may run slowly use that time, in the background.
-# usage: all.sh [SCENARIO ...]
+# usage: all.sh [SCENARIO|TIER ...]
 set -euo pipefail
 
-# These scenarios tolerate a busy machine, so the checks run beside them. The smallest clusters come first: they leave most time.
-UNTIMED=(single restore members heal together default)
 # Those that use one processor come first. The unit tests use two, so none is idle at the end.
 CHECKS=(sanity lint untimed-integration importer interface-tests playbook-tests slow-unit)
 
 cd "$(dirname "$0")/../.."
+# The checks run beside the scenarios that tolerate a busy machine.
+untimed=$(python -m tests.gate.scenarios list-untimed "$@")
+timed=$(python -m tests.gate.scenarios list "$@" --skip="$untimed")
 mkdir -p .cache
 export QUORATE_TEST_RESULTS=$PWD/.cache/test_results
 : >"$QUORATE_TEST_RESULTS"
@@ -60,7 +61,9 @@ finish() {
 
 scenario() {
     step "molecule $1" make molecule SCENARIO="$1"
-    if [ "$1" = journey ]; then step "molecule journey, installed from git" make molecule SCENARIO=journey INSTALL=git; fi
+    local variables
+    read -ra variables < <(python -m tests.gate.scenarios repeat-with "$1")
+    if [ ${#variables[@]} -gt 0 ]; then step "molecule $1, ${variables[*]}" make molecule SCENARIO="$1" "${variables[@]}"; fi
 }
 
 step "quick checks" make fast
@@ -71,17 +74,13 @@ background checks make --jobs=2 --output-sync=target --keep-going "${CHECKS[@]}"
 if [ $# -gt 0 ]; then background binaries make tested-binaries host-image; fi
 step integration make timed-integration
 if [ $# -gt 0 ]; then step binaries follow binaries; fi
-for name in "${UNTIMED[@]}"; do
-    if [[ " $* " == *" $name "* ]]; then scenario "$name"; fi
-done
+for name in $untimed; do scenario "$name"; done
 step checks finish checks
 if [ $# -eq 0 ]; then
     # For make test-next.
     python -m tests.gate.passes checks "$SECONDS"
 fi
-for name in "$@"; do
-    if [[ " ${UNTIMED[*]} " != *" $name "* ]]; then scenario "$name"; fi
-done
+for name in $timed; do scenario "$name"; done
 
 printf '\n'
 printf '%s\n' "${durations[@]}"

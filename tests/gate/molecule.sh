@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Run Molecule scenarios one after another. Stop at the first failure, and keep its hosts for debugging.
 # usage: molecule.sh SCENARIO ...
+# QUORATE_TEST_FILES, QUORATE_TEST_KEPT and QUORATE_TEST_RELEASE are FILE, KEPT and RELEASE of `make molecule`.
 set -euo pipefail
 
 cd "$(dirname "$0")/../.."
@@ -8,12 +9,26 @@ cd "$(dirname "$0")/../.."
 export MOLECULE_GLOB="molecule/*/molecule.yml"
 # Borders would wrap long messages.
 export MOLECULE_COMMAND_BORDERS=false
+if [ "${QUORATE_TEST_KEPT:-no}" != no ]; then
+    if [ $# -ne 1 ] || [ -z "${QUORATE_TEST_FILES:-}" ]; then
+        echo "KEPT needs one scenario and a file. Example: make molecule SCENARIO=default FILE=test_status.py KEPT=yes" >&2
+        exit 2
+    fi
+    # A scenario that runs the installed package gets the current code.
+    molecule dependency --scenario-name "$1"
+    for file in $QUORATE_TEST_FILES; do
+        QUORATE_TEST_KEPT=yes QUORATE_TEST_FILES=$file molecule verify --scenario-name "$1"
+    done
+    exit
+fi
+
 for scenario in "$@"; do
     started=$SECONDS
     # Delete Molecule's state of an earlier failure, so that it creates the hosts again.
     molecule reset --scenario-name "$scenario" >/dev/null
     if ! molecule test --destroy=never --scenario-name "$scenario"; then
         echo "The hosts of scenario $scenario are kept for debugging. 'make destroy' removes them." >&2
+        echo "To run a file on them: make molecule SCENARIO=$scenario FILE=test_NAME.py KEPT=yes" >&2
         exit 1
     fi
     molecule destroy --scenario-name "$scenario"

@@ -45,6 +45,12 @@ def record(path: Path, scenario: str, latest: Pass) -> None:
     new.replace(path)
 
 
-# A run without the long tests is no whole pass.
-if __name__ == "__main__" and not os.environ.get("QUORATE_TEST_SHORT"):
+def is_whole_run() -> bool:
+    """Return whether the run has left out no tests."""
+    if os.environ.get("QUORATE_TEST_SHORT") or os.environ.get("QUORATE_TEST_FILES"):
+        return False
+    return os.environ.get("QUORATE_TEST_RELEASE") != "no"
+
+
+if __name__ == "__main__" and is_whole_run():
     record(default_path(), sys.argv[1], Pass(ended=round(time.time()), seconds=int(sys.argv[2])))

@@ -8,6 +8,8 @@ from typing import Any
 import pytest
 import yaml
 
+from tests.gate import scenarios
+
 ROOT = Path(__file__).resolve().parents[2]
 SCENARIOS = [pytest.param(path.parent, id=path.parent.name) for path in sorted(ROOT.glob("molecule/*/molecule.yml"))]
 SHARED: dict[str, Any] = yaml.safe_load((ROOT / ".config/molecule/config.yml").read_text(encoding="utf-8"))
@@ -36,26 +38,12 @@ def test_directories_and_playbooks_of_the_sequence_exist(scenario: Path) -> None
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_sequence_includes_check_mode_and_idempotence(scenario: Path) -> None:
-    steps = ["verify" if step == "verify tests" else step for step in sequence(scenario)]
-    wanted = ["create", "verify ../shared/fresh", "converge", "idempotence", "verify", "destroy"]
-    if scenario.name not in TOPOLOGIES:
-        # Such a scenario tests an operation, so the steps that the topologies cover are optional.
-        wanted = [step for step in wanted if step in steps or step in ("create", "converge", "verify", "destroy")]
-    if scenario.name in (
-        "adopt",
-        "adopt_one_master",
-        "air_gap",
-        "applications",
-        "journey",
-        "manual",
-        "official",
-        "ordinary",
-        "outage",
-        "together",
-    ):
-        # Their tests build the cluster.
-        wanted.remove("converge")
-    assert [step for step in steps if step in wanted] == wanted
+    steps = sequence(scenario)
+    assert "create" in steps
+    # The other scenarios test operations, and their tests may build the cluster.
+    if scenario.name in TOPOLOGIES:
+        wanted = ["create", "verify ../shared/fresh", "converge", "idempotence", "verify", "destroy"]
+        assert [step for step in steps if step in wanted] == wanted
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
@@ -70,3 +58,38 @@ def test_inventory_links_the_settings_of_the_lab(scenario: Path) -> None:
 
 def test_default_scenario_uses_the_inventory_of_the_lab() -> None:
     assert (ROOT / "molecule/default/inventory/hosts.yml").resolve() == ROOT / "inventories/lab/hosts.yml"
+
+
+@pytest.mark.parametrize("scenario", SCENARIOS)
+def test_declaration_is_valid_and_the_sequence_runs_every_file(scenario: Path) -> None:
+    declared = scenarios.find_scenario(scenario.name)
+    files = declared.list_test_files()
+    assert declared.name == scenario.name
+    assert declared.tier in scenarios.TIERS
+    assert set(declared.binaries) <= set(scenarios.BINARIES)
+    assert set(declared.setup) <= {path.parent.name for path in files}
+    assert set(scenario.rglob("test_*.py")) <= set(files)
+
+
+def test_tiers_have_all_scenarios(capsys: pytest.CaptureFixture[str]) -> None:
+    assert scenarios.main(["list", *scenarios.TIERS]) == 0
+    assert sorted(capsys.readouterr().out.split()) == sorted(scenario.id for scenario in SCENARIOS)
+
+
+def test_former_name_selects_its_successor_once(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    successor = scenarios.Scenario("default", "long", former_names=["old"])
+    monkeypatch.setattr(scenarios, "read_scenarios", lambda: [successor])
+    assert scenarios.select_scenarios(["old", "long"]) == [successor]
+    assert "default" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("name", ["test_single.py", "molecule/single/tests/test_single.py"])
+def test_file_is_found_by_name_or_path(name: str) -> None:
+    assert scenarios.find_scenario("single").find_test_files([name]) == [ROOT / "molecule/single/tests/test_single.py"]
+
+
+@pytest.mark.parametrize("arguments", [["missing"], ["single", "--files=test_upgrade.py"], ["gate", "--skip=missing"]])
+def test_unknown_name_is_refused(arguments: list[str]) -> None:
+    assert scenarios.main(["list", *arguments]) == 2

@@ -1,7 +1,7 @@
 """The tasks of the manual, done with the blocks of its pages. The hosts and the API show whether each one did its job.
 
 Each test continues from the state that the previous one left. To repeat one on the cluster that a failure has left:
-    PYTEST_ADDOPTS="-k runc" MOLECULE_GLOB="molecule/*/molecule.yml" molecule verify --scenario-name manual
+    PYTEST_ADDOPTS="-k runc" make molecule SCENARIO=manual FILE=test_manual.py KEPT=yes
 All that was typed and printed is in terminal.log, in the ephemeral directory of Molecule.
 """
 

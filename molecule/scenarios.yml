@@ -1,0 +1,159 @@
+---
+# When each scenario runs, and what it needs. The class Scenario in tests/gate/scenarios.py explains the keys.
+
+single:
+  tier: gate
+  binaries: [metrics_server]
+  untimed: true
+
+together:
+  tier: gate
+  untimed: true
+
+default:
+  tier: long
+  binaries: [metrics_server]
+  untimed: true
+
+troubles:
+  tier: long
+
+outage:
+  tier: long
+
+journey:
+  tier: long
+  binaries: [previous_kubernetes]
+  repeat_with: INSTALL=git FILE=test_journey.py
+
+virtual_address:
+  tier: long
+  binaries: [previous_kubernetes]
+
+events:
+  tier: long
+
+rotate:
+  tier: long
+
+team:
+  tier: long
+
+external:
+  tier: long
+  setup: [upgrade]
+
+heal:
+  tier: long
+  untimed: true
+
+restore:
+  tier: long
+  untimed: true
+
+members:
+  tier: long
+  untimed: true
+
+members_moved:
+  tier: long
+
+distributions:
+  tier: long
+  setup: [firewall]
+
+one_master:
+  tier: long
+  binaries: [metrics_server]
+
+runtimes:
+  tier: long
+  binaries: [previous_kubernetes, runtimes]
+
+dual_stack:
+  tier: long
+
+pools:
+  tier: long
+  binaries: [previous_kubernetes, metrics_server]
+
+cloud:
+  tier: long
+  binaries: [cloud_controller]
+
+applications:
+  tier: long
+  binaries: [addons, old_runc]
+
+ecosystem:
+  tier: long
+  binaries: [busybox, cert_manager, gateway_api, traefik]
+
+air_gap:
+  tier: long
+  binaries: [previous_kubernetes, addons]
+
+official:
+  tier: long
+
+adopt:
+  tier: long
+  binaries: [previous_kubernetes]
+
+upgrade:
+  tier: release
+  binaries: [previous_kubernetes]
+  setup: [upgrade]
+
+upgrade_failure:
+  tier: release
+  binaries: [previous_kubernetes]
+
+reboot:
+  tier: release
+
+versions:
+  tier: release
+  binaries: [all_kubernetes]
+
+takeover:
+  tier: release
+  setup: [releases]
+
+adopt_one_master:
+  tier: release
+  binaries: [previous_kubernetes]
+
+manual:
+  tier: release
+  binaries: [previous_kubernetes, manual_tools]
+
+ordinary:
+  tier: release
+
+own_network:
+  tier: release
+  binaries: [previous_kubernetes]
+
+red_hat:
+  tier: release
+
+large:
+  tier: release
+  binaries: [kwok]
+
+arm64:
+  tier: release
+  binaries: [arm64]
+
+kernel:
+  tier: release
+
+policies:
+  tier: release
+
+pressure:
+  tier: release
+
+server:
+  tier: release
