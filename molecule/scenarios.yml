@@ -13,13 +13,7 @@ together:
 default:
   tier: long
   binaries: [metrics_server]
-  untimed: true
-
-troubles:
-  tier: long
-
-outage:
-  tier: long
+  former_names: [outage, troubles]
 
 journey:
   tier: long

@@ -1,5 +1,5 @@
 ---
-# A cluster with stacked etcd: bootstrap, a run without changes, and failures of hosts.
+# A cluster with stacked etcd: bootstrap, a run without changes, ordinary troubles, failures of hosts, and a power cut.
 # All playbooks run as they do for users: from the built package, installed outside the checkout, with the defaults of Ansible.
 scenario:
   name: default
@@ -10,6 +10,10 @@ scenario:
     - converge
     - idempotence
     - verify
+    - verify troubles
+    - verify failures
+    - verify outage
+    - verify last
     - verify ../shared/installed
     - verify ../shared/secrets
     - destroy

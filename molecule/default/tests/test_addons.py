@@ -15,6 +15,8 @@ from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.wait import wait_until, wait_until_empty
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 METRICS_SERVER = {"labelSelector": "k8s-app=metrics-server"}
 SCALED = "quorate-test-scaled"
 CERTIFICATE = "/etc/kubernetes/metrics-server/serving.crt"

@@ -17,6 +17,8 @@ from tests.cluster.inventory import link_inventory
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.secrets import control_node_secrets, host_secrets, search_files, search_patterns
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 FOLDER = "/usr/local/lib/compromised"
 KUBELET = "/etc/kubernetes/kubelet/config.yaml"
 

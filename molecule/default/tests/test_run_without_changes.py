@@ -16,6 +16,8 @@ from tests.cluster.inventory import link_inventory
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.secrets import control_node_secrets, secrets_in_text
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 
 @pytest.fixture
 def current_state(hosts: Mapping[str, Host]) -> Callable[[], Mapping[str, Any]]:

@@ -13,6 +13,8 @@ from tests.cluster.api import Api
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook, smoke_test_results
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 
 def names(api: Api) -> set[str]:
     """Namespaces and PriorityClasses. Those that another test has just deleted may vanish at any time."""

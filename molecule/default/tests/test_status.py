@@ -7,10 +7,13 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
+import pytest
 from testinfra.host import Host
 
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import WITNESS, assert_ok, assert_unchanged, module_counts, run_playbook
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 
 def read_report(inventory: Path) -> dict[str, Any]:

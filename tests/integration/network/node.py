@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network i
 )
 
 SANDBOXES = Path("/run/sandboxes.json")
-"""In place of a container runtime. The scenario troubles asks a real one."""
+"""In place of a container runtime. The scenario default asks a real one."""
 
 FUNCTIONS = {
     "losses": _flanneld.describe_drift,

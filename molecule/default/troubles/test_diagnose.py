@@ -5,10 +5,14 @@ from __future__ import annotations
 import json
 import uuid
 
+import pytest
+
 from tests.cluster.diagnosis import texts
 from tests.cluster.hosts import run_command, start_times
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.secrets import control_node_secrets, host_secrets, secrets_in_text
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 DROP_IN = "/run/systemd/system/kube-proxy.service.d/test.conf"
 VOLUME = "/var/lib/kubelet/pods/test"

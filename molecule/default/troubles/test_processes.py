@@ -8,9 +8,13 @@ import shutil
 import uuid
 from pathlib import Path
 
+import pytest
+
 from tests.cluster.hosts import run_command, start_times
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 DROP_INS = {
     ("w2", "kubelet"): ("/run/systemd/system/kubelet.service.d/10-test.conf", "--lock-file=/run/{}"),

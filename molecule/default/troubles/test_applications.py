@@ -7,9 +7,13 @@ import json
 import shlex
 import time
 
+import pytest
+
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 MASTERS = ("m1", "m2", "m3")
 NAME = "status-test"

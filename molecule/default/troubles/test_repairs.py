@@ -10,6 +10,8 @@ from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.wait import wait_until
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 SERVICE = "/api/v1/namespaces/kube-system/services/kube-dns"
 DATA = "/var/lib/containerd"
 DATABASE = "io.containerd.metadata.v1.bolt/meta.db"

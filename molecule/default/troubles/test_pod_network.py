@@ -11,6 +11,8 @@ from tests.cluster.hosts import run_command, start_times
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 RESERVATIONS = "/var/lib/cni/networks/cbr0"
 HOST_PORT = 18080
 

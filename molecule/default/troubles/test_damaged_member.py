@@ -13,6 +13,8 @@ from tests.cluster.hosts import run_command, start_times
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
 from tests.cluster.wait import wait_until
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 MEMBER, OTHERS = "m3", ("m1", "m2")
 DATA = "/var/lib/etcd/member"
 COMMAND = f"etcd_corrupt_member={MEMBER}"

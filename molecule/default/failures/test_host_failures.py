@@ -23,6 +23,8 @@ from tests.cluster.probe import ProbeProcess
 from tests.cluster.wait import wait_until, wait_until_empty
 from tests.cluster.workload import SERVICE_PORTS, Workload
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 # Time limit for the recovery after a reboot, on a busy machine.
 RECOVERY_TIMEOUT = 240.0
@@ -138,6 +140,7 @@ def test_api_stays_available_without_one_master(
 
 
 @pytest.mark.long
+@pytest.mark.release
 def test_metrics_stay_available_without_one_master(
     api: Api, node_names: list[str], not_recovered_since: Callable[[datetime.datetime], list[str]]
 ) -> None:
@@ -167,6 +170,7 @@ def test_metrics_stay_available_without_one_master(
     wait_until_empty("full recovery", lambda: not_recovered_since(since), within=RECOVERY_TIMEOUT, every=1)
 
 
+@pytest.mark.release
 def test_host_recovers_from_a_reboot(
     api: Api,
     workload: Workload,

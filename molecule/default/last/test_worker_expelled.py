@@ -129,6 +129,7 @@ def test_expelled_worker_cannot_join_again(
 
 
 @pytest.mark.long
+@pytest.mark.release
 def test_denial_outlives_a_missing_record(
     compromised: str,
     statuses: GetStatuses,

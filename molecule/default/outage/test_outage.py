@@ -2,6 +2,8 @@
 
 import time
 
+import pytest
+
 from lab import podman
 from tests.cluster.hosts import run_command, service_properties
 from tests.cluster.lab_command import run_lab_command
@@ -10,6 +12,9 @@ from tests.cluster.power import PowerSupply
 from tests.cluster.script_pods import PODS, create_script_pod, delete_script_pod
 from tests.cluster.wait import wait_until, wait_until_empty
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
+MASTERS = ["m1", "m2", "m3"]
 NETWORK_DELAY = 120
 LATE_NETWORK = """\
 [Unit]
@@ -50,31 +55,28 @@ def assert_not_broken(inventory):
     assert_ok(run_playbook("status", "--extra-vars=status_wait=180", inventory=inventory))
 
 
-def test_site_builds_the_cluster(inventory):
-    assert_ok(run_playbook("site", inventory=inventory))
-
-
-def test_nodes_reserve_resources(nodes):
-    for node in nodes.values():
-        capacity = node["status"]["capacity"]
-        allocatable = node["status"]["allocatable"]
+def test_masters_reserve_resources(nodes):
+    for name in MASTERS:
+        capacity = nodes[name]["status"]["capacity"]
+        allocatable = nodes[name]["status"]["allocatable"]
         reserved_kibibytes = int(capacity["memory"].removesuffix("Ki")) - int(allocatable["memory"].removesuffix("Ki"))
         assert reserved_kibibytes > 2**20
         assert allocatable["cpu"] != capacity["cpu"]
 
 
 def test_cluster_returns_after_a_power_cut_with_a_late_network(hosts, addresses, inventory, report):
-    for name, host in hosts.items():
+    masters = {name: hosts[name] for name in MASTERS}
+    for name, host in masters.items():
         unit = LATE_NETWORK.format(delay=NETWORK_DELAY, address=addresses[name])
         append_to_file(host, "/etc/systemd/system/late-network.service", unit)
         run_command(host, "systemctl enable late-network")
-    run_lab_command("kill", *hosts)
-    podman.podman("start", *hosts)
+    run_lab_command("kill", *masters)
+    podman.podman("start", *masters)
     time.sleep(NETWORK_DELAY)
     began = time.monotonic()
-    for host in hosts.values():
+    for host in masters.values():
         wait_until_empty("all units", lambda host=host: list_inactive_units(host), within=600)
-        run_command(host, "systemctl disable late-network")
+        run_command(host, "systemctl disable late-network && rm /etc/systemd/system/late-network.service")
         assert count_restarts(host, "etcd") > 20
     report(f"all units were active {time.monotonic() - began:.0f} s after the network had come")
     assert_not_broken(inventory)
@@ -96,8 +98,13 @@ def test_member_waits_for_its_disk(hosts, etcdctl):
     wait_until_empty("all units", lambda: list_inactive_units(host), within=300)
     assert "is healthy" in etcdctl("m3", "endpoint", "health")
 
+    run_command(host, "systemctl stop etcd && umount /var/lib/etcd && mv -T /srv/etcd /var/lib/etcd")
+    run_command(host, "sed -i /late-disk/d /etc/fstab && rm /etc/systemd/system/late-disk.service")
+    run_command(host, "systemctl daemon-reload && systemctl start etcd")
+    wait_until("the member without the disk", lambda: etcdctl("m3", "endpoint", "health"), within=120)
 
-def test_pod_gets_time_to_stop_in_a_shutdown(api, hosts, inventory):
+
+def test_pod_gets_time_to_stop_in_a_shutdown(api, hosts, inventory, kubectl):
     host = hosts["m2"]
     # systemd alone would send SIGTERM too, but stop kubelet and the network of pods at the same time.
     script = "trap 'sleep 10; touch /srv/stopped; exit' TERM; touch /srv/started; while true; do sleep 1; done"
@@ -111,6 +118,9 @@ def test_pod_gets_time_to_stop_in_a_shutdown(api, hosts, inventory):
     assert api.get(f"{PODS}/slow-to-stop")["status"]["phase"] == "Succeeded", "otherwise kubelet would start it again"
     delete_script_pod(api, "slow-to-stop")
     assert_not_broken(inventory)
+    run_command(host, "rm /srv/started /srv/stopped")
+    # Kubernetes keeps the pods of add-ons that the shutdown has ended.
+    kubectl("delete", "pods", "--namespace=kube-system", "--field-selector=status.phase!=Running,status.phase!=Pending")
 
 
 def test_crash_loop_is_reported_and_ends_with_its_cause(hosts, inventory):

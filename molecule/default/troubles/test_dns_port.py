@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import json
 
+import pytest
+
 from tests.cluster.applications import DNS_DEPLOYMENT
 from tests.cluster.dns import dns_ports, queries
 from tests.cluster.playbook import assert_ok, kill_playbook_when, run_playbook
 from tests.cluster.wait import wait_until
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 CONFIG_MAP = "/api/v1/namespaces/kube-system/configmaps/coredns"
 
