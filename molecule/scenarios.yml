@@ -19,13 +19,7 @@ journey:
   tier: long
   binaries: [previous_kubernetes]
   repeat_with: INSTALL=git FILE=test_journey.py
-
-virtual_address:
-  tier: long
-  binaries: [previous_kubernetes]
-
-events:
-  tier: long
+  former_names: [events, virtual_address]
 
 rotate:
   tier: long

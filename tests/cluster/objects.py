@@ -6,6 +6,7 @@ import json
 import uuid
 
 from .api import Api
+from .etcd import Etcdctl
 from .wait import wait_until
 
 CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
@@ -31,3 +32,8 @@ def new_event(api: Api) -> str:
     event = {"metadata": {"name": name}, "involvedObject": {"kind": "Pod", "name": "one", "namespace": "default"}}
     wait_until("a new Event", lambda: api.request(EVENTS, method="POST", body=event).status in (201, 409), within=30)
     return name
+
+
+def has_event(client: Etcdctl, event: str) -> bool:
+    """Whether the etcd of this client stores an Event of `new_event`, according to its member m1."""
+    return event in client("m1", "get", f"/registry/events/default/{event}", "--keys-only")

@@ -1,5 +1,5 @@
 ---
-# Three masters with stacked etcd, and one worker.
+# Three masters with stacked etcd, one worker, and a spare.
 masters:
   hosts:
     m1: {ansible_host: 192.168.77.11}
@@ -8,3 +8,6 @@ masters:
 workers:
   hosts:
     w1: {ansible_host: 192.168.77.21}
+etcd_spares:
+  hosts:
+    e4: {ansible_host: 192.168.77.34}

@@ -16,25 +16,35 @@ from lab import versions
 from tests.cluster import openssl
 from tests.cluster.api import KubeconfigApi, connect
 from tests.cluster.availability import assert_available
-from tests.cluster.etcd import endpoint_status, operator_context
+from tests.cluster.etcd import all_voters, endpoint_status, member_roles, operator_context
 from tests.cluster.hosts import run_command, run_parallel, run_script, start_times
+from tests.cluster.objects import has_event, new_event
 from tests.cluster.playbook import assert_no_warning, assert_ok, assert_unchanged, run_playbook
 from tests.cluster.power import PowerSupply
+from tests.cluster.probe import Probe
+from tests.cluster.virtual_address import ADDRESS, Holders
 from tests.cluster.wait import wait_until_empty
 
 MASTERS = ["m1", "m2", "m3"]
 WORKER = "w1"
 OLD, NEW = versions.PREVIOUS["kubernetes"], versions.DEFAULT["kubernetes"]
-FLAGS = {"event-ttl": "2h"}
+EVENTS_DATA = "/var/lib/etcd-events"
 NODE_PROGRAMS = ("kubelet", "kube-proxy")
 MASTER_PROGRAMS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
 
 
+@pytest.fixture(scope="session")
+def addresses(addresses):
+    """Without the spare, which runs nothing."""
+    return {name: addresses[name] for name in (*MASTERS, WORKER)}
+
+
 @pytest.fixture(scope="module")
 def settings(inventory):
-    """A function that writes the variables of the cluster, as its operator does."""
+    """A function that writes the variables that differ from base.yml, as an operator does."""
     path = inventory / "group_vars/all/cluster.yml"
-    return lambda **variables: path.write_text(yaml.safe_dump(variables, explicit_start=True), encoding="utf-8")
+    yield lambda **variables: path.write_text(yaml.safe_dump(variables, explicit_start=True), encoding="utf-8")
+    path.unlink(missing_ok=True)
 
 
 @pytest.fixture(scope="module")
@@ -51,7 +61,9 @@ def client(inventory):
 @pytest.fixture
 def probe(client, addresses):
     """A function that asserts during a `with` block that no request through the load balancer of a host fails, and no write is lost."""
-    return lambda through=WORKER: assert_available(client, addresses, through=through, servers=MASTERS)
+    return lambda through=WORKER, **options: assert_available(
+        client, addresses, through=through, servers=MASTERS, **options
+    )
 
 
 def wait_for_nodes(client):
@@ -134,7 +146,7 @@ def test_ansible_has_no_configuration_file(report):
 
 def test_site_builds_the_cluster(settings, run, inventory, hosts, etcdctl):
     assert run_parallel(lambda name: start_times(hosts[name]), hosts) == {name: {} for name in hosts}
-    settings(cluster_version=OLD)
+    settings(cluster_version=OLD, cluster_events_store="shared", masters_api_server_flags={})
     run("site")
     assert_running_version(OLD, hosts, etcdctl)
     wait_for_nodes(connect(inventory / "admin.kubeconfig"))
@@ -146,23 +158,62 @@ def test_second_run_restarts_nothing(run, hosts):
     assert run_parallel(lambda name: start_times(hosts[name]), hosts) == before
 
 
-def test_changed_flag_reaches_each_api_server(settings, run, probe, hosts):
+def test_preview_shows_the_etcd_for_events_and_starts_nothing(settings, play, hosts):
+    settings(cluster_version=OLD)
+    output = assert_ok(play("site", "--check", "--diff")).output
+    assert "etcd-events.service" in output
+    assert "--etcd-servers-overrides=/events#https://" in output
+    assert not hosts["m1"].file(EVENTS_DATA).exists
+
+
+def test_some_of_the_members_do_not_bootstrap_the_etcd_for_events(settings, play, hosts):
+    settings(cluster_version=OLD)
+    run = play("site", "--limit=m1,m2")
+    assert "m3 could not be observed" in run.flat_output, run.last_lines
+    assert not hosts["m1"].file(EVENTS_DATA).exists
+
+
+def test_api_servers_get_a_flag_and_the_etcd_for_events(settings, run, play, probe, client, hosts, etcdctl, eventsctl):
     assert flags_of_api_servers(hosts) == {name: [] for name in MASTERS}
-    settings(cluster_version=OLD, masters_api_server_flags=FLAGS)
+    before = {name: start_times(hosts[name])["etcd"] for name in MASTERS}
+    settings(cluster_version=OLD)
     with probe():
         run("site")
     assert flags_of_api_servers(hosts) == {name: ["--event-ttl=2h"] for name in MASTERS}
+    event = new_event(client)
+    assert (has_event(eventsctl, event), has_event(etcdctl, event)) == (True, False)
+    assert member_roles(eventsctl, "m1") == all_voters(MASTERS)
+    assert {name: start_times(hosts[name])["etcd"] for name in MASTERS} == before
+    assert "--snapshot-count=20000" in run_command(hosts["m1"], "systemctl cat etcd-events")
+    assert_unchanged(run("site"))
+    assert_ok(play("status", status_wait=60))
 
 
-def test_upgrade_replaces_the_running_programs(settings, run, probe, client, hosts, etcdctl):
-    settings(cluster_version=NEW, masters_api_server_flags=FLAGS)
-    with probe():
+def test_upgrade_replaces_the_running_programs(
+    settings, run, probe, client, hosts, etcdctl, eventsctl, events_liveness, report
+):
+    """The virtual address moves without a failed request, and the Events stay."""
+    event = new_event(client)
+    settings(cluster_version=NEW)
+    virtual = Probe(api=client.at_server(f"https://{ADDRESS}:6443", timeout=10), name="virtual")
+    with probe(etcd=events_liveness), virtual, Holders() as holders:
         run("upgrade")
     assert_running_version(NEW, hosts, etcdctl)
     wait_for_nodes(client)
 
+    virtual.find_lost_writes()
+    result = virtual.result
+    report(f"upgrade, at the virtual address: {len(result.retried)} retried, longest gap {result.longest_gap:.1f} s")
+    assert (result.failed, result.lost) == ([], [])
+    assert len(set().union(*holders.seen)) > 1
+    assert max(map(len, holders.seen)) == 1, holders.seen
 
-def test_rotation_replaces_the_served_certificates(run, probe, client, inventory, hosts, addresses):
+    assert {endpoint_status(eventsctl, name)["version"] for name in MASTERS} == {versions.ETCD[versions.minor(NEW)]}
+    assert has_event(eventsctl, event)
+
+
+def test_rotation_replaces_the_served_certificates(run, probe, client, inventory, hosts, addresses, eventsctl):
+    event = new_event(client)
     old_cas, old_client = read_cas(inventory), connect(inventory / "admin.kubeconfig")
     assert signed_by(old_cas, served_certificates(hosts, addresses)) == {True}
     with probe():
@@ -172,16 +223,22 @@ def test_rotation_replaces_the_served_certificates(run, probe, client, inventory
     assert signed_by(old_cas, served) == {False}
     with pytest.raises(ssl.SSLCertVerificationError):
         old_client.get("/api/v1/nodes")
+    assert [has_event(eventsctl, one) for one in (event, new_event(client))] == [True, True]
     wait_for_nodes(client)
 
 
 @pytest.mark.parametrize(("group", "names", "through"), [("masters", MASTERS, WORKER), ("workers", [WORKER], "m1")])
-def test_hosts_reboot(run, probe, client, hosts, group, names, through):
+def test_hosts_reboot(run, probe, client, hosts, eventsctl, group, names, through):
     """One group at a time, because the probe needs the load balancer of a host that stays up."""
     before = boots(hosts)
+    events_started = start_times(hosts["m2"])["etcd-events"]
     with probe(through), PowerSupply(names):
         run("reboot", "--limit", group, "-e", "reboot_all=true")
     assert sorted(name for name, boot in boots(hosts).items() if boot != before[name]) == names
+    assert (start_times(hosts["m2"])["etcd-events"] != events_started) == ("m2" in names)
+    assert member_roles(eventsctl, "m2") == all_voters(MASTERS)
+    assert [name for name in MASTERS if hosts[name].file("/run/quorate-lock").exists] == []
+    assert "changed reboot on " in run("history", "-e", "cluster_history_length=1").output
     wait_for_nodes(client)
 
 

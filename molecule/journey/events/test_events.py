@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from lab.versions import PREVIOUS
+from lab.versions import NEWEST, PREVIOUS
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import (
     EVENTS_CLIENT,
@@ -19,65 +19,20 @@ from tests.cluster.etcd import (
     member_roles,
 )
 from tests.cluster.hosts import run_command, start_times
-from tests.cluster.lab_command import run_lab_command
-from tests.cluster.monitor import HealthCheck
-from tests.cluster.objects import new_event
-from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
-from tests.cluster.power import PowerSupply
+from tests.cluster.objects import has_event, new_event
+from tests.cluster.playbook import assert_ok
 from tests.cluster.wait import wait_until
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 MASTERS = ["m1", "m2", "m3"]
 DATA = "/var/lib/etcd-events"
 
 
 @pytest.fixture(scope="module")
-def settings():
-    """What the tests have added to the inventory so far."""
-    return {"cluster_events_store": "separate"}
-
-
-@pytest.fixture
-def play(inventory, settings):
-    def run(name, *arguments, **once):
-        return run_playbook(name, f"--extra-vars={json.dumps({**settings, **once})}", *arguments, inventory=inventory)
-
-    return run
-
-
-@pytest.fixture
-def available(api, addresses, etcd_client):
-    members = {name: HealthCheck(f"https://{addresses[name]}:2382/livez", context=etcd_client) for name in MASTERS}
-    return assert_available(api, addresses, through="m1", servers=MASTERS, etcd=members)
-
-
-def has(client, event) -> bool:
-    return event in client("m1", "get", f"/registry/events/default/{event}", "--keys-only")
-
-
-def test_preview_shows_it_and_starts_nothing(play, hosts):
-    output = assert_ok(play("site", "--check", "--diff")).output
-    assert "etcd-events.service" in output
-    assert "--etcd-servers-overrides=/events#https://" in output
-    assert not hosts["m1"].file(DATA).exists
-
-
-def test_some_of_the_members_do_not_bootstrap_it(play, hosts):
-    run = play("site", "--limit=m1,m2")
-    assert "m3 could not be observed" in run.flat_output, run.last_lines
-    assert not hosts["m1"].file(DATA).exists
-
-
-def test_running_cluster_gets_it(play, api, addresses, hosts, etcdctl, eventsctl):
-    before = {name: start_times(hosts[name])["etcd"] for name in MASTERS}
-    with assert_available(api, addresses, through="m1", servers=MASTERS):
-        assert_ok(play("site"))
-    event = new_event(api)
-    assert (has(eventsctl, event), has(etcdctl, event)) == (True, False)
-    assert member_roles(eventsctl, "m1") == all_voters(MASTERS)
-    assert {name: start_times(hosts[name])["etcd"] for name in MASTERS} == before
-    assert "--snapshot-count=20000" in run_command(hosts["m1"], "systemctl cat etcd-events")
-    assert_unchanged(play("site"))
-    assert_ok(play("status", status_wait=60))
+def api(api, addresses):
+    """The API server of m1, because the virtual address moves while members are down."""
+    return api.at_server(f"https://{addresses['m1']}:{api.port}")
 
 
 def test_api_server_that_fails_to_leave_it_is_rolled_back(play, api, hosts, eventsctl):
@@ -85,7 +40,7 @@ def test_api_server_that_fails_to_leave_it_is_rolled_back(play, api, hosts, even
     assert "kube-apiserver did not become ready" in run.flat_output, run.last_lines
     for name in MASTERS:
         assert run_command(hosts[name], "curl -sSk https://127.0.0.1:6443/readyz") == "ok"
-    assert has(eventsctl, new_event(api))
+    assert has_event(eventsctl, new_event(api))
     assert_ok(play("site"))
 
 
@@ -106,13 +61,14 @@ def test_member_that_has_lost_its_data_joins_again(play, hosts, eventsctl):
     assert member_roles(eventsctl, "m1") == all_voters(MASTERS)
 
 
-def test_other_version_keeps_the_events(play, settings, api, eventsctl, available):
+@pytest.mark.release
+@pytest.mark.parametrize("version", [PREVIOUS["etcd"], NEWEST["etcd"]], ids=["downgrade", "upgrade"])
+def test_other_version_keeps_the_events(play, variables, api, addresses, eventsctl, events_liveness, version):
     event = new_event(api)
-    settings["cluster_versions"] = {"flannel_cni": "0.9.1", "etcd": PREVIOUS["etcd"]}
-    with available:
-        assert_ok(play("upgrade"))
-    assert {endpoint_status(eventsctl, name)["version"] for name in MASTERS} == {PREVIOUS["etcd"]}
-    assert has(eventsctl, event)
+    with assert_available(api, addresses, through="m1", servers=MASTERS, etcd=events_liveness):
+        assert_ok(play("upgrade", cluster_versions={**variables["m1"]["cluster_versions"], "etcd": version}))
+    assert {endpoint_status(eventsctl, name)["version"] for name in MASTERS} == {version}
+    assert has_event(eventsctl, event)
 
 
 def test_status_warns_before_its_database_is_full(play, hosts, eventsctl):
@@ -146,16 +102,7 @@ def test_host_does_not_reboot_while_another_member_is_down(play, hosts, eventsct
     assert "m2 may not be stopped" in play("reboot", "--limit=m2", reboot_all=True).flat_output
     assert start_times(hosts["m2"]) == before
     run_command(hosts["m3"], "systemctl start etcd-events")
-    with PowerSupply(["m2"]):
-        assert_ok(play("reboot", "--limit=m2", reboot_all=True))
-    assert start_times(hosts["m2"])["etcd-events"] != before["etcd-events"]
-    assert member_roles(eventsctl, "m2") == all_voters(MASTERS)
-
-
-def test_rotation_of_the_ca_keeps_the_events(play, api, eventsctl):
-    event = new_event(api)
-    assert_ok(play("rotate_ca", rotate_only="etcd"))
-    assert [has(eventsctl, one) for one in (event, new_event(api))] == [True, True]
+    wait_until("the member", lambda: eventsctl("m3", "endpoint", "health"), within=60)
 
 
 def test_it_can_be_given_up_without_a_quorum(play, api, hosts, etcdctl):
@@ -164,14 +111,14 @@ def test_it_can_be_given_up_without_a_quorum(play, api, hosts, etcdctl):
     wait_until("an API server that is not ready", lambda: api.request("/readyz").status != 200, within=60)
     assert "the etcd for Events has no quorum" in play("status").flat_output
     assert_ok(play("site", cluster_events_store="shared"))
-    assert has(etcdctl, new_event(api))
+    assert has_event(etcdctl, new_event(api))
     assert [name for name in MASTERS if hosts[name].file("/etc/systemd/system/etcd-events.service").exists] == []
     assert run_command(hosts["m1"], f"ls {DATA}").startswith("member.backup-")
 
 
 def test_it_starts_anew(play, api, eventsctl):
     assert_ok(play("site"))
-    assert has(eventsctl, new_event(api))
+    assert has_event(eventsctl, new_event(api))
 
 
 def test_restore_starts_it_anew(play, inventory, api, eventsctl):
@@ -180,9 +127,15 @@ def test_restore_starts_it_anew(play, inventory, api, eventsctl):
     snapshot = max((inventory / "snapshots").glob("*.db"))
     assert_ok(play("restore", restore_snapshot=str(snapshot), restore_confirmed="kubernetes"))
     assert cluster_id(eventsctl, "m1") != before
-    assert has(eventsctl, new_event(api))
+    assert has_event(eventsctl, new_event(api))
 
 
+def test_flannel_has_its_permissions_and_its_network_after_the_restore(etcdctl):
+    assert json.loads(etcdctl("m3", "auth", "status", "--write-out=json"))["enabled"]
+    assert etcdctl("m1", "get", "--print-value-only", "/coreos.com/network/config").strip()
+
+
+@pytest.mark.release
 def test_member_that_is_reset_leaves_and_joins_again(play, hosts, etcdctl, eventsctl):
     run_command(hosts["m2"], "systemctl stop etcd-events")
     assert "m3 may not be removed" in play("reset", "--limit=m3", reset_confirmed=True).flat_output
@@ -192,22 +145,3 @@ def test_member_that_is_reset_leaves_and_joins_again(play, hosts, etcdctl, event
     assert member_roles(eventsctl, "m1") == all_voters(["m1", "m2"])
     assert_ok(play("site"))
     assert member_roles(eventsctl, "m1") == all_voters(MASTERS)
-
-
-def test_spare_replaces_a_dead_member(play, eventsctl):
-    run_lab_command("kill", "m3")
-    assert_ok(play("heal"))
-    assert member_roles(eventsctl, "m1") == all_voters(["m1", "m2", "e4"])
-
-
-def test_removed_member_leaves(play, api, hosts, eventsctl):
-    assert_ok(play("remove", remove_hosts="m3", remove_members="m2"))
-    assert member_roles(eventsctl, "m1") == all_voters(["m1", "e4"])
-    assert not hosts["m2"].file("/etc/systemd/system/etcd-events.service").exists
-    assert has(eventsctl, new_event(api))
-
-
-def test_expelled_node_loses_its_user_of_etcd(play, etcdctl):
-    before = set(etcdctl("m1", "user", "list").split())
-    assert_ok(play("remove", "--limit=!m3", remove_hosts="m2", remove_compromised=True))
-    assert before - set(etcdctl("m1", "user", "list").split()) == {"flannel-m2"}

@@ -4,50 +4,21 @@ from __future__ import annotations
 
 import contextlib
 import re
-import threading
 import time
-from pathlib import Path
 
 import pytest
 
-from lab import versions
-from lab.podman import podman
 from tests.cluster.api import connect
-from tests.cluster.background import BackgroundThreads
 from tests.cluster.hosts import run_command, start_times
 from tests.cluster.partition import dropping
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.probe import Probe
+from tests.cluster.virtual_address import ADDRESS, MASTERS, Holders
 from tests.cluster.wait import wait_until
 
-ADDRESS = "192.168.77.10"
-MASTERS = ("m1", "m2", "m3")
-NEWEST = f"-ecluster_version={versions.DEFAULT['kubernetes']}"
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 TAKEOVER_SECONDS = 8  # keepalived takes a silent master for dead before
-
-
-class Holders(BackgroundThreads):
-    """Reads every 10 ms which masters have the address. It needs no network for that."""
-
-    def __init__(self):
-        super().__init__()
-        self._tables = {
-            name: Path(f"/proc/{podman('inspect', '--format={{.State.Pid}}', name).strip()}/net/fib_trie")
-            for name in MASTERS
-        }
-        self._threads = [threading.Thread(target=self._watch, daemon=True)]
-        self.seen = set()
-
-    def now(self):
-        def has(name):
-            return f"-- {ADDRESS}\n" in self._tables[name].read_text()
-
-        # Twice, because the address may move between two reads.
-        return tuple(filter(has, [*filter(has, MASTERS)]))
-
-    def _watch(self):
-        while not self._stop.wait(0.01):
-            self.seen.add(self.now())
 
 
 @pytest.fixture(autouse=True)
@@ -133,50 +104,34 @@ def test_address_stays_without_a_quorum(api, hosts):
         wait_until("an answer that says what is wrong", lambda: "[-]etcd" in api.request("/readyz").text, within=30)
 
 
-def test_upgrade_under_the_probe(api, inventory, holders, report):
-    with Probe(api=api.at_server(f"https://{ADDRESS}:6443", timeout=10), name="virtual") as probe:
-        assert_ok(run_playbook("upgrade", NEWEST, inventory=inventory))
-    probe.find_lost_writes()
-    result = probe.result
-    report(
-        f"upgrade: {result.reads + len(result.acknowledged_writes)} requests, {len(result.retried)} retried, longest gap {result.longest_gap:.1f} s"
-    )
-    assert (result.failed, result.lost) == ([], [])
-    assert len(set().union(*holders.seen)) > 1
-
-
 @pytest.mark.parametrize(
     ("address", "words"),
     [("192.168.77.1", "is in use by the machine"), ("192.168.78.10", "is not on the Ethernet link")],
 )
 def test_unusable_address_is_refused(inventory, address, words):
-    run = assert_unchanged(
-        run_playbook("site", NEWEST, f"-ecluster_api_virtual_address={address}", inventory=inventory)
-    )
+    run = assert_unchanged(run_playbook("site", f"-ecluster_api_virtual_address={address}", inventory=inventory))
     assert run.code != 0
     assert words in run.flat_output, run.last_lines
 
 
-def test_master_leaves_and_joins(api, inventory):
-    assert_ok(
-        run_playbook("remove", NEWEST, "-eremove_hosts=m3", "-ecluster_allow_even_etcd=true", inventory=inventory)
-    )
+@pytest.mark.release
+def test_master_leaves_and_joins(api, inventory, node_names):
+    assert_ok(run_playbook("remove", "-eremove_hosts=m3", "-ecluster_allow_even_etcd=true", inventory=inventory))
     wait_until_ready(api)
-    assert_ok(run_playbook("site", NEWEST, inventory=inventory))
-    assert len(api.get("/api/v1/nodes")["items"]) == len(MASTERS)
+    assert_ok(run_playbook("site", inventory=inventory))
+    assert len(api.get("/api/v1/nodes")["items"]) == len(node_names)
 
 
 def test_address_and_preference_are_turned_off_and_on(inventory, hosts, holders):
     assert_ok(
         run_playbook(
             "site",
-            NEWEST,
             '-e{"cluster_api_virtual_address": "", "cluster_etcd_preference": "none"}',
             inventory=inventory,
         )
     )
     assert (holders.now(), members_in_use(hosts["m1"])) == ((), set())
     assert connect(inventory / "admin.kubeconfig").request("/readyz").status == 200
-    assert_ok(run_playbook("site", NEWEST, inventory=inventory))
+    assert_ok(run_playbook("site", inventory=inventory))
     assert holders.now()
     assert members_in_use(hosts["m1"])

@@ -1,4 +1,8 @@
 ---
+# The cluster at the end of test_journey.py. Until then, that file overrides some of these in cluster.yml.
+cluster_api_virtual_address: 192.168.77.10
+cluster_events_store: separate
+masters_api_server_flags: {event-ttl: 2h}
 # Each node has a client certificate of etcd then.
 flannel_store: etcd
 

@@ -1,0 +1,25 @@
+"""Fixtures for the tests of the etcd for Events."""
+
+import json
+
+import pytest
+
+from tests.cluster.monitor import HealthCheck
+from tests.cluster.playbook import run_playbook
+
+
+@pytest.fixture
+def play(inventory):
+    """A function that runs a playbook. Its keyword arguments are variables for this run."""
+
+    def run(name, *arguments, **variables):
+        return run_playbook(name, f"--extra-vars={json.dumps(variables)}", *arguments, inventory=inventory)
+
+    return run
+
+
+@pytest.fixture
+def events_liveness(addresses, group_hosts, etcd_client):
+    return {
+        name: HealthCheck(f"https://{addresses[name]}:2382/livez", context=etcd_client) for name in group_hosts("etcd")
+    }
