@@ -23,9 +23,7 @@ journey:
 
 rotate:
   tier: long
-
-team:
-  tier: long
+  former_names: [team]
 
 external:
   tier: long

@@ -15,6 +15,8 @@ from tests.cluster.hosts import run_parallel, start_times
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 GetCertificates = Callable[[], Mapping[str, str]]
 
 

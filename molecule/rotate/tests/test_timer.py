@@ -12,6 +12,8 @@ import pytest
 from tests.cluster import control_node
 from tests.cluster.inventory import link_inventory
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 SCHEDULE_COMMAND = f"{control_node.VIRTUAL_ENVIRONMENT}/bin/ansible-playbook --inventory={control_node.INVENTORY} quorate.kubernetes.schedule_renewal --become"
 REPORT_UNIT = "[Service]\nType=oneshot\nExecStart=/usr/bin/touch /run/reported\n"
 

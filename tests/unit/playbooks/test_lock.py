@@ -1,4 +1,4 @@
-"""The lock of the cluster and the history, with played hosts. The scenario team has real ones."""
+"""The lock of the cluster and the history, with played hosts. The scenario rotate has real ones."""
 
 from __future__ import annotations
 

@@ -16,6 +16,8 @@ from tests.cluster.etcd import cluster_id, member_ids
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, environment, run_playbook
 
+pytestmark = [pytest.mark.usefixtures("healthy_cluster"), pytest.mark.release]
+
 CA_NAMES = ("kubernetes", "etcd", "front_proxy")
 
 

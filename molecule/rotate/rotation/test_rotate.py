@@ -21,6 +21,8 @@ from tests.cluster.hosts import run_command, run_parallel, run_script
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
 from tests.cluster.workload import Workload
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 CA_NAMES = ("kubernetes", "etcd", "front_proxy")
 CLIENT_POD = "default/pod/client"
 ENDLESS_TOKEN = {
@@ -162,10 +164,11 @@ def status_with_token(old_client: Api, token: str, address: str) -> int:
 
 
 @pytest.fixture(scope="module")
-def kept_secret(kubectl: Callable[..., str]) -> Callable[[], Any]:
+def kept_secret(kubectl: Callable[..., str]) -> Iterator[Callable[[], Any]]:
     """A Secret from before all changes of keys. The function reads its data."""
     kubectl("create", "secret", "generic", "kept", "--from-literal=a=kept")
-    return lambda: json.loads(kubectl("get", "secret", "kept", "--output=json"))["data"]
+    yield lambda: json.loads(kubectl("get", "secret", "kept", "--output=json"))["data"]
+    kubectl("delete", "secret", "kept", "endless", "--ignore-not-found")
 
 
 def test_rotation_replaces_encryption_and_token_keys(
@@ -212,6 +215,7 @@ def test_rotation_replaces_encryption_and_token_keys(
     assert [name for name in old_keys if name in encryption_config] == []
 
 
+@pytest.mark.release
 def test_encryption_can_be_changed_without_a_failed_request(
     inventory: Path,
     etcdctl: Callable[..., str],

@@ -14,6 +14,8 @@ from tests.cluster.hosts import run_parallel
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 
+pytestmark = [pytest.mark.usefixtures("healthy_cluster"), pytest.mark.release]
+
 
 def ca_certificates(inventory: Path) -> Mapping[str, bytes]:
     return {path.parent.name: path.read_bytes() for path in (inventory / "pki").glob("*/ca.crt")}

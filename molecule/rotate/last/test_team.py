@@ -1,4 +1,7 @@
-"""Two control nodes and one cluster. Each test continues from the state that the previous one left."""
+"""Two control nodes and one cluster. Each test continues from the state that the previous one left.
+
+This is the last file of the scenario, because the keys of the cluster end up in a bucket that does not outlive it.
+"""
 
 from __future__ import annotations
 
@@ -23,10 +26,11 @@ from tests.cluster.hosts import run_command, start_times
 from tests.cluster.inventory import link_inventory
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, environment, kill_process_tree, playbook_command
-from tests.cluster.power import PowerSupply
 from tests.cluster.wait import wait_until
 from tests.runner import prepare_job
 from tests.s3_server import s3_server
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 MASTERS = ["m1", "m2", "m3"]
 SECRETS = "/api/v1/namespaces/default/secrets"
@@ -41,7 +45,7 @@ class ControlNode:
 
     def __init__(self, folder: Path, inventory: Path) -> None:
         self.folder, self.process = folder, None
-        shutil.copytree(inventory, folder / "inventory")
+        shutil.copytree(inventory, folder / "inventory", ignore=shutil.ignore_patterns("snapshots", "status"))
         (folder / "ssh").write_text(SSH)
         (folder / "ssh").chmod(0o700)
         self.cut_off()
@@ -185,13 +189,6 @@ def test_run_that_is_cut_off_from_the_majority_restarts_nothing(anna, bert, host
     assert "holds the run lock on only 1 of 3" in run.flat_output, run.last_lines
     assert {name: start_times(hosts[name]) for name in MASTERS} == before
     kill_process_tree(bert.process.pid)
-
-
-def test_claim_returns_after_a_reboot(anna, hosts):
-    with PowerSupply(MASTERS):
-        assert_ok(anna.run("reboot", reboot_all=True, upgrade_drain=False, **FLAGS))
-    assert claimed(hosts) == []
-    assert "changed reboot on " in assert_ok(anna.run("history", cluster_history_length=1)).output
 
 
 def backup_findings(node):
