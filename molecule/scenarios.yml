@@ -32,10 +32,7 @@ external:
 heal:
   tier: long
   untimed: true
-
-restore:
-  tier: long
-  untimed: true
+  former_names: [restore]
 
 members:
   tier: long

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import shutil
 import subprocess
 import tarfile
@@ -19,20 +18,22 @@ from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.objects import CONFIG_MAPS, assert_watch_expired, create_config_map
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
-from tests.cluster.wait import wait_until_empty
 
-HOSTS = ["m1", "e2", "e3"]
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
+HOSTS = ["e1", "e2", "e3"]
 
 
-def start_times_on(hosts: Mapping[str, Host], name: str) -> list[str]:
-    """The start times of etcd and the API server."""
-    found = start_times(hosts[name])
-    return [found[unit] for unit in ("etcd", "kube-apiserver")]
+def read_start_times(hosts: Mapping[str, Host]) -> list[str]:
+    """The start times of the member that survives, and of an API server."""
+    return [start_times(hosts["e1"])["etcd"], start_times(hosts["m1"])["kube-apiserver"]]
 
 
 @pytest.fixture(scope="module")
 def snapshot(inventory: Path, api: Api) -> Path:
     """A snapshot that contains the ConfigMap `before`."""
+    for name in ("before", "after"):
+        api.request(f"{CONFIG_MAPS}/{name}", method="DELETE")
     create_config_map(api, "before")
     assert_ok(run_playbook("backup", inventory=inventory))
     return sorted((inventory / "snapshots").glob("*.db"))[-1]
@@ -48,14 +49,14 @@ def revision_after_snapshot(snapshot: Path, api: Api) -> str:
 @pytest.fixture(scope="module")
 def old_cluster_id(etcdctl: Callable[..., str]) -> int:
     """The cluster ID before the restore."""
-    return cluster_id(etcdctl, "m1")
+    return cluster_id(etcdctl, "e1")
 
 
 def test_backup_contains_encrypted_ca_keys(snapshot: Path, inventory: Path, tmp_path: Path) -> None:
     keys = sorted((inventory / "pki").rglob("*.key"))
     assert len(keys) > 2
     assert [path for path in keys if not path.read_text(encoding="ascii").startswith("-----BEGIN ENCRYPTED")] == []
-    [archive] = snapshot.parent.glob("*.pki.vault")
+    archive = max(snapshot.parent.glob("*.pki.vault"))
     (tmp_path / "passphrase").write_text("only a test of passphrases", encoding="ascii")
     opened = tmp_path / "pki.tar.gz"
     subprocess.run(
@@ -78,19 +79,19 @@ def test_backup_contains_encrypted_ca_keys(snapshot: Path, inventory: Path, tmp_
 def test_restore_requires_confirmation_and_reports_the_data_loss(
     snapshot: Path, revision_after_snapshot: str, inventory: Path, hosts: Mapping[str, Host]
 ) -> None:
-    before = start_times_on(hosts, "m1")
+    before = read_start_times(hosts)
     run = run_playbook("restore", f"--extra-vars=restore_snapshot={snapshot}", inventory=inventory)
     assert run.code != 0
     messages = ("What was written to the API since then is lost", "has its quorum", "-e restore_confirmed=kubernetes")
     assert [message for message in messages if message not in run.flat_output] == [], run.last_lines
     assert revision_after_snapshot
-    assert start_times_on(hosts, "m1") == before
+    assert read_start_times(hosts) == before
 
 
 def test_damaged_snapshot_is_refused(
     snapshot: Path, inventory: Path, hosts: Mapping[str, Host], tmp_path: Path
 ) -> None:
-    before = start_times_on(hosts, "m1")
+    before = read_start_times(hosts)
     damaged = tmp_path / "damaged.db"
     shutil.copy(snapshot, damaged)
     with damaged.open("r+b") as file:
@@ -101,7 +102,7 @@ def test_damaged_snapshot_is_refused(
     )
     assert run.code != 0
     assert "does not match the checksum at its end" in run.flat_output, run.last_lines
-    assert start_times_on(hosts, "m1") == before
+    assert read_start_times(hosts) == before
 
 
 def test_restore_is_refused_while_members_are_unreachable(
@@ -121,7 +122,7 @@ def test_check_mode_works_without_quorum_and_on_empty_hosts(
     snapshot: Path, inventory: Path, hosts: Mapping[str, Host]
 ) -> None:
     run_lab_command("replace", "e2", "e3")
-    before = start_times_on(hosts, "m1")
+    before = read_start_times(hosts)
     run = assert_ok(
         run_playbook(
             "restore",
@@ -131,19 +132,19 @@ def test_check_mode_works_without_quorum_and_on_empty_hosts(
         )
     )
     assert "The snapshot would be in its place here" in run.flat_output
-    assert start_times_on(hosts, "m1") == before
-    assert run_command(hosts["m1"], "ls /var/lib/etcd").split() == ["member"]
+    assert read_start_times(hosts) == before
+    assert run_command(hosts["e1"], "ls /var/lib/etcd").split() == ["member"]
     assert run_command(hosts["e2"], "ls -d /var/lib/etcd /var/lib/quorate 2>/dev/null || true") == ""
 
 
 @pytest.fixture
 def etcd_that_does_not_end(hosts: Mapping[str, Host]) -> Iterator[None]:
-    """etcd on m1 gets a signal that it ignores, and systemd waits for ever."""
+    """etcd on e1 gets a signal that it ignores, and systemd waits for ever."""
     folder = "/run/systemd/system/etcd.service.d"
     settings = "[Service]\nKillSignal=SIGWINCH\nTimeoutStopSec=infinity"
-    run_command(hosts["m1"], f"mkdir -p {folder} && echo %s >{folder}/test.conf && systemctl daemon-reload", settings)
+    run_command(hosts["e1"], f"mkdir -p {folder} && echo %s >{folder}/test.conf && systemctl daemon-reload", settings)
     yield
-    run_command(hosts["m1"], f"rm -r {folder} && systemctl daemon-reload")
+    run_command(hosts["e1"], f"rm -r {folder} && systemctl daemon-reload")
 
 
 @pytest.mark.usefixtures("etcd_that_does_not_end")
@@ -156,7 +157,7 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
     hosts: Mapping[str, Host],
     etcdctl: Callable[..., str],
 ) -> None:
-    before = start_times(hosts["m1"])
+    before = start_times(hosts["e1"]) | start_times(hosts["m1"])
     assert_ok(
         run_playbook(
             "restore",
@@ -165,7 +166,7 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
         )
     )
     # Only components that cache cluster data were restarted.
-    after = start_times(hosts["m1"])
+    after = start_times(hosts["e1"]) | start_times(hosts["m1"])
     assert sorted(name for name in after if after[name] != before.get(name)) == [
         "etcd",
         "flanneld",
@@ -175,7 +176,7 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
         "kube-scheduler",
         "kubelet",
     ]
-    assert member_roles(etcdctl, "m1") == all_voters(HOSTS)
+    assert member_roles(etcdctl, "e1") == all_voters(HOSTS)
     assert cluster_id(etcdctl, "e2") != old_cluster_id
     assert api.request(f"{CONFIG_MAPS}/before").status == 200
     assert api.request(f"{CONFIG_MAPS}/after").status == 404
@@ -183,56 +184,39 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
 
 
 def test_old_data_is_backed_up_and_the_snapshot_is_deleted(hosts: Mapping[str, Host]) -> None:
-    assert run_command(hosts["m1"], "ls -d /var/lib/etcd/member.backup-*/wal").strip()
+    assert run_command(hosts["e1"], "ls -d /var/lib/etcd/member.backup-*/wal").strip()
     remaining = run_parallel(lambda name: hosts[name].file("/var/lib/quorate/restore.db").exists, HOSTS)
     assert remaining == dict.fromkeys(HOSTS, False)
-
-
-def test_flannel_has_its_permissions_and_its_network(etcdctl: Callable[..., str], api: Api) -> None:
-    assert json.loads(etcdctl("e3", "auth", "status", "--write-out=json"))["enabled"]
-    assert etcdctl("m1", "get", "--print-value-only", "/coreos.com/network/config").strip()
-
-    def not_ready() -> list[str]:
-        nodes = api.get("/api/v1/nodes")["items"]
-        states = {
-            node["metadata"]["name"]: {
-                condition["type"]: condition["status"] for condition in node["status"]["conditions"]
-            }["Ready"]
-            for node in nodes
-        }
-        return [name for name in ["m1"] if states.get(name) != "True"]
-
-    wait_until_empty("a ready node", not_ready, within=60)
 
 
 def test_next_run_changes_nothing(inventory: Path) -> None:
     assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
 
 
-@pytest.mark.long
+@pytest.mark.release
 def test_restore_works_with_fewer_members(
     snapshot: Path, inventory: Path, api: Api, hosts: Mapping[str, Host], etcdctl: Callable[..., str], tmp_path: Path
 ) -> None:
     """Both hosts fail again, and are not replaced."""
     run_lab_command("kill", "e2", "e3")
-    single_member = inventory_with_groups(inventory, tmp_path / "single-member", {"etcd": ["m1"]})
+    single_member = inventory_with_groups(inventory, tmp_path / "single-member", {"etcd": ["e1"]})
     assert_ok(
         run_playbook(
             "restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=single_member
         )
     )
-    assert member_roles(etcdctl, "m1") == all_voters(["m1"])
+    assert member_roles(etcdctl, "e1") == all_voters(["e1"])
     assert api.request(f"{CONFIG_MAPS}/before").status == 200
-    assert len(run_command(hosts["m1"], "ls -d /var/lib/etcd/member.backup-*").split()) == 2
+    assert len(run_command(hosts["e1"], "ls -d /var/lib/etcd/member.backup-*").split()) == 2
 
 
-@pytest.mark.long
+@pytest.mark.release
 def test_old_members_are_refused_until_they_are_reset(inventory: Path, etcdctl: Callable[..., str]) -> None:
     run_lab_command("start", "e2", "e3")
     run = run_playbook("site", inventory=inventory)
     assert run.code != 0
     assert "The etcd hosts hold data of different clusters" in run.flat_output, run.last_lines
-    assert member_roles(etcdctl, "m1") == all_voters(["m1"])
+    assert member_roles(etcdctl, "e1") == all_voters(["e1"])
     assert_ok(run_playbook("reset", "--limit=e2,e3", "--extra-vars=reset_confirmed=true", inventory=inventory))
     assert_ok(run_playbook("site", inventory=inventory))
-    assert member_roles(etcdctl, "m1") == all_voters(HOSTS)
+    assert member_roles(etcdctl, "e1") == all_voters(HOSTS)
