@@ -37,9 +37,7 @@ heal:
 members:
   tier: long
   untimed: true
-
-members_moved:
-  tier: long
+  former_names: [members_moved]
 
 distributions:
   tier: long

@@ -27,20 +27,35 @@ from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.monitor import HealthCheck
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
+from tests.cluster.workload import is_ready
 
 THREE = ["m1", "m2", "w1"]
 
 
 @pytest.fixture(scope="module")
 def three_members(inventory: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The inventory with three etcd members instead of one."""
-    return inventory_with_groups(inventory, tmp_path_factory.mktemp("inventories") / "three-members", {"etcd": THREE})
+    """The inventory with three etcd members and two masters."""
+    return inventory_with_groups(
+        inventory, tmp_path_factory.mktemp("inventories") / "three-members", {"etcd": THREE, "masters": ["m1", "m2"]}
+    )
 
 
 @pytest.fixture
 def liveness(addresses: Mapping[str, str], etcd_client: ssl.SSLContext) -> Mapping[str, HealthCheck]:
     """Liveness checks of the three members."""
     return liveness_checks(addresses, THREE, client=etcd_client)
+
+
+def test_replaced_etcd_group_bootstraps_no_second_cluster(
+    inventory: Path, tmp_path: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]
+) -> None:
+    others = ["w1", "e2", "e3"]
+    groups = {"masters": ["m1", "m2"], "etcd": others, "etcd_spares": []}
+    run = run_playbook("site", inventory=inventory_with_groups(inventory, tmp_path / "replaced", groups))
+    assert run.code != 0
+    assert "The inventory does not have m1 (192.168.77.11) as etcd members" in run.flat_output, run.last_lines
+    assert member_roles(etcdctl, "m1") == all_voters(["m1"])
+    assert [name for name in others if hosts[name].file("/var/lib/etcd/member").exists] == []
 
 
 def test_preview_of_new_masters_waits_for_nothing(inventory: Path, tmp_path: Path) -> None:
@@ -52,6 +67,7 @@ def test_preview_of_new_masters_waits_for_nothing(inventory: Path, tmp_path: Pat
 def test_next_run_promotes_a_learner_after_a_killed_run(
     three_members: Path, api: Api, hosts: Mapping[str, Host], addresses: Mapping[str, str], etcdctl: Callable[..., str]
 ) -> None:
+    """The first API server restarts for the new members. By then the load balancers use the second one."""
     before = cluster_id(etcdctl, "m1")
     with assert_available(api, addresses, through="w1", servers=["m1", "m2"]):
         kill_playbook_at("site", inventory=three_members, task="Start the learner", line=r"(changed|ok): \[m2\]")
@@ -65,8 +81,7 @@ def test_next_run_promotes_a_learner_after_a_killed_run(
     assert_unchanged(assert_ok(run_playbook("site", inventory=three_members)))
 
 
-# The next test replaces a member without data in the short run too.
-@pytest.mark.long
+@pytest.mark.release
 def test_member_without_data_is_replaced(
     three_members: Path,
     api: Api,
@@ -84,7 +99,7 @@ def test_member_without_data_is_replaced(
     assert {name: after[name] == before[name] for name in after} == {"m1": True, "m2": True, "w1": False}
 
 
-@pytest.mark.long
+@pytest.mark.release
 def test_data_directory_stays_on_its_own_disk(
     three_members: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]
 ) -> None:
@@ -191,3 +206,12 @@ def test_unreachable_first_host_can_be_removed(
     assert configured_endpoints(hosts, "m2") == client_urls(addresses, ["m2", "w1"])
     assert sorted(node["metadata"]["name"] for node in other_api.get("/api/v1/nodes")["items"]) == ["m2", "w1"]
     assert_unchanged(assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=m1", inventory=three_members)))
+
+
+def test_empty_host_joins_under_the_name_of_the_removed_one(
+    three_members: Path, api: Api, etcdctl: Callable[..., str]
+) -> None:
+    run_lab_command("replace", "m1")
+    assert_ok(run_playbook("site", inventory=three_members))
+    assert member_roles(etcdctl, "m1") == all_voters(THREE)
+    assert sorted(node["metadata"]["name"] for node in api.get("/api/v1/nodes")["items"] if is_ready(node)) == THREE

@@ -1,4 +1,4 @@
-"""Add a second master, move etcd to dedicated hosts and back, while clients use the cluster.
+"""Move etcd from the masters to other hosts and back, while clients use the cluster.
 
 Each test continues from the state that the previous one left.
 """
@@ -21,15 +21,17 @@ from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 
-MASTERS, ETCD_HOSTS = ["m1", "m2"], ["e1", "e2", "e3"]
+pytestmark = pytest.mark.release
+
+MASTERS, ETCD_HOSTS = ["m1", "m2"], ["w1", "e2", "e3"]
 
 
 @pytest.fixture
 def altered_inventory(inventory: Path, tmp_path: Path) -> Callable[..., Path]:
     """A function that returns the inventory with a second master and other etcd members and spares."""
 
-    def create(*names: str, spares: tuple[str, ...] = (), workers: tuple[str, ...] = ("m2",)) -> Path:
-        groups = {"masters": MASTERS, "workers": workers, "etcd": names, "etcd_spares": spares}
+    def create(*names: str, spares: tuple[str, ...] = ()) -> Path:
+        groups = {"masters": MASTERS, "etcd": names, "etcd_spares": spares}
         return inventory_with_groups(
             inventory, tmp_path / "-".join(names), {group: list(hosts) for group, hosts in groups.items()}
         )
@@ -37,31 +39,18 @@ def altered_inventory(inventory: Path, tmp_path: Path) -> Callable[..., Path]:
     return create
 
 
-def test_replaced_etcd_group_bootstraps_no_second_cluster(
-    altered_inventory: Callable[..., Path], etcdctl: Callable[..., str], hosts: Mapping[str, Host]
-) -> None:
-    run = run_playbook("site", inventory=altered_inventory(*ETCD_HOSTS))
-    assert run.code != 0
-    assert "The inventory does not have m1 (192.168.77.11) as etcd members" in run.flat_output, run.last_lines
-    assert member_roles(etcdctl, "m1") == all_voters(["m1"])
-    assert run_parallel(lambda name: hosts[name].file("/var/lib/etcd/member").exists, ETCD_HOSTS) == dict.fromkeys(
-        ETCD_HOSTS, False
-    )
-
-
-def test_cluster_grows_to_two_masters_and_five_members(
+def test_cluster_grows_to_five_members(
     altered_inventory: Callable[..., Path],
     api: Api,
     hosts: Mapping[str, Host],
     addresses: Mapping[str, str],
     etcdctl: Callable[..., str],
 ) -> None:
-    """The first API server restarts for the new members. By then the load balancers use the second one."""
     old_cluster_id = cluster_id(etcdctl, "m1")
     with assert_available(api, addresses, through="m2", servers=MASTERS):
         assert_ok(run_playbook("site", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)))
     assert member_roles(etcdctl, "e3") == all_voters([*MASTERS, *ETCD_HOSTS])
-    assert cluster_id(etcdctl, "e1") == old_cluster_id
+    assert cluster_id(etcdctl, "w1") == old_cluster_id
     assert configured_endpoints(hosts, "m2") == client_urls(addresses, [*MASTERS, *ETCD_HOSTS])
 
 
@@ -83,7 +72,7 @@ def test_all_members_are_defragmented(
     assert "There is nothing to do." in second_run.flat_output
 
 
-def test_etcd_moves_to_dedicated_hosts(
+def test_etcd_moves_off_the_masters(
     altered_inventory: Callable[..., Path],
     api: Api,
     hosts: Mapping[str, Host],
@@ -100,8 +89,8 @@ def test_etcd_moves_to_dedicated_hosts(
                 "remove", "--extra-vars=remove_members=m1,m2", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)
             )
         )
-    assert member_roles(etcdctl, "e1") == all_voters(ETCD_HOSTS)
-    assert cluster_id(etcdctl, "e1") == old_cluster_id
+    assert member_roles(etcdctl, "w1") == all_voters(ETCD_HOSTS)
+    assert cluster_id(etcdctl, "w1") == old_cluster_id
     assert run_parallel(lambda name: configured_endpoints(hosts, name), MASTERS) == dict.fromkeys(
         MASTERS, client_urls(addresses, ETCD_HOSTS)
     )
@@ -131,8 +120,8 @@ def test_etcd_moves_back_to_the_masters(
                 "remove", "--extra-vars=remove_hosts=e2,e3", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS, "m1")
             )
         )
-    assert member_roles(etcdctl, "m1") == all_voters(["m1", "m2", "e1"])
-    assert configured_endpoints(hosts, "m1") == client_urls(addresses, ["m1", "m2", "e1"])
+    assert member_roles(etcdctl, "m1") == all_voters(["m1", "m2", "w1"])
+    assert configured_endpoints(hosts, "m1") == client_urls(addresses, ["m1", "m2", "w1"])
 
 
 def test_removed_hosts_have_no_leftovers(hosts: Mapping[str, Host]) -> None:
@@ -150,23 +139,23 @@ def test_spare_replaces_the_member_on_a_failed_master(
     etcdctl: Callable[..., str],
 ) -> None:
     old_cluster_id = cluster_id(etcdctl, "m1")
-    inventory = altered_inventory("m1", "m2", "e1", spares=("e2",))
+    inventory = altered_inventory("m1", "m2", "w1", spares=("e2",))
     # Load balancers need a second to notice the loss of an API server.
     with assert_available(api, addresses, through="m1", servers=MASTERS, host_killed=True, retry_seconds=10):
         run_lab_command("kill", "m2")
         run = assert_ok(run_playbook("heal", inventory=inventory))
     assert "etcd is healed: e2 has taken the place of m2" in run.flat_output
     assert "m2 did not answer, so no API server was restarted" in run.flat_output
-    assert member_roles(etcdctl, "m1") == all_voters(["m1", "e1", "e2"])
+    assert member_roles(etcdctl, "m1") == all_voters(["m1", "w1", "e2"])
     assert cluster_id(etcdctl, "e2") == old_cluster_id
     # This is the only API server left, so the run does not restart it for the new endpoints.
-    assert configured_endpoints(hosts, "m1") == client_urls(addresses, ["m1", "m2", "e1"])
+    assert configured_endpoints(hosts, "m1") == client_urls(addresses, ["m1", "m2", "w1"])
 
     run_lab_command("start", "m2")
     assert_ok(run_playbook("site", inventory=inventory))
-    assert member_roles(etcdctl, "m1") == all_voters(["m1", "e1", "e2"])
+    assert member_roles(etcdctl, "m1") == all_voters(["m1", "w1", "e2"])
     assert run_parallel(lambda name: configured_endpoints(hosts, name), MASTERS) == dict.fromkeys(
-        MASTERS, client_urls(addresses, ["m1", "e1", "e2"])
+        MASTERS, client_urls(addresses, ["m1", "w1", "e2"])
     )
     assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
 
@@ -178,11 +167,10 @@ def test_removed_master_has_no_leftovers(
     addresses: Mapping[str, str],
     kubectl: Callable[..., str],
 ) -> None:
-    # The cluster needs a worker after the removal.
-    inventory = altered_inventory("m1", "e1", "e2", workers=("m1", "m2"))
+    inventory = altered_inventory("m1", "w1", "e2")
     with assert_available(api, addresses, through="m1", servers=MASTERS):
         assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=m2", inventory=inventory))
-    assert kubectl("get", "nodes", "--output=name").split() == ["node/m1"]
+    assert kubectl("get", "nodes", "--output=name").split() == ["node/m1", "node/w1"]
     assert "192.168.77.12" not in run_command(hosts["m1"], "cat /etc/kubernetes/load-balancer/haproxy.cfg")
     folders = ["/etc/kubernetes", "/opt/quorate", "/var/lib/kubelet", "/etc/systemd/system/kubelet.service"]
     assert [path for path in folders if hosts["m2"].file(path).exists] == []
