@@ -42,10 +42,8 @@ members:
 distributions:
   tier: long
   setup: [firewall]
-
-one_master:
-  tier: long
   binaries: [metrics_server]
+  former_names: [one_master]
 
 runtimes:
   tier: long

@@ -15,7 +15,7 @@ SCENARIOS = [pytest.param(path.parent, id=path.parent.name) for path in sorted(R
 SHARED: dict[str, Any] = yaml.safe_load((ROOT / ".config/molecule/config.yml").read_text(encoding="utf-8"))
 
 # Scenarios that create a cluster of each topology. The others change an existing cluster.
-TOPOLOGIES = ("default", "external", "one_master", "single")
+TOPOLOGIES = ("default", "distributions", "external", "single")
 
 
 def sequence(scenario: Path) -> list[str]:

@@ -6,12 +6,15 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+import pytest
 import yaml
 from testinfra.host import Host
 
 from tests.cluster.hosts import run_command, run_parallel
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.power import PowerSupply
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 WORKERS = ["w1", "w2"]
 # A small package of both distributions. An empty one with a lower version takes its place first.
@@ -30,6 +33,7 @@ def test_nodes_run_the_distributions(nodes: Mapping[str, Any]) -> None:
     assert systems["w2"].startswith("Ubuntu 24.04")
 
 
+@pytest.mark.usefixtures("workload")  # a node gets its bridge with its first pod
 def test_network_manager_leaves_interfaces_of_pods_alone(hosts: Mapping[str, Host]) -> None:
     for host in hosts.values():
         run_command(host, "systemctl reload NetworkManager")

@@ -17,6 +17,8 @@ from tests.cluster.environments import ansible_environment
 from tests.cluster.lab_command import ROOT
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
 
+pytestmark = [pytest.mark.usefixtures("healthy_cluster"), pytest.mark.release]
+
 # With them, more templates are rendered.
 OPTIONS = "--extra-vars=" + json.dumps(
     {

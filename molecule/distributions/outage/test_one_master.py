@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
+import pytest
 from testinfra.host import Host
 
 from tests.cluster.api import Api
@@ -13,6 +14,8 @@ from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until, wait_until_empty
 from tests.cluster.workload import Workload
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 
 def test_pods_reach_each_other_without_the_master(
