@@ -48,9 +48,7 @@ distributions:
 runtimes:
   tier: long
   binaries: [previous_kubernetes, runtimes]
-
-dual_stack:
-  tier: long
+  former_names: [dual_stack]
 
 pools:
   tier: long

@@ -1,11 +1,15 @@
 ---
-# A dual-stack cluster whose nodes run containerd, then CRI-O and Docker beside it, and containerd again.
+# A dual-stack cluster, in both modes of kube-proxy. Its nodes run containerd, then CRI-O and Docker beside it, and containerd again.
 scenario:
   name: runtimes
   test_sequence:
     - create
-    - side_effect ../dual_stack/prepare.yml
+    - side_effect prepare.yml
     - converge
-    - verify
+    - idempotence
+    - verify ../shared/tests
+    - verify dual_stack
+    - verify tests
+    - verify last
     - verify ../shared/secrets
     - destroy

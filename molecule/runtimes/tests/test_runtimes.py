@@ -22,6 +22,8 @@ from tests.cluster.ssh import pipe_file
 from tests.cluster.wait import wait_until_empty
 from tests.cluster.workload import NAMESPACE, PODS, PORTS, Workload, image_name
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 SCENARIO = Path(__file__).parents[1]
 RUNTIMES = {"w1": "crio", "w2": "docker"}
 SERVICES = ("containerd", "crio", "docker", "cri-dockerd")

@@ -13,6 +13,8 @@ from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until, wait_until_empty
 from tests.cluster.workload import NAMESPACE, PODS, PORTS, SERVICE_PORTS
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 SERVICES = f"/api/v1/namespaces/{NAMESPACE}/services"
 OF_KUBELET = {"KUBE-FIREWALL", "KUBE-IPTABLES-HINT", "KUBE-KUBELET-CANARY"}
 
@@ -139,10 +141,3 @@ def test_lost_table_of_kube_proxy_is_restored(inventory, hosts):
     run_command(hosts["w2"], "nft delete table ip kube-proxy")
     assert_ok(run_playbook("site", inventory=inventory))
     assert "ip kube-proxy" in rules_of_kube_proxy(hosts["w2"])["nftables"]
-
-
-def test_removed_worker_keeps_nothing_of_ipv6(inventory, hosts):
-    assert_ok(run_playbook("remove", "-eremove_hosts=w2", inventory=inventory))
-    assert not re.findall(
-        r"fd00:10:.*", run_command(hosts["w2"], "ip -6 route; ip -6 address; ip6tables-save; nft list ruleset")
-    )
