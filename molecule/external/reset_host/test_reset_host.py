@@ -24,6 +24,8 @@ from tests.cluster.hosts import (
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 CONFIRM = "--extra-vars=reset_confirmed=true"
 WORKER = "w1"
 

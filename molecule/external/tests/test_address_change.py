@@ -18,7 +18,8 @@ from tests.cluster.hosts import run_command, run_parallel, start_times
 from tests.cluster.inventory import link_inventory
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("healthy_cluster")]
+
 
 NEW_ADDRESSES = {"e2": "192.168.77.62", "e3": "192.168.77.63"}
 

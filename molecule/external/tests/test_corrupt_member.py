@@ -13,7 +13,8 @@ from tests.cluster.hosts import run_command, run_parallel, start_times
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("healthy_cluster"), pytest.mark.release]
+
 
 HEALTHY_MEMBER = "e1"
 KEY = "/quorate-test/needle"

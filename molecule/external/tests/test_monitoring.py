@@ -20,6 +20,8 @@ from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.tls import http_status
 from tests.cluster.wait import wait_until, wait_until_empty
 
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
 PROMETHEUS = "http://127.0.0.1:19090"
 # They depend on the machine of the lab, or on a backup that this scenario does not save.
 IGNORED_ALERTS = {"BackupOld", "ClockNotSynchronized", "DiskAlmostFull", "EtcdSnapshotOld"}
@@ -141,6 +143,7 @@ def test_only_the_certificate_of_monitoring_can_read_metrics(
 
 @pytest.mark.long
 @pytest.mark.usefixtures("prometheus")
+@pytest.mark.release
 def test_dead_member_is_reported_within_three_minutes(
     hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]
 ) -> None:
