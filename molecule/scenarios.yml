@@ -85,9 +85,7 @@ upgrade:
 upgrade_failure:
   tier: release
   binaries: [previous_kubernetes]
-
-reboot:
-  tier: release
+  former_names: [reboot]
 
 versions:
   tier: release

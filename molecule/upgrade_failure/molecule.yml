@@ -1,8 +1,17 @@
 ---
 # Upgrades that must not start, that fail on the second master, that are killed, and that a disruption budget blocks. Each of them is resumed.
-# The versions are the same as in the scenario upgrade.
+# The versions are the same as in the scenario upgrade. Then all hosts reboot while clients read and write.
 scenario:
   name: upgrade_failure
+  test_sequence:
+    - create
+    - verify ../shared/fresh
+    - converge
+    - idempotence
+    - verify
+    - verify reboot
+    - verify ../shared/secrets
+    - destroy
 ansible:
   env:
     QUORATE_TEST_VERSION: 1.36.7  # make docs: previous kubernetes

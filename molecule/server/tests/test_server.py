@@ -87,7 +87,7 @@ def test_service_with_sctp(workload: Workload, api: Api, node: str) -> None:
 
 def reboot_by_playbook(name: str, server: Host, inventory: Path) -> None:
     run_command(server, "touch /run/reboot-required")
-    # The scenario reboot tests the drain. Here it would move CoreDNS to the emulated master.
+    # The scenario upgrade_failure tests the drain. Here it would move CoreDNS to the emulated master.
     run = assert_ok(run_playbook("reboot", "--extra-vars=upgrade_drain=false", inventory=inventory))
     assert f"1. {name}: reboot host (/run/reboot-required exists)" in run.flat_output
 

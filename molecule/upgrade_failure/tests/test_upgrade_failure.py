@@ -420,3 +420,12 @@ def test_etcd_leader_is_changed_last(upgrade: Upgrade, tmp_path: Path, etcdctl: 
         leader_name,
     ]
     assert len([step for step in steps if "kube-scheduler" in step["actions"]]) == len(MASTERS)
+
+
+def test_site_brings_the_settings_of_the_inventory_back(inventory: Path, api: Api) -> None:
+    assert_ok(run_playbook("site", inventory=inventory))
+
+    def read_capacities() -> set[str]:
+        return {node["status"]["capacity"]["pods"] for node in api.get("/api/v1/nodes")["items"]}
+
+    wait_until("the former number of pods", lambda: "90" not in read_capacities(), within=60)

@@ -7,19 +7,39 @@ from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 
 import pytest
+import yaml
 from testinfra.host import Host
 
+from lab import paths, platform
+from lab.cloud import Cloud
+from lab.podman import Lab
 from tests.cluster.api import Api
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import find_leader, liveness_checks, member_ids
 from tests.cluster.hooks import hook_calls, write_hooks
 from tests.cluster.hosts import run_command, run_parallel
+from tests.cluster.inventory import link_inventory
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
 from tests.cluster.power import PowerSupply
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 MASTERS = ["m1", "m2", "m3"]
 WORKERS = ["w1", "w2", "w3"]
 ALL = "--extra-vars=reboot_all=true"
+
+
+@pytest.fixture(scope="session")
+def inventory(inventory: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """With a spare, which could replace a member that reboots. After the first worker, the others reboot together."""
+    lab = Lab(cache=paths.cache(), architecture=platform.architecture())
+    spare = {"ansible_host": Cloud(lab, inventory=inventory).ensure("e4")["address"]}
+    additions = {"all": {"vars": {"workers_batch": 2}}, "etcd_spares": {"hosts": {"e4": spare}}}
+    folder = link_inventory(inventory, tmp_path_factory.mktemp("reboot") / "inventory")
+    (folder / "reboot.yml").write_text(yaml.safe_dump(additions), encoding="utf-8")
+    # If this file runs alone, the cluster still has the previous version.
+    assert_ok(run_playbook("upgrade", inventory=folder))
+    return folder
 
 
 @pytest.fixture
