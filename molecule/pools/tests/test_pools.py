@@ -124,7 +124,10 @@ def test_machine_has_the_files_of_any_worker(site):
         .replace("web-1", "m1")
         .replace(site.addresses()["web-1"], f"{NETWORK}.11")
     )
-    assert of_pool == run_command(site.host("m1"), f"{files} {units}").replace("'", "")
+    of_master = run_command(site.host("m1"), f"{files} {units}").replace("'", "")
+    # A master also reserves resources for its control plane.
+    amounts = re.compile(r"(?<=kubeReserved:\n)  cpu: \d+m\n  memory: \d+Mi\n")
+    assert amounts.subn("", of_pool) == amounts.subn("", of_master)
 
 
 @pytest.fixture(scope="module")
