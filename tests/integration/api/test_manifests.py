@@ -178,7 +178,7 @@ def test_record_shows_whether_objects_are_up_to_date(
         "record": "test",
         "wait_part": None,
     }
-    parameters |= {"shared": [], "lost_nodes": False, "replace": False}
+    parameters = {name: option.get("default") for name, option in manifests.ARGUMENT_SPEC.items()} | parameters
 
     def apply(*, wait: bool = False) -> bool:
         return bool(

@@ -130,7 +130,8 @@ def test_empty_option_is_left_out_unless_that_could_delete_something(empty: Any,
                 refused.add(key)
             else:
                 assert result == {other: item for other, item in value.items() if other != key}
-    assert refused == {"apiVersion", "kind", "name", "network", "maximum", "enabled", "prune", *guards}
+    switches = {"enabled", "prune", "rollback", "skip_crds"}
+    assert refused == {"apiVersion", "kind", "name", "network", "maximum", *switches, *guards}
 
 
 def test_each_refusal_shows_a_form_that_is_accepted() -> None:
