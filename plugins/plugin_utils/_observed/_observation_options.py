@@ -40,8 +40,13 @@ CONTENTS = (
 """The files whose content a host returns."""
 
 EVENTS_BOOTSTRAP_FILE = "/etc/etcd/events-bootstrap.env"
-KUBEADM_TRACE = "/var/lib/kubelet/kubeadm-flags.env"
-"""It stays on a host that was adopted from kubeadm."""
+KUBEADM_TRACES = (
+    "/var/lib/kubelet/kubeadm-flags.env",
+    "/etc/kubernetes/admin.conf",
+    "/etc/kubernetes/super-admin.conf",
+    "/etc/kubernetes/pki/etcd",
+)
+"""The first stays on a host that was adopted from kubeadm. Users copy the others to new masters."""
 
 SettingReader = Callable[[str], Any]
 """Returns the value of a variable of the host; None if the inventory does not set it."""
@@ -52,7 +57,7 @@ def build_status_options(topology: Topology, name: str, read_setting: SettingRea
     snapshot_directory = read_setting("etcd_snapshot_directory") or "/var/lib/quorate/snapshots"
     coredns = read_setting("addons_coredns")
     options = _build_common_options(topology, name, read_setting)
-    options["probes"] = [KUBEADM_TRACE]
+    options["probes"] = list(KUBEADM_TRACES)
     if coredns is None or boolean(coredns, strict=False):
         options["probe_dns"] = topology["services"]["api"]
     return {**options, "etcd_snapshot_directory": snapshot_directory, "probe_network": True, "reboot": True}
@@ -78,7 +83,7 @@ def build_change_options(topology: Topology, name: str, read_setting: SettingRea
         "features": host["requirements"]["features"],
         "modules": host["expects"]["modules"],
         # A member without a write-ahead log has no data, even if etcd has created other files there.
-        "probes": [f"{log_directory}/wal", "/etc/NetworkManager", "/etc/redhat-release", KUBEADM_TRACE],
+        "probes": [f"{log_directory}/wal", "/etc/NetworkManager", "/etc/redhat-release", *KUBEADM_TRACES],
         "programs_directory": os.path.dirname(os.path.dirname(topology["binaries"]["kubernetes"])),
         "services": [*topology["components"], _firewall.FIREWALLD],
     }
@@ -113,8 +118,8 @@ def _build_network_options(topology: Topology, host: Host) -> dict[str, Any]:
 
 
 def is_adopted(observation: Observation) -> bool:
-    """Tell whether the collection runs a node that kubeadm has built."""
-    has_trace = observation.get("probes", {}).get(KUBEADM_TRACE, "absent") != "absent"
+    """Tell whether the collection runs a node that has files of kubeadm."""
+    has_trace = any(observation.get("probes", {}).get(path, "absent") != "absent" for path in KUBEADM_TRACES)
     return has_trace and "kubelet" in observation.get("components", {})
 
 

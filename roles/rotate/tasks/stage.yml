@@ -22,7 +22,7 @@
     tasks_from: guard_rotation
   when:
     - __rotate_stage == 'add' and rotate_until == 'drop' and not rotate_ignore_kubeadm_files | bool
-    - ansible_facts.host_observation.probes['/var/lib/kubelet/kubeadm-flags.env'] | default('absent') != 'absent'
+    - __rotate_kubeadm_traces | length > 0 and 'kubelet' in ansible_facts.host_observation.components
     # Nothing may hold up the repair of a cluster that is down.
     - __rotate_expired == [] and not __rotate_stops_etcd
 

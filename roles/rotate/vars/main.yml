@@ -9,3 +9,8 @@ __rotate_backup_follows: >-
 __rotate_no_backup: >-
   All hosts have applied the stages of this run. No backup has the new CAs and keys, because pki_archive_passphrase is not set. Set it and run the
   playbook backup, or copy {{ rotate_pki_directory }} to a safe place.
+
+# Below these directories, host_facts probes only for files of kubeadm.
+__rotate_kubeadm_traces: >-
+  {{ ansible_facts.host_observation.probes | default({}) | dict2items | selectattr('key', 'match', '/etc/kubernetes/|/var/lib/kubelet/')
+  | rejectattr('value', 'equalto', 'absent') | list }}

@@ -4,7 +4,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _inventory_check
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import KUBEADM_TRACE
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import KUBEADM_TRACES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _adopted
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import PreflightFacts
 from tests.kubeadm_answers import survey
@@ -22,7 +22,7 @@ def build_topology(**settings):
 )
 def test_upgrade_names_an_old_pin(trace, named, count):
     topology = {**build_topology(cluster_versions={"containerd": "2.1.4"}), "named_versions": named}
-    observations = {"m1": {"probes": {KUBEADM_TRACE: trace}, "components": {"kubelet": {}}}}
+    observations = {"m1": {"probes": {KUBEADM_TRACES[0]: trace}, "components": {"kubelet": {}}}}
     assert len(list(_adopted.check_pinned_versions(PreflightFacts(topology, observations, upgrades=True)))) == count
 
 
