@@ -40,6 +40,12 @@ def _check_listen_addresses(inventory: Inventory, host: str) -> Iterator[Problem
     for flag, value in inventory.get_flags(host, "etcd_flags").items():
         if not flag.startswith("listen-"):
             continue
+        for name in re.findall(r"https?://(?!localhost:|[\d.]+:)([\w.-]+):", format_scalar(value)):
+            yield Problem(
+                hosts=(host,),
+                what=f"{flag} in etcd_flags has the name {show(name)}, but etcd listens only on IP addresses",
+                remedy="Write the address. If the flag has an expression with node_address, set that for this host",
+            )
         addresses = set(re.findall(r"//(?!127\.)([\d.]+):", format_scalar(value))) - {inventory.get_address(host)}
         for owner in inventory.hosts:
             if inventory.get_address(owner) in addresses:
