@@ -146,6 +146,8 @@ def other_pod(name, path):
 
     def edit(hosts):
         hosts["m1"]["manifests"]["other.yaml"] = json.dumps(pod)
-        hosts["m1"]["system"]["file_uses"] = _file_uses.find_in_text("file other.yaml", json.dumps(pod))
+        hosts["m1"]["system"]["file_uses"] = _file_uses.find_in_text(
+            "file /etc/kubernetes/manifests/other.yaml", json.dumps(pod)
+        )
 
     return edit

@@ -160,8 +160,8 @@ class ActionModule(_base.LocalAction):
         if obstacles:
             heading = "this step deletes the CA keys and all unused credentials of kubeadm:"
             raise _plan.AdoptionError("\n".join([heading, *obstacles, "Correct that, and run again."]))
-        for line in _judge_file_uses(task_vars, lambda report: map(_kubeadm_files.describe_use, report["uses"])):
-            self._display.warning(f"{line}. It stays, but nothing renews it. See {_kubeadm_files.MANUAL}")
+        for line in _judge_file_uses(task_vars, lambda report: map(_kubeadm_files.describe_outcome, report["uses"])):
+            self._display.warning(line)
 
     def _preview_moves(self, plan: _plan.AdoptionPlan, *, action: str) -> None:
         """Note the moves in the journal. Each depends on the one before, so check mode runs none of them."""

@@ -44,7 +44,7 @@ def observe(*, node: str, server: str) -> FileReport:
         problem = str(error)
 
     certificates = {}
-    needed = set()
+    needed: set[str] = set()
     for path in {use["path"] for use in uses}:
         if os.path.isfile(path):
             certificates[path], source = read_certificate(path)

@@ -31,15 +31,16 @@ _PAIRS = (
     "etcd/server",
     "front-proxy-client",
 )
-EXPIRING = (
+CREDENTIALS = (
     *(f"{DIRECTORY}/{name}.conf" for name in _KUBECONFIGS),
     *(f"{PKI}/{name}.key" for name in _PAIRS),
     f"{KUBELET_PKI}/kubelet.key",
     KUBELET_CLIENT,
+    *CA_KEYS,
+    f"{PKI}/{TOKEN_KEY}",
 )
-"""The credentials that have a certificate. A key stands for its pair."""
+"""A key stands for its pair."""
 
-CREDENTIALS = (*EXPIRING, *CA_KEYS, f"{PKI}/{TOKEN_KEY}")
 KEY_DIRECTORIES = (PKI, f"{PKI}/etcd", KUBELET_PKI)
 
 
@@ -65,8 +66,11 @@ def find_in_text(user: str, text: str) -> list[FileUse]:
     code = re.sub(r"(?m)^\s*#.*", "", text)
     uses = []
     for path in CREDENTIALS:
-        directory, name = posixpath.split(path)
-        has_both_parts = _has_path(code, directory) and _has_path(code, name)
+        directories = [directory for directory in (DIRECTORY, *KEY_DIRECTORIES) if path.startswith(f"{directory}/")]
+        has_both_parts = any(
+            _has_path(code, directory) and _has_path(code, posixpath.relpath(path, directory))
+            for directory in directories
+        )
         if _has_path(code, path) or has_both_parts:
             uses.append(FileUse(user=user, path=path, is_certain=True))
     return uses
@@ -82,10 +86,10 @@ def find_in_object(kind: str, api_object: Mapping[str, Any]) -> list[FileUse]:
     spec = api_object["spec"]
     if "jobTemplate" in spec:
         spec = spec["jobTemplate"]["spec"]["template"]["spec"]
-    return find_in_pod(f"{kind} {metadata['namespace']}/{metadata['name']}", spec)
+    return _find_in_pod(f"{kind} {metadata['namespace']}/{metadata['name']}", spec)
 
 
-def find_in_pod(user: str, spec: Mapping[str, Any]) -> list[FileUse]:
+def _find_in_pod(user: str, spec: Mapping[str, Any]) -> list[FileUse]:
     """Find the credentials that the containers of a pod get from hostPath volumes."""
     volumes = [volume for volume in spec.get("volumes") or () if volume.get("hostPath")]
     host_paths = {volume["name"]: volume["hostPath"]["path"] for volume in volumes}
@@ -114,10 +118,12 @@ def _find_in_mount(source: str, target: str, settings: str) -> Iterator[tuple[st
     below = [path for path in CREDENTIALS if path.startswith(source.rstrip("/") + "/")]
     prefix = "" if source in KEY_DIRECTORIES else target
     named = [path for path in below if _has_path(settings, posixpath.join(prefix, posixpath.relpath(path, source)))]
+    # A container that names another file there, such as cloud.conf, has mounted the directory for that.
+    may_use_any = source in KEY_DIRECTORIES or (source == DIRECTORY and f"{target.rstrip('/')}/" not in settings)
     for path in below:
         if path in named:
             yield path, True
-        elif not named and source in KEY_DIRECTORIES and path in EXPIRING:
+        elif not named and may_use_any and path not in CA_KEYS:
             yield path, False
 
 

@@ -84,7 +84,7 @@ def _find_file_uses(client: _client.Client) -> list[_file_uses.FileUse]:
 
 
 def _has_webhook_urls(client: _client.Client) -> bool:
-    webhooks = []
+    webhooks: list[dict[str, Any]] = []
     for plural in ("mutatingwebhookconfigurations", "validatingwebhookconfigurations"):
         resource = _client.Resource("/apis/admissionregistration.k8s.io/v1", plural, namespaced=False)
         for configuration in _fetch_all(client, resource):

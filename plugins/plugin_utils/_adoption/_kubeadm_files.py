@@ -43,11 +43,25 @@ def describe_use(use: FileUse) -> str:
     return to_one_line(f"the {use['user']} may use a key in {use['path'].rpartition('/')[0]}")
 
 
+def describe_outcome(use: FileUse) -> str:
+    """Say what adopt_finish does to a used credential."""
+    if use["path"] in _file_uses.CA_KEYS:
+        return f"{describe_use(use)}, which adopt_finish deletes."
+    kept = "it" if use["is_certain"] else "all but the CA keys"
+    return f"{describe_use(use)}. adopt_finish keeps {kept}, without renewal, and not for new hosts. See {MANUAL}"
+
+
+def mounts_ca_key(use: FileUse) -> bool:
+    """Tell whether a pod needs a CA key. A script may only mention it, as in --exclude=ca.key."""
+    is_pod = not use["user"].startswith("file ") or use["user"].startswith(f"file {_survey_model.MANIFESTS}/")
+    return is_pod and use["path"] in _file_uses.CA_KEYS
+
+
 def find_finish_obstacles(report: FileReport) -> Iterator[str]:
     """Yield what adopt_finish would break. It keeps each used file, except for the CA keys."""
     yield from _describe_problem(report)
     for use in report["uses"]:
-        if use["path"] in _file_uses.CA_KEYS and use["path"] in report["certificates"]:
+        if mounts_ca_key(use) and use["path"] in report["certificates"]:
             yield describe_use(use)
 
 
@@ -70,6 +84,8 @@ def find_warnings(report: FileReport, store: _authority.AuthorityStore, *, now: 
     yield from _describe_problem(report)
     for use in report["uses"]:
         certificate = _read_certificate(report, use, store)
+        if use["path"] in _file_uses.CA_KEYS and not mounts_ca_key(use):
+            continue
         if use["path"] not in report["certificates"]:
             yield f"{describe_use(use)}, which is missing"
         elif certificate and not certificate.authority:
@@ -93,7 +109,7 @@ def _read_certificate(report: FileReport, use: FileUse, store: _authority.Author
         return None
     not_after = leaf.not_valid_after_utc.timestamp()
     for name in _survey_model.AUTHORITIES:
-        for ca in store.read_trusted_certificates(name):
-            if _x509.is_issued_by(leaf, ca):
-                return _Certificate(not_after, name, is_of_newest_ca=ca == store.read_known(name)[0])
+        if any(_x509.is_issued_by(leaf, ca) for ca in store.read_trusted_certificates(name)):
+            newest_ca = store.read_known(name)[0]
+            return _Certificate(not_after, name, is_of_newest_ca=_x509.is_issued_by(leaf, newest_ca))
     return _Certificate(not_after)

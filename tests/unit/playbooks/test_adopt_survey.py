@@ -15,6 +15,7 @@ from tests.kubeadm_answers import (
     encrypting,
     private_files,
     raw,
+    static_pod,
 )
 
 SSH = r"""
@@ -45,7 +46,8 @@ ADMIT = """
 
 @pytest.fixture
 def run(tmp_path):
-    hosts, masking = raw(encrypting()), ROLES.parent / "plugins/module_utils/_adoption/_survey_mask.py"
+    metrics = static_pod("etcd", "--listen-metrics-urls=http://192.168.77.11:2381")
+    hosts, masking = raw(encrypting(), metrics), ROLES.parent / "plugins/module_utils/_adoption/_survey_mask.py"
     (tmp_path / "answers.json").write_text(
         json.dumps({**hosts, "private": private_files(hosts), "masking": str(masking)})
     )

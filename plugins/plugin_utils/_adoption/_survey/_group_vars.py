@@ -22,7 +22,9 @@ HostVariables = Mapping[str, Mapping[str, Any]]
 
 ADDRESS_VARIABLES = ("node_address", "node_address_ipv6")
 PER_NODE_VARIABLES = (*ADDRESS_VARIABLES, "node_labels", "node_taints", "node_zone", "node_region")
-OWN_ADDRESS = "{{ node_address | default('') or cluster_topology.hosts[inventory_hostname].address }}"
+OWN_ADDRESS = "{{ node_address | default(ansible_host) }}"
+"""It does without cluster_topology, because the inventory check needs the flags to assign the ports."""
+
 _MERGED_VARIABLE = re.compile(r"\w+_flags|workers_kubelet_config|container_runtime_config")
 """The keys of these variables are independent settings. Any other variable is one value."""
 

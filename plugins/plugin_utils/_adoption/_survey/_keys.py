@@ -94,13 +94,11 @@ def check_host_jobs(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Sur
 
 def _judge_use(use: _file_uses.FileUse) -> Difference | Refusal:
     description = _kubeadm_files.describe_use(use)
-    if use["path"] in _file_uses.CA_KEYS:
+    if _kubeadm_files.mounts_ca_key(use):
         return Refusal(
             f"adopt_finish deletes the keys of the CAs, but {description}", "Remove it, or give it a CA of its own"
         )
-    return Difference(
-        f"Nothing renews kubeadm's credentials, and new hosts lack them, but {description}. See {_kubeadm_files.MANUAL}."
-    )
+    return Difference(f"Credentials of kubeadm: {_kubeadm_files.describe_outcome(use)}")
 
 
 def _is_self_signed(pem: str) -> bool:

@@ -64,7 +64,7 @@ def _avoid_overlaps(cluster: KubeadmCluster, pods: ipaddress.IPv4Network) -> Ite
     yield ImportedSetting(PODS, str(part))
     yield Difference(
         f"The pod network {pods} contains hosts or Services, so {PODS} is its free part {part}. "
-        "Pods still get addresses from the whole network. Allow that in the firewall of each new host."
+        "Pods still get addresses from the whole network. If you set node_firewall_networks, add it there."
     )
     if cluster.pod_networks:
         whole = ",".join(cluster.pod_networks)

@@ -11,6 +11,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption impor
 PEM = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----"
 
 
+def build_pod(source, command):
+    container = {"args": [command], "volumeMounts": [{"name": "host", "mountPath": "/mnt"}]}
+    spec = {"containers": [container], "volumes": [{"name": "host", "hostPath": {"path": source}}]}
+    return {"metadata": {"namespace": "a", "name": "b"}, "spec": spec}
+
+
 def name_files(uses):
     return " ".join(os.path.basename(use["path"]) + ("" if use["is_certain"] else "?") for use in uses)
 
@@ -31,15 +37,18 @@ def name_files(uses):
     ],
 )
 def test_mounts(source, command, files):
-    container = {"args": [command], "volumeMounts": [{"name": "host", "mountPath": "/mnt"}]}
-    spec = {"containers": [container], "volumes": [{"name": "host", "hostPath": {"path": source}}]}
-    pod = {"metadata": {"namespace": "a", "name": "b"}, "spec": spec}
+    pod = build_pod(source, command)
     assert name_files(_file_uses.find_in_object("pod", pod)) == files
     assert _file_uses.find_in_object("pod", {**pod, "status": {"phase": "Succeeded"}}) == []
 
 
+def test_script_in_an_image_may_use_all_but_the_ca_keys():
+    files = name_files(_file_uses.find_in_object("pod", build_pod("/etc/kubernetes", "/backup.sh"))).split()
+    assert {"admin.conf?", "peer.key?", "sa.key?", "ca.key?"} - set(files) == {"ca.key?"}
+
+
 def test_script_of_a_cron_job_is_searched_without_its_comments(tmp_path, monkeypatch):
-    script = "#!/bin/sh\n# /etc/kubernetes/admin.conf\nD=/etc/kubernetes/pki/etcd\netcdctl --key $D/peer.key\n"
+    script = "#!/bin/sh\n# /etc/kubernetes/admin.conf\nD=/etc/kubernetes/pki\netcdctl --key $D/etcd/peer.key\n"
     (tmp_path / "backup.sh").write_text(script)
     (tmp_path / "log").write_text("/etc/kubernetes/kubelet.conf")
     (tmp_path / "crontab").write_text(f"@daily root {tmp_path}/backup.sh >{tmp_path}/log 2>/dev/null")

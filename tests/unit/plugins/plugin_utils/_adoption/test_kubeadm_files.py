@@ -5,7 +5,7 @@ import time
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _kubeadm_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
 from tests.kubeadm_answers import certificate
 
 VALID_DAYS = 416
@@ -60,6 +60,9 @@ def test_status(store, issuer, days, warns):
 def test_finish_stops_only_for_the_key_of_a_ca():
     assert not any(_kubeadm_files.find_finish_obstacles(report("old")))
     assert any(_kubeadm_files.find_finish_obstacles(report("old", "/etc/kubernetes/pki/ca.key")))
+    mention = report("old", "/etc/kubernetes/pki/ca.key")
+    mention["uses"][0]["user"] = "file /etc/crontab"
+    assert not any(_kubeadm_files.find_finish_obstacles(mention))
 
 
 @pytest.mark.parametrize("result", ["text", {"failed": True, "msg": "lost"}, {"report": {"uses": 1}}], ids=repr)
@@ -67,3 +70,20 @@ def test_failed_search_stops_both(store, result):
     parsed = _kubeadm_files.parse_report(result)
     assert any(_kubeadm_files.find_finish_obstacles(parsed))
     assert any(_kubeadm_files.find_rotation_obstacles(parsed, store, next_stages={"etcd": "add"}, now=0))
+
+
+def test_only_a_file_from_after_the_stage_use_lets_the_rotation_end(tmp_path):
+    store = _authority.AuthorityStore(str(tmp_path))
+    settings = _authority_apply.AuthoritySettings("", 3650, "ecdsa-p256")
+    _authority_apply.AuthorityMaker(store, settings).carry_out()
+    rotation = _rotation.Rotation(store, settings)
+    reports = []
+    for stage in (_rotation.ADD, _rotation.USE):
+        rotation.carry_out(["kubernetes"], stage)
+        issued = store.issue(authority="kubernetes", common_name="vip", organizations=[], minutes=60)
+        reports.append({**report("old"), "certificates": {"/etc/kubernetes/admin.conf": issued.certificate}})
+    stages = {"kubernetes": rotation.find_next_stage("kubernetes")}
+    obstacles = [
+        _kubeadm_files.find_rotation_obstacles(found, store, next_stages=stages, now=time.time()) for found in reports
+    ]
+    assert list(map(any, obstacles)) == [True, False]

@@ -70,6 +70,7 @@ def test_new_host_inherits_no_value_of_another_host(edits):
     assert common["masters_api_server_flags"]["service-account-issuer"] == "https://192.168.77.11"
     urls = jinja2.Template(common["etcd_flags"]["listen-metrics-urls"])
     assert urls.render(node_address="192.0.2.4") == "http://192.0.2.4:2381"
+    assert urls.render(ansible_host="192.0.2.5") == "http://192.0.2.5:2381"
     for name, variables in proposal.variables.items():
         own = yaml.safe_load(files[f"host_vars/{name}/cluster.yml"])
         assert own == {"workers_kubelet_flags": variables["workers_kubelet_flags"]}
@@ -94,6 +95,8 @@ def test_host_that_inherits_the_values_of_another_is_found():
     for name, variable in (("w1", "workers_kubelet_flags"), ("m3", "etcd_flags")):
         proposal.variables[name][variable] = proposal.variables["m1"][variable]
     assert find_hosts() == [("m1", "w1"), ("m3",)]
+    proposal.variables["m2"]["etcd_flags"] = {"listen-metrics-urls": "http://localhost:2381,http://m2.example:2381"}
+    assert find_hosts().count(("m2",)) == 1
 
 
 def test_versions_stay_until_an_upgrade():
