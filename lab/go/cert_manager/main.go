@@ -24,9 +24,11 @@ import (
 	"github.com/cert-manager/cert-manager/pkg/webhook/options"
 	"github.com/spf13/pflag"
 	"golang.org/x/sync/errgroup"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 const emptyConfig = "apiVersion: controller.config.cert-manager.io/v1alpha1\nkind: ControllerConfiguration"
@@ -114,7 +116,12 @@ func runWebhook(ctx context.Context) error {
 
 func runInjector(ctx context.Context) error {
 	parseFlags("v", "leader-election-namespace")
-	manager, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{})
+	config := ctrl.GetConfigOrDie()
+	// It is also the field manager.
+	config.UserAgent = "cert-manager-cainjector"
+	// The injectors watch only the metadata of Secrets, so a cache of their data could be behind.
+	uncached := client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}}
+	manager, err := ctrl.NewManager(config, ctrl.Options{Client: uncached})
 	exitOn(err)
 	kinds := map[string]bool{
 		cainjector.MutatingWebhookConfigurationName:   true,
