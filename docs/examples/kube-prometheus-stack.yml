@@ -29,6 +29,8 @@ defaultRules:
   disabled:
     # Playbooks use short-lived certificates, which would fire it. The alert CertificateExpires watches those of the hosts.
     KubeClientCertificateExpiration: true
+    # operator.yml has an alert with this name for all targets.
+    TargetDown: true
 # Select the objects of operator.yml, although they lack the labels of the Helm release.
 prometheus:
   prometheusSpec:

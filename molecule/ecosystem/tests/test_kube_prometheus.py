@@ -43,6 +43,9 @@ NOT_SERVED = (
     "kubelet_volume_stats_",
     "node_bonding_",
     "node_md_",
+    # With cgroup v1, the kernel of the lab may count no I/O.
+    "container_fs_reads_bytes_total",
+    "container_fs_writes_bytes_total",
     # Off by default: the systemd collector of node-exporter, and the extensive metrics of etcd.
     "node_systemd_",
     "grpc_server_handling_seconds_",
@@ -56,7 +59,7 @@ DASHBOARDS = ("apiserver", "controller-manager", "etcd", "kubelet", "nodes", "no
 
 @pytest.fixture(scope="module")
 def settings():
-    return yaml.safe_load(blocks("stack")[0].text)
+    return yaml.safe_load(blocks("stack")[0].text.replace("{{ vault_alert_url }}", "https://hooks.example.com"))
 
 
 @pytest.fixture(scope="module")
@@ -170,10 +173,11 @@ def test_panels_and_recording_rules_have_results(prometheus, queries, report):
     everything = set().union(*(found for source, found in queries.items() if source != "alert"))
     complete = {query for query in everything if all(map(exists, list_selectors(query)))}
     assert [name for name in DASHBOARDS if len(queries[name] & complete) < len(queries[name]) / 2] == []
-    # Some panels hide hosts that are idle.
+    # Some queries hide hosts that are idle, or targets that are up.
+    unfiltered = [re.sub(r"[!=]= 0\b", "", query) for query in complete]
     wait_until_empty(
         "each query has a result",
-        lambda: [query for query in complete if not prometheus.query(query.replace("!= 0", ""))],
+        lambda: [query for query in unfiltered if not prometheus.query(query)],
         within=90,
         every=15,
     )

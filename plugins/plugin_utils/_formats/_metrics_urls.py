@@ -20,7 +20,7 @@ _HOSTS = {"": ADDRESS, "0.0.0.0": ADDRESS, "::": ADDRESS, "localhost": "127.0.0.
 def parse_setting(component: str, value: Any, *, default_port: int) -> str:
     """Return the URL of the metrics of a component, from the setting that moves them.
 
-    It is empty if the setting has no address that Prometheus can read.
+    It is empty if the setting has no address that the proxy or Prometheus can use.
     """
     if not value:
         return ""
@@ -41,20 +41,22 @@ def _parse_listener(listener: str, default_port: int) -> str:
         port = url.port or default_port
     except ValueError:
         return ""
-    # With HTTPS, etcd wants a client certificate of its own CA.
-    if url.scheme != "http":
+    if url.scheme not in ("http", "https"):
         return ""
     host = url.hostname or ""
     host = _HOSTS.get(host, host)
-    return f"http://[{host}]:{port}/metrics" if ":" in host else f"http://{host}:{port}/metrics"
+    endpoint = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+    return f"{url.scheme}://{endpoint}/metrics"
 
 
 def _choose(urls: list[str]) -> str:
     """Prefer the proxy, which adds TLS. It cannot take a port that the component has on the address of the host."""
     exposed = [url for url in urls if not is_local(url)]
     taken_ports = {urlsplit(url).port for url in exposed}
-    proxied = [url for url in urls if urlsplit(url).port not in taken_ports]
-    return next(iter(proxied + exposed), "")
+    local = [url for url in urls if urlsplit(url).port not in taken_ports]
+    # With HTTPS, etcd wants a client certificate of its own CA. Such a target is down, but the proxy leaves its port alone.
+    readable = [url for url in local + exposed if url.startswith("http:")]
+    return next(iter(readable + exposed), "")
 
 
 def is_local(url: str) -> bool:

@@ -93,6 +93,8 @@ def find_static_config(cluster: dict[str, Any], job: str, **options: Any) -> dic
         ("kube-proxy", "::", "http://192.0.2.2:10249", None),
         ("kube-proxy", "198.51.100.1", "http://198.51.100.1:10249", None),
         ("etcd", "http://localhost:12381", "https://192.0.2.1:12381", "127.0.0.1:12381"),
+        ("etcd", "https://0.0.0.0:2381", "https://192.0.2.1:2381", None),
+        ("etcd", "https://0.0.0.0:1,http://0.0.0.0:2", "http://192.0.2.1:2", None),
         ("etcd", "http://0.0.0.0:2381", "http://192.0.2.1:2381", None),
         ("etcd", "http://127.0.0.1:2381,http://192.0.2.1:2381", "http://192.0.2.1:2381", None),
         ("etcd", ["http://192.0.2.1:1", "http://127.0.0.1:2"], "https://192.0.2.1:2", "127.0.0.1:2"),
