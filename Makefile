@@ -212,6 +212,11 @@ molecule: venv ## test whole clusters: SCENARIO=name or tier (default: gate) FIL
 	export QUORATE_TEST_FILES="$(FILE)" QUORATE_TEST_KEPT="$(KEPT)" QUORATE_TEST_RELEASE="$(RELEASE)"
 	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $$names
 
+.PHONY: catalog
+catalog: setup ## try popular charts and official files against a real API server: ARGS="cert-manager keda" (default: all)
+	@$(LAB) binaries --only etcd kubernetes
+	PYTHONPATH=collections python -u -m tests.catalog $(ARGS)
+
 .PHONY: manual-output
 manual-output: ## run the scenario manual, and write the real output into the pages
 	@QUORATE_TEST_RECORD=yes $(MAKE) molecule SCENARIO=manual

@@ -79,7 +79,9 @@ class Authority:
         self.path.write_bytes(certificates.certificate_pem(self.certificate))
         (folder / "kubernetes/ca.key").write_bytes(_pem(self.key))
 
-    def issue(self, file: str, *, common_name: str, organization: str = "", address: str = "") -> tuple[Path, Path]:
+    def issue(
+        self, file: str, *, common_name: str, organization: str = "", address: str = "", host: str = ""
+    ) -> tuple[Path, Path]:
         """Write a certificate and its key. Return their paths."""
         key = certificates.make_key()
         extensions: list[x509.ExtensionType] = [
@@ -87,6 +89,8 @@ class Authority:
         ]
         if address:
             extensions.append(certificates.alternative_names(address))
+        elif host:
+            extensions.append(x509.SubjectAlternativeName([x509.DNSName(host)]))
         subject = certificates.distinguished_name(common_name, organization)
         certificate = certificates.build_certificate(
             subject,
