@@ -23,7 +23,6 @@ WORKLOADS = {"DaemonSet": _reader.DAEMON_SETS, "Deployment": _reader.DEPLOYMENTS
 MAX_ADDONS = 200
 
 SPEAKER = _manifests_plan.ObjectIdentity("apps/v1", "DaemonSet", "metallb-system", "metallb-speaker")
-EXCLUDED_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers"
 
 
 def probe_addons(context: ProbeContext) -> Iterator[Symptom]:
@@ -87,8 +86,9 @@ def _check_announcing_nodes(context: ProbeContext, addon: str, speaker: dict[str
     arguments = speaker["spec"]["template"]["spec"]["containers"][0].get("args") or []
     if not context.nodes or {"--ignore-exclude-lb", "--ignore-exclude-lb=true"}.intersection(arguments):
         return
-    if all(EXCLUDED_LABEL in (node["metadata"].get("labels") or {}) for node in context.nodes):
-        cause = f"no node announces its addresses, because all have the label {EXCLUDED_LABEL}. Remove that label"
+    label = _model.EXCLUDE_FROM_LOAD_BALANCERS
+    if all(label in (node["metadata"].get("labels") or {}) for node in context.nodes):
+        cause = f"no node announces its addresses, because all have the label {label}. Remove that label"
         yield Symptom(addon, cause, is_serious=True, kind="node", name=context.nodes[0]["metadata"]["name"])
 
 

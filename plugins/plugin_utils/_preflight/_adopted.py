@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import EXCLUDE_FROM_LOAD_BALANCERS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _versions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import is_adopted
@@ -16,7 +17,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._mod
     PreflightFinding,
 )
 
-EXCLUDE_FROM_LOAD_BALANCERS = "node.kubernetes.io/exclude-from-external-load-balancers"
 SURVEYED_PACKAGES = ("containerd", "coredns", "etcd")
 """Earlier releases of adopt_survey wrote their versions into cluster_versions."""
 
